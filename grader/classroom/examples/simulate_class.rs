@@ -1,5 +1,4 @@
-//! Writes a class that never existed:
-//! `cargo run -p classroom --example simulate_class -- DIR [STUDENTS [SEED [PLATFORM [EXERCISE…]]]]`.
+//! Generates a fictional class. The arguments are `DIR [STUDENTS [SEED [PLATFORM [EXERCISE…]]]]`.
 
 use std::path::{Path, PathBuf};
 

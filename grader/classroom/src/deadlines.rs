@@ -1,4 +1,5 @@
-//! Each student's own deadline in each exercise: the rules, their extensions, and the late days that are left.
+//! Computes each student's deadlines from the rules, their extensions and their remaining late
+//! days.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +9,7 @@ use gradebook::{
 };
 use jiff::Timestamp;
 
-/// Goes through the exercises in the order of [`Deadlines::order`].
+/// Tracks the late days that students have used. Visit the exercises in [`Deadlines::order`].
 pub(crate) struct Deadlines<'a> {
     rules: &'a Rules,
     /// How the extensions name each student.
@@ -31,13 +32,15 @@ impl<'a> Deadlines<'a> {
         }
     }
 
-    /// The key that sorts exercises as they take late days: by their deadlines, and those without one last.
+    /// Returns the sort key for spending late days: by deadline, with exercises that have none
+    /// last.
     pub(crate) fn order(&self, exercise: &str) -> (bool, Option<Timestamp>) {
         let due = self.rules.due(exercise).map(|due| due.timestamp());
         (due.is_none(), due)
     }
 
-    /// What holds for a student with this `enrolment`, who has handed in with these `groups`.
+    /// Returns the conditions for a student, including the extensions of the `groups` that they
+    /// have submitted with.
     pub(crate) fn conditions<'s>(
         &'s self,
         exercise: &str,
@@ -62,8 +65,8 @@ impl<'a> Deadlines<'a> {
     }
 }
 
-/// Applies a student's extension on the platform to all of their `attempts`, also to those that were graded before it was
-/// granted.
+/// Applies a student's extension on the platform to all of their `attempts`, also to those that
+/// were graded before it was granted.
 pub(crate) fn share_extension(attempts: &mut [Attempt], enrolment: Option<&Enrolment>) {
     let current = attempts.iter().filter(|attempt| attempt.is_current);
     let granted = current.filter_map(|attempt| attempt.extended_until).max();
@@ -73,7 +76,7 @@ pub(crate) fn share_extension(attempts: &mut [Attempt], enrolment: Option<&Enrol
     }
 }
 
-/// The ids of extensions that name no group and not exactly one student. Such an extension helps no student.
+/// Describes the extensions whose id matches neither a group nor exactly one student.
 pub(crate) fn unmatched_extensions(
     gradebook: &Gradebook,
     rules: &Rules,
@@ -88,9 +91,9 @@ pub(crate) fn unmatched_extensions(
     let names = rules.students_with_extensions();
     let others = names.filter(|name| !groups.contains(&name.trim().to_lowercase()));
     let faults = others.filter_map(|name| directory.find(name).err());
-    let lines = faults.map(|fault| match fault {
+    let lines = faults.map(|error| match error {
         GradebookError::Unknown(name) => name,
-        fault => fault.to_string(),
+        error => error.to_string(),
     });
     Ok(lines.collect())
 }

@@ -1,11 +1,11 @@
-//! Why a class cannot be graded at all.
+//! The error type for grading a class.
 
 use gradebook::GradebookError;
 use grader::course::CourseError;
 use platforms::download::DownloadError;
 use platforms::roster::RosterError;
 
-/// Why a class cannot be graded. What is wrong with one hand-in is never a reason.
+/// An error that stops a whole run. A problem with a single submission never does.
 #[derive(Debug, thiserror::Error)]
 pub enum ClassError {
     /// The exercise is unknown or broken.
@@ -14,38 +14,40 @@ pub enum ClassError {
     /// The download cannot be read.
     #[error(transparent)]
     Download(#[from] DownloadError),
-    /// A list of participants cannot be read.
+    /// A roster cannot be read.
     #[error(transparent)]
     Roster(#[from] RosterError),
     /// The gradebook cannot be used.
     #[error(transparent)]
     Gradebook(#[from] GradebookError),
-    /// Nothing says which exercise was handed in.
+    /// Neither the command nor the submissions name an exercise.
     #[error(
-        "no submission is named after an exercise; name the exercise: cargo xtask grade <exercise> --class …"
+        "no submission is named after an exercise; name the exercise: cargo xtask grade \
+         <exercise> --class …"
     )]
     WhichExercise,
-    /// The rules speak of an exercise that there is not.
+    /// The rules mention exercises that the course does not have.
     #[error(
-        "the rules name {0}, which this course does not have; use the exercise's package name, such as `vector-clock`"
+        "the rules name {0}, which this course does not have; use the exercise's package name, \
+         such as `vector-clock`"
     )]
     UnknownExercises(String),
-    /// The machine has no room for what is unpacked.
+    /// The submissions cannot be unpacked into a temporary folder.
     #[error("the submissions cannot be unpacked: {0}; free some disk space")]
     Scratch(std::io::Error),
 }
 
 impl ClassError {
-    /// Whether the command or a file that it names is at fault, not the course or the machine.
+    /// Returns whether the error is in the user's input, as opposed to the course or the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
-            Self::Course(fault) => matches!(
-                fault,
+            Self::Course(error) => matches!(
+                error,
                 CourseError::UnknownExercise { .. } | CourseError::NotWritten { .. }
             ),
-            Self::Gradebook(fault) => !matches!(
-                fault,
+            Self::Gradebook(error) => !matches!(
+                error,
                 GradebookError::Full(_)
                     | GradebookError::Sqlite { .. }
                     | GradebookError::Damaged { .. }

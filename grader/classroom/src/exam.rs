@@ -21,7 +21,7 @@ use platforms::person::{Id, Person};
 use platforms::roster::attribute;
 
 use crate::error::ClassError;
-use crate::opened::{Opened, told};
+use crate::opened::{Opened, replace_path};
 use crate::order::Class;
 use crate::people;
 use edition::Edition;
@@ -33,9 +33,9 @@ pub use ExamError as ExamFault;
 /// The students who take an exam.
 pub struct Exam {
     students: Vec<Person>,
-    /// For each student, the sources or why there are none. Empty without a class.
+    /// Each student's sources, or the reason why there are none. Empty unless a download was added.
     submissions: Vec<Result<Files, String>>,
-    /// Rows of the roster and hand-ins that were not used, one line each.
+    /// Rows of the roster and submissions that were not used, one line each.
     pub notes: Vec<String>,
 }
 
@@ -54,11 +54,12 @@ pub struct Papers {
     pub notes: Vec<String>,
 }
 
-/// Why there are no papers.
+/// An error in generating the papers.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ExamError {
-    /// The printed exam has another seed, or one of its files is lost and cannot be written again as it was.
+    /// The printed exam has another seed, or one of its files is lost and cannot be written again
+    /// as it was.
     #[error("the printed sheets belong to another exam")]
     OtherExam,
     /// The simulation does not build, or its stories yield too few questions.
@@ -75,7 +76,7 @@ impl Exam {
     pub fn new(rosters: &[PathBuf]) -> Result<Self, ClassError> {
         let roster = people::roster(rosters, &TimeZone::UTC)?.unwrap_or_default();
         Ok(Self {
-            students: roster.people.into_iter().map(|it| it.person).collect(),
+            students: roster.people.into_iter().map(|row| row.person).collect(),
             submissions: Vec::new(),
             notes: roster
                 .left_aside
@@ -85,17 +86,19 @@ impl Exam {
         })
     }
 
-    /// In the order of the rosters.
+    /// Returns the students in the order of the rosters.
     #[must_use]
     pub fn students(&self) -> &[Person] {
         &self.students
     }
 
-    /// Reads each student's submission for the one exercise that `class` names. No code is compiled or run.
+    /// Reads each student's submission for the one exercise that `class` names. No code is compiled
+    /// or run.
     ///
     /// # Errors
     ///
-    /// The download cannot be read. What is wrong with one hand-in goes into the notes and the key.
+    /// The download cannot be read. Problems with single submissions are reported in the notes and
+    /// the key instead.
     pub fn add_hand_ins(&mut self, class: &Class<'_>) -> Result<(), ClassError> {
         let exercises = class.named_exercises()?;
         let (roster, download) = class.open()?;
@@ -104,8 +107,9 @@ impl Exam {
             found
                 .unclear
                 .iter()
-                .map(|it| format!("{}: {}", it.hand_in.label, it.why)),
+                .map(|unclear| format!("{}: {}", unclear.hand_in.label, unclear.why)),
         );
+
         let scratch = tempfile::tempdir().map_err(ClassError::Scratch)?;
         let mut by_id: HashMap<&Id, Vec<&HandIn>> = HashMap::new();
         for hand_in in &found.hand_ins {
@@ -113,8 +117,9 @@ impl Exam {
                 by_id.entry(id).or_default().push(hand_in);
             }
         }
+
         for student in &self.students {
-            let is_student = |it: &Person| student.ids.iter().all(|id| it.ids.contains(id));
+            let is_student = |person: &Person| student.ids.iter().all(|id| person.ids.contains(id));
             let candidates = student.ids.first().and_then(|id| by_id.get(id));
             let mut candidates = candidates.into_iter().flatten();
             let hand_in = candidates.find(|hand_in| hand_in.counts_for().any(is_student));
@@ -127,8 +132,10 @@ impl Exam {
                         .pop()
                         .ok_or_else(|| opened.questions.join("; "))?;
                     submission
-                        .map(|it| it.files)
-                        .map_err(|fault| told(&fault.to_string(), &opened.path, &hand_in.label))
+                        .map(|submission| submission.files)
+                        .map_err(|error| {
+                            replace_path(&error.to_string(), &opened.path, &hand_in.label)
+                        })
                 });
             if let Err(reason) = &files {
                 self.notes.push(format!(
@@ -141,23 +148,8 @@ impl Exam {
         Ok(())
     }
 
-    /// Draws the sheets from the `seed` and the students' ids, for a class that knows the exercise's prerequisites.
-    ///
-    /// # Errors
-    ///
-    /// The simulation does not build, or its stories yield too few questions.
-    pub fn papers(
-        &self,
-        course: &Course,
-        exercise: &Exercise,
-        seed: &str,
-    ) -> Result<Papers, String> {
-        let scope = Scope::of_exercise(course.outline(), &exercise.name);
-        let papers = self.papers_after(&Printed::default(), course, exercise, seed, &scope);
-        papers.map_err(|fault| fault.to_string())
-    }
-
-    /// Keeps all that is `printed`, and adds a sheet within the `scope` for each student who has none.
+    /// Keeps all that is `printed`, and adds a sheet within the `scope` for each student who has
+    /// none.
     ///
     /// # Errors
     ///
@@ -177,8 +169,9 @@ impl Exam {
             seed,
             scope,
         };
-        let pool = || Pool::build(course, exercise, deal::hash(seed)).map_err(|it| it.to_string());
+        let pool =
+            || Pool::build(course, exercise, deal::hash(seed)).map_err(|error| error.to_string());
         on_a_deep_stack(|| edition.papers(pool))
-            .map_err(|fault| ExamError::Course(fault.to_string()))?
+            .map_err(|error| ExamError::Course(error.to_string()))?
     }
 }

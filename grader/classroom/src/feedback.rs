@@ -1,4 +1,4 @@
-//! What students get to read: one file in Markdown and one for a browser, for each hand-in.
+//! Writes the students' feedback: a Markdown file and an HTML page for each submission.
 
 mod earlier;
 mod stamp;
@@ -28,15 +28,15 @@ use crate::tables::key;
 const MARKDOWN: &str = "feedback.md";
 const PAGE: &str = "feedback.html";
 
-/// What one person is told of one exercise.
+/// The part of a student's feedback that covers one exercise.
 enum Part<'a> {
     /// The results of the tests.
     Tested(&'a Standings, Box<Entry>),
-    /// A correction without a hand-in.
+    /// A correction without a submission.
     Given(&'a Standings, &'a Absent),
 }
 
-/// One exercise, by student.
+/// The standings of one exercise, indexed by student.
 struct ByStudent<'a> {
     standings: &'a Standings,
     entries: BTreeMap<StudentKey, &'a Entry>,
@@ -55,7 +55,7 @@ impl<'a> ByStudent<'a> {
     }
 }
 
-/// Gives an entry with its whole verdicts.
+/// A function that loads an entry's full verdicts.
 type Detailed<'a, E> = &'a dyn Fn(&Standings, &Entry) -> Result<Entry, E>;
 
 /// The readers of a feedback file.
@@ -66,23 +66,7 @@ enum Reader {
     Group,
 }
 
-/// Writes everybody's feedback, in the folders or the zip that the platform takes back; `lists` are
-/// files that may be the platform's worksheet, which knows where each belongs. In a folder, it replaces the
-/// earlier feedback of the same students on the same exercises, also if that has another name.
-///
-/// # Errors
-///
-/// A file cannot be written.
-pub fn write_feedback(
-    run: &Run,
-    standings: &[Standings],
-    lists: &[impl AsRef<Path>],
-    to: &Path,
-) -> Result<Vec<Note>, FeedbackError> {
-    write(run, standings, &|_, entry| Ok(entry.clone()), lists, to)
-}
-
-/// As [`write_feedback`], one hand-in at a time.
+/// Writes all feedback to the folder or zip `to`, loading only one submission's verdicts at a time.
 pub(crate) fn write<E: From<FeedbackError>>(
     run: &Run,
     standings: &[Standings],
@@ -108,9 +92,13 @@ pub(crate) fn write<E: From<FeedbackError>>(
         }
         writer.add(&item)
     };
+
     let mut notes = Vec::new();
-    // `items` are written last: Moodle's worksheet says where they belong.
-    let (mut items, mut audiences, mut differing) = (Vec::new(), Vec::new(), Vec::new());
+    // Write the feedback for each submission. Items without a Moodle folder are held back until the
+    // worksheet has supplied one.
+    let mut items = Vec::new();
+    let mut audiences = Vec::new();
+    let mut differing = Vec::new();
     for (hand_in, owners) in run.hand_ins.iter().zip(&run.owners) {
         let mut own = Vec::new();
         for &owner in owners {
@@ -130,8 +118,9 @@ pub(crate) fn write<E: From<FeedbackError>>(
             }
         }
     }
+
     let present: BTreeSet<StudentKey> = run.owners.iter().flatten().copied().collect();
-    // A correction is told also where this download has no hand-in.
+    // A student with a correction gets feedback even without a submission in this download.
     let absent = standings.iter().flat_map(|one| &one.absent);
     let absent = absent.filter(|absent| absent.correction.is_some());
     let absent = absent.map(|absent| &absent.student);
@@ -141,7 +130,8 @@ pub(crate) fn write<E: From<FeedbackError>>(
     let corrected: BTreeMap<StudentKey, &Person> = corrected
         .map(|student| (student.key, &student.person))
         .collect();
-    // Moodle reads the number in a folder of team work as a team's, and would give the file to another one.
+    // In a team assignment, Moodle would take a student's number for a team's, and deliver the file
+    // to the wrong people.
     let is_team_work = run.hand_ins.iter().any(|hand_in| hand_in.group.is_some());
     let mut without_folder = Vec::new();
     for (key, person) in corrected {
@@ -149,7 +139,7 @@ pub(crate) fn write<E: From<FeedbackError>>(
             continue;
         }
         if layout == Layout::Moodle && is_team_work {
-            without_folder.push(summary::called(person));
+            without_folder.push(summary::display_name(person));
         } else {
             let parts = parts(&by_student, detailed, key, None)?;
             audiences.push(audience(&called(person), &parts));
@@ -160,17 +150,21 @@ pub(crate) fn write<E: From<FeedbackError>>(
             });
         }
     }
-    let text = "These students have a correction but no submission, and get no feedback file because Moodle \
-                gives files only to whole teams; their comments are in the grading worksheet";
+
+    let text = "These students have a correction but no submission, and get no feedback file \
+                because Moodle gives files only to whole teams; their comments are in the \
+                grading worksheet";
     notes.extend(note_on(without_folder, text));
-    let text = "The feedback files of these students show no grade, because a group shares its files and its \
-                members' grades differ; the grades are in the grading worksheet";
+    let text = "The feedback files of these students show no grade, because a group shares its \
+                files and its members' grades differ; the grades are in the grading worksheet";
     notes.extend(note_on(differing, text));
+
+    // Address and write the items that were held back.
     if layout == Layout::Moodle {
         let worksheets = lists
             .iter()
             .filter_map(|list| Table::read(list.as_ref()).ok());
-        // Any other list says nothing of participants' numbers.
+        // Only a worksheet has participant numbers, so the other rosters fail here.
         let addressed = worksheets
             .into_iter()
             .find_map(|list| address(&mut items, &list).ok());
@@ -199,7 +193,8 @@ fn layout(platform: Platform) -> Layout {
     }
 }
 
-/// What a student is told of the hand-in at `label`, or of their corrections if it is not in the download.
+/// Collects a student's feedback on the submission `label`, or on their corrections if there is no
+/// submission.
 fn parts<'a, E>(
     exercises: &[ByStudent<'a>],
     detailed: Detailed<'_, E>,
@@ -221,7 +216,8 @@ fn parts<'a, E>(
     exercises.iter().filter_map(part).collect()
 }
 
-/// The feedback on one hand-in: a file for all members, or one for each where they differ.
+/// Returns the feedback for a submission's members. If their grades differ but the platform makes
+/// them share files, the grades are omitted and the members are added to `differing`.
 fn for_members(
     hand_in: &HandIn,
     layout: Layout,
@@ -241,7 +237,7 @@ fn for_members(
             .map(|person| Feedback::on(hand_in, person, layout, files.clone()))
             .collect()
     };
-    // A member who is told nothing here reads the files of a shared folder all the same.
+    // A member without feedback of their own can still read a shared folder.
     let is_for_all = layout == Layout::Plain || own.len() >= hand_in.members.len();
     if is_for_all && others.iter().all(|other| other == first) {
         return for_all(first);
@@ -254,7 +250,7 @@ fn for_members(
         });
         return each.collect();
     }
-    differing.extend(people.iter().map(|person| summary::called(person)));
+    differing.extend(people.iter().map(|person| summary::display_name(person)));
     let shared = files(&own[0].1, Reader::Group);
     for_all(&shared)
 }
@@ -306,7 +302,7 @@ impl Part<'_> {
         }
     }
 
-    /// "17.5 of 20 points: passed", as the platform will show it.
+    /// Formats the grade on the platform's scale, as in "17.5 of 20 points: passed".
     fn grade(&self) -> String {
         let (grade, passed) = match self {
             Self::Tested(_, entry) => (entry.grade, entry.standing.passed),
@@ -324,7 +320,7 @@ impl Part<'_> {
         }
     }
 
-    /// What stands above the report, if the points that count are others than the tests gave.
+    /// Returns a heading for the report if its points may differ from the reader's grade.
     fn heading(&self, reader: Reader) -> Option<&'static str> {
         match self {
             _ if reader == Reader::Group => Some("Test results of your group's latest hand-in"),
@@ -390,7 +386,8 @@ fn page(parts: &[Part<'_>], reader: Reader) -> Markup {
                             }
                             @if let Some(heading) = part.heading(reader) { h2 { (heading) } }
                             @if let Some(verdict) = part.verdict() {
-                                @let level = if parts.len() > 1 || part.heading(reader).is_some() { 3 } else { 2 };
+                                @let is_nested = parts.len() > 1 || part.heading(reader).is_some();
+                                @let level = if is_nested { 3 } else { 2 };
                                 (PreEscaped(html::fragment(verdict, level)))
                             }
                         }

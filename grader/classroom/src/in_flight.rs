@@ -3,37 +3,37 @@
 use std::collections::HashSet;
 use std::sync::{Condvar, Mutex, PoisonError};
 
-/// What is being graded right now.
+/// The fingerprints that workers are currently grading.
 #[derive(Debug, Default)]
 pub(crate) struct InFlight {
     taken: Mutex<HashSet<String>>,
     freed: Condvar,
 }
 
-/// The right to grade certain sources, until this is dropped.
+/// A lock on one fingerprint, which is released on drop.
 #[derive(Debug)]
-pub(crate) struct Turn<'a> {
+pub(crate) struct Guard<'a> {
     all: &'a InFlight,
     fingerprint: String,
 }
 
 impl InFlight {
-    /// Waits until nobody else grades what has this fingerprint.
-    pub(crate) fn take(&self, fingerprint: &str) -> Turn<'_> {
+    /// Locks `fingerprint`, waiting for any other worker that holds it.
+    pub(crate) fn take(&self, fingerprint: &str) -> Guard<'_> {
         let taken = self.taken.lock().unwrap_or_else(PoisonError::into_inner);
         let mut taken = self
             .freed
             .wait_while(taken, |taken| taken.contains(fingerprint))
             .unwrap_or_else(PoisonError::into_inner);
         taken.insert(fingerprint.to_owned());
-        Turn {
+        Guard {
             all: self,
             fingerprint: fingerprint.to_owned(),
         }
     }
 }
 
-impl Drop for Turn<'_> {
+impl Drop for Guard<'_> {
     fn drop(&mut self) {
         let mut taken = self
             .all
@@ -52,12 +52,10 @@ mod tests {
     use super::InFlight;
 
     #[test]
-    fn the_same_sources_are_in_one_hand_at_a_time() {
-        let (in_flight, inside, graded) = (
-            InFlight::default(),
-            AtomicUsize::new(0),
-            AtomicUsize::new(0),
-        );
+    fn only_one_worker_holds_a_fingerprint_at_a_time() {
+        let in_flight = InFlight::default();
+        let inside = AtomicUsize::new(0);
+        let graded = AtomicUsize::new(0);
         std::thread::scope(|scope| {
             for _ in 0..8 {
                 scope.spawn(|| {

@@ -1,4 +1,4 @@
-//! The files of a class as they were read, before a gradebook is opened for them.
+//! Reads a class's download and rosters, and later records their metadata in the gradebook.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -13,12 +13,13 @@ use crate::error::ClassError;
 use crate::order::{Class, check_names};
 use crate::upload::saved_at;
 
-/// The rosters and the download of a class. Reading them changes nothing, so a wrong file is refused without a trace.
+/// The rosters and the download of a class. They are read before the gradebook is opened, so that
+/// bad input changes nothing.
 #[derive(Debug)]
 pub struct Intake {
     pub(crate) roster: Option<Roster>,
     pub(crate) download: Download,
-    /// Nothing that was handed in later is in the download.
+    /// When the download was saved. It cannot contain later submissions.
     pub(crate) saved_at: Timestamp,
 }
 
@@ -38,7 +39,7 @@ impl Intake {
         Ok(Self {
             roster,
             download,
-            // A folder's own time does not change with the files further down.
+            // A folder's modification time does not reflect changes in its subfolders.
             saved_at: if class.path.is_file() {
                 saved_at(class.path).min(now)
             } else {
@@ -48,8 +49,8 @@ impl Intake {
     }
 }
 
-/// Stores what a run knows about `exercises` besides the attempts: why the `ungraded` have no verdict, the extensions and
-/// groups of the `roster`, and the time of the download.
+/// Stores what a run knows about `exercises` besides the attempts: why the `ungraded` have no
+/// verdict, the extensions and groups of the `roster`, and the time of the download.
 pub(crate) fn record(
     gradebook: &mut Gradebook,
     exercises: &[Exercise],
@@ -64,18 +65,24 @@ pub(crate) fn record(
         .filter_map(|&(person, reason)| Some((keys.find(person)?, reason)));
     let ungraded: BTreeMap<StudentKey, Ungraded> = ungraded.collect();
     let rows = roster.iter().flat_map(|roster| &roster.people);
-    let rows = Vec::from_iter(rows.filter_map(|row| Some((keys.find(&row.person)?, row))));
+    let rows: Vec<_> = rows
+        .filter_map(|row| Some((keys.find(&row.person)?, row)))
+        .collect();
+
     for exercise in exercises {
         let known = gradebook.enrolments(&exercise.name)?;
         let is_newest = gradebook.downloaded_at(&exercise.name)? <= Some(saved_at);
         let mut enrolments = BTreeMap::new();
         for &(key, row) in &rows {
             let mut enrolment = Enrolment::default();
-            // Only Moodle's worksheet shows extensions, so no other roster can withdraw one, and neither can an old download.
-            // The same goes for the group, through which a student can have an extension.
+            // Only Moodle's worksheet shows extensions, so no other roster can withdraw one, and
+            // neither can an old download. The same goes for the group, through which a student can
+            // have an extension.
             let can_withdraw = is_newest && row.person.id(IdKind::MoodleParticipant).is_some();
-            let earlier = known.get(&key).filter(|_| !can_withdraw);
-            let earlier = earlier.cloned().unwrap_or_default();
+            let earlier = match known.get(&key) {
+                Some(earlier) if !can_withdraw => earlier.clone(),
+                _ => Enrolment::default(),
+            };
             enrolment.group = row.group.clone().or(earlier.group);
             enrolment.extended_until = row.extended_until.max(earlier.extended_until);
             enrolments.insert(key, enrolment);
@@ -86,7 +93,7 @@ pub(crate) fn record(
     Ok(())
 }
 
-/// The students by their ids of today.
+/// An index of the students' keys by their current ids.
 pub(crate) struct Keys<'a>(HashMap<&'a Id, StudentKey>);
 
 impl<'a> Keys<'a> {

@@ -1,4 +1,4 @@
-//! Finds the submissions in one hand-in.
+//! Unpacks a student's upload, and finds the submission for each exercise in it.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,20 +10,19 @@ use platforms::download::HandIn;
 
 use crate::order::Class;
 
-/// What one hand-in holds. If it had to be unpacked, its files are removed when this is dropped.
+/// The contents of one upload. Any unpacked files are removed on drop.
 pub(crate) struct Opened<'a> {
-    /// Where it lies.
     pub(crate) path: PathBuf,
     pub(crate) submissions: Vec<(&'a Exercise, Result<Submission, SubmissionError>)>,
-    /// The files with the student's own tests, by the exercise whose spec has them graded.
+    /// The student's own tests, for each exercise that grades them.
     pub(crate) test_files: BTreeMap<String, Files>,
-    /// What only the instructor can answer, one line or more each.
+    /// Problems that need the instructor's decision.
     pub(crate) questions: Vec<String>,
     is_unpacked: bool,
 }
 
 impl<'a> Opened<'a> {
-    /// `exercises` are those that may be in it; `scratch` is where it is unpacked.
+    /// Unpacks `hand_in` into `scratch` if necessary, and looks for the `exercises` in it.
     pub(crate) fn new(
         class: &Class<'_>,
         exercises: &'a [Exercise],
@@ -43,7 +42,7 @@ impl<'a> Opened<'a> {
                 opened.path = path;
                 opened.read(class, exercises, &hand_in.label);
             }
-            Err(fault) => opened.questions.push(fault.to_string()),
+            Err(error) => opened.questions.push(error.to_string()),
         }
         opened
     }
@@ -57,12 +56,14 @@ impl<'a> Opened<'a> {
         let listed = submission::HandIn::open(&path);
         if let Err(SubmissionError::NoSuchPath(_)) = &listed {
             return self.questions.push(format!(
-                "the rules choose the folder `{}`, which this submission does not have; correct the entry under [choose]",
-                told(&path.to_string_lossy(), &self.path, label)
+                "the rules choose the folder `{}`, which this submission does not have; correct \
+                 the entry under [choose]",
+                replace_path(&path.to_string_lossy(), &self.path, label)
             ));
         }
+
         let meant: Vec<&Exercise> = match &listed {
-            // One exercise was asked for: whatever is handed in is meant for it.
+            // If the command names a single exercise, the upload need not name it.
             _ if class.exercises.len() == 1 => exercises.iter().collect(),
             Ok(listed) => {
                 let named = listed.exercises(known);
@@ -76,12 +77,14 @@ impl<'a> Opened<'a> {
         if meant.is_empty() {
             self.questions.push(match &listed {
                 Ok(_) => {
-                    "no folder in the submission is named after an exercise; name the exercise in the command"
+                    "no folder in the submission is named after an exercise; name the exercise \
+                     in the command"
                         .to_owned()
                 }
-                Err(fault) => told(&fault.to_string(), &self.path, label),
+                Err(error) => replace_path(&error.to_string(), &self.path, label),
             });
         }
+
         for exercise in meant {
             let submission = match &listed {
                 Ok(listed) => listed
@@ -95,12 +98,12 @@ impl<'a> Opened<'a> {
                         }
                         Ok(submission)
                     }),
-                Err(fault) => Err(fault.clone()),
+                Err(error) => Err(error.clone()),
             };
             match &submission {
-                Err(SubmissionError::Ambiguous { candidates, .. }) => {
-                    self.questions.push(which(exercise, candidates, &path))
-                }
+                Err(SubmissionError::Ambiguous { candidates, .. }) => self
+                    .questions
+                    .push(ask_which_folder(exercise, candidates, &path)),
                 _ => self.submissions.push((exercise, submission)),
             }
         }
@@ -110,29 +113,29 @@ impl<'a> Opened<'a> {
 impl Drop for Opened<'_> {
     fn drop(&mut self) {
         if self.is_unpacked {
-            // What cannot be removed now goes with the whole folder.
+            // If this fails, the files are removed later with the scratch folder.
             let _ =
                 std::fs::remove_dir_all(&self.path).or_else(|_| std::fs::remove_file(&self.path));
         }
     }
 }
 
-/// Which of several folders is meant is asked, never guessed.
-fn which(exercise: &Exercise, candidates: &[PathBuf], path: &Path) -> String {
+/// Asks the instructor which of several folders to grade.
+fn ask_which_folder(exercise: &Exercise, candidates: &[PathBuf], path: &Path) -> String {
     let inner = candidates.iter().map(|candidate| {
         let inner = candidate.strip_prefix(path).unwrap_or(candidate);
         format!("`{}`", inner.display())
     });
     format!(
-        "{} folders could be the solution of `{}`, and their sources differ: {}; name the one to grade under \
-         [choose] in class.toml",
+        "{} folders could be the solution of `{}`, and their sources differ: {}; name the one to \
+         grade under [choose] in class.toml",
         candidates.len(),
         exercise.name,
         inner.collect::<Vec<_>>().join(", ")
     )
 }
 
-/// The text with the hand-in's label in place of the path at which it was unpacked.
-pub(crate) fn told(text: &str, path: &Path, label: &str) -> String {
+/// Replaces the temporary `path` in a message with the submission's name in the download.
+pub(crate) fn replace_path(text: &str, path: &Path, label: &str) -> String {
     text.replace(&*path.to_string_lossy(), label)
 }

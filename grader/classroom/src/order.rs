@@ -1,4 +1,4 @@
-//! What is to be graded, and how.
+//! The inputs and options of a class run.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -18,23 +18,24 @@ use crate::people;
 pub struct Order<'a> {
     /// The course.
     pub course: &'a Course,
-    /// The exercises, by package or number; those that each hand-in is named after, if there are none.
+    /// The exercises, by package or number. If empty, they are inferred from each submission's
+    /// folders.
     pub exercises: &'a [String],
-    /// What the platform handed out: a folder or a zip.
+    /// The platform's download, as a folder or a zip.
     pub class: &'a Path,
-    /// Who is who.
+    /// The paths of the rosters.
     pub rosters: &'a [PathBuf],
-    /// Whether the lists win where their ids contradict those in the gradebook.
+    /// Whether the rosters override conflicting ids in the gradebook.
     pub trust_rosters: bool,
-    /// Deadlines, what being late costs, the platform's scale.
+    /// The rules from `class.toml`.
     pub rules: &'a Rules,
-    /// What the names of hand-ins begin with, if that is no part of a student's name.
+    /// A prefix to strip from the names of submissions.
     pub prefix: Option<&'a str>,
-    /// The part of the class to grade.
+    /// The shard to grade.
     pub part: Part,
-    /// How long all tests of one hand-in may take together.
+    /// How long all tests of one submission may take together.
     pub limit: Option<Duration>,
-    /// How to grade; `jobs` is how many hand-ins are graded at the same time.
+    /// How to grade; `jobs` is how many submissions are graded at the same time.
     pub options: Options,
 }
 
@@ -51,25 +52,26 @@ impl<'a> Order<'a> {
     }
 }
 
-/// What it takes to find the submissions of a class.
+/// The inputs that are needed to find a class's submissions.
 #[derive(Debug)]
 pub struct Class<'a> {
     /// The course.
     pub course: &'a Course,
-    /// The exercises, by package or number; those that each hand-in is named after, if there are none.
+    /// The exercises, by package or number. If empty, they are inferred from each submission's
+    /// folders.
     pub exercises: &'a [String],
-    /// What the platform handed out: a folder or a zip.
+    /// The platform's download, as a folder or a zip.
     pub path: &'a Path,
-    /// The lists of participants.
+    /// The paths of the rosters.
     pub rosters: &'a [PathBuf],
     /// The time zone, and the folders that the instructor has chosen.
     pub rules: &'a Rules,
-    /// What the names of hand-ins begin with, if that is no part of a student's name.
+    /// A prefix to strip from the names of submissions.
     pub prefix: Option<&'a str>,
 }
 
 impl Class<'_> {
-    /// The exercises that may be in a hand-in, in course self.
+    /// Returns the exercises to look for, in course order.
     pub(crate) fn named_exercises(&self) -> Result<Vec<Exercise>, ClassError> {
         let course: &Course = self.course;
         let written = course.written();
@@ -86,7 +88,7 @@ impl Class<'_> {
             .collect::<Result<_, _>>()?)
     }
 
-    /// The lists as one, and the download.
+    /// Reads and merges the rosters, and opens the download.
     pub(crate) fn open(&self) -> Result<(Option<Roster>, Download), ClassError> {
         let roster = people::roster(self.rosters, &self.rules.zone())?;
         let entries = self.course.entries().iter();
@@ -115,26 +117,27 @@ pub(crate) fn check_names(rules: &Rules, course: &Course) -> Result<(), ClassErr
         .iter()
         .map(|name| format!("`{}`", name.escape_debug()))
         .collect();
-    match unknown.is_empty() {
-        true => Ok(()),
-        false => Err(ClassError::UnknownExercises(unknown.join(", "))),
+    if unknown.is_empty() {
+        Ok(())
+    } else {
+        Err(ClassError::UnknownExercises(unknown.join(", ")))
     }
 }
 
-/// A part of a class: every `of`-th hand-in.
+/// A shard of a class, which consists of every `of`-th submission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Part {
-    /// Which one, from 1.
+    /// The shard's number, starting at 1.
     pub number: u32,
-    /// How many parts there are.
+    /// The total number of shards.
     pub of: u32,
 }
 
 impl Part {
-    /// All of it.
+    /// The whole class.
     pub const ALL: Self = Self { number: 1, of: 1 };
 
-    /// Whether the hand-in with this index, from 0, belongs to it.
+    /// Returns whether the submission at this zero-based index is in the shard.
     pub(crate) fn holds(self, index: usize) -> bool {
         index % self.of as usize == self.number as usize - 1
     }

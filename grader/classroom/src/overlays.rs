@@ -1,5 +1,5 @@
-//! Chooses each exercise's overlay. The gradebook keeps a copy of the one that an exercise was graded with, and only
-//! grading that exercise with `--overlay` replaces the copy.
+//! Chooses each exercise's overlay. The gradebook keeps a copy of the one that an exercise was
+//! graded with, and only grading that exercise with `--overlay` replaces the copy.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
@@ -22,10 +22,12 @@ pub enum OverlayError {
     /// The gradebook cannot be used.
     #[error(transparent)]
     Gradebook(#[from] GradebookError),
-    /// Grades of an earlier release depend on an overlay that is not named.
+    /// An earlier release graded with an overlay but stored no copy, and the command does not name
+    /// it.
     #[error(
-        "`{exercise}` was graded with the overlay {}, but the gradebook has no copy of that overlay yet, so the \
-         grades could change; run the command once with `--overlay` and that folder",
+        "`{exercise}` was graded with the overlay {}, but the gradebook has no copy of that \
+         overlay yet, so the grades could change; run the command once with `--overlay` and that \
+         folder",
         folder.display()
     )]
     NotRecorded {
@@ -36,7 +38,8 @@ pub enum OverlayError {
     },
     /// The gradebooks to merge contradict each other.
     #[error(
-        "the gradebooks of --results-of have different overlays for `{0}`; name the right one with --overlay"
+        "the gradebooks of --results-of have different overlays for `{0}`; name the right one \
+         with --overlay"
     )]
     Conflict(String),
     /// A copy cannot be unpacked.
@@ -52,7 +55,8 @@ impl OverlayError {
     }
 }
 
-/// The overlays of one run. The courses that it gives out may read files that are removed with it.
+/// The overlays of one run. It must outlive the courses that it returns, which may read its
+/// temporary files.
 #[derive(Debug)]
 pub struct Overlays {
     course: Course,
@@ -62,27 +66,30 @@ pub struct Overlays {
 
 #[derive(Debug)]
 struct Choice {
-    /// What holds unless the exercise is graded now.
+    /// The overlay that applies unless this run replaces it.
     remembered: Overlay,
-    /// What `--overlay` has for it.
+    /// The exercise's part of the folder that was passed to `--overlay`.
     named: Option<Overlay>,
-    /// Whether the run may grade it.
+    /// Whether this run may grade the exercise.
     is_asked_for: bool,
     has_attempts: bool,
-    /// What the gradebooks of `--results-of` have graded it with.
+    /// The overlays that the gradebooks of `--results-of` used for the exercise.
     of_parts: Vec<Files>,
 }
 
 impl Choice {
     fn for_grading(&self) -> &Overlay {
-        let named = self.named.as_ref().filter(|_| self.is_asked_for);
-        named.unwrap_or(&self.remembered)
+        match &self.named {
+            Some(named) if self.is_asked_for => named,
+            _ => &self.remembered,
+        }
     }
 }
 
 impl Overlays {
-    /// `course` has no overlay; `named` is the folder of `--overlay`, `exercises` are as in an [`Order`](crate::Order), and
-    /// `parts` are the gradebooks whose results are merged.
+    /// Chooses an overlay for each exercise of `course`, which must not have one yet. `named` is
+    /// the folder of `--overlay`, `exercises` are as in an [`Order`](crate::Order), and `parts` are
+    /// the gradebooks whose results are merged.
     ///
     /// # Errors
     ///
@@ -105,6 +112,7 @@ impl Overlays {
             .iter()
             .map(Gradebook::overlays)
             .collect::<Result<_, _>>()?;
+
         let mut choices = BTreeMap::new();
         for name in course.written() {
             let of_parts: Vec<&Overlay> = parts.iter().filter_map(|part| part.get(name)).collect();
@@ -123,7 +131,8 @@ impl Overlays {
                 && choice.remembered.files.is_empty()
                 && named.is_none_or(|named| named != folder && !choice.is_asked_for)
             {
-                let (exercise, folder) = (name.to_owned(), folder.clone());
+                let exercise = name.to_owned();
+                let folder = folder.clone();
                 return Err(OverlayError::NotRecorded { exercise, folder });
             }
             choices.insert(name.to_owned(), choice);
@@ -135,7 +144,7 @@ impl Overlays {
         })
     }
 
-    /// The course to grade with.
+    /// Returns the course to grade with, with the chosen overlays applied.
     ///
     /// # Errors
     ///
@@ -146,8 +155,8 @@ impl Overlays {
         apply(&self.course, overlays, &mut self.copies)
     }
 
-    /// Stores the overlays that hold after `run`. Gives the course to count all points with, and a line for each thing that
-    /// the instructor has to know.
+    /// Stores the overlays that apply after `run`. Returns the course for computing points, and
+    /// notes for the instructor.
     ///
     /// # Errors
     ///
@@ -157,11 +166,12 @@ impl Overlays {
         run: &Run,
         gradebook: &mut Gradebook,
     ) -> Result<(Course, Vec<String>), OverlayError> {
-        let (mut overlays, mut notes) = (BTreeMap::new(), Vec::new());
+        let mut overlays = BTreeMap::new();
+        let mut notes = Vec::new();
         for (name, choice) in &self.choices {
             let is_graded = run.exercises.iter().any(|exercise| exercise.name == *name);
             let was_used = choice.remembered.is_used;
-            // An overlay that may be the cause of a fault replaces none that has worked.
+            // If the run failed, the new overlay may be the cause, so keep one that has worked.
             let has_worked = run.faults.is_empty();
             let mut overlay = match &choice.named {
                 Some(named) if named.files == choice.remembered.files => named,
@@ -170,11 +180,12 @@ impl Overlays {
             }
             .clone();
             overlay.is_used = was_used || has_worked && (is_graded || choice.has_attempts);
+
             notes.extend(note(name, choice, &overlay, is_graded));
             if is_graded && choice.of_parts.iter().any(|files| *files != overlay.files) {
                 notes.push(format!(
-                    "The gradebooks of --results-of have another overlay for `{name}`. Results that come from \
-                     different tests were not used."
+                    "The gradebooks of --results-of have another overlay for `{name}`. Results \
+                     that come from different tests were not used."
                 ));
             }
             if overlay != Overlay::default() {
@@ -189,8 +200,8 @@ impl Overlays {
     }
 }
 
-/// The overlay of an exercise whose grades depend on none yet: the first that has files of the named one, that of the
-/// parts, and the folder of an earlier run as it is now.
+/// Chooses the overlay for an exercise that has not been graded with one. It prefers `--overlay`,
+/// then the shards' overlay, and then the current contents of the remembered folder.
 fn first_overlay(
     course: &Course,
     name: &str,
@@ -201,6 +212,7 @@ fn first_overlay(
     if let Some(named) = choice.named.as_ref().filter(has_files) {
         return Ok(named.clone());
     }
+
     let mut used = choice.of_parts.iter().filter(|files| !files.is_empty());
     if used
         .next()
@@ -219,6 +231,7 @@ fn first_overlay(
         overlay.is_used = false;
         return Ok(overlay);
     }
+
     let earlier = match &choice.remembered.folder {
         Some(folder) if choice.is_asked_for && choice.named.is_none() && folder.is_dir() => {
             course.clone().with_overlay(folder)?;
@@ -226,8 +239,10 @@ fn first_overlay(
         }
         _ => choice.remembered.clone(),
     };
-    let named = choice.named.clone().filter(|_| earlier.files.is_empty());
-    Ok(named.unwrap_or(earlier))
+    match &choice.named {
+        Some(named) if earlier.files.is_empty() => Ok(named.clone()),
+        _ => Ok(earlier),
+    }
 }
 
 fn read(folder: &Path, exercise: &str) -> Result<Overlay, CourseError> {
@@ -242,7 +257,8 @@ fn is_unchanged(folder: &Path, exercise: &str, overlay: &Overlay) -> bool {
     grader::course::overlay_files(folder, exercise).is_ok_and(|files| files == overlay.files)
 }
 
-/// `course` with these overlays. One whose folder has changed is unpacked, and its place is added to `copies`.
+/// Applies the `overlays` to `course`. If an overlay's folder has changed, the stored copy is
+/// unpacked into a temporary folder, which is added to `copies`.
 fn apply<'a>(
     course: &Course,
     overlays: impl Iterator<Item = (&'a String, &'a Overlay)>,
@@ -272,12 +288,12 @@ fn apply<'a>(
     Ok(course)
 }
 
-/// What the instructor has to know about the overlay that holds for an exercise from now on.
+/// Returns a note for the instructor about the overlay that now applies to an exercise.
 fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
     let not_applied = |folder: &Path| {
         format!(
-            "The overlay {0} differs from what `{name}` was graded with, and has not been applied. To apply it: \
-             {1} grade {name} --class DOWNLOAD --overlay {0}",
+            "The overlay {0} differs from what `{name}` was graded with, and has not been \
+             applied. To apply it: {1} grade {name} --class DOWNLOAD --overlay {0}",
             folder.display(),
             command()
         )
@@ -301,8 +317,8 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
         None if !is_graded => None,
         None if !folder?.is_dir() && overlay.files.is_empty() => (!choice.remembered.is_used)
             .then_some(format!(
-                "The overlay {} is no longer there. It had nothing for `{name}`; if you have added something \
-                 since, pass its new location with --overlay.",
+                "The overlay {} is no longer there. It had nothing for `{name}`; if you have \
+                 added something since, pass its new location with --overlay.",
                 folder?.display()
             )),
         None if overlay.files.is_empty() => None,
@@ -311,7 +327,8 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
             folder?.display()
         )),
         None => Some(format!(
-            "`{name}` is graded with the gradebook's copy of the overlay {}, because that folder is no longer there.",
+            "`{name}` is graded with the gradebook's copy of the overlay {}, because that folder \
+             is no longer there.",
             folder?.display()
         )),
     }

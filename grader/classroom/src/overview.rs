@@ -1,4 +1,4 @@
-//! Fills in the page about the class from where everybody stands.
+//! Builds the data for the class page from the standings.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,8 @@ use crate::run::Question;
 use crate::standings::{Absent, Entry, Standings};
 use crate::tables::key;
 
-/// The class as the page shows it. `open` are the questions that are still open in the exercise `asked`.
+/// Builds the data for the class page. `open` lists the unresolved questions about the exercise
+/// `asked`.
 ///
 /// # Errors
 ///
@@ -37,7 +38,7 @@ pub fn overview(
     of_exercises(title, gradebook, standings, exercises, asked, open)
 }
 
-/// The overview around `exercises`, which are those of `standings`.
+/// Completes an overview from its `exercises`, which must be in the same order as `standings`.
 pub(crate) fn of_exercises(
     title: &str,
     gradebook: &Gradebook,
@@ -54,6 +55,7 @@ pub(crate) fn of_exercises(
             }
         }
     }
+
     let mut students = gradebook.students()?;
     let elsewhere = add_ungraded(gradebook, standings, &mut exercises)?;
     let mut left = gradebook.leavers()?;
@@ -76,8 +78,8 @@ pub(crate) fn of_exercises(
     })
 }
 
-/// Adds the hand-ins without a verdict to `exercises`, which are those of `standings`. Gives the students who are left out
-/// instead, because only other shards have their hand-ins.
+/// Adds the submissions without a verdict to `exercises`. Returns the students to omit because
+/// other shards grade all of their work.
 fn add_ungraded(
     gradebook: &Gradebook,
     standings: &[Standings],
@@ -112,13 +114,16 @@ fn add_ungraded(
     Ok(elsewhere)
 }
 
-/// One exercise, from each of its `entries` with whole verdicts and with its report.
+/// Summarises one exercise. `entries` yields each entry with its full verdicts and its rendered
+/// report.
 pub(crate) fn exercise(
     standings: &Standings,
     entries: impl Iterator<Item = Result<(Entry, String), GradebookError>>,
 ) -> Result<page::Exercise, GradebookError> {
     let spec = &standings.exercise.spec;
-    let (mut hand_ins, mut tally, mut last) = (Vec::new(), Tally::default(), None);
+    let mut hand_ins = Vec::new();
+    let mut tally = Tally::default();
+    let mut last = None;
     for entry in entries {
         let (entry, report) = entry?;
         let verdict = &entry.standing.attempt.verdict;
@@ -130,6 +135,7 @@ pub(crate) fn exercise(
         hand_ins.push(hand_in(standings, &entry, report));
     }
     hand_ins.extend(standings.absent.iter().filter_map(corrected));
+
     Ok(page::Exercise {
         id: spec.id.clone(),
         title: spec.title.clone(),
@@ -158,7 +164,7 @@ fn without_verdict(person: &Person) -> page::HandIn {
     }
 }
 
-/// Adds a hand-in without a verdict, unless the student has one: an earlier hand-in counts as long as nothing is decided.
+/// Adds a submission without a verdict, unless the student has an earlier one that still counts.
 fn add_undecided(exercise: &mut page::Exercise, person: &Person, why: &str) {
     let mut hand_in = without_verdict(person);
     hand_in.remarks.push(why.to_owned());
@@ -168,7 +174,7 @@ fn add_undecided(exercise: &mut page::Exercise, person: &Person, why: &str) {
     }
 }
 
-/// A correction for a student without a hand-in.
+/// A correction for a student without a submission.
 fn corrected(absent: &Absent) -> Option<page::HandIn> {
     let correction = absent.correction.as_ref()?;
     Some(page::HandIn {
@@ -183,7 +189,8 @@ fn corrected(absent: &Absent) -> Option<page::HandIn> {
 }
 
 fn hand_in(standings: &Standings, entry: &Entry, report: String) -> page::HandIn {
-    let (standing, verdict) = (&entry.standing, &entry.standing.attempt.verdict);
+    let standing = &entry.standing;
+    let verdict = &entry.standing.attempt.verdict;
     let before = verdict
         .points
         .map(|points| standings.scale.of(f64::from(points)));
@@ -206,11 +213,11 @@ fn hand_in(standings: &Standings, entry: &Entry, report: String) -> page::HandIn
     }
 }
 
-/// How the class did in the criteria and tests of its first graded verdict.
+/// Accumulates the class's results by criterion and by test. The first verdict determines the rows.
 #[derive(Default)]
 struct Tally {
     graded: usize,
-    /// With the sum of all points in place of the average.
+    /// The `average` fields hold sums until `criteria` divides them.
     sums: Vec<page::Criterion>,
     tests: Vec<page::Test>,
 }

@@ -1,7 +1,7 @@
-//! The page about a whole class: one file that asks for nothing else.
+//! Renders the class page, a self-contained HTML file.
 //!
-//! It holds everything that it shows, also without its script, which only searches, sorts, and
-//! builds a report when somebody opens it.
+//! The page is complete without JavaScript. Its script only searches, sorts, and builds reports on
+//! demand.
 
 mod attention;
 mod chart;
@@ -20,7 +20,7 @@ pub use overview::{Correction, Criterion, Exercise, HandIn, Overview, Scale, Stu
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use grader::report::sanitize;
-use overview::Places;
+use overview::StudentIndex;
 
 /// The level of the headings in the fragments that [`HandIn::report`] holds.
 pub const REPORT_HEADING: u8 = 4;
@@ -28,15 +28,15 @@ pub const REPORT_HEADING: u8 = 4;
 const STYLE: &str = include_str!("page/class.css");
 const SCRIPT: &str = include_str!("page/class.js");
 
-/// The page as the text of an HTML file.
+/// Renders the page as HTML.
 #[must_use]
 pub fn render(overview: &Overview) -> String {
     render_with(overview, &[])
 }
 
-/// The same with a [`mistakes::section`] for each exercise.
+/// Renders the page with a [`mistakes::section`] for each exercise.
 pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
-    let places = Places::of(overview);
+    let places = StudentIndex::of(overview);
     let style = format!("{}{STYLE}", grader::report::html::STYLE);
     let title = match overview.title.trim() {
         "" => "Class".to_owned(),
@@ -47,7 +47,8 @@ pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
         html lang="en" {
             head {
                 meta charset="utf-8";
-                meta http-equiv="Content-Security-Policy" content=(security::policy(&style, SCRIPT));
+                meta http-equiv="Content-Security-Policy"
+                    content=(security::policy(&style, SCRIPT));
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 link rel="icon" href="data:,";
                 title { (title) }
@@ -75,9 +76,13 @@ pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
     page.into_string()
 }
 
-/// How much there is, and where.
+/// Renders the totals and the navigation links.
 fn contents(overview: &Overview, students: usize) -> Markup {
-    let hand_ins: usize = overview.exercises.iter().map(|it| it.hand_ins.len()).sum();
+    let hand_ins: usize = overview
+        .exercises
+        .iter()
+        .map(|exercise| exercise.hand_ins.len())
+        .sum();
     html! {
         p.quiet {
             (format::count(students, "student", "students")) ", "
@@ -94,7 +99,7 @@ fn contents(overview: &Overview, students: usize) -> Markup {
     }
 }
 
-/// Text of others on one line, in which nothing hides or reorders the rest.
+/// Sanitizes an untrusted name or title for display on one line.
 fn text(raw: &str) -> String {
     sanitize::line(raw)
 }
@@ -106,7 +111,7 @@ mod tests {
     use super::{Exercise, HandIn, Overview, Scale, Student, render};
 
     #[test]
-    fn whoever_is_missing_in_the_class_or_has_no_name_is_shown_by_their_key() {
+    fn an_unlisted_or_unnamed_student_is_shown_by_their_key() {
         let hand_in = |student: &str| HandIn {
             student: student.into(),
             points: Some(f64::NAN),

@@ -1,4 +1,4 @@
-//! Everybody in the class, from all lists that were given.
+//! Merges several rosters into one.
 
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
@@ -12,14 +12,14 @@ pub(crate) fn roster(files: &[PathBuf], zone: &TimeZone) -> Result<Option<Roster
     read(files, zone).map(merge)
 }
 
-/// Reads each of the `files` as a list of its own.
+/// Reads each of the `files` as a separate roster.
 pub(crate) fn read(files: &[PathBuf], zone: &TimeZone) -> Result<Vec<Roster>, RosterError> {
     let lists = files.iter().map(|file| Roster::read_in(file, zone));
     lists.collect()
 }
 
-/// The lists as one; none if there are none. Rows with the same address or number are one person's; logins and folders
-/// tell only where nothing contradicts them.
+/// Merges the rosters, or returns `None` if there are none. Rows with the same email address or
+/// number are one person. A shared login or folder counts only if no such id contradicts it.
 pub(crate) fn merge(lists: Vec<Roster>) -> Option<Roster> {
     let mut lists = lists.into_iter();
     let mut all = lists.next()?;
@@ -42,7 +42,7 @@ pub(crate) fn merge(lists: Vec<Roster>) -> Option<Roster> {
     Some(all)
 }
 
-/// The places of the people who have each id.
+/// The indices of the people who have each id.
 #[derive(Default)]
 struct Places(HashMap<Id, BTreeSet<usize>>);
 
@@ -54,7 +54,7 @@ impl Places {
     }
 }
 
-/// Where a person already stands in the lists before.
+/// Finds `person` among the `people` who have been merged so far.
 fn place_of(person: &Person, people: &[Enrolled], places: &Places) -> Option<usize> {
     let own = |kind| {
         matches!(
@@ -83,7 +83,7 @@ fn place_of(person: &Person, people: &[Enrolled], places: &Places) -> Option<usi
     }
 }
 
-/// Adds what only the other list knows.
+/// Fills the gaps in `known` from the same person's row in another roster.
 fn complete(known: &mut Enrolled, other: Enrolled) {
     for id in other.person.ids {
         if known.person.id(id.kind).is_none() {

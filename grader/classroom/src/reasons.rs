@@ -1,4 +1,4 @@
-//! Why somebody has the points they have, in sentences: for students and instructors alike.
+//! Explains a student's points in sentences, for both students and instructors.
 
 use std::time::Duration;
 
@@ -9,18 +9,18 @@ use jiff::SignedDuration;
 
 use crate::standings::Entry;
 
-/// What being late cost for the attempt that counts; nothing if it was in time.
+/// Describes the late penalty of the attempt that counts, or returns `None` if it was not late.
 #[must_use]
 pub fn lateness(entry: &Entry) -> Option<String> {
-    let said = told(entry.standing.lateness)?;
+    let text = describe(entry.standing.lateness)?;
     Some(match entry.standing.late_days {
-        0 => said,
-        1 => format!("{said}, 1 late day used"),
-        days => format!("{said}, {days} late days used"),
+        0 => text,
+        1 => format!("{text}, 1 late day used"),
+        days => format!("{text}, {days} late days used"),
     })
 }
 
-fn told(lateness: Lateness) -> Option<String> {
+fn describe(lateness: Lateness) -> Option<String> {
     match lateness {
         Lateness::Late(by, Points::ZERO) => Some(format!("{} late: no points deducted", span(by))),
         Lateness::Late(by, cost) => {
@@ -38,14 +38,15 @@ fn told(lateness: Lateness) -> Option<String> {
     }
 }
 
-/// Everything besides the tests that made the points what they are.
+/// Explains everything besides the tests that affected the points.
 #[must_use]
 pub fn all(entry: &Entry) -> Vec<String> {
     let standing = &entry.standing;
-    let (counts, latest) = (standing.attempt.number, standing.latest.number);
+    let counts = standing.attempt.number;
+    let latest = standing.latest.number;
     let mut reasons = Vec::new();
     if counts == latest {
-        reasons.extend(lateness(entry).map(|late| begun(&late)));
+        reasons.extend(lateness(entry).map(|late| capitalized(&late)));
     } else {
         let points = standing.attempt.verdict.points.unwrap_or_default();
         let own = lateness(entry).map_or(String::new(), |late| format!(", {late}"));
@@ -53,14 +54,14 @@ pub fn all(entry: &Entry) -> Vec<String> {
             "Attempt {counts} of {} counts, with {points} of 100 points{own}",
             standing.attempts
         )));
-        let late = told(standing.latest_lateness);
+        let late = describe(standing.latest_lateness);
         reasons.extend(late.map(|late| sentence(&format!("Your latest hand-in was {late}"))));
     }
     reasons.extend(standing.correction.iter().map(correction));
     reasons
 }
 
-/// What an instructor decided.
+/// Describes an instructor's correction.
 #[must_use]
 pub fn correction(correction: &Correction) -> String {
     format!(
@@ -70,8 +71,8 @@ pub fn correction(correction: &Correction) -> String {
     )
 }
 
-/// A sentence of its own: with a capital letter in front.
-fn begun(text: &str) -> String {
+/// Turns `text` into a sentence that starts with a capital letter.
+fn capitalized(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().into_iter().flat_map(char::to_uppercase);
     sentence(&String::from_iter(first.chain(letters)))
@@ -85,13 +86,15 @@ fn sentence(text: &str) -> String {
     text
 }
 
-/// A time span in its two largest units.
+/// Formats a time span in its two largest units.
 fn span(by: SignedDuration) -> String {
     let minutes = Duration::try_from(by)
         .unwrap_or_default()
         .as_secs()
         .div_ceil(60);
-    let (days, hours, minutes) = (minutes / (24 * 60), minutes / 60 % 24, minutes % 60);
+    let days = minutes / (24 * 60);
+    let hours = minutes / 60 % 24;
+    let minutes = minutes % 60;
     let count = |number: u64, unit: &str| match number {
         1 => format!("1 {unit}"),
         number => format!("{number} {unit}s"),
@@ -112,12 +115,12 @@ mod tests {
     use super::span;
 
     #[test]
-    fn a_time_span_is_told_in_two_units_and_never_as_nothing() {
-        let said = |seconds| span(SignedDuration::from_secs(seconds));
-        assert_eq!(said(1), "1 minute");
-        assert_eq!(said(3600), "1 hour");
-        assert_eq!(said(3660 * 2), "2 hours 2 minutes");
-        assert_eq!(said(86_400), "1 day");
-        assert_eq!(said(2 * 86_400 + 3 * 3600 + 59), "2 days 3 hours");
+    fn a_time_span_has_two_units_and_rounds_up_to_a_minute() {
+        let text = |seconds| span(SignedDuration::from_secs(seconds));
+        assert_eq!(text(1), "1 minute");
+        assert_eq!(text(3600), "1 hour");
+        assert_eq!(text(3660 * 2), "2 hours 2 minutes");
+        assert_eq!(text(86_400), "1 day");
+        assert_eq!(text(2 * 86_400 + 3 * 3600 + 59), "2 days 3 hours");
     }
 }

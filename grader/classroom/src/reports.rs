@@ -1,5 +1,5 @@
-//! The files that show every report. They take one verdict at a time from the gradebook, so that the standings need
-//! no more than [`Detail::Points`](crate::Detail::Points), and a large class need not fit into memory.
+//! Writes the files that contain every report. Verdicts are loaded one at a time, so the standings
+//! need only [`Detail::Points`](crate::Detail::Points), and a large class need not fit in memory.
 
 use std::io::{self, Write};
 use std::path::Path;
@@ -14,10 +14,11 @@ use crate::run::{Question, Run};
 use crate::standings::{Entry, Standings};
 use crate::{feedback, overview, tables};
 
-/// What stands in the page in place of a report, before its numbers. Any other text of the page has its `<` escaped.
+/// Starts a report's placeholder in the page. Users' text cannot contain it, because `<` is
+/// escaped.
 const PLACEHOLDER: &str = "<!--report ";
 
-/// Why the feedback is not written.
+/// An error in writing the feedback.
 #[derive(Debug, thiserror::Error)]
 pub enum ReportError {
     /// The gradebook cannot be read.
@@ -28,17 +29,18 @@ pub enum ReportError {
     Feedback(#[from] FeedbackError),
 }
 
-/// The reports of everybody in some standings.
+/// Streams the students' reports from the gradebook.
 #[derive(Clone, Copy)]
 pub struct Reports<'a> {
     /// The gradebook that the standings were read from.
     pub gradebook: &'a Gradebook,
-    /// Whose reports they are.
+    /// The exercises and students to report on.
     pub standings: &'a [Standings],
 }
 
 impl Reports<'_> {
-    /// As [`overview`](crate::overview()), with placeholders for [`write_page`](Self::write_page) instead of reports.
+    /// Works like [`overview`](crate::overview()), with placeholders for
+    /// [`write_page`](Self::write_page) instead of reports.
     ///
     /// # Errors
     ///
@@ -74,7 +76,10 @@ impl Reports<'_> {
     /// The gradebook cannot be read, or `to` cannot be written.
     pub fn write_page(&self, overview: &Overview, to: &mut dyn Write) -> io::Result<()> {
         let mistakes = self.standings.iter().map(|one| {
-            let verdicts = one.entries.iter().map(|it| &it.standing.attempt.verdict);
+            let verdicts = one
+                .entries
+                .iter()
+                .map(|entry| &entry.standing.attempt.verdict);
             page::mistakes::section(verdicts, &one.exercise.folder)
         });
         let page = page::render_with(overview, &mistakes.collect::<Vec<_>>());
@@ -91,7 +96,8 @@ impl Reports<'_> {
         Ok(())
     }
 
-    /// The entry whose numbers `piece` begins with, and the text after the placeholder.
+    /// Parses the indices of a placeholder at the start of `piece`. Returns its entry and the
+    /// remaining text.
     fn named_by<'p>(&self, piece: &'p str) -> Option<(&Standings, &Entry, &'p str)> {
         let (numbers, rest) = piece.split_once("-->")?;
         let (exercise, index) = numbers.split_once(' ')?;
@@ -116,7 +122,7 @@ impl Reports<'_> {
         to.write_all(junit::AFTER_SUITES.as_bytes())
     }
 
-    /// As [`write_feedback`](crate::write_feedback).
+    /// Works like [`write_feedback`](crate::write_feedback).
     ///
     /// # Errors
     ///

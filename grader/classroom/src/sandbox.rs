@@ -1,4 +1,4 @@
-//! Which hand-ins may be compiled and run on this machine.
+//! Which submissions may be compiled and run on this machine.
 
 use grader::course::Exercise;
 
@@ -11,7 +11,7 @@ pub trait Sandbox: Sync {
     fn before_running(&self) {}
 }
 
-/// Some hand-ins have no stored result, and the [`Sandbox`] does not permit their exercise.
+/// Some submissions have no stored result, and the [`Sandbox`] does not permit their exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refused {
@@ -19,7 +19,7 @@ pub struct Refused {
     pub exercises: Vec<String>,
 }
 
-/// The caller has chosen the order's profile for all exercises.
+/// Permits every exercise, for callers that have already chosen a suitable profile.
 pub(crate) struct AsOrdered;
 
 impl Sandbox for AsOrdered {

@@ -1,4 +1,4 @@
-//! Similar work: prepares a class for a detector, lets copydetect compare it, and keeps the result for the class page.
+//! Finds similar submissions with copydetect, and saves the result for the class page.
 
 mod corpus;
 mod detector;
@@ -34,15 +34,18 @@ pub enum SimilarError {
     /// The starter cannot be derived.
     #[error(transparent)]
     Starter(#[from] ExportError),
-    /// The folder for the result holds something else.
-    #[error("{} holds files that `similar` has not written; name another folder with `--to`", .0.display())]
+    /// The output folder contains unrelated files.
+    #[error(
+        "{} holds files that `similar` has not written; name another folder with `--to`",
+        .0.display()
+    )]
     Occupied(PathBuf),
     /// A file cannot be written.
     #[error("{} cannot be written: {error}", path.display())]
     Write {
         /// The file or folder.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
     /// The detector is missing, or has failed.
@@ -54,65 +57,70 @@ pub enum SimilarError {
     Detector {
         /// Where the prepared files are.
         folder: PathBuf,
-        /// What Python said.
+        /// Python's error message.
         cause: String,
     },
     /// An earlier result cannot be read.
-    #[error("{} is not a result of `similar` ({cause}); run `similar` first, and name the folder that it writes", path.display())]
+    #[error(
+        "{} is not a result of `similar` ({cause}); run `similar` first, and name the folder \
+         that it writes",
+        path.display()
+    )]
     NoResult {
         /// The file or folder.
         path: PathBuf,
-        /// Why.
+        /// Why it cannot be read.
         cause: String,
     },
 }
 
 impl SimilarError {
-    /// Whether the command or a file that it names is at fault, not the course or the machine.
+    /// Returns whether the error is in the user's input, as opposed to the course or the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
-            Self::Class(fault) => fault.is_usage(),
+            Self::Class(error) => error.is_usage(),
             Self::Occupied(_) | Self::NoResult { .. } => true,
             _ => false,
         }
     }
 }
 
-/// What came of a comparison.
+/// The result of comparing a class.
 #[derive(Debug)]
 pub struct Compared {
-    /// One for each exercise that was handed in.
+    /// The result for each exercise that has submissions.
     pub exercises: Vec<Similarity>,
-    /// The hand-ins that were not compared, each with the reason.
+    /// The submissions that were not compared, each with the reason.
     pub left_out: Vec<String>,
 }
 
-/// What the hand-ins of a class are compared with, besides each other.
+/// What the submissions of a class are compared with, besides each other.
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
 pub struct OtherWork {
     /// The downloads of earlier classes: folders or zips.
     pub earlier_terms: Vec<PathBuf>,
-    /// Whether the reference solution is among it.
+    /// Whether to compare with the reference solution.
     pub reference: bool,
 }
 
-/// Compares the hand-ins of each exercise with each other. Writes sources and result to a folder for each exercise
-/// in `to`.
+/// Compares the submissions of each exercise with each other. Writes sources and result to a folder
+/// for each exercise in `to`.
 ///
 /// # Errors
 ///
-/// [`SimilarError`]. What is wrong with one hand-in is in [`Compared::left_out`].
+/// [`SimilarError`]. Unreadable submissions are listed in [`Compared::left_out`] instead.
 pub fn compare(class: &Class<'_>, to: &Path) -> Result<Compared, SimilarError> {
     compare_among(class, &OtherWork::default(), to)
 }
 
-/// As [`compare`], and with `others` too. Every pair has a hand-in of `class`, which comes first.
+/// Works like [`compare`], and also compares with `others`. The first submission of every pair is
+/// from `class`.
 ///
 /// # Errors
 ///
-/// As [`compare`].
+/// The same as for [`compare`].
 pub fn compare_among(
     class: &Class<'_>,
     others: &OtherWork,
@@ -120,7 +128,7 @@ pub fn compare_among(
 ) -> Result<Compared, SimilarError> {
     let prepared = on_a_deep_stack(|| prepare(class, others, to));
     let (corpora, left_out) =
-        prepared.map_err(|fault| ClassError::Scratch(std::io::Error::other(fault)))??;
+        prepared.map_err(|error| ClassError::Scratch(std::io::Error::other(error)))??;
     let mut exercises = Vec::new();
     for corpus in corpora {
         let similarity = detector::compare(&corpus)?;
@@ -150,15 +158,17 @@ fn prepare(
     if corpora.is_empty() && class.exercises.is_empty() {
         return Err(ClassError::WhichExercise.into());
     }
+
     for path in &others.earlier_terms {
-        // This term's lists and choices are about other students.
+        // This term's rosters and rules do not apply to an earlier class.
         let earlier = Class {
             path,
             rosters: &[],
             rules: &Rules::default(),
             ..*class
         };
-        let (term, mut added) = (path.display(), 0);
+        let term = path.display();
+        let mut added = 0;
         let unread = read_class(&earlier, &exercises, &mut |exercise, owners, files| {
             let Some(corpus) = corpora.get_mut(&exercise.name) else {
                 return Ok(());
@@ -173,8 +183,11 @@ fn prepare(
             ));
         }
     }
-    for exercise in exercises.iter().filter(|_| others.reference) {
-        if let Some(corpus) = corpora.get_mut(&exercise.name) {
+
+    for exercise in &exercises {
+        if others.reference
+            && let Some(corpus) = corpora.get_mut(&exercise.name)
+        {
             let reference = exercise.reference().map_err(ClassError::from)?;
             corpus.add_other("the reference solution".to_owned(), &reference.texts())?;
         }
@@ -186,7 +199,8 @@ fn prepare(
 
 type AddSubmission<'a> = dyn FnMut(&Exercise, String, &Files) -> Result<(), SimilarError> + 'a;
 
-/// Calls `add` with each submission and the names of its students. Returns the hand-ins that cannot be read, with the reasons.
+/// Calls `add` with each submission and the names of its students. Returns the submissions that
+/// cannot be read, with the reasons.
 fn read_class(
     class: &Class<'_>,
     exercises: &[Exercise],

@@ -1,12 +1,11 @@
-//! A class that never existed: for tests, demonstrations and measurements of class grading.
+//! Generates a fictional class for tests, demonstrations and benchmarks.
 //!
-//! [`write()`] leaves what an instructor has after the due date: the platform's download of every
-//! exercise, and the file of names and ids that the platform exports. Beside them lies
-//! `expected.json` ([`Expectations`]), which says what a right grader must say about each hand-in,
-//! as far as that is certain.
+//! [`write()`] creates what an instructor has after a deadline: the platform's download and roster
+//! for each exercise. It also writes `expected.json` ([`Expectations`]), which describes the
+//! correct verdict for each submission.
 //!
-//! A seed decides everything. Each choice is drawn from the seed and the names of what it is about
-//! (`chance`), so that an exercise looks the same whichever others are written with it.
+//! The output depends only on the seed. Each choice has its own named random stream, so an
+//! exercise's download is the same whichever other exercises are generated with it.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -18,7 +17,6 @@ use serde::{Deserialize, Serialize};
 mod archive;
 mod calendar;
 mod canvas;
-mod chance;
 mod deck;
 mod download;
 mod error;
@@ -33,11 +31,12 @@ mod mistakes;
 mod moodle;
 mod names;
 mod packing;
-mod shelf;
+mod random;
 mod signature;
 mod student;
 mod text;
 mod work;
+mod writer;
 
 pub use error::SimulationError;
 pub use expected::{Answer, ExerciseExpectations, Expectations, ExpectedHandIn};
@@ -49,12 +48,12 @@ use expected::SCHEMA_VERSION;
 #[doc(hidden)]
 pub use SimulationError as SimulationFault;
 
-/// The file that says what a right grader says.
+/// The name of the file with the expected verdicts.
 pub const EXPECTED: &str = "expected.json";
-/// The most students of one class.
+/// The maximum size of a class.
 pub const MOST_STUDENTS: usize = 100_000;
 
-/// The learning platform that the hand-ins were downloaded from.
+/// The learning platform that the submissions were downloaded from.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Platform {
@@ -70,20 +69,20 @@ pub enum Platform {
 pub struct Plan {
     /// How many students it has.
     pub students: usize,
-    /// What everything is drawn from.
+    /// The seed for all random choices.
     pub seed: u64,
-    /// Where the hand-ins come from.
+    /// The platform whose download format is used.
     pub platform: Platform,
-    /// The exercises, by name or number; all that are ready if there are none.
+    /// The exercises, by name or number. If empty, all exercises are used.
     pub exercises: Vec<String>,
     /// Whether to write each download as the platform's zip too.
     pub zip: bool,
 }
 
-/// What was written.
+/// The files that were generated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Summary {
-    /// The folder of it all.
+    /// The output folder.
     pub folder: PathBuf,
     /// How many students there are.
     pub students: usize,
@@ -91,18 +90,18 @@ pub struct Summary {
     pub downloads: Vec<Download>,
 }
 
-/// The hand-ins for one exercise.
+/// The submissions for one exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Download {
     /// The exercise's package.
     pub exercise: String,
-    /// The folder of the hand-ins.
+    /// The folder of the submissions.
     pub folder: PathBuf,
-    /// The same as the platform's zip, if that was asked for.
+    /// The zipped copy of the folder, if the plan asked for one.
     pub zip: Option<PathBuf>,
-    /// The file of names and ids that the platform exports.
+    /// The path of the roster.
     pub roster: PathBuf,
-    /// How many students handed in.
+    /// How many students submitted.
     pub handed_in: usize,
     /// How many of them were late.
     pub late: usize,
@@ -142,21 +141,22 @@ impl fmt::Display for Summary {
 ///
 /// # Errors
 ///
-/// [`SimulationError::is_usage`] tells a wrong command from a fault of the course or the machine.
+/// The plan is invalid, the course cannot be read, or the folder cannot be written.
 pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, SimulationError> {
     if plan.students == 0 || plan.students > MOST_STUDENTS {
         return Err(SimulationError::Students(plan.students));
     }
     let packages = packages(course, &plan.exercises)?;
     make_empty(to)?;
+
     let students = student::class(plan.seed, plan.students);
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let threads = threads.min(packages.len());
     let written = parallel::map(threads, &packages, |package| {
         download::write(course, plan, &students, package, to)
     });
-    // The first fault, in the order of `packages`, is returned.
     let (downloads, exercises) = written.into_iter().collect::<Result<_, _>>()?;
+
     let expectations = Expectations {
         schema_version: SCHEMA_VERSION,
         seed: plan.seed,
@@ -174,7 +174,7 @@ pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, Simulat
     })
 }
 
-/// The packages of the exercises that are asked for, each once.
+/// Resolves `names` to packages, without duplicates.
 fn packages(course: &Course, names: &[String]) -> Result<Vec<String>, SimulationError> {
     let written = || course.written().into_iter().map(str::to_owned).collect();
     if names.is_empty() {
@@ -190,11 +190,11 @@ fn packages(course: &Course, names: &[String]) -> Result<Vec<String>, Simulation
     Ok(packages)
 }
 
-/// What is there may be somebody's real class: nothing is ever written over.
+/// Creates `folder`, or checks that it is empty. Existing files might belong to a real class.
 fn make_empty(folder: &Path) -> Result<(), SimulationError> {
-    let fault = |error| SimulationError::write(folder, &error);
-    std::fs::create_dir_all(folder).map_err(fault)?;
-    let mut entries = std::fs::read_dir(folder).map_err(fault)?;
+    let to_error = |error| SimulationError::write(folder, &error);
+    std::fs::create_dir_all(folder).map_err(to_error)?;
+    let mut entries = std::fs::read_dir(folder).map_err(to_error)?;
     match entries.next() {
         Some(_) => Err(SimulationError::NotEmpty(folder.to_owned())),
         None => Ok(()),

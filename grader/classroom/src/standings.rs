@@ -1,4 +1,4 @@
-//! Where everybody stands, from the gradebook and the rules alone: nothing is graded for it.
+//! Computes every student's points from the gradebook and the rules, without grading anything.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,20 +16,20 @@ use grader::score::{Outcome, Points, Verdict};
 use crate::deadlines::{Deadlines, share_extension};
 use crate::error::ClassError;
 
-/// An exercise with everybody who attempted it.
+/// The results of the whole class in one exercise.
 #[derive(Debug, Clone)]
 pub struct Standings {
     /// The exercise.
     pub exercise: Exercise,
     /// The platform's scale.
     pub scale: Scale,
-    /// Everybody with an attempt, by name.
+    /// The students with an attempt, sorted by name.
     pub entries: Vec<Entry>,
-    /// Students without an attempt who are on the last list of the class or have a correction, by name.
+    /// The students without an attempt who are on the roster or have a correction, sorted by name.
     pub absent: Vec<Absent>,
     /// The points that earlier runs gave, by student.
     pub previous: BTreeMap<StudentKey, Vec<Points>>,
-    /// Whose points are others than the last time.
+    /// The changes in points since the last run.
     pub changes: Vec<Change>,
 }
 
@@ -38,14 +38,14 @@ pub struct Standings {
 pub struct Entry {
     /// The student.
     pub student: Student,
-    /// Where they stand; its verdict is under the weights of today.
+    /// The student's result, scored with the current weights.
     pub standing: Standing,
-    /// What goes to the platform, on its scale.
+    /// The grade on the platform's scale.
     pub grade: f64,
 }
 
 impl Entry {
-    /// The same with whole verdicts, whatever [`Detail`] it was read with.
+    /// Returns a copy with the full verdicts from the gradebook.
     pub(crate) fn with_details(
         &self,
         gradebook: &Gradebook,
@@ -55,7 +55,7 @@ impl Entry {
         let mut entry = self.clone();
         for attempt in [&mut entry.standing.attempt, &mut entry.standing.latest] {
             if let Some(whole) = stored.iter().find(|one| one.number == attempt.number) {
-                attempt.verdict = of_today(exercise, &whole.verdict);
+                attempt.verdict = current_verdict(exercise, &whole.verdict);
             }
         }
         Ok(entry)
@@ -67,9 +67,9 @@ impl Entry {
 pub struct Absent {
     /// The student.
     pub student: Student,
-    /// What the instructor gave them nevertheless.
+    /// The points that the instructor has set by hand, if any.
     pub correction: Option<Correction>,
-    /// What goes to the platform, on its scale; none without a correction.
+    /// The correction's grade on the platform's scale.
     pub grade: Option<f64>,
     /// Whether the correction reaches the passing score.
     pub passed: bool,
@@ -78,14 +78,15 @@ pub struct Absent {
 /// How much of each verdict the standings hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Detail {
-    /// All of it.
+    /// The full verdict.
     Reports,
-    /// What the summary, the tables of grades and [`Reports`](crate::Reports) need: see [`Verdict::drop_details`].
+    /// What the summary, the tables of grades and [`Reports`](crate::Reports) need: see
+    /// [`Verdict::drop_details`].
     Points,
 }
 
-/// Where everybody stands in `exercises`. What it tells is kept, so that the next time only tells what
-/// has changed since.
+/// Computes the standings in `exercises`, and stores the points so that the next call can report
+/// changes.
 ///
 /// # Errors
 ///
@@ -125,7 +126,8 @@ fn with_changes(
     Ok(standings)
 }
 
-/// The standings without their changes. An exercise takes no late days from a student who is `excused` from it.
+/// Computes the standings, leaving `changes` empty. A student spends no late days on an exercise
+/// from which they are `excused`.
 fn read(
     gradebook: &Gradebook,
     rules: &Rules,
@@ -136,6 +138,8 @@ fn read(
     let mut students = gradebook.students()?;
     students.sort_by_cached_key(|student| student.person.name.to_lowercase());
     let mut deadlines = Deadlines::new(rules, &Directory::new(&students));
+
+    // Late days are spent in the order of the deadlines.
     let mut by_deadline: Vec<&Exercise> = exercises.iter().collect();
     by_deadline.sort_by_key(|exercise| deadlines.order(&exercise.name));
     let mut all = Vec::new();
@@ -155,6 +159,7 @@ fn read(
                 deadlines.take_late_days(entry.student.key, entry.standing.late_days);
             }
         }
+
         let scale = rules.scale(&exercise.name);
         let present: BTreeSet<StudentKey> = entries.iter().map(|entry| entry.student.key).collect();
         let absent = students
@@ -173,6 +178,8 @@ fn read(
             absent,
         });
     }
+
+    // Restore the caller's order.
     all.sort_by_key(|one| {
         let mut names = exercises.iter().map(|exercise| &exercise.name);
         names.position(|name| *name == one.exercise.name)
@@ -180,7 +187,7 @@ fn read(
     Ok(all)
 }
 
-/// Where everybody stands in every exercise that the gradebook knows and the course has.
+/// Computes the standings in every exercise of the course that the gradebook has records for.
 ///
 /// # Errors
 ///
@@ -193,11 +200,11 @@ pub fn all_standings(
     all_standings_with(gradebook, rules, course, Detail::Reports)
 }
 
-/// As [`all_standings`], with as much of each verdict as is needed.
+/// Works like [`all_standings`], with as much of each verdict as is needed.
 ///
 /// # Errors
 ///
-/// As [`all_standings`].
+/// The same as for [`all_standings`].
 pub fn all_standings_with(
     gradebook: &mut Gradebook,
     rules: &Rules,
@@ -210,9 +217,12 @@ pub fn all_standings_with(
     let exercises: Vec<Exercise> = known
         .map(|name| course.exercise(name))
         .collect::<Result<_, _>>()?;
-    // A fault in the scheme is reported with the final marks, and stops no grading.
+    // An invalid scheme does not stop grading. `ineffective_settings` reports it.
     let mut excused = BTreeSet::new();
-    if let Some(weighting) = rules.scheme().and_then(|it| it.resolve(course).ok()) {
+    if let Some(weighting) = rules
+        .scheme()
+        .and_then(|scheme| scheme.resolve(course).ok())
+    {
         let students = gradebook.students()?;
         let directory = Directory::new(&students);
         for excuse in &weighting.scheme.excused {
@@ -220,7 +230,7 @@ pub fn all_standings_with(
                 excused.extend(
                     weighting
                         .excused_by(excuse)
-                        .map(|it| (student.key, it.to_owned())),
+                        .map(|item| (student.key, item.to_owned())),
                 );
             }
         }
@@ -229,7 +239,7 @@ pub fn all_standings_with(
     Ok(with_changes(gradebook, standings)?)
 }
 
-/// The `standings` for the figures of the class: without the students who have [`left`](Gradebook::leavers).
+/// Removes the students who have [`left`](Gradebook::leavers), for use in class statistics.
 #[must_use]
 pub fn without_leavers<'a>(
     standings: &'a [Standings],
@@ -240,9 +250,11 @@ pub fn without_leavers<'a>(
     }
     let mut standings = standings.to_vec();
     for one in &mut standings {
-        one.entries.retain(|it| !left.contains(&it.student.key));
-        one.absent.retain(|it| !left.contains(&it.student.key));
-        one.changes.retain(|it| !left.contains(&it.student));
+        one.entries
+            .retain(|entry| !left.contains(&entry.student.key));
+        one.absent
+            .retain(|absent| !left.contains(&absent.student.key));
+        one.changes.retain(|change| !left.contains(&change.student));
     }
     Cow::Owned(standings)
 }
@@ -289,8 +301,9 @@ fn entries(
     for student in students {
         let mut own = gradebook.attempts_of(&exercise.name, student.key)?;
         for attempt in &mut own {
-            attempt.verdict = of_today(exercise, &attempt.verdict);
-            // Gradebooks of the first format know the tests of an attempt only by their names.
+            attempt.verdict = current_verdict(exercise, &attempt.verdict);
+            // Format 1 stored no digest of the tests, so the summary needs their names from the
+            // details.
             if detail == Detail::Points && attempt.tests.is_some() {
                 attempt.verdict.drop_details();
             }
@@ -300,8 +313,8 @@ fn entries(
     Ok(entries)
 }
 
-/// The verdict under today's weights. There is none if its tests were others: what today's would say is unknown until it
-/// is handed in again.
+/// Applies the current weights to a verdict. Returns `None` if the set of tests has changed since
+/// it was graded.
 pub(crate) fn rescored(exercise: &Exercise, verdict: &Verdict) -> Option<Verdict> {
     let spec = &exercise.spec;
     let rows = verdict.criteria.iter().flat_map(|row| &row.tests);
@@ -309,11 +322,13 @@ pub(crate) fn rescored(exercise: &Exercise, verdict: &Verdict) -> Option<Verdict
     (verdict.outcome != Outcome::Graded || ran == spec.tests()).then(|| scored_anew(spec, verdict))
 }
 
-/// The verdict that counts today: [`rescored`], or else as it was given.
-fn of_today(exercise: &Exercise, verdict: &Verdict) -> Verdict {
+/// Returns the [`rescored`] verdict if possible, and otherwise the stored one.
+fn current_verdict(exercise: &Exercise, verdict: &Verdict) -> Verdict {
     let mut verdict = rescored(exercise, verdict).unwrap_or_else(|| verdict.clone());
     if !exercise.has_diagnosis() {
-        verdict.findings.retain(|it| it.known_mistake().is_none());
+        verdict
+            .findings
+            .retain(|finding| finding.known_mistake().is_none());
     }
     verdict
 }

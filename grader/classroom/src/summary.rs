@@ -1,4 +1,4 @@
-//! What a run comes to, for whoever started it: a few figures, then what needs a look.
+//! Summarises a run for the instructor: a few statistics, and then everything that needs attention.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -16,17 +16,11 @@ use crate::standings::{Entry, Standings};
 use crate::tables::key;
 use crate::{reasons, settings};
 
-/// More of one kind than this are counted, not listed.
-const MOST_LISTED: usize = 20;
+/// The maximum number of lines under one heading. The rest are only counted.
+const MAX_LISTED: usize = 20;
 
-/// The end of a run, in plain text: `standings` are those of its exercises. Points may have changed in any
-/// exercise of the gradebook, as new rules hold for `all`.
-#[must_use]
-pub fn summary(run: &Run, standings: &[Standings], all: &[Standings], took: Duration) -> String {
-    summary_with_settings(run, standings, all, took, Vec::new())
-}
-
-/// Works like [`summary()`], and also lists the settings that are `ineffective`.
+/// Formats the summary of a run, including the settings that are `ineffective`. `standings` covers
+/// the run's exercises, and `all` the whole gradebook.
 #[must_use]
 pub fn summary_with_settings(
     run: &Run,
@@ -49,23 +43,28 @@ pub fn summary_with_settings(
     for one in standings {
         text += &exercise(one);
     }
-    text + "\n" + &attention(needs_a_look(run, standings, all, ineffective))
+    text + "\n" + &attention(attention_groups(run, standings, all, ineffective))
 }
 
-/// The lines that name the students who have left, if there are any.
+/// Lists the students who have left the course. The text is empty if there are none.
 ///
 /// # Errors
 ///
 /// The gradebook cannot be read.
 pub fn note_on_leavers(gradebook: &Gradebook) -> Result<String, GradebookError> {
-    let (left, mut students) = (gradebook.leavers()?, gradebook.students()?);
+    let left = gradebook.leavers()?;
+    let mut students = gradebook.students()?;
     students.retain(|student| left.contains(&student.key));
     if students.is_empty() {
         return Ok(String::new());
     }
     let group = Group {
-        what: "these students are not on the last roster, so the class statistics leave them out; their records are kept",
-        lines: students.iter().map(|it| called(&it.person)).collect(),
+        heading: "these students are not on the last roster, so the class statistics leave them \
+                  out; their records are kept",
+        lines: students
+            .iter()
+            .map(|student| display_name(&student.person))
+            .collect(),
     };
     Ok(format!("\n{}", group.text()))
 }
@@ -97,19 +96,19 @@ fn exercise(standings: &Standings) -> String {
     )
 }
 
-/// Things of one kind that somebody must look at.
+/// A heading under "Needs your attention", with its lines.
 pub(crate) struct Group {
-    pub(crate) what: &'static str,
+    pub(crate) heading: &'static str,
     pub(crate) lines: Vec<String>,
 }
 
 impl Group {
     fn text(&self) -> String {
-        let mut text = format!("  {} ({})\n", self.what, self.lines.len());
-        for one in self.lines.iter().take(MOST_LISTED) {
+        let mut text = format!("  {} ({})\n", self.heading, self.lines.len());
+        for one in self.lines.iter().take(MAX_LISTED) {
             text += &format!("    {}\n", one_line(one));
         }
-        let more = self.lines.len().saturating_sub(MOST_LISTED);
+        let more = self.lines.len().saturating_sub(MAX_LISTED);
         if more > 0 {
             text += &format!("    … and {more} more\n");
         }
@@ -117,33 +116,34 @@ impl Group {
     }
 }
 
-fn needs_a_look(
+fn attention_groups(
     run: &Run,
     standings: &[Standings],
     all: &[Standings],
     ineffective: Vec<String>,
 ) -> Vec<Group> {
     let question = |question: &Question| {
-        let who: Vec<String> = question.people.iter().map(called).collect();
+        let who: Vec<String> = question.people.iter().map(display_name).collect();
         let label = truncate(&question.label);
         match who.as_slice() {
             [] => format!("{label}: {}", question.text),
             who => format!("{label} ({}): {}", who.join(", "), question.text),
         }
     };
-    let of_both = |test: &dyn Fn(&Standings, &Entry) -> Option<String>| -> Vec<String> {
+    let list_by_exercise = |test: &dyn Fn(&Standings, &Entry) -> Option<String>| -> Vec<String> {
         let entries = standings
             .iter()
             .flat_map(|one| one.entries.iter().map(move |entry| (one, entry)));
         entries
             .filter_map(|(one, entry)| {
-                let said = test(one, entry)?;
-                let name = called(&entry.student.person);
-                Some(format!("{name}, {}: {said}", one.exercise.name))
+                let problem = test(one, entry)?;
+                let name = display_name(&entry.student.person);
+                Some(format!("{name}, {}: {problem}", one.exercise.name))
             })
             .collect()
     };
-    let of = |test: &dyn Fn(&Entry) -> Option<String>| of_both(&|_, entry| test(entry));
+    let of = |test: &dyn Fn(&Entry) -> Option<String>| list_by_exercise(&|_, entry| test(entry));
+
     let groups = [
         (
             "no verdict: the grader, the course or the machine failed",
@@ -175,9 +175,9 @@ fn needs_a_look(
         ),
         ("tests that timed out", of(&timed_out)),
         (
-            "these points come from earlier tests, because the submission is not in this download; grade the \
-             download that contains it",
-            of_both(&|one, entry| earlier_tests(run, one, entry)),
+            "these points come from earlier tests, because the submission is not in this \
+             download; grade the download that contains it",
+            list_by_exercise(&|one, entry| earlier_tests(run, one, entry)),
         ),
         ("late by an unknown time", of(&late_by_unknown)),
         (
@@ -190,12 +190,13 @@ fn needs_a_look(
         ),
         (settings::HEADING, ineffective),
         (
-            "names are hidden, so these grades cannot be written to any file; show the names on the platform, \
-             download again, and repeat the command",
+            "names are hidden, so these grades cannot be written to any file; show the names on \
+             the platform, download again, and repeat the command",
             run.hidden.clone(),
         ),
         (
-            "only the member who uploaded is graded; to grade the whole group, pass a --roster with a column `group`",
+            "only the member who uploaded is graded; to grade the whole group, pass a --roster \
+             with a column `group`",
             run.open_groups.clone(),
         ),
         ("listed several times in the roster", run.repeated.clone()),
@@ -208,13 +209,13 @@ fn needs_a_look(
     ];
     groups
         .into_iter()
-        .map(|(what, lines)| Group { what, lines })
+        .map(|(heading, lines)| Group { heading, lines })
         .filter(|group| !group.lines.is_empty())
         .collect()
 }
 
-/// A name, and what tells two people of that name apart.
-pub(crate) fn called(person: &Person) -> String {
+/// Returns a person's name, with an id to tell namesakes apart.
+pub(crate) fn display_name(person: &Person) -> String {
     let id = truncate(&key(person));
     match truncate(&person.name).as_str() {
         "" => id,
@@ -229,9 +230,9 @@ fn is_anonymous(person: &Person) -> bool {
     number.is_some_and(|number| number.text == key(person) && person.name.ends_with(&number.text))
 }
 
-/// The people without a hand-in, now and before.
+/// Lists the students who have no submission in this download or an earlier one.
 fn handed_in_nothing(run: &Run, standings: &[Standings]) -> Vec<String> {
-    // Whose the hidden ones are, only the platform knows.
+    // Any of them might own an anonymous submission.
     if !run.hidden.is_empty() {
         return Vec::new();
     }
@@ -242,7 +243,7 @@ fn handed_in_nothing(run: &Run, standings: &[Standings]) -> Vec<String> {
         .collect();
     let has_earlier = |person: &Person| person.ids.iter().any(|id| present.contains(id));
     let missing = run.missing.iter().filter(|person| !has_earlier(person));
-    missing.map(called).collect()
+    missing.map(display_name).collect()
 }
 
 fn stopped_with(entry: &Entry, outcome: Outcome) -> Option<String> {
@@ -261,10 +262,15 @@ fn timed_out(entry: &Entry) -> Option<String> {
     let tests = rows.iter().flat_map(|row| &row.tests);
     let count = tests.filter(|test| test.status == Status::TimedOut).count();
     let tests = if count == 1 { "test" } else { "tests" };
-    (count > 0).then(|| format!("{count} {tests}; the code may have an endless loop, or the machine may have been too busy"))
+    (count > 0).then(|| {
+        format!(
+            "{count} {tests}; the code may have an endless loop, or the \
+         machine may have been too busy"
+        )
+    })
 }
 
-/// Points that come from other tests than today's, and how to get comparable ones.
+/// Says how to regrade a submission whose points come from an older version of the tests.
 fn earlier_tests(run: &Run, standings: &Standings, entry: &Entry) -> Option<String> {
     let attempt = &entry.standing.attempt;
     let verdict = &attempt.verdict;
@@ -274,7 +280,7 @@ fn earlier_tests(run: &Run, standings: &Standings, entry: &Entry) -> Option<Stri
         let ran: BTreeSet<&str> = ran.map(|test| test.name.as_str()).collect();
         ran != standings.exercise.spec.tests()
     };
-    // Gradebooks of the first format know only the names of the tests.
+    // Format 1 stored no digest of the tests, so compare their names instead.
     let differ = attempt
         .tests
         .as_ref()
@@ -307,7 +313,7 @@ fn changes(standings: &[Standings]) -> Vec<String> {
         let students: BTreeMap<_, _> = students.map(|student| (student.key, student)).collect();
         for change in &one.changes {
             let student = students.get(&change.student);
-            let name = student.map_or(String::new(), |student| called(&student.person));
+            let name = student.map_or(String::new(), |student| display_name(&student.person));
             lines.push(format!(
                 "{name}, {}: {} of 100 before, now {}",
                 one.exercise.name, change.before, change.now
@@ -317,7 +323,7 @@ fn changes(standings: &[Standings]) -> Vec<String> {
     lines
 }
 
-/// A time span in two units at most.
+/// Formats a time span in at most two units.
 #[must_use]
 pub fn time(span: Duration) -> String {
     let seconds = span.as_secs();
@@ -331,7 +337,7 @@ pub fn time(span: Duration) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Group, Person, attention, called};
+    use super::{Group, Person, attention, display_name};
 
     #[test]
     fn quoted_text_is_shortened_and_escaped_but_advice_is_complete() {
@@ -340,9 +346,12 @@ mod tests {
             name: "N".repeat(9_000),
             ids: Vec::new(),
         };
-        for quoted in ["Ada\n\u{1b}[2J", &called(&person), &person.name] {
+        for quoted in ["Ada\n\u{1b}[2J", &display_name(&person), &person.name] {
             let lines = vec![format!("{quoted}: {advice}")];
-            let text = attention(vec![Group { what: "ask", lines }]);
+            let text = attention(vec![Group {
+                heading: "ask",
+                lines,
+            }]);
             assert!(text.contains(&advice), "{text}");
             assert!(text.len() < 2_200 && !text.contains('\u{1b}'), "{text}");
             assert_eq!(text.lines().count(), 3);

@@ -1,4 +1,6 @@
-//! Grades as tables: filled into what the platform gave out, and one of our own.
+//! Writes grades into a platform's worksheet, or as CSV or `JUnit` XML.
+
+mod compat;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -10,7 +12,7 @@ use grader::report::junit;
 use grader::score::{Outcome, Points, Verdict};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use platforms::grades::{self, Assignment, FillError, Filled, Flavour, Grade, Value};
+use platforms::grades::{self, Assignment, FillError, Flavour, Grade, Value};
 use platforms::note::Note;
 use platforms::person::{IdKind, Person};
 use platforms::table::{Table, TableError};
@@ -19,10 +21,12 @@ use crate::message::one_line;
 use crate::reasons;
 use crate::standings::{Absent, Entry, Standings};
 
+pub use compat::fill_grades;
+
 #[doc(hidden)]
 pub use GradesError as GradesFault;
 
-/// The ids in our own table, each in a column of its own.
+/// The id columns of the CSV table.
 pub(crate) const IDS: [(&str, IdKind); 4] = [
     ("student number", IdKind::StudentNumber),
     ("email", IdKind::Email),
@@ -30,16 +34,16 @@ pub(crate) const IDS: [(&str, IdKind); 4] = [
     ("git login", IdKind::GitLogin),
 ];
 
-/// More findings than this are for the whole report.
-const MOST_FINDINGS: usize = 3;
+/// The maximum number of findings in a comment on the platform.
+const MAX_FINDINGS: usize = 3;
 
 /// Why a platform's file cannot be filled in.
 #[derive(Debug, thiserror::Error)]
 pub enum GradesError {
-    /// It cannot be read.
+    /// The file cannot be read as a table.
     #[error(transparent)]
     Table(#[from] TableError),
-    /// It is none that grades can be filled into.
+    /// The table is not a worksheet or gradebook that accepts these grades.
     #[error("{}: {fault}", path.display())]
     Fill {
         /// The file.
@@ -47,9 +51,10 @@ pub enum GradesError {
         /// What is wrong with it.
         fault: FillError,
     },
-    /// It has room for one exercise only.
+    /// Several exercises were graded, but the file holds only one.
     #[error(
-        "{} can hold the grades of only one exercise, but {exercises} were graded; name one exercise in the command",
+        "{} can hold the grades of only one exercise, but {exercises} were graded; name one \
+         exercise in the command",
         path.display()
     )]
     SeveralExercises {
@@ -60,44 +65,22 @@ pub enum GradesError {
     },
 }
 
-/// What full marks are worth in a worksheet or gradebook as it was downloaded, if it says so.
+/// Returns the maximum grade that a platform's worksheet or gradebook states, if any.
 ///
 /// # Errors
 ///
-/// [`GradesError`]: the file takes no grades.
+/// The file cannot be read, or does not accept grades.
 pub fn maximum_in(file: &Path, column: Option<&str>) -> Result<Option<f64>, GradesError> {
     let column = column.map(Assignment::new);
-    let in_file = |fault| GradesError::Fill {
+    let in_file = |error| GradesError::Fill {
         path: file.to_owned(),
-        fault,
+        fault: error,
     };
     let table = Table::read(file)?;
     let maximum = grades::maximum(&table, column.as_ref()).map_err(in_file)?;
-    // Some faults show only when the file is filled in.
+    // Some errors appear only when the file is filled in, so do a dry run.
     grades::fill(table, column.as_ref(), &[]).map_err(in_file)?;
     Ok(maximum)
-}
-
-/// Fills the grades into a worksheet or gradebook as it was downloaded. Where the rules do not say what
-/// full marks are worth, the file does. It may replace what an instructor has entered on the platform;
-/// [`Upload`](crate::Upload) does not.
-///
-/// # Errors
-///
-/// [`GradesError`], which says what to do.
-pub fn fill_grades(
-    file: &Path,
-    column: Option<&str>,
-    standings: &[Standings],
-    rules: &Rules,
-) -> Result<Filled, GradesError> {
-    let form = GradesFile::read(file, column, standings, rules)?;
-    let grades = form.grades().map(|(_, grade)| grade);
-    let grades: Vec<Grade> = grades.filter(|grade| grade.points.is_some()).collect();
-    let filled = grades::fill(form.table.clone(), form.column.as_ref(), &grades);
-    let mut filled = filled.map_err(|fault| form.fault(fault))?;
-    filled.notes.extend(form.note_on_maximum());
-    Ok(filled)
 }
 
 /// A worksheet or gradebook as it was downloaded, with the exercise whose grades go into it.
@@ -106,7 +89,7 @@ pub(crate) struct GradesFile<'a> {
     pub(crate) table: Table,
     pub(crate) column: Option<Assignment>,
     standings: &'a Standings,
-    /// What full marks are worth in the file.
+    /// The maximum grade according to the file.
     maximum: Option<f64>,
     scale: Scale,
 }
@@ -134,24 +117,24 @@ impl<'a> GradesFile<'a> {
             scale: one.scale,
         };
         file.maximum = grades::maximum(&file.table, file.column.as_ref())
-            .map_err(|fault| file.fault(fault))?;
-        if let Some(maximum) = file
-            .maximum
-            .filter(|_| !rules.has_maximum(&one.exercise.name))
+            .map_err(|error| file.wrap_error(error))?;
+        if let Some(maximum) = file.maximum
+            && !rules.has_maximum(&one.exercise.name)
         {
             file.scale.maximum = maximum;
         }
         Ok(file)
     }
 
-    pub(crate) fn fault(&self, fault: FillError) -> GradesError {
+    pub(crate) fn wrap_error(&self, error: FillError) -> GradesError {
         GradesError::Fill {
             path: self.path.to_owned(),
-            fault,
+            fault: error,
         }
     }
 
-    /// Each student's grade; without points for a student with neither a hand-in nor a correction.
+    /// Returns each student's grade. It has no points if there is neither a submission nor a
+    /// correction.
     pub(crate) fn grades(&self) -> impl Iterator<Item = (StudentKey, Grade)> {
         let scaled = |points: Points| self.scale.of(f64::from(points));
         let grade = move |student: &Student, points: Option<Points>, comment: Option<String>| {
@@ -198,7 +181,7 @@ impl<'a> GradesFile<'a> {
     }
 }
 
-/// A few lines for the platform's own comment.
+/// Writes the short feedback for the platform's comment field.
 fn comment(entry: &Entry) -> String {
     let standing = &entry.standing;
     let verdict = &standing.latest.verdict;
@@ -225,6 +208,7 @@ fn comment(entry: &Entry) -> String {
             _ => format!("Your latest hand-in: {}", verdict.summary),
         });
     }
+
     lines.extend(
         verdict
             .broken_rules
@@ -234,6 +218,7 @@ fn comment(entry: &Entry) -> String {
     if is_from_tests {
         lines.extend(reasons::all(entry));
     }
+
     if verdict.outcome == Outcome::Graded {
         let lost = verdict
             .criteria
@@ -241,7 +226,7 @@ fn comment(entry: &Entry) -> String {
             .filter(|row| !row.points.reaches(row.max));
         lines.extend(lost.map(|row| format!("{}: {} of {}", row.name, row.points, row.max)));
     } else {
-        let findings = verdict.findings.iter().take(MOST_FINDINGS);
+        let findings = verdict.findings.iter().take(MAX_FINDINGS);
         lines.extend(findings.map(|finding| {
             let place = finding.place.as_ref();
             let place = place.map_or(String::new(), |place| format!("{place}: "));
@@ -251,8 +236,8 @@ fn comment(entry: &Entry) -> String {
     lines.join("\n")
 }
 
-/// All grades, one row for each student and exercise, also without a hand-in. Times are in UTC for programs, and as clocks
-/// in `zone` show them for people.
+/// Returns a table with a row for each student and exercise. Times are in UTC, except that the
+/// Excel flavours use `zone`.
 #[must_use]
 pub fn csv(standings: &[Standings], flavour: Flavour, zone: &TimeZone) -> Vec<u8> {
     csv_with(
@@ -264,8 +249,8 @@ pub fn csv(standings: &[Standings], flavour: Flavour, zone: &TimeZone) -> Vec<u8
     )
 }
 
-/// As [`csv()`], and a student whose hand-in has no verdict in `gradebook` is not said to have handed in nothing. Once a
-/// student has left the course, a last column says who is on the roster.
+/// Works like [`csv()`], but distinguishes ungraded submissions from missing ones. If any student
+/// has left the course, an extra column says who is on the roster.
 ///
 /// # Errors
 ///
@@ -303,6 +288,7 @@ fn csv_with(
             local.strftime("%Y-%m-%d %H:%M").to_string()
         }
     };
+
     let has_tests = standings
         .iter()
         .any(|one| one.exercise.spec.student_tests_percent.is_some());
@@ -327,6 +313,7 @@ fn csv_with(
         .chain(has_tests.then_some("own tests of 100"))
         .chain(has_leavers.then_some("on the roster"))
         .collect();
+
     let rows = standings.iter().flat_map(|one| {
         one.entries.iter().map(move |entry| {
             let tests = entry.standing.attempt.verdict.student_tests;
@@ -340,7 +327,7 @@ fn csv_with(
         })
     });
     let rows = rows.chain(absent).map(|(mut row, tests, student)| {
-        row.extend(has_tests.then(|| tests.map(|it| f64::from(it.score)).into()));
+        row.extend(has_tests.then(|| tests.map(|tests| f64::from(tests.score)).into()));
         let is_listed = if left.contains(&student) { "no" } else { "yes" };
         row.extend(has_leavers.then(|| is_listed.into()));
         row
@@ -348,8 +335,8 @@ fn csv_with(
     grades::csv(&columns, rows, flavour)
 }
 
-/// The columns that tell whose row it is.
-pub(crate) fn whose(person: &Person) -> Vec<Value> {
+/// Returns the cells with a person's name and ids.
+pub(crate) fn identity_cells(person: &Person) -> Vec<Value> {
     let ids = IDS.iter().map(|(_, kind)| person.id(*kind));
     let ids = ids.map(|id| id.map(|id| id.text.clone()).into());
     [person.name.as_str().into()]
@@ -364,7 +351,7 @@ fn absent_row(standings: &Standings, absent: &Absent, reason: Option<Ungraded>) 
         && absent.correction.is_none();
     let correction = absent.correction.as_ref();
     let points = correction.map(|correction| f64::from(correction.points));
-    let mut row = whose(&absent.student.person);
+    let mut row = identity_cells(&absent.student.person);
     row.extend::<[Value; 11]>([
         standings.exercise.name.as_str().into(),
         absent.grade.into(),
@@ -377,7 +364,9 @@ fn absent_row(standings: &Standings, absent: &Absent, reason: Option<Ungraded>) 
         0.0.into(),
         Value::Nothing,
         Value::Nothing,
-        correction.map(|it| it.reason.clone()).into(),
+        correction
+            .map(|correction| correction.reason.clone())
+            .into(),
         Value::Nothing,
     ]);
     row
@@ -386,7 +375,7 @@ fn absent_row(standings: &Standings, absent: &Absent, reason: Option<Ungraded>) 
 fn row(standings: &Standings, entry: &Entry, time: &dyn Fn(Timestamp) -> String) -> Vec<Value> {
     let standing = &entry.standing;
     let verdict = &standing.attempt.verdict;
-    let mut row = whose(&entry.student.person);
+    let mut row = identity_cells(&entry.student.person);
     let late = match standing.lateness {
         Lateness::TimeUnknown => Some("time unknown".to_owned()),
         _ => reasons::lateness(entry),
@@ -404,20 +393,20 @@ fn row(standings: &Standings, entry: &Entry, time: &dyn Fn(Timestamp) -> String)
         standing
             .correction
             .as_ref()
-            .map(|it| it.reason.clone())
+            .map(|correction| correction.reason.clone())
             .into(),
         verdict.submission.as_str().into(),
     ]);
     row
 }
 
-/// The outcome as reports have it.
+/// Returns the outcome's name in JSON reports.
 fn word(verdict: &Verdict) -> String {
     let word = serde_json::to_value(verdict.outcome).expect("an outcome is a word");
     word.as_str().unwrap_or_default().to_owned()
 }
 
-/// Everybody's tests as `JUnit` XML.
+/// Returns all students' test results as `JUnit` XML.
 #[must_use]
 pub fn junit(standings: &[Standings]) -> String {
     let entries = standings.iter().flat_map(|one| &one.entries);
@@ -427,7 +416,7 @@ pub fn junit(standings: &[Standings]) -> String {
     junit::of_class(keyed.iter().map(|(key, verdict)| (key.as_str(), *verdict)))
 }
 
-/// What a person is told apart by in files: the best id that is known.
+/// Returns the best id for identifying a person in output files, or their name if they have no id.
 #[must_use]
 pub fn key(person: &Person) -> String {
     let best = person.ids.iter().min_by_key(|id| id.kind);

@@ -1,4 +1,4 @@
-//! The final marks of a class, from the gradebook, the scheme in the rules, and the tables that it names.
+//! Computes the final marks of a class from the gradebook, the marking scheme and external results.
 
 mod canvas;
 mod columns;
@@ -29,12 +29,12 @@ use crate::deadlines::unmatched_extensions;
 use crate::error::ClassError;
 use crate::people;
 use crate::settings::ineffective_settings;
-use crate::summary::called;
+use crate::summary::display_name;
 
 #[doc(hidden)]
 pub use TermError as TermFault;
 
-/// Why there are no marks.
+/// An error that prevents computing any marks.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum TermError {
@@ -44,10 +44,10 @@ pub enum TermError {
     /// A table of results cannot be read.
     #[error(transparent)]
     Scores(#[from] ScoresError),
-    /// A platform's file is no table.
+    /// A platform's file cannot be read as a table.
     #[error(transparent)]
     Table(#[from] TableError),
-    /// A file says something that cannot hold.
+    /// A file has invalid contents.
     #[error("{}: {fault}", path.display())]
     Input {
         /// The file.
@@ -58,16 +58,16 @@ pub enum TermError {
 }
 
 impl From<GradebookError> for TermError {
-    fn from(fault: GradebookError) -> Self {
-        Self::Class(fault.into())
+    fn from(error: GradebookError) -> Self {
+        Self::Class(error.into())
     }
 }
 
 impl TermError {
-    fn input(path: &Path, fault: impl Into<String>) -> Self {
+    fn input(path: &Path, error: impl Into<String>) -> Self {
         Self::Input {
             path: path.to_owned(),
-            fault: fault.into(),
+            fault: error.into(),
         }
     }
 }
@@ -76,27 +76,26 @@ impl TermError {
 #[derive(Debug)]
 pub struct Term<'a> {
     weighting: Weighting<'a>,
-    /// By name.
+    /// The students' rows, sorted by name.
     rows: Vec<Row>,
     notes: Notes,
 }
 
-/// One student's line.
 #[derive(Debug)]
 struct Row {
     student: Student,
-    /// By the item's name.
+    /// The student's result for each item's name.
     cells: BTreeMap<String, Cell>,
     mark: Mark,
 }
 
-/// What one student has in one item.
+/// One student's result in one exercise or column.
 #[derive(Debug, Clone)]
 struct Cell {
     score: Score,
-    /// The points of a column as its file has them; those of an exercise are its percentage.
+    /// The raw points from a column's file. Exercises have only a percentage.
     points: Option<Exact>,
-    /// What the explanation adds, such as a late penalty.
+    /// Notes for the student's explanation, such as a late penalty.
     remarks: Vec<String>,
 }
 
@@ -110,7 +109,7 @@ impl From<Score> for Cell {
     }
 }
 
-/// What the instructor should look at, most urgent first.
+/// The headings under "Needs your attention", most urgent first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Topic {
     NotGraded,
@@ -150,9 +149,9 @@ impl Notes {
     }
 }
 
-/// What the cells of an item are made from.
+/// The inputs that exercises and columns share.
 struct Sources<'a> {
-    /// All students of the gradebook, by name; those who have left too.
+    /// All students, including those who have left, sorted by name.
     students: &'a [Student],
     excused: &'a BTreeSet<(StudentKey, &'a str)>,
     rules: &'a Rules,
@@ -170,8 +169,9 @@ impl Sources<'_> {
 }
 
 impl<'a> Term<'a> {
-    /// Computes the marks by `rules`, which were read from `rules_path`. Without `rosters`, the class is that of the last
-    /// list which the gradebook has seen. Nothing is graded, and the rosters are stored only if all input is accepted.
+    /// Computes the marks according to `rules`, which were read from `rules_path`. Without
+    /// `rosters`, it uses the gradebook's latest roster. Nothing is graded, and the rosters are
+    /// stored only if all input is accepted.
     ///
     /// # Errors
     ///
@@ -197,28 +197,31 @@ impl<'a> Term<'a> {
         rules_path: &Path,
         rosters: &[Roster],
     ) -> Result<Self, TermError> {
-        let in_rules = |fault: String| TermError::input(rules_path, fault);
+        let in_rules = |error: String| TermError::input(rules_path, error);
         let scheme = rules
             .scheme()
             .ok_or_else(|| in_rules(NO_SCHEME.to_owned()))?;
         let weighting = scheme.resolve(course).map_err(in_rules)?;
         crate::order::check_names(rules, course)?;
+
+        // Work out who is in the class, and what they are excused from.
         let mut students = gradebook.students()?;
         students.sort_by_cached_key(|student| student.person.name.to_lowercase());
         let left = gradebook.leavers()?;
         if students
             .iter()
-            .any(|it| !it.is_listed && it.is_named() && !left.contains(&it.key))
+            .any(|student| !student.is_listed && student.is_named() && !left.contains(&student.key))
         {
-            let fault = "the last roster hides the students' names; use --roster to pass a roster that shows them";
-            return Err(TermError::input(gradebook.path(), fault));
+            let error = "the last roster hides the students' names; use --roster to pass a \
+                         roster that shows them";
+            return Err(TermError::input(gradebook.path(), error));
         }
         let directory = Directory::new(&students);
         let mut excused = BTreeSet::new();
         for excuse in &scheme.excused {
             let student = directory.find(&excuse.student);
             let key = student
-                .map_err(|fault| in_rules(format!("[[final.excused]]: {fault}")))?
+                .map_err(|error| in_rules(format!("[[final.excused]]: {error}")))?
                 .key;
             excused.extend(weighting.excused_by(excuse).map(|item| (key, item)));
         }
@@ -228,9 +231,10 @@ impl<'a> Term<'a> {
             rules,
             rules_path,
         };
+
         let mut notes = Notes::default();
         let mut columns = BTreeMap::new();
-        // The tables come first: a wrong one is refused before all attempts are read.
+        // Read the tables first, so that a bad one is rejected before the slow reading of attempts.
         let mut tables = Tables::new(&sources);
         for group in &weighting.groups {
             for item in &group.items {
@@ -248,10 +252,12 @@ impl<'a> Term<'a> {
         for line in ineffective_settings(gradebook, rules, course)? {
             notes.add(Topic::IneffectiveSettings, line);
         }
+
+        // Compute each student's mark.
         let mut rows = Vec::new();
         for student in &students {
             if !student.is_listed {
-                notes.add(Topic::Left, called(&student.person));
+                notes.add(Topic::Left, display_name(&student.person));
                 continue;
             }
             let own = columns
@@ -285,29 +291,36 @@ impl<'a> Term<'a> {
     }
 }
 
-const NO_SCHEME: &str = "there is no scheme for the final mark. To use the scheme of a course plan, add these two \
-     lines:\n\n[[final.groups]]\nplan = \"6-weeks\"";
+const NO_SCHEME: &str = "there is no scheme for the final mark. To use the scheme of a course \
+                         plan, add these two lines:\n\n[[final.groups]]\nplan = \"6-weeks\"";
 
 impl Row {
     /// The mark for the platform, if it is lower than the student's own.
     fn lowered_mark(&self) -> Option<&Exact> {
         let mark = self.mark.for_platform.as_ref();
-        mark.filter(|_| self.mark.for_platform != self.mark.rounded)
+        if mark == self.mark.rounded.as_ref() {
+            None
+        } else {
+            mark
+        }
     }
 
     fn add_notes(&self, weighting: &Weighting<'_>, notes: &mut Notes) {
-        let name = called(&self.student.person);
+        let name = display_name(&self.student.person);
         let mut missing = Vec::new();
         let mut failed = Vec::new();
         for (group, result) in weighting.groups.iter().zip(&self.mark.groups) {
-            let items = group.items.iter().enumerate().filter(|_| !group.is_bonus);
-            let kept = items.filter(|(place, _)| !result.dropped.contains(place));
-            let kept = kept.map(|(_, item)| item.name.as_str());
-            missing.extend(kept.filter(|item| self.cells[*item].score == Score::Missing));
+            for (index, item) in group.items.iter().enumerate() {
+                let counts = !group.is_bonus && !result.dropped.contains(&index);
+                if counts && self.cells[&item.name].score == Score::Missing {
+                    missing.push(item.name.as_str());
+                }
+            }
             if result.is_failed {
                 failed.push(group.name.as_str());
             }
         }
+
         if !failed.is_empty() {
             let lowered = self
                 .lowered_mark()
@@ -332,7 +345,7 @@ impl Row {
     }
 }
 
-/// Reads the `rosters`, and makes them the last list of the class if there are any.
+/// Reads the `rosters` and, if there are any, stores them as the class's latest roster.
 fn enter_rosters(
     gradebook: &mut Gradebook,
     rules: &Rules,
@@ -343,12 +356,12 @@ fn enter_rosters(
     let Some(roster) = people::merge(lists.clone()) else {
         return Ok(lists);
     };
-    let people: Vec<Person> = roster.people.into_iter().map(|it| it.person).collect();
+    let people: Vec<Person> = roster.people.into_iter().map(|row| row.person).collect();
     let entered = gradebook.enter(&[], Some(&people), contradiction)?;
     match entered.unclear.first() {
         Some((person, why)) => Err(TermError::input(
             &rosters[0],
-            format!("{}: {why}", called(person)),
+            format!("{}: {why}", display_name(person)),
         )),
         None => Ok(lists),
     }

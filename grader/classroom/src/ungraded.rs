@@ -1,12 +1,13 @@
-//! Tells students whose hand-in got no verdict from those who handed in nothing.
+//! Distinguishes students whose work was not graded from those who submitted nothing.
 
 use platforms::download::LeftAside;
 use platforms::person::IdKind;
 use platforms::roster::Enrolled;
 
-/// Whether Moodle's download has something of this student that is not graded, such as a draft or text typed into the page.
+/// Returns whether Moodle's download has ungraded work by this student, such as a draft or online
+/// text.
 pub(crate) fn has_work_left_aside(student: &Enrolled, left_aside: &[LeftAside]) -> bool {
-    // Moodle drops some signs from the names of folders.
+    // Moodle strips some punctuation from folder names.
     let letters =
         |text: &str| -> String { text.chars().filter(|char| char.is_alphanumeric()).collect() };
     let number = student.person.id(IdKind::MoodleParticipant);

@@ -1,4 +1,4 @@
-//! The grades in a platform's file, without replacing what an instructor has entered there.
+//! Fills grades into a platform's file without overwriting what an instructor entered there.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,9 +17,9 @@ use crate::tables::{GradesError, GradesFile};
 /// The students whose grades and comments on the platform are replaced, whatever they are.
 #[derive(Debug, Clone)]
 pub enum Overwrite {
-    /// These.
+    /// Only these students.
     Students(BTreeSet<StudentKey>),
-    /// All of them.
+    /// Every student.
     All,
 }
 
@@ -32,7 +32,7 @@ impl Overwrite {
     }
 }
 
-/// When `file` was downloaded.
+/// Returns when `file` was downloaded, judging by its modification time.
 pub(crate) fn saved_at(file: &Path) -> Timestamp {
     let time = file.metadata().and_then(|file| file.modified()).ok();
     let time = time.and_then(|time| Timestamp::try_from(time).ok());
@@ -47,13 +47,14 @@ pub struct Upload {
     pub filled: Filled,
     /// The platform's name.
     pub platform: &'static str,
-    /// The grades that stay on the platform in place of the gradebook's, on its scale.
+    /// The grades that were entered on the platform and are left unchanged.
     kept: BTreeMap<StudentKey, f64>,
 }
 
 impl Upload {
-    /// As [`fill_grades`](crate::tables::fill_grades), but only what `records` has is replaced. What is written is added to
-    /// them; store them in the gradebook before the file is written.
+    /// Fills in the grades, replacing only values that `records` shows to be ours. The new values
+    /// are added to `records`, which the caller must store in the gradebook before writing the
+    /// file.
     ///
     /// # Errors
     ///
@@ -70,8 +71,9 @@ impl Upload {
         let (students, grades): (Vec<StudentKey>, Vec<Grade>) = form.grades().unzip();
         let is_overwritten = |index: usize| overwrite.includes(students[index]);
         let saved_at = saved_at(file);
-        let (table, column) = (form.table.clone(), form.column.as_ref());
-        // The students with a hand-in come first, in this order.
+        let table = form.table.clone();
+        let column = form.column.as_ref();
+        // `grades` starts with the entries in this same order.
         let entries = standings.iter().flat_map(|one| &one.entries);
         let timings: Vec<Timing> = entries.map(|entry| timing(&entry.standing)).collect();
         let updated = grades::update_timed(
@@ -83,7 +85,7 @@ impl Upload {
             &is_overwritten,
             records,
         );
-        let mut updated = updated.map_err(|fault| form.fault(fault))?;
+        let mut updated = updated.map_err(|error| form.wrap_error(error))?;
         updated.filled.notes.extend(form.note_on_maximum());
         let kept = updated
             .kept
@@ -96,8 +98,8 @@ impl Upload {
         })
     }
 
-    /// The `standings` that this was made from, as the platform will show them: a grade that stays there counts like a
-    /// correction. Feedback that is written from these agrees with the platform.
+    /// Returns the `standings` with each grade that was kept on the platform applied as a
+    /// correction, so that feedback agrees with the platform.
     #[must_use]
     pub fn shown<'a>(&self, standings: &'a [Standings]) -> Cow<'a, [Standings]> {
         if self.kept.is_empty() {
@@ -105,7 +107,8 @@ impl Upload {
         }
         let mut standings = standings.to_vec();
         for one in &mut standings {
-            let (maximum, passing_score) = (one.scale.maximum, one.exercise.spec.passing_score);
+            let maximum = one.scale.maximum;
+            let passing_score = one.exercise.spec.passing_score;
             let kept = |student: StudentKey| {
                 let grade = *self.kept.get(&student)?;
                 let correction = Correction {
@@ -117,7 +120,8 @@ impl Upload {
             };
             for entry in &mut one.entries {
                 if let Some((grade, passed, correction)) = kept(entry.student.key) {
-                    (entry.grade, entry.standing.passed) = (grade, passed);
+                    entry.grade = grade;
+                    entry.standing.passed = passed;
                     entry.standing.points = correction.points;
                     entry.standing.correction = Some(correction);
                 }
@@ -128,8 +132,9 @@ impl Upload {
                 .filter(|absent| absent.correction.is_some())
             {
                 if let Some((grade, passed, correction)) = kept(absent.student.key) {
-                    (absent.grade, absent.passed, absent.correction) =
-                        (Some(grade), passed, Some(correction));
+                    absent.grade = Some(grade);
+                    absent.passed = passed;
+                    absent.correction = Some(correction);
                 }
             }
         }
@@ -137,7 +142,7 @@ impl Upload {
     }
 }
 
-/// The platform judges the latest hand-in by its own deadline, whichever attempt counts here.
+/// The platform judges the latest submission by its own deadline, whichever attempt counts here.
 fn timing(standing: &Standing) -> Timing {
     let is_penalized = match standing.lateness {
         Lateness::Late(_, cost) => cost > Points::ZERO && standing.correction.is_none(),

@@ -1,4 +1,4 @@
-//! One worker: takes hand-ins and gives verdicts, from the gradebook where the same was graded before.
+//! Grades one upload at a time, and reuses the gradebook's cached results.
 
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -17,35 +17,35 @@ use grader::verify::{self, TestsGrader};
 use platforms::download::HandIn;
 
 use crate::in_flight::InFlight;
-use crate::opened::{Opened, told};
+use crate::opened::{Opened, replace_path};
 use crate::order::Order;
 use crate::sandbox::Sandbox;
 
 const BUG: &str =
     "the grader failed on this submission because of a bug in the grader; please report it";
 
-/// What all workers share.
-pub(crate) struct Bench<'a> {
+/// The state that all workers share.
+pub(crate) struct Context<'a> {
     pub(crate) order: &'a Order<'a>,
     pub(crate) sandbox: &'a dyn Sandbox,
-    /// The exercises that may be in a hand-in.
+    /// The exercises that may be in a submission.
     pub(crate) exercises: &'a [Exercise],
     pub(crate) gradebook: &'a Mutex<Gradebook>,
     pub(crate) in_flight: InFlight,
     pub(crate) provenance: Provenance,
-    /// Where hand-ins are put together that do not lie on the disk as one.
+    /// The folder into which uploads are unpacked.
     pub(crate) scratch: &'a Path,
 }
 
-/// What came of one hand-in.
+/// The result of grading one upload.
 #[derive(Debug, Default)]
 pub(crate) struct Examined {
     pub(crate) verdicts: Vec<HandedIn>,
     /// How many of these were compiled and run now.
     pub(crate) ran: usize,
-    /// How many were in the gradebook.
+    /// How many verdicts came from the cache.
     pub(crate) known: usize,
-    /// What only the instructor can answer, one line or more each.
+    /// Problems that need the instructor's decision.
     pub(crate) questions: Vec<String>,
     /// The exercises that have no stored result and may not run here.
     pub(crate) refused: Vec<String>,
@@ -53,79 +53,79 @@ pub(crate) struct Examined {
 
 /// Where a verdict comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Way {
-    /// The gradebook had it.
+enum Origin {
+    /// The gradebook had a cached result.
     Known,
-    /// The sources were compiled and run, as far as they came.
+    /// The sources were graded in this run.
     Ran,
     /// There was nothing to compile.
     Stopped,
 }
 
 pub(crate) struct Worker<'a> {
-    bench: &'a Bench<'a>,
+    context: &'a Context<'a>,
     examiner: Examiner<'a>,
     diagnoser: Diagnoser<'a>,
-    /// By exercise, for those whose spec has the students' own tests graded; or why there is none.
+    /// The grader for students' own tests, or the error from creating it, by exercise.
     tests_graders: BTreeMap<String, Result<TestsGrader, String>>,
 }
 
 impl<'a> Worker<'a> {
-    pub(crate) fn new(bench: &'a Bench<'a>) -> Self {
-        let mut options = bench.order.options.clone();
-        // The workers are as many as there are jobs.
+    pub(crate) fn new(context: &'a Context<'a>) -> Self {
+        let mut options = context.order.options.clone();
+        // There is already one worker for each job.
         options.jobs = 1;
-        let diagnoser = Diagnoser::new(bench.order.course, options.clone());
-        let examiner = Examiner::new(bench.order.course, options).with_limit(bench.order.limit);
+        let diagnoser = Diagnoser::new(context.order.course, options.clone());
+        let examiner = Examiner::new(context.order.course, options).with_limit(context.order.limit);
         Self {
-            bench,
+            context,
             examiner,
             diagnoser,
             tests_graders: BTreeMap::new(),
         }
     }
 
-    /// Grades every exercise in a hand-in. Only the gradebook can fail; whatever else goes wrong is a
-    /// verdict or a question.
+    /// Grades every exercise in an upload. Only the gradebook's errors are returned; any other
+    /// problem becomes a verdict or a question.
     pub(crate) fn examine(&mut self, hand_in: &HandIn) -> Result<Examined, GradebookError> {
         let mut examined = Examined::default();
-        let bench = self.bench;
+        let context = self.context;
         let mut opened = Opened::new(
-            &bench.order.as_class(),
-            bench.exercises,
+            &context.order.as_class(),
+            context.exercises,
             hand_in,
-            bench.scratch,
+            context.scratch,
         );
         examined.questions = std::mem::take(&mut opened.questions);
         examined.verdicts.reserve_exact(opened.submissions.len());
         for (exercise, submission) in std::mem::take(&mut opened.submissions) {
             let test_files = opened.test_files.get(&exercise.name);
-            let Some((one, way)) =
-                self.one(hand_in, exercise, &opened.path, submission, test_files)?
+            let Some((one, origin)) =
+                self.examine_exercise(hand_in, exercise, &opened.path, submission, test_files)?
             else {
                 examined.refused.push(exercise.name.clone());
                 continue;
             };
-            examined.ran += usize::from(way == Way::Ran);
-            examined.known += usize::from(way == Way::Known);
+            examined.ran += usize::from(origin == Origin::Ran);
+            examined.known += usize::from(origin == Origin::Known);
             examined.verdicts.push(one);
         }
         Ok(examined)
     }
 
-    /// The verdict on one exercise, and where it comes from. None if the sandbox does not permit it.
-    fn one(
+    /// Grades one exercise. Returns `None` if the sandbox does not permit it.
+    fn examine_exercise(
         &mut self,
         hand_in: &HandIn,
         exercise: &Exercise,
         path: &Path,
         submission: Result<Submission, SubmissionError>,
         test_files: Option<&Files>,
-    ) -> Result<Option<(HandedIn, Way)>, GradebookError> {
-        let (content, fingerprint, mut verdict, way) = match submission {
+    ) -> Result<Option<(HandedIn, Origin)>, GradebookError> {
+        let (content, fingerprint, mut verdict, origin) = match submission {
             Ok(read) => {
-                let Some((fingerprint, mut verdict, way)) =
-                    self.known_or_graded(exercise, path, &hand_in.label, &read, test_files)?
+                let Some((fingerprint, mut verdict, origin)) =
+                    self.look_up_or_grade(exercise, path, &hand_in.label, &read, test_files)?
                 else {
                     return Ok(None);
                 };
@@ -135,24 +135,27 @@ impl<'a> Worker<'a> {
                     digest_of(test_files.unwrap_or(&read.files)),
                     fingerprint,
                     verdict,
-                    way,
+                    origin,
                 )
             }
-            // What cannot be read is known by what is wrong with it.
-            Err(fault) => {
-                let why = told(&fault.to_string(), path, &hand_in.label);
+            // An unreadable submission has no files to hash, so its error message identifies it.
+            Err(error) => {
+                let why = replace_path(&error.to_string(), path, &hand_in.label);
                 let content = digest_of(&Files::from([(exercise.name.clone(), why)]));
-                let verdict = self.graded(exercise, path, Err(fault));
-                (content.clone(), content, verdict, Way::Stopped)
+                let verdict = self.run_examiner(exercise, path, Err(error));
+                (content.clone(), content, verdict, Origin::Stopped)
             }
         };
+
         relabel(&mut verdict, path, &hand_in.label);
         if !verdict.outcome.is_our_fault() {
-            if way == Way::Stopped {
+            if origin == Origin::Stopped {
                 self.gradebook().keep_result(&fingerprint, &verdict)?;
             }
-            // The gradebook has the whole verdict now, and never replaces it.
-            (verdict.criteria, verdict.broken_rules, verdict.findings) = Default::default();
+            // The gradebook has the full verdict by now, so free the memory of its details.
+            verdict.criteria = Vec::new();
+            verdict.broken_rules = Vec::new();
+            verdict.findings = Vec::new();
         }
         let one = HandedIn {
             exercise: exercise.name.clone(),
@@ -165,38 +168,40 @@ impl<'a> Worker<'a> {
             group: group(hand_in),
             verdict,
         };
-        Ok(Some((one, way)))
+        Ok(Some((one, origin)))
     }
 
-    /// What the gradebook knows of these sources, or what the tests say now; with the fingerprint that it
-    /// is kept under, and where it comes from. None if they would have to run, and may not.
-    fn known_or_graded(
+    /// Looks up or computes the verdict for these sources, and returns it with its fingerprint and
+    /// origin. Returns `None` if it is not cached and the sandbox does not permit running the code.
+    fn look_up_or_grade(
         &mut self,
         exercise: &Exercise,
         path: &Path,
         label: &str,
         read: &Submission,
         test_files: Option<&Files>,
-    ) -> Result<Option<(String, Verdict, Way)>, GradebookError> {
-        let may_run = self.bench.sandbox.permits(exercise);
+    ) -> Result<Option<(String, Verdict, Origin)>, GradebookError> {
+        let may_run = self.context.sandbox.permits(exercise);
         // A fingerprint needs the exercise's libraries, which can take minutes to build.
         if !may_run && !self.gradebook().has_results(&exercise.name)? {
             return Ok(None);
         }
-        // Also before a stored result is taken: an earlier release may have got it from a faulty test.
+        // Check the overlay even for a cached result, which an earlier release may have got from a
+        // broken test.
         let is_faulty = may_run && self.examiner.has_faulty_overlay(exercise);
         let fingerprint = self.examiner.fingerprint(exercise, &read.files);
-        let Some(mut fingerprint) = fingerprint.filter(|_| !is_faulty) else {
-            // The exercise itself is at fault: the verdict says so, and is not kept.
-            let submission = match may_run {
-                true => Ok(read.clone()),
-                false => Err(SubmissionError::Unreadable {
+        let (Some(mut fingerprint), false) = (fingerprint, is_faulty) else {
+            // The exercise itself is broken. The verdict reports that, and is not cached.
+            let submission = if may_run {
+                Ok(read.clone())
+            } else {
+                Err(SubmissionError::Unreadable {
                     path: path.to_owned(),
                     fault: "the exercise's files cannot be read".to_owned(),
-                }),
+                })
             };
-            let verdict = self.graded(exercise, path, submission);
-            return Ok(Some((String::new(), verdict, Way::Stopped)));
+            let verdict = self.run_examiner(exercise, path, submission);
+            return Ok(Some((String::new(), verdict, Origin::Stopped)));
         };
         if let Some(files) = test_files {
             let mutants = self.tests_grader(exercise).map(TestsGrader::fingerprint);
@@ -206,19 +211,25 @@ impl<'a> Worker<'a> {
                 mutants.unwrap_or_default()
             );
         }
-        let _turn = self.bench.in_flight.take(&fingerprint);
+
+        // Wait for any worker that is grading identical sources, and then try the cache.
+        let _turn = self.context.in_flight.take(&fingerprint);
         let within_limit = self.within_limit(&fingerprint);
         for fingerprint in [&fingerprint, &within_limit] {
             if let Some(known) = self.gradebook().result(fingerprint)? {
-                return Ok(Some((fingerprint.clone(), known, Way::Known)));
+                return Ok(Some((fingerprint.clone(), known, Origin::Known)));
             }
         }
         if !may_run {
             return Ok(None);
         }
-        self.bench.sandbox.before_running();
-        let mut verdict = self.graded(exercise, path, Ok(read.clone()));
-        if let Some(files) = test_files.filter(|_| verdict.outcome == Outcome::Graded) {
+
+        // Grade the sources, and cache the verdict.
+        self.context.sandbox.before_running();
+        let mut verdict = self.run_examiner(exercise, path, Ok(read.clone()));
+        if let Some(files) = test_files
+            && verdict.outcome == Outcome::Graded
+        {
             let grader = self.tests_grader(exercise);
             let score = catch_unwind(AssertUnwindSafe(|| grader?.score(files)));
             let score = score.unwrap_or_else(|_| Err(BUG.to_owned()));
@@ -235,11 +246,11 @@ impl<'a> Worker<'a> {
         if !verdict.outcome.is_our_fault() {
             self.gradebook().keep_result(&fingerprint, &verdict)?;
         }
-        Ok(Some((fingerprint, verdict, Way::Ran)))
+        Ok(Some((fingerprint, verdict, Origin::Ran)))
     }
 
     fn tests_grader(&mut self, exercise: &Exercise) -> Result<&TestsGrader, String> {
-        let order = self.bench.order;
+        let order = self.context.order;
         let grader = self
             .tests_graders
             .entry(exercise.name.clone())
@@ -253,14 +264,15 @@ impl<'a> Worker<'a> {
         grader.as_ref().map_err(String::clone)
     }
 
-    /// What a result is kept under that could be another one with more time.
+    /// Returns the cache key for a result that the time limit cut short, and that is valid only for
+    /// that limit.
     fn within_limit(&self, fingerprint: &str) -> String {
-        let limit = self.bench.order.limit.unwrap_or_default();
+        let limit = self.context.order.limit.unwrap_or_default();
         format!("{fingerprint} within {} s", limit.as_secs())
     }
 
-    /// A panic is a bug of ours, and costs this verdict only.
-    fn graded(
+    /// Runs the examiner. If a bug makes it panic, only this verdict is lost.
+    fn run_examiner(
         &mut self,
         exercise: &Exercise,
         path: &Path,
@@ -272,15 +284,17 @@ impl<'a> Worker<'a> {
             examiner.0.examine(exercise, path, submission)
         });
         let mut verdict = graded.unwrap_or_else(|_| {
-            let fault = SubmissionError::Unreadable {
+            let error = SubmissionError::Unreadable {
                 path: path.to_owned(),
                 fault: BUG.to_owned(),
             };
-            self.examiner.examine(exercise, path, Err(fault))
+            self.examiner.examine(exercise, path, Err(error))
         });
-        let mut provenance = self.bench.provenance.clone();
-        if let (Some(folder), None) = (exercise.overlay_origin(), self.bench.order.course.overlay())
-        {
+        let mut provenance = self.context.provenance.clone();
+        if let (Some(folder), None) = (
+            exercise.overlay_origin(),
+            self.context.order.course.overlay(),
+        ) {
             provenance.course += &format!(", the tests and specs in {}", folder.display());
         }
         verdict.provenance = Some(provenance);
@@ -288,29 +302,30 @@ impl<'a> Worker<'a> {
     }
 
     fn gradebook(&self) -> MutexGuard<'a, Gradebook> {
-        // Each step in the gradebook is whole, whoever panicked beside it.
-        self.bench
+        // Writes are transactional, so the gradebook is consistent even if another worker panicked.
+        self.context
             .gradebook
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// The group that handed in together; one that the list does not name has the name of its hand-in.
+/// Returns the name of a group submission's group. A group without a name uses the submission's
+/// label.
 fn group(hand_in: &HandIn) -> Option<String> {
     let unnamed = || (hand_in.members.len() > 1).then(|| hand_in.label.clone());
     hand_in.group.clone().or_else(unnamed)
 }
 
-/// Whether tests ended because the time for all of them was over.
+/// Returns whether the submission's overall time limit stopped any test.
 fn is_cut_short(verdict: &Verdict) -> bool {
     let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     tests.any(|test| test.shortened == Some(ShortenedBecause::TimeIsUp))
 }
 
-/// Names places as the instructor sees them in the download, not where they were unpacked.
+/// Replaces the temporary paths in a verdict with the submission's name in the download.
 fn relabel(verdict: &mut Verdict, path: &Path, label: &str) {
-    let relabelled = |text: &str| told(text, path, label);
+    let relabelled = |text: &str| replace_path(text, path, label);
     verdict.submission = label.to_owned();
     for finding in &mut verdict.findings {
         finding.message = relabelled(&finding.message);

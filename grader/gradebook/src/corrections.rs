@@ -1,4 +1,4 @@
-//! What an instructor decided against the tests.
+//! Stores the points with which an instructor overrides the tests.
 
 use std::collections::BTreeMap;
 
@@ -10,19 +10,19 @@ use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 
-/// Points that an instructor gave, with the reason. They stand until somebody withdraws them.
+/// Points that an instructor has set by hand. They apply until they are withdrawn.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Correction {
-    /// The points, of 100. They are final: nothing is taken off for being late.
+    /// The points out of 100. No late penalty is deducted from them.
     pub points: Points,
-    /// Why.
+    /// The reason, which the student sees in their feedback.
     pub reason: String,
-    /// When.
+    /// When the correction was made.
     pub made_at: Timestamp,
 }
 
 impl Gradebook {
-    /// Gives `student` these points for `exercise`, whatever the tests say now or later.
+    /// Sets the student's points for `exercise`, overriding all present and future test results.
     ///
     /// # Errors
     ///
@@ -33,8 +33,8 @@ impl Gradebook {
         exercise: &str,
         correction: &Correction,
     ) -> Result<(), GradebookError> {
-        self.in_one_step(|step| {
-            step.execute(
+        self.transaction(|tx| {
+            tx.execute(
                 "INSERT OR REPLACE INTO correction (student, exercise, points, reason, made_at) \
                  VALUES (?, ?, ?, ?, ?)",
                 params![
@@ -49,7 +49,7 @@ impl Gradebook {
         Ok(())
     }
 
-    /// Takes a correction back: the tests count again. Says whether there was one.
+    /// Removes a correction so that the tests count again. Returns whether there was one.
     ///
     /// # Errors
     ///
@@ -59,8 +59,8 @@ impl Gradebook {
         student: StudentKey,
         exercise: &str,
     ) -> Result<bool, GradebookError> {
-        let removed = self.in_one_step(|step| {
-            step.execute(
+        let removed = self.transaction(|tx| {
+            tx.execute(
                 "DELETE FROM correction WHERE student = ? AND exercise = ?",
                 params![student, exercise],
             )
@@ -68,7 +68,7 @@ impl Gradebook {
         Ok(removed > 0)
     }
 
-    /// All corrections for an exercise.
+    /// Returns the corrections for an exercise, by student.
     ///
     /// # Errors
     ///

@@ -1,4 +1,4 @@
-//! Entering a whole download: whose each hand-in is, and whose it is no longer.
+//! Records a whole download, and reassigns submissions whose owners have changed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,30 +11,31 @@ use crate::identity::{Contradiction, StudentKey};
 use crate::people::enrol;
 use crate::store::Gradebook;
 
-/// One hand-in of a download.
+/// One submission of a download.
 #[derive(Debug, Clone, Copy)]
 pub struct Delivery<'a> {
-    /// Whose it is.
+    /// The people who submitted it.
     pub members: &'a [Person],
-    /// What it came to.
+    /// Its results, one for each exercise that it contains.
     pub handed_in: &'a [HandedIn],
 }
 
-/// What came of entering a download.
+/// The result of [`Gradebook::enter`].
 #[derive(Debug, Default)]
 pub struct Entered {
-    /// The students that each hand-in was entered for, in the order of the deliveries.
+    /// The students that each submission was entered for, in the order of the deliveries.
     pub owners: Vec<Vec<StudentKey>>,
-    /// People who may be one or another student, with the reason and what to do; each once. Nothing was
-    /// entered for them.
+    /// The people who could not be identified, each with an explanation for the instructor. Nothing
+    /// was recorded for them.
     pub unclear: Vec<(Person, String)>,
 }
 
 impl Gradebook {
-    /// Enters all that one download holds, in one step, and everybody in `others`, who handed in nothing.
+    /// Records a download in one transaction. `others` are the remaining people on the roster, if
+    /// there is a roster.
     ///
-    /// A hand-in belongs to the people whom the download and the lists name now. Students who had it from an
-    /// earlier run, because the list had them in its group or there was no list, lose it.
+    /// A submission belongs to the people whom the current download and roster name. If an earlier
+    /// run credited it to anyone else, such as a former group member, they lose it.
     ///
     /// # Errors
     ///
@@ -45,25 +46,24 @@ impl Gradebook {
         others: Option<&[Person]>,
         contradiction: Contradiction,
     ) -> Result<Entered, GradebookError> {
-        self.in_one_step(|step| enter(step, deliveries, others, contradiction))
+        self.transaction(|tx| enter(tx, deliveries, others, contradiction))
     }
 }
 
 fn enter(
-    step: &Connection,
+    tx: &Connection,
     deliveries: &[Delivery<'_>],
     others: Option<&[Person]>,
     contradiction: Contradiction,
 ) -> rusqlite::Result<Entered> {
-    let known = deliveries
-        .iter()
-        .map(|delivery| known_owners(step, delivery));
+    // Identify everyone, except the owners of submissions that an earlier run has identified.
+    let known = deliveries.iter().map(|delivery| known_owners(tx, delivery));
     let known: Vec<Vec<StudentKey>> = known.collect::<rusqlite::Result<_>>()?;
     let unknown = deliveries.iter().zip(&known);
     let unknown = unknown.filter(|(_, owners)| owners.is_empty());
     let members = unknown.flat_map(|(delivery, _)| delivery.members);
     let people: Vec<&Person> = members.chain(others.unwrap_or_default()).collect();
-    let enrolled = enrol(step, &people, contradiction)?;
+    let enrolled = enrol(tx, &people, contradiction)?;
 
     let mut entered = Entered::default();
     let mut unclear = BTreeSet::new();
@@ -74,7 +74,9 @@ fn enter(
             entered.unclear.push(((*person).clone(), why.clone()));
         }
     }
-    let nameless = nameless(step)?;
+
+    // Assign each submission to its owners. `enrolled` has the members in the same order.
+    let nameless = nameless(tx)?;
     let mut keys = enrolled.iter();
     let mut by_student: BTreeMap<StudentKey, Vec<&HandedIn>> = BTreeMap::new();
     for (delivery, known) in deliveries.iter().zip(known) {
@@ -93,51 +95,64 @@ fn enter(
             own.extend(delivery.handed_in);
         }
         if is_settled {
-            take_from_others(step, delivery, &owners, &nameless)?;
+            take_from_others(tx, delivery, &owners, &nameless)?;
         }
         entered.owners.push(owners);
     }
     for handed_in in by_student.values_mut() {
-        handed_in.sort_by_key(|one| (one.handed_in_at, one.verdict.submission.clone()));
+        handed_in.sort_by_key(|submission| {
+            (
+                submission.handed_in_at,
+                submission.verdict.submission.clone(),
+            )
+        });
     }
-    record(step, &by_student)?;
+    record(tx, &by_student)?;
+
+    // Record who is on the roster now.
     if others.is_some() {
-        // A person whose ids are unclear may be any student, so no student has left until that is settled.
+        // A person whose ids are unclear may be any student, so no student has left until that is
+        // settled.
         if entered.unclear.is_empty() {
-            step.execute("UPDATE student SET is_listed = 0", [])?;
+            tx.execute("UPDATE student SET is_listed = 0", [])?;
         }
-        // Notes whom the list of the class has now.
         for student in enrolled.iter().flatten() {
-            step.prepare_cached("UPDATE student SET is_listed = 1 WHERE id = ?")?
+            tx.prepare_cached("UPDATE student SET is_listed = 1 WHERE id = ?")?
                 .execute([student])?;
         }
     }
     Ok(entered)
 }
 
-/// Whether the student of an attempt `a` has an id that lasts. Others are known by a place in a download alone.
+/// An SQL condition: the student of attempt `a` has an id that is valid beyond one assignment.
 const IS_NAMED: &str = "EXISTS (SELECT 1 FROM student_id i WHERE i.student = a.student \
                         AND i.kind NOT IN ('moodle-participant', 'folder'))";
 
-/// The students who are known by a place in a download alone, and have attempts; as JSON.
-fn nameless(step: &Connection) -> rusqlite::Result<String> {
+/// Returns a JSON array of the students who have attempts, but are known only by a folder or
+/// participant number.
+fn nameless(tx: &Connection) -> rusqlite::Result<String> {
     let sql =
         format!("SELECT json_group_array(DISTINCT student) FROM attempt a WHERE NOT {IS_NAMED}");
-    step.query_row(&sql, [], |row| row.get(0))
+    tx.query_row(&sql, [], |row| row.get(0))
 }
 
-/// The known students of a hand-in without a name: the same was there in a run with a list.
-fn known_owners(step: &Connection, delivery: &Delivery<'_>) -> rusqlite::Result<Vec<StudentKey>> {
+/// Returns the owners of an anonymous submission, if an earlier run with a roster has recorded it.
+fn known_owners(tx: &Connection, delivery: &Delivery<'_>) -> rusqlite::Result<Vec<StudentKey>> {
     let mut owners = BTreeSet::new();
     if is_named(delivery) {
         return Ok(Vec::new());
     }
-    for one in delivery.handed_in {
-        let mut query = step.prepare_cached(&format!(
-            "SELECT student FROM attempt a WHERE exercise = ? AND label = ? AND content = ? AND {IS_NAMED}"
+    for submission in delivery.handed_in {
+        let mut query = tx.prepare_cached(&format!(
+            "SELECT student FROM attempt a WHERE exercise = ? AND label = ? AND content = ? AND \
+             {IS_NAMED}"
         ))?;
         let found = query.query_map(
-            params![one.exercise, one.verdict.submission, one.content],
+            params![
+                submission.exercise,
+                submission.verdict.submission,
+                submission.content
+            ],
             |row| row.get(0),
         )?;
         for student in found {
@@ -147,51 +162,51 @@ fn known_owners(step: &Connection, delivery: &Delivery<'_>) -> rusqlite::Result<
     Ok(owners.into_iter().collect())
 }
 
-/// Whether the download or a list says more of the members than their place in the download.
+/// Returns whether any member has an id that is valid beyond this assignment.
 fn is_named(delivery: &Delivery<'_>) -> bool {
     let mut ids = delivery.members.iter().flat_map(|member| &member.ids);
     ids.any(|id| !id.kind.belongs_to_one_assignment())
 }
 
-/// Removes a hand-in from students whose it is not: the same at the same place from all others, and an earlier
-/// one at that place from former members of the group.
+/// Removes a submission from everyone but its `owners`. Former members of a group also lose the
+/// group's earlier submissions.
 fn take_from_others(
-    step: &Connection,
+    tx: &Connection,
     delivery: &Delivery<'_>,
     owners: &[StudentKey],
     nameless: &str,
 ) -> rusqlite::Result<()> {
     let owners_json = serde_json::to_string(owners).expect("numbers are JSON");
-    for one in delivery.handed_in {
-        let mut remove = step.prepare_cached(&format!(
+    for submission in delivery.handed_in {
+        let mut remove = tx.prepare_cached(&format!(
             "DELETE FROM attempt AS a WHERE exercise = ?1 AND label = ?2 \
              AND student NOT IN (SELECT value FROM json_each(?3)) AND {IS_NAMED} \
              AND (content = ?4 OR ?5 AND handed_in_by IS NOT NULL)"
         ))?;
         remove.execute(params![
-            one.exercise,
-            one.verdict.submission,
+            submission.exercise,
+            submission.verdict.submission,
             owners_json,
-            one.content,
+            submission.content,
             is_named(delivery)
         ])?;
         if is_named(delivery) {
-            replace_nameless(step, one, owners, &owners_json, nameless)?;
+            replace_nameless(tx, submission, owners, &owners_json, nameless)?;
         }
     }
     Ok(())
 }
 
-/// Removes what a run without a list entered for students who turn out to be `owners`: by the place, by a member's
-/// number in this assignment, or by the same content.
+/// Removes the attempts that a run without a roster recorded for placeholders of the `owners`. They
+/// are matched by label, participant number or content.
 fn replace_nameless(
-    step: &Connection,
-    one: &HandedIn,
+    tx: &Connection,
+    submission: &HandedIn,
     owners: &[StudentKey],
     owners_json: &str,
     nameless: &str,
 ) -> rusqlite::Result<()> {
-    let mut query = step.prepare_cached(
+    let mut query = tx.prepare_cached(
         "WITH nameless AS (SELECT value AS student FROM json_each(?5)), \
               number AS (SELECT text FROM student_id \
                   WHERE student IN (SELECT value FROM json_each(?3)) \
@@ -204,44 +219,44 @@ fn replace_nameless(
     )?;
     let found = query.query_map(
         params![
-            one.exercise,
-            one.verdict.submission,
+            submission.exercise,
+            submission.verdict.submission,
             owners_json,
-            one.content,
+            submission.content,
             nameless
         ],
         |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
     )?;
     let found: Vec<(StudentKey, String, bool)> = found.collect::<rusqlite::Result<_>>()?;
     for (student, content, is_same) in found {
-        step.execute(
+        tx.execute(
             "DELETE FROM attempt WHERE student = ? AND exercise = ? AND content = ?",
-            params![student, one.exercise, content],
+            params![student, submission.exercise, content],
         )?;
-        // Two students may hand in the same: that alone does not say whose a correction is.
-        hand_over(step, student, if is_same { owners } else { &[] })?;
+        // Two students may submit identical code, so content alone must not move a correction.
+        transfer_corrections(tx, student, if is_same { owners } else { &[] })?;
     }
     Ok(())
 }
 
-/// Gives the corrections of a student without a name to those who it turned out to be, and forgets the
-/// student once nothing else is left.
-fn hand_over(
-    step: &Connection,
+/// Moves a placeholder's corrections to the real `owners`, and deletes the placeholder if it has no
+/// records left.
+fn transfer_corrections(
+    tx: &Connection,
     nameless: StudentKey,
     owners: &[StudentKey],
 ) -> rusqlite::Result<()> {
     for owner in owners {
-        step.execute(
+        tx.execute(
             "INSERT OR IGNORE INTO correction (student, exercise, points, reason, made_at) \
              SELECT ?, exercise, points, reason, made_at FROM correction WHERE student = ?",
             params![owner, nameless],
         )?;
     }
     if !owners.is_empty() {
-        step.execute("DELETE FROM correction WHERE student = ?", [nameless])?;
+        tx.execute("DELETE FROM correction WHERE student = ?", [nameless])?;
     }
-    step.execute(
+    tx.execute(
         "DELETE FROM student WHERE id = ?1 \
          AND NOT EXISTS (SELECT 1 FROM attempt WHERE student = ?1) \
          AND NOT EXISTS (SELECT 1 FROM correction WHERE student = ?1)",

@@ -1,4 +1,4 @@
-//! Finds the student whom an instructor means.
+//! Looks up a student by an id or a name that an instructor has typed.
 
 use std::collections::HashMap;
 
@@ -8,59 +8,63 @@ use crate::error::GradebookError;
 use crate::people::Student;
 use crate::store::Gradebook;
 
-/// How a text names a student. The first way that fits any student decides.
+/// The ways to refer to a student, in the order in which they are tried.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-enum Way {
+enum Lookup {
     Id,
     FormerId,
     Name,
     Participant,
 }
 
-/// Students by all that they can be called, in small letters.
+/// A case-insensitive index of students by their ids and names.
 #[derive(Debug)]
-pub struct Directory<'a>(HashMap<(Way, String), Vec<&'a Student>>);
+pub struct Directory<'a>(HashMap<(Lookup, String), Vec<&'a Student>>);
 
 impl<'a> Directory<'a> {
-    /// A directory of `students`.
+    /// Indexes `students`.
     #[must_use]
     pub fn new(students: &'a [Student]) -> Self {
         let mut directory: HashMap<_, Vec<&Student>> = HashMap::new();
         for student in students {
-            let mut add = |way, text: &str| {
-                let found = directory.entry((way, text.to_lowercase())).or_default();
+            let mut add = |lookup, text: &str| {
+                let found = directory.entry((lookup, text.to_lowercase())).or_default();
                 if found.last().is_none_or(|last| last.key != student.key) {
                     found.push(student);
                 }
             };
             for id in &student.person.ids {
-                add(Way::Id, &id.text);
+                add(Lookup::Id, &id.text);
                 if id.kind == IdKind::MoodleParticipant {
-                    add(Way::Participant, &id.text);
+                    add(Lookup::Participant, &id.text);
                 }
             }
             for id in &student.former {
-                add(Way::FormerId, &id.text);
+                add(Lookup::FormerId, &id.text);
             }
-            add(Way::Name, student.person.name.trim());
+            add(Lookup::Name, student.person.name.trim());
         }
         Self(directory)
     }
 
-    /// The student with this id of any kind, or with this name if only one has it.
+    /// Finds a student by any of their ids, or by a unique name.
     ///
     /// # Errors
     ///
     /// No student has the id, or several do.
     pub fn find(&self, id: &str) -> Result<&'a Student, GradebookError> {
         let wanted = id.trim().to_lowercase();
-        // Moodle's worksheet has `Participant 53`, in the words of its language.
+        // Moodle's worksheet says `Participant 53`, with the first word translated.
         let number = wanted.rsplit(' ').next().unwrap_or_default();
-        let ways = [Way::Id, Way::FormerId, Way::Name].map(|way| (way, wanted.clone()));
-        let mut ways = ways
+        let lookups =
+            [Lookup::Id, Lookup::FormerId, Lookup::Name].map(|lookup| (lookup, wanted.clone()));
+        let mut lookups = lookups
             .into_iter()
-            .chain([(Way::Participant, number.to_owned())]);
-        match ways.find_map(|way| self.0.get(&way)).map(Vec::as_slice) {
+            .chain([(Lookup::Participant, number.to_owned())]);
+        match lookups
+            .find_map(|lookup| self.0.get(&lookup))
+            .map(Vec::as_slice)
+        {
             None => Err(GradebookError::Unknown(id.to_owned())),
             Some([student]) => Ok(student),
             Some(several) => {
@@ -75,7 +79,7 @@ impl<'a> Directory<'a> {
 }
 
 impl Gradebook {
-    /// The student whom an instructor means by `id`: an id of any kind, or a name that only one has.
+    /// Finds a student by any of their ids, or by a unique name.
     ///
     /// # Errors
     ///

@@ -1,5 +1,5 @@
-//! What tells whether a student can have handed in more than the gradebook has: when an exercise was last downloaded, and
-//! what its roster said about each student's deadline. Gradebooks have this from format 4 on.
+//! Stores when each exercise was last downloaded, and the extensions on its roster. Together they
+//! show whether a submission may still be missing. Format 4 introduced these tables.
 
 use std::collections::BTreeMap;
 
@@ -14,14 +14,14 @@ use crate::store::Gradebook;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Enrolment {
-    /// The group, by which an extension may name them.
+    /// The student's group, which may have an extension.
     pub group: Option<String>,
-    /// Until when the platform gave more time.
+    /// The end of the extension that was granted on the platform.
     pub extended_until: Option<Timestamp>,
 }
 
 impl Gradebook {
-    /// When the newest download of an exercise that was graded was saved.
+    /// Returns the time of the newest download that was graded for an exercise.
     ///
     /// # Errors
     ///
@@ -38,12 +38,13 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn graded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookError> {
-        let sql = "SELECT DISTINCT graded_at FROM attempt JOIN result USING (fingerprint) WHERE attempt.exercise = ?";
+        let sql = "SELECT DISTINCT graded_at FROM attempt JOIN result USING (fingerprint) WHERE \
+                   attempt.exercise = ?";
         let times: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
         Ok(times.iter().filter_map(|time| time.parse().ok()).max())
     }
 
-    /// The enrolments in an exercise that say something.
+    /// Returns the enrolments of the students who have a group or an extension in an exercise.
     ///
     /// # Errors
     ///
@@ -63,7 +64,7 @@ impl Gradebook {
         })
     }
 
-    /// The names of all groups that have handed in, or that a roster has.
+    /// Returns the names of all groups that appear in a submission or a roster.
     ///
     /// # Errors
     ///
@@ -74,7 +75,8 @@ impl Gradebook {
         self.select(sql, [], |row| row.get(0))
     }
 
-    /// Notes that a download from `saved_at` was graded, with the `enrolments` of its rosters. Other students keep theirs.
+    /// Records that a download from `saved_at` was graded, and replaces the given students'
+    /// `enrolments`.
     ///
     /// # Errors
     ///
@@ -89,14 +91,16 @@ impl Gradebook {
             .downloaded_at(exercise)?
             .unwrap_or(saved_at)
             .max(saved_at);
-        self.in_one_step(|step| {
-            step.execute(
+        self.transaction(|tx| {
+            tx.execute(
                 "INSERT OR REPLACE INTO download (exercise, saved_at) VALUES (?, ?)",
                 params![exercise, newest.to_string()],
             )?;
-            let mut delete = step.prepare("DELETE FROM enrolment WHERE student = ? AND exercise = ?")?;
-            let mut insert = step.prepare(
-                "INSERT INTO enrolment (student, exercise, group_name, extended_until) VALUES (?, ?, ?, ?)",
+            let mut delete =
+                tx.prepare("DELETE FROM enrolment WHERE student = ? AND exercise = ?")?;
+            let mut insert = tx.prepare(
+                "INSERT INTO enrolment (student, exercise, group_name, extended_until) VALUES \
+                 (?, ?, ?, ?)",
             )?;
             for (student, enrolment) in enrolments {
                 delete.execute(params![student, exercise])?;

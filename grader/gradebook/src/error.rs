@@ -1,4 +1,4 @@
-//! What can go wrong with a gradebook, and what to do then.
+//! The error type of the gradebook.
 
 use std::path::PathBuf;
 
@@ -7,13 +7,13 @@ use crate::schema::VERSION;
 /// Why a gradebook cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum GradebookError {
-    /// The file is something else.
+    /// The file exists, but is not a gradebook.
     #[error("{} is not a gradebook; name another file with --gradebook", .0.display())]
     NotAGradebook(PathBuf),
-    /// A later release wrote it.
+    /// A newer release wrote the file.
     #[error(
-        "{} was written by a newer release (format {found}; this release reads formats up to {VERSION}); use the \
-         newer release, or name another file with --gradebook",
+        "{} was written by a newer release (format {found}; this release reads formats up to \
+         {VERSION}); use the newer release, or name another file with --gradebook",
         path.display()
     )]
     Newer {
@@ -22,23 +22,23 @@ pub enum GradebookError {
         /// Its format.
         found: i64,
     },
-    /// There is no room for more.
+    /// The disk is full.
     #[error(
         "the disk is full, so nothing more can be stored in {}; free some space and run the same \
          command again: finished results are kept and not graded again",
         .0.display()
     )]
     Full(PathBuf),
-    /// Somebody else writes to it and does not stop.
+    /// Another program has held the write lock for too long.
     #[error(
         "{} is in use by another program; close it there, then run the same command again",
         .0.display()
     )]
     InUse(PathBuf),
-    /// Nobody in it has this id.
+    /// No student has this id.
     #[error(
-        "no student in the gradebook has the id `{0}`; use an email address, a student number, a username or the \
-         name of a submission"
+        "no student in the gradebook has the id `{0}`; use an email address, a student number, a \
+         username or the name of a submission"
     )]
     Unknown(String),
     /// Several people have this id.
@@ -62,15 +62,16 @@ pub enum GradebookError {
     Sqlite {
         /// The file.
         path: PathBuf,
-        /// What SQLite said.
+        /// The underlying error.
         fault: rusqlite::Error,
     },
 }
 
-fn remedy(fault: &rusqlite::Error) -> &'static str {
-    match fault.sqlite_error_code() {
+fn remedy(error: &rusqlite::Error) -> &'static str {
+    match error.sqlite_error_code() {
         Some(rusqlite::ErrorCode::ReadOnly) => {
-            "; you need write permission for the file and its folder, which their owner can give with `chmod g+w`"
+            "; you need write permission for the file and its folder, which their owner can give \
+             with `chmod g+w`"
         }
         _ => "",
     }

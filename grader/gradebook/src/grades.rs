@@ -1,4 +1,4 @@
-//! The points as they were last told, and what has changed since.
+//! Remembers the points that earlier runs reported, so that a run can list what has changed.
 
 use std::collections::BTreeMap;
 
@@ -9,20 +9,20 @@ use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 
-/// Points that are others than the last time.
+/// A change in a student's points since the last run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Change {
-    /// Whose it is.
+    /// The student whose points changed.
     pub student: StudentKey,
-    /// What they were, of 100.
+    /// The previous points, out of 100.
     pub before: Points,
-    /// What they are.
+    /// The new points, out of 100.
     pub now: Points,
 }
 
 impl Gradebook {
-    /// Keeps the points in an exercise, and gives those that differ from the last time. Who had none
-    /// is no change.
+    /// Stores the current points for an exercise, and returns the changes since the last call. A
+    /// student's first points are not a change.
     ///
     /// # Errors
     ///
@@ -32,11 +32,11 @@ impl Gradebook {
         exercise: &str,
         points: &BTreeMap<StudentKey, Points>,
     ) -> Result<Vec<Change>, GradebookError> {
-        let mut told = self.told_points(exercise)?;
-        let last = |told: &Vec<Points>| told.last().copied();
-        let before: BTreeMap<StudentKey, Points> = told
+        let mut history = self.told_points(exercise)?;
+        let last = |history: &Vec<Points>| history.last().copied();
+        let before: BTreeMap<StudentKey, Points> = history
             .iter()
-            .filter_map(|(&student, told)| Some((student, last(told)?)))
+            .filter_map(|(&student, history)| Some((student, last(history)?)))
             .collect();
         let changes = points.iter().filter_map(|(&student, &now)| {
             let before = *before.get(&student)?;
@@ -47,16 +47,17 @@ impl Gradebook {
             })
         });
         let changes: Vec<Change> = changes.collect();
+
         if before != *points {
-            self.in_one_step(|step| {
+            self.transaction(|tx| {
                 for (student, points) in points {
-                    let mut earlier = told.remove(student).unwrap_or_default();
-                    // The last is the same, or one more that was told before.
+                    let mut earlier = history.remove(student).unwrap_or_default();
+                    // The previous points join the history only if they differ from the new ones.
                     if before.get(student) == Some(points) {
                         earlier.pop();
                     }
                     let earlier: Vec<f64> = earlier.into_iter().map(f64::from).collect();
-                    step.prepare_cached(
+                    tx.prepare_cached(
                         "INSERT OR REPLACE INTO grade (student, exercise, points, earlier) \
                          VALUES (?, ?, ?, ?)",
                     )?
@@ -73,7 +74,7 @@ impl Gradebook {
         Ok(changes)
     }
 
-    /// All points that runs have told in an exercise, the last ones at the end.
+    /// Returns each student's history of reported points for an exercise, oldest first.
     ///
     /// # Errors
     ///
@@ -85,9 +86,9 @@ impl Gradebook {
         let sql = "SELECT student, earlier, points FROM grade WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
             let earlier: String = row.get(1)?;
-            let mut told: Vec<f64> = serde_json::from_str(&earlier).unwrap_or_default();
-            told.push(row.get(2)?);
-            Ok((row.get(0)?, told.into_iter().map(Points::from).collect()))
+            let mut history: Vec<f64> = serde_json::from_str(&earlier).unwrap_or_default();
+            history.push(row.get(2)?);
+            Ok((row.get(0)?, history.into_iter().map(Points::from).collect()))
         })
     }
 }

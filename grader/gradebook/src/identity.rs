@@ -1,7 +1,8 @@
-//! Matches the people of a list with the students in the gradebook. `people` stores the result.
+//! Matches the people on a roster with the students in the gradebook. `people` stores the result.
 //!
-//! People are joined by ids that last, never by the names of folders or the numbers of one assignment.
-//! Logins change hands, so an address or a student number decides against them.
+//! Matching relies on ids that outlast an assignment, unlike folder names and participant numbers.
+//! A login can pass to someone else, so an email address or student number takes precedence over
+//! it.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -11,64 +12,67 @@ use platforms::person::{Id, IdKind, Person};
 /// A student's number in one gradebook.
 pub type StudentKey = i64;
 
-/// A student as the file has them.
+/// A student as stored in the gradebook.
 #[derive(Debug, Clone)]
 pub(crate) struct Known {
     pub(crate) key: StudentKey,
     pub(crate) name: String,
-    /// All ids, and whether the last list that had the student had this one.
+    /// Every id that the student has had, and whether it is current.
     pub(crate) ids: Vec<(Id, bool)>,
-    /// Whether the last list of the class had them.
+    /// Whether the student is on the latest roster.
     pub(crate) is_listed: bool,
 }
 
-/// What to do where a list contradicts the gradebook.
+/// What to do when a roster contradicts the gradebook.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Contradiction {
-    /// Leave the person out, and say what contradicts what.
+    /// Skip the person, and report the conflict.
     Ask,
-    /// The list is right.
+    /// Update the gradebook to match the roster.
     TrustTheList,
 }
 
-/// The student that a person of the list is.
+/// The result of identifying one person.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Identity {
-    /// This student, together with others that were only known by a login of theirs.
+    /// An existing student, and any duplicate records to merge into theirs.
     Known(StudentKey, Vec<StudentKey>),
-    /// A new student; attempts of this person that another student had are moved.
+    /// A new student, and the record to split them from if an earlier roster confused two people.
     New(Option<StudentKey>),
-    /// Only the instructor can tell, for this reason.
+    /// The instructor has to decide. The text explains the conflict.
     Unclear(String),
 }
 
-/// Ids that are given to one person and stay with them.
-fn is_own(kind: IdKind) -> bool {
+/// Returns whether ids of this kind are never reassigned to another person.
+fn is_permanent(kind: IdKind) -> bool {
     matches!(
         kind,
         IdKind::StudentNumber | IdKind::Email | IdKind::CanvasUser
     )
 }
 
-/// Decides for all people of one run together. They are different persons.
+/// Identifies all `people` at once, so that no two of them become the same student. The slice must
+/// not contain duplicates.
 pub(crate) fn identify(
     known: &[Known],
     people: &[Person],
     contradiction: Contradiction,
 ) -> Vec<Identity> {
-    let register = Register::new(known);
+    let students_by_id = StudentIndex::new(known);
     let claims: Vec<Claim<'_>> = people
         .iter()
-        .map(|person| register.claim(person, contradiction))
+        .map(|person| students_by_id.claim(person, contradiction))
         .collect();
     let mut claimed: HashMap<StudentKey, Vec<usize>> = HashMap::new();
-    for (at, claim) in claims.iter().enumerate() {
+    for (index, claim) in claims.iter().enumerate() {
         for student in &claim.students {
-            claimed.entry(student.key).or_default().push(at);
+            claimed.entry(student.key).or_default().push(index);
         }
     }
-    let decide = |(at, claim): (usize, &Claim<'_>)| {
-        let person = &people[at];
+
+    // If several people claim the same student, the best match wins.
+    let decide = |(index, claim): (usize, &Claim<'_>)| {
+        let person = &people[index];
         if let Some(why) = &claim.unclear {
             return Identity::Unclear(why.clone());
         }
@@ -78,13 +82,18 @@ pub(crate) fn identify(
         let rivals = &claimed[&first.key];
         let best = rivals.iter().copied().max_by_key(|&rival| {
             let clear = claims[rival].unclear.is_none();
-            (clear, fit(&people[rival], first), std::cmp::Reverse(rival))
+            (
+                clear,
+                match_quality(&people[rival], first),
+                std::cmp::Reverse(rival),
+            )
         });
-        if best != Some(at) {
-            // Two rows of one list are two persons, whatever an earlier list said.
+        if best != Some(index) {
+            // Two rows of a roster are two people, whatever an earlier roster said.
             return Identity::New(Some(first.key));
         }
-        if rivals.len() == 1 && contradiction == Contradiction::Ask && is_other(person, first) {
+        if rivals.len() == 1 && contradiction == Contradiction::Ask && names_conflict(person, first)
+        {
             return Identity::Unclear(renamed(person, first));
         }
         let alone = others.iter().filter(|other| claimed[&other.key].len() == 1);
@@ -100,28 +109,28 @@ struct Claim<'a> {
 }
 
 /// The gradebook's students, by their ids.
-struct Register<'a> {
+struct StudentIndex<'a> {
     known: &'a [Known],
     by_id: HashMap<&'a Id, Vec<usize>>,
 }
 
-impl<'a> Register<'a> {
+impl<'a> StudentIndex<'a> {
     fn new(known: &'a [Known]) -> Self {
         let mut by_id: HashMap<&Id, Vec<usize>> = HashMap::new();
-        for (at, student) in known.iter().enumerate() {
+        for (index, student) in known.iter().enumerate() {
             for (id, _) in &student.ids {
-                by_id.entry(id).or_default().push(at);
+                by_id.entry(id).or_default().push(index);
             }
         }
         Self { known, by_id }
     }
 
-    /// The students with one of the person's ids of some kinds.
-    fn with(&self, person: &Person, kinds: impl Fn(IdKind) -> bool) -> Vec<&'a Known> {
+    /// Returns the students who share an id of the given `kinds` with `person`.
+    fn sharing_id(&self, person: &Person, kinds: impl Fn(IdKind) -> bool) -> Vec<&'a Known> {
         let ids = person.ids.iter().filter(|id| kinds(id.kind));
         let places = ids.filter_map(|id| self.by_id.get(id)).flatten();
         let places: BTreeSet<usize> = places.copied().collect();
-        places.into_iter().map(|at| &self.known[at]).collect()
+        places.into_iter().map(|index| &self.known[index]).collect()
     }
 
     fn claim(&self, person: &Person, contradiction: Contradiction) -> Claim<'a> {
@@ -134,41 +143,50 @@ impl<'a> Register<'a> {
             .iter()
             .all(|id| id.kind.belongs_to_one_assignment())
         {
-            // Nothing better is known of them, now or before.
-            let mut same = self.with(person, |_| true);
-            same.retain(|student| !has_lasting(student) && !is_other(person, student));
+            // A person without a lasting id can only match a student who has none either.
+            let mut same = self.sharing_id(person, |_| true);
+            same.retain(|student| !has_lasting(student) && !names_conflict(person, student));
             same.truncate(1);
             return clear(same);
         }
-        let mut own = self.with(person, is_own);
-        // An earlier id that another student has now is no sign.
-        own.retain(|student| shares_current(person, student) || !is_other(person, student));
-        let mut by_login = self.with(person, |kind| {
-            !is_own(kind) && !kind.belongs_to_one_assignment()
+
+        let mut permanent = self.sharing_id(person, is_permanent);
+        // Ignore a match on a former id if the names differ.
+        permanent
+            .retain(|student| shares_current(person, student) || !names_conflict(person, student));
+        let mut by_login = self.sharing_id(person, |kind| {
+            !is_permanent(kind) && !kind.belongs_to_one_assignment()
         });
-        by_login.retain(|student| own.iter().all(|other| other.key != student.key));
-        match own.len() {
+        by_login.retain(|student| permanent.iter().all(|other| other.key != student.key));
+
+        // Logins decide only if no permanent id matches. Otherwise they can only reveal duplicates.
+        match permanent.len() {
             0 => {
-                by_login.retain(|student| !differs(person, student) || !is_other(person, student));
-                let (with_own, mut without): (Vec<_>, Vec<_>) =
-                    by_login.into_iter().partition(|student| has_own(student));
-                if with_own.len() > 1 {
-                    return self.several(person, with_own, contradiction);
+                by_login.retain(|student| {
+                    !ids_conflict(person, student) || !names_conflict(person, student)
+                });
+                let (with_permanent, mut without): (Vec<_>, Vec<_>) = by_login
+                    .into_iter()
+                    .partition(|student| has_permanent_id(student));
+                if with_permanent.len() > 1 {
+                    return self.ambiguous_claim(person, with_permanent, contradiction);
                 }
-                without.splice(0..0, with_own);
+                without.splice(0..0, with_permanent);
                 clear(without)
             }
             1 => {
-                by_login.retain(|student| !has_own(student) && !is_other(person, student));
-                own.extend(by_login);
-                clear(own)
+                by_login.retain(|student| {
+                    !has_permanent_id(student) && !names_conflict(person, student)
+                });
+                permanent.extend(by_login);
+                clear(permanent)
             }
-            _ => self.several(person, own, contradiction),
+            _ => self.ambiguous_claim(person, permanent, contradiction),
         }
     }
 
-    /// Several known students would become one.
-    fn several(
+    /// Handles a person whose ids belong to several students.
+    fn ambiguous_claim(
         &self,
         person: &Person,
         mut students: Vec<&'a Known>,
@@ -177,15 +195,16 @@ impl<'a> Register<'a> {
         let unclear = (contradiction == Contradiction::Ask).then(|| {
             let named = students.iter().map(|student| described(person, student));
             format!(
-                "the roster has {} in one row, but in the gradebook these ids belong to two students: {}; \
-                 correct the roster, or add --trust-roster if it is right",
+                "the roster has {} in one row, but in the gradebook these ids belong to two \
+                 students: {}; correct the roster, or add --trust-roster if it is right",
                 ids(person),
                 named.collect::<Vec<_>>().join(", and ")
             )
         });
-        students.sort_by_key(|student| std::cmp::Reverse(fit(person, student)));
-        // A student with another name only had an id that is this person's.
-        let names_agree = |student: &&Known| !is_other(person, student);
+        students.sort_by_key(|student| std::cmp::Reverse(match_quality(person, student)));
+        // When trusting the roster, do not merge a student with a different name: they only had the
+        // wrong id.
+        let names_agree = |student: &&Known| !names_conflict(person, student);
         if unclear.is_none() && students.iter().any(names_agree) {
             students.retain(names_agree);
         } else if unclear.is_none() {
@@ -195,21 +214,21 @@ impl<'a> Register<'a> {
     }
 }
 
-/// How well a student fits: the name, and how many ids are the same.
-fn fit(person: &Person, student: &Known) -> (bool, usize) {
+/// Ranks a match, first by whether the names agree and then by the number of shared ids.
+fn match_quality(person: &Person, student: &Known) -> (bool, usize) {
     let same = student.ids.iter().filter(|(id, _)| person.ids.contains(id));
-    (!is_other(person, student), same.count())
+    (!names_conflict(person, student), same.count())
 }
 
-/// Whether both have a name, and the names are those of two people.
-fn is_other(person: &Person, student: &Known) -> bool {
+/// Returns whether both have a name, and the names cannot belong to the same person.
+fn names_conflict(person: &Person, student: &Known) -> bool {
     let student_ids = student.ids.iter().map(|(id, _)| id);
     is_name(&person.name, person.ids.iter())
         && is_name(&student.name, student_ids)
         && disagree(&person.name, &student.name)
 }
 
-/// Whether a name is one, and no id in its place.
+/// Returns whether `name` is a real name, as opposed to an id that stands in for one.
 fn is_name<'a>(name: &str, mut ids: impl Iterator<Item = &'a Id>) -> bool {
     name.contains(char::is_alphabetic)
         && !name.contains('@')
@@ -221,19 +240,19 @@ fn has_lasting(student: &Known) -> bool {
     kinds.any(|kind| !kind.belongs_to_one_assignment())
 }
 
-fn has_own(student: &Known) -> bool {
-    student.ids.iter().any(|(id, _)| is_own(id.kind))
+fn has_permanent_id(student: &Known) -> bool {
+    student.ids.iter().any(|(id, _)| is_permanent(id.kind))
 }
 
 fn shares_current(person: &Person, student: &Known) -> bool {
     let mut current = student.ids.iter().filter(|(_, is_current)| *is_current);
-    current.any(|(id, _)| is_own(id.kind) && person.ids.contains(id))
+    current.any(|(id, _)| is_permanent(id.kind) && person.ids.contains(id))
 }
 
-/// Whether both have an address or a number, and none of a kind is the same.
-fn differs(person: &Person, student: &Known) -> bool {
-    let own = person.ids.iter().filter(|id| is_own(id.kind));
-    let mut compared = own.filter_map(|id| {
+/// Returns whether both have a permanent id of the same kind, but with different values.
+fn ids_conflict(person: &Person, student: &Known) -> bool {
+    let permanent = person.ids.iter().filter(|id| is_permanent(id.kind));
+    let mut compared = permanent.filter_map(|id| {
         let mut same_kind = student
             .ids
             .iter()
@@ -244,14 +263,14 @@ fn differs(person: &Person, student: &Known) -> bool {
     compared.any(|differs| differs)
 }
 
-/// "`1001` and `ada@example.org`".
+/// Lists a person's permanent ids, as in "`1001` and `ada@example.org`".
 fn ids(person: &Person) -> String {
-    let own = person.ids.iter().filter(|id| is_own(id.kind));
-    let own: Vec<String> = own.map(|id| format!("`{id}`")).collect();
-    own.join(" and ")
+    let permanent = person.ids.iter().filter(|id| is_permanent(id.kind));
+    let permanent: Vec<String> = permanent.map(|id| format!("`{id}`")).collect();
+    permanent.join(" and ")
 }
 
-/// "Ada Example by `1001`".
+/// Names a student and the ids that they share with `person`.
 fn described(person: &Person, student: &Known) -> String {
     let shared = student.ids.iter().filter(|(id, _)| person.ids.contains(id));
     let shared: Vec<String> = shared.map(|(id, _)| format!("`{id}`")).collect();
@@ -260,8 +279,8 @@ fn described(person: &Person, student: &Known) -> String {
 
 fn renamed(person: &Person, student: &Known) -> String {
     format!(
-        "the gradebook has {}, but the roster now gives that id to {}; correct the roster, or add --trust-roster \
-         if this is the same person with another name",
+        "the gradebook has {}, but the roster now gives that id to {}; correct the roster, or \
+         add --trust-roster if this is the same person with another name",
         described(person, student),
         person.name
     )

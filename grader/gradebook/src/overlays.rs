@@ -9,23 +9,25 @@ use rusqlite::params;
 use crate::error::GradebookError;
 use crate::store::Gradebook;
 
-/// What precedes an overlay's folder in the provenance of a result.
-const IN_PROVENANCE: &str = ", the tests and specs in ";
+/// Precedes the overlay's folder in a stored provenance. Formats 1 and 2 recorded the folder
+/// nowhere else.
+const OVERLAY_MARKER: &str = ", the tests and specs in ";
 
 /// The part of an overlay that belongs to one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Overlay {
-    /// The absolute path of the folder that it was read from; none for an exercise that was graded without an overlay.
+    /// The absolute path of the folder that it was read from; none for an exercise that was graded
+    /// without an overlay.
     pub folder: Option<PathBuf>,
-    /// By their paths in that folder.
+    /// The contents of its files, by relative path.
     pub files: Files,
     /// Whether grades depend on it.
     pub is_used: bool,
 }
 
 impl Gradebook {
-    /// The overlay of each exercise.
+    /// Returns the stored overlay of each exercise.
     ///
     /// # Errors
     ///
@@ -46,8 +48,8 @@ impl Gradebook {
         overlays.collect()
     }
 
-    /// Stores these overlays in place of those of the same exercises. A folder beside the gradebook, or further down, moves
-    /// with it.
+    /// Replaces the overlays of the given exercises. Paths inside the gradebook's folder are stored
+    /// as relative paths, so that the folder can be moved.
     ///
     /// # Errors
     ///
@@ -57,12 +59,13 @@ impl Gradebook {
         overlays: &BTreeMap<String, Overlay>,
     ) -> Result<(), GradebookError> {
         let around = self.folder();
-        self.in_one_step(|step| {
+        self.transaction(|tx| {
             for (exercise, overlay) in overlays {
                 let folder = overlay.folder.as_deref();
                 let folder = folder.map(|folder| folder.strip_prefix(&around).unwrap_or(folder));
-                step.execute(
-                    "INSERT OR REPLACE INTO overlay (exercise, folder, files, is_used) VALUES (?, ?, ?, ?)",
+                tx.execute(
+                    "INSERT OR REPLACE INTO overlay (exercise, folder, files, is_used) VALUES \
+                     (?, ?, ?, ?)",
                     params![
                         exercise,
                         folder.map(Path::to_string_lossy),
@@ -75,18 +78,19 @@ impl Gradebook {
         })
     }
 
-    /// The exercises that have attempts but no used [`Overlay`], as in the formats 1 and 2; each with the folder that its
-    /// latest result names as its overlay, if it names one.
+    /// Returns the exercises that were graded without recording an [`Overlay`], as in formats 1 and
+    /// 2. Each comes with the overlay folder that its latest result mentions, if any.
     ///
     /// # Errors
     ///
     /// The file cannot be read.
     pub fn unrecorded_overlays(&self) -> Result<BTreeMap<String, Option<PathBuf>>, GradebookError> {
-        let sql = "SELECT attempt.exercise, course, max(graded_at) FROM attempt JOIN result USING (fingerprint) \
-             WHERE attempt.exercise NOT IN (SELECT exercise FROM overlay WHERE is_used) GROUP BY 1";
+        let sql = "SELECT attempt.exercise, course, max(graded_at) FROM attempt JOIN result \
+                   USING (fingerprint) WHERE attempt.exercise NOT IN (SELECT exercise FROM \
+                   overlay WHERE is_used) GROUP BY 1";
         self.select(sql, [], |row| {
             let course: String = row.get(1)?;
-            let folder = course.split_once(IN_PROVENANCE);
+            let folder = course.split_once(OVERLAY_MARKER);
             Ok((row.get(0)?, folder.map(|(_, folder)| folder.into())))
         })
     }

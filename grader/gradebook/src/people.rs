@@ -1,4 +1,4 @@
-//! Who is in the gradebook.
+//! Stores students and their ids.
 
 use std::collections::BTreeSet;
 
@@ -7,23 +7,23 @@ use rusqlite::{Connection, params};
 
 use crate::error::GradebookError;
 use crate::identity::{Contradiction, Identity, Known, StudentKey, identify};
-use crate::store::{Gradebook, word};
+use crate::store::{Gradebook, variant_name};
 
 /// A student as the gradebook knows them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Student {
     /// Their number in this gradebook.
     pub key: StudentKey,
-    /// Their name and ids, as the last list had them.
+    /// Their name and ids on the latest roster that listed them.
     pub person: Person,
-    /// Ids of theirs in earlier lists, which no other student has now.
+    /// Their ids from earlier rosters, unless another student has taken them over.
     pub former: Vec<Id>,
-    /// Whether the last list of the class had them.
+    /// Whether they are on the latest roster.
     pub is_listed: bool,
 }
 
 impl Student {
-    /// All ids that are or were theirs.
+    /// Returns the student's current and former ids.
     pub fn ids(&self) -> impl Iterator<Item = &Id> {
         self.person.ids.iter().chain(&self.former)
     }
@@ -36,15 +36,16 @@ impl Student {
 }
 
 impl Gradebook {
-    /// Enters new people and updates the ids of known ones. The keys come in the order of `people`. Where the list contradicts the gradebook, the list is right.
+    /// Adds new people and updates known ones, overriding any conflicting ids in the gradebook.
+    /// Returns their keys in the order of `people`.
     ///
     /// # Errors
     ///
     /// The file cannot be written.
     pub fn enrol(&mut self, people: &[Person]) -> Result<Vec<StudentKey>, GradebookError> {
         let people: Vec<&Person> = people.iter().collect();
-        self.in_one_step(|step| {
-            let enrolled = enrol(step, &people, Contradiction::TrustTheList)?;
+        self.transaction(|tx| {
+            let enrolled = enrol(tx, &people, Contradiction::TrustTheList)?;
             let keys = enrolled
                 .into_iter()
                 .map(|enrolled| enrolled.expect("nothing is unclear where the list is trusted"));
@@ -52,18 +53,18 @@ impl Gradebook {
         })
     }
 
-    /// Everybody, in the order in which they were entered.
+    /// Returns all students in the order in which they were added.
     ///
     /// # Errors
     ///
     /// The file cannot be read.
     pub fn students(&self) -> Result<Vec<Student>, GradebookError> {
-        let known = known(&self.connection).map_err(|error| self.fault(error))?;
+        let known = known(&self.connection).map_err(|error| self.wrap_error(error))?;
         Ok(known.into_iter().map(Student::from).collect())
     }
 
-    /// The students who have left the course: the last list lacks them. Their records stay, and count again once a list has
-    /// them. A list that hides the names does not tell who has left.
+    /// Returns the students who are no longer on the roster. Their records are kept in case they
+    /// return. The set is empty if the latest roster is anonymous.
     ///
     /// # Errors
     ///
@@ -98,7 +99,6 @@ impl From<Known> for Student {
     }
 }
 
-/// All students with all their ids.
 fn known(connection: &Connection) -> rusqlite::Result<Vec<Known>> {
     let mut query = connection.prepare_cached(
         "SELECT s.id, s.name, s.is_listed, i.kind, i.text, i.is_current \
@@ -127,56 +127,62 @@ fn known(connection: &Connection) -> rusqlite::Result<Vec<Known>> {
     Ok(students)
 }
 
-/// Finds or enters people; the same person may come several times. An unclear identity is an error text, and
-/// nothing is entered for that person.
+/// Finds or adds each of the `people`, who may contain duplicates. Returns each person's key, or
+/// the reason why they could not be identified.
 pub(crate) fn enrol(
-    step: &Connection,
+    tx: &Connection,
     people: &[&Person],
     contradiction: Contradiction,
 ) -> rusqlite::Result<Vec<Result<StudentKey, String>>> {
     let (distinct, places) = distinct(people);
-    let known = known(step)?;
+    let known = known(tx)?;
     let identities = identify(&known, &distinct, contradiction);
-    // Most runs have a list that the gradebook knows already.
+    // Most runs use an unchanged roster, and need not write anything.
     let unchanged = distinct.iter().zip(&identities);
     let unchanged: Option<Vec<StudentKey>> = unchanged
         .map(|(person, identity)| key_if_unchanged(person, identity, &known))
         .collect();
     if let Some(keys) = unchanged {
-        return Ok(places.into_iter().map(|at| Ok(keys[at])).collect());
+        return Ok(places.into_iter().map(|index| Ok(keys[index])).collect());
     }
+
+    // Create, split and merge the records before assigning any ids.
     let mut keys = Vec::new();
     for (person, identity) in distinct.iter().zip(identities) {
         keys.push(match identity {
             Identity::Unclear(why) => Err(why),
             Identity::New(from) => {
-                step.prepare_cached("INSERT INTO student (name) VALUES (?)")?
+                tx.prepare_cached("INSERT INTO student (name) VALUES (?)")?
                     .execute([&person.name])?;
-                let key = step.last_insert_rowid();
+                let key = tx.last_insert_rowid();
                 if let Some(from) = from {
-                    part(step, from, key, person)?;
+                    split_attempts(tx, from, key, person)?;
                 }
                 Ok(key)
             }
             Identity::Known(key, others) => {
                 for other in others {
-                    merge(step, key, other)?;
+                    merge(tx, key, other)?;
                 }
-                step.prepare_cached("UPDATE student SET name = ? WHERE id = ? AND ? <> ''")?
+                tx.prepare_cached("UPDATE student SET name = ? WHERE id = ? AND ? <> ''")?
                     .execute(params![person.name, key, person.name])?;
                 Ok(key)
             }
         });
     }
+
     for (person, key) in distinct.iter().zip(&keys) {
         if let Ok(key) = key {
-            name(step, *key, person)?;
+            store_ids(tx, *key, person)?;
         }
     }
-    Ok(places.into_iter().map(|at| keys[at].clone()).collect())
+    Ok(places
+        .into_iter()
+        .map(|index| keys[index].clone())
+        .collect())
 }
 
-/// The student who is `person`, if the gradebook has this name and these ids for them. `known` is sorted by key.
+/// Returns the student's key if their record needs no update. `known` must be sorted by key.
 fn key_if_unchanged(person: &Person, identity: &Identity, known: &[Known]) -> Option<StudentKey> {
     let Identity::Known(key, others) = identity else {
         return None;
@@ -193,61 +199,62 @@ fn key_if_unchanged(person: &Person, identity: &Identity, known: &[Known]) -> Op
     (others.is_empty() && student.name == person.name && stored == listed).then_some(*key)
 }
 
-/// Each person once, with all ids that were given; and the place of every input among them.
+/// Merges duplicates. Returns the distinct people, and each input's index among them.
 fn distinct(people: &[&Person]) -> (Vec<Person>, Vec<usize>) {
     let mut distinct: Vec<Person> = Vec::new();
     let mut by_id = std::collections::HashMap::new();
     let mut places = Vec::new();
     for person in people {
         let is_lasting = |id: &&Id| !id.kind.belongs_to_one_assignment();
-        // A folder may be a group's: it tells people apart only where nothing better does.
+        // A group may share a folder, so use folders only if there is no better id.
         let has_lasting = person.ids.iter().any(|id| is_lasting(&id));
-        let telling: Vec<&Id> = person
+        let identifying: Vec<&Id> = person
             .ids
             .iter()
             .filter(|id| !has_lasting || is_lasting(id))
             .collect();
-        let at = telling.iter().find_map(|id| by_id.get(*id).copied());
-        let at = at.unwrap_or_else(|| {
+        let index = identifying.iter().find_map(|id| by_id.get(*id).copied());
+        let index = index.unwrap_or_else(|| {
             distinct.push((*person).clone());
             distinct.len() - 1
         });
-        by_id.extend(telling.into_iter().map(|id| (id.clone(), at)));
+        by_id.extend(identifying.into_iter().map(|id| (id.clone(), index)));
         for id in &person.ids {
-            if !distinct[at].ids.contains(id) {
-                distinct[at].ids.push(id.clone());
+            if !distinct[index].ids.contains(id) {
+                distinct[index].ids.push(id.clone());
             }
         }
-        places.push(at);
+        places.push(index);
     }
     (distinct, places)
 }
 
-/// Stores the ids that the list has now. A lasting id that was another student's is no longer theirs.
-fn name(step: &Connection, key: StudentKey, person: &Person) -> rusqlite::Result<()> {
+/// Makes the person's ids current, and takes the lasting ones away from any other student.
+fn store_ids(tx: &Connection, key: StudentKey, person: &Person) -> rusqlite::Result<()> {
     for id in &person.ids {
-        step.prepare_cached("UPDATE student_id SET is_current = 0 WHERE student = ? AND kind = ?")?
-            .execute(params![key, word(id.kind)])?;
+        tx.prepare_cached("UPDATE student_id SET is_current = 0 WHERE student = ? AND kind = ?")?
+            .execute(params![key, variant_name(id.kind)])?;
     }
     for id in &person.ids {
         if !id.kind.belongs_to_one_assignment() {
             // Without the last condition, SQLite would not use the index `lasting_id`.
-            step.prepare_cached(
+            tx.prepare_cached(
                 "DELETE FROM student_id WHERE kind = ? AND text = ? AND student <> ? \
                  AND kind NOT IN ('moodle-participant', 'folder')",
             )?
-            .execute(params![word(id.kind), id.text, key])?;
+            .execute(params![variant_name(id.kind), id.text, key])?;
         }
-        step.prepare_cached(
-            "INSERT OR REPLACE INTO student_id (kind, text, student, is_current) VALUES (?, ?, ?, 1)",
+        tx.prepare_cached(
+            "INSERT OR REPLACE INTO student_id (kind, text, student, is_current) VALUES (?, ?, \
+             ?, 1)",
         )?
-        .execute(params![word(id.kind), id.text, key])?;
+        .execute(params![variant_name(id.kind), id.text, key])?;
     }
     Ok(())
 }
 
-/// Gives everything of `other` to `key`. What both have stays as `key` has it.
-fn merge(step: &Connection, key: StudentKey, other: StudentKey) -> rusqlite::Result<()> {
+/// Moves all records of `other` to `key`. In a conflict, the record of `key` wins.
+fn merge(tx: &Connection, key: StudentKey, other: StudentKey) -> rusqlite::Result<()> {
     for table in [
         "student_id",
         "attempt",
@@ -256,30 +263,31 @@ fn merge(step: &Connection, key: StudentKey, other: StudentKey) -> rusqlite::Res
         "ungraded",
         "enrolment",
     ] {
-        step.execute(
+        tx.execute(
             &format!("UPDATE OR IGNORE {table} SET student = ? WHERE student = ?"),
             [key, other],
         )?;
     }
-    step.execute("DELETE FROM student WHERE id = ?", [other])?;
+    tx.execute("DELETE FROM student WHERE id = ?", [other])?;
     Ok(())
 }
 
-/// Gives `key` the attempts of `from` whose place in the download names `person`: an earlier list took both
-/// for one.
-fn part(
-    step: &Connection,
+/// Separates two people whom an earlier roster took for one. The attempts whose label mentions
+/// `person` move from `from` to `key`.
+fn split_attempts(
+    tx: &Connection,
     from: StudentKey,
     key: StudentKey,
     person: &Person,
 ) -> rusqlite::Result<()> {
-    /// Shorter texts are in many names by chance.
-    const TELLING: usize = 3;
+    /// A shorter text would match many labels by chance.
+    const MIN_MATCH_CHARS: usize = 3;
     let texts = person.ids.iter().map(|id| id.text.as_str());
     let texts = texts.chain([person.name.as_str()]);
-    for text in texts.filter(|text| text.chars().count() >= TELLING) {
-        step.execute(
-            "UPDATE attempt SET student = ? WHERE student = ? AND instr(lower(label), lower(?)) > 0",
+    for text in texts.filter(|text| text.chars().count() >= MIN_MATCH_CHARS) {
+        tx.execute(
+            "UPDATE attempt SET student = ? WHERE student = ? AND instr(lower(label), lower(?)) \
+             > 0",
             params![key, from, text],
         )?;
     }

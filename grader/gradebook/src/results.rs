@@ -1,17 +1,17 @@
-//! What the tests showed, kept for whoever hands in the same again.
+//! Caches verdicts by fingerprint, so that identical submissions are graded only once.
 
 use grader::report::{Format, Style, json, render};
 use grader::score::Verdict;
 use rusqlite::{Connection, OptionalExtension, params};
 
 use crate::error::GradebookError;
-use crate::store::{Gradebook, word};
+use crate::store::{Gradebook, variant_name};
 
 /// How many results of another gradebook are in memory at a time.
-const RESULTS_AT_ONCE: usize = 100;
+const IMPORT_BATCH_SIZE: usize = 100;
 
 impl Gradebook {
-    /// The verdict that a fingerprint got, if it was graded before.
+    /// Returns the cached verdict for a fingerprint.
     ///
     /// # Errors
     ///
@@ -21,7 +21,7 @@ impl Gradebook {
             .connection
             .prepare_cached("SELECT report FROM result WHERE fingerprint = ?")
             .and_then(|mut query| query.query_row([fingerprint], |row| row.get(0)).optional())
-            .map_err(|error| self.fault(error))?;
+            .map_err(|error| self.wrap_error(error))?;
         report.map(|report| self.verdict(&report)).transpose()
     }
 
@@ -34,10 +34,10 @@ impl Gradebook {
         self.connection
             .prepare_cached("SELECT 1 FROM result WHERE exercise = ?")
             .and_then(|mut query| query.exists([exercise]))
-            .map_err(|error| self.fault(error))
+            .map_err(|error| self.wrap_error(error))
     }
 
-    /// Keeps a verdict under its fingerprint. Whoever kept one before was first.
+    /// Caches a verdict, unless the fingerprint already has one.
     ///
     /// # Errors
     ///
@@ -47,51 +47,51 @@ impl Gradebook {
         fingerprint: &str,
         verdict: &Verdict,
     ) -> Result<(), GradebookError> {
-        self.in_one_step(|step| keep(step, fingerprint, verdict))
+        self.transaction(|tx| keep(tx, fingerprint, verdict))
     }
 
-    /// Takes over all results of another gradebook, such as the one of another machine that graded a
-    /// part of the class; gives their number. Nobody's attempts or grades come with them.
+    /// Imports the cached results of another gradebook, such as a shard's, and returns their
+    /// number. Attempts and grades are not imported.
     ///
     /// # Errors
     ///
-    /// One of the files cannot be used. The results that were taken until then stay.
+    /// One of the files cannot be used. Results that were already imported are kept.
     pub fn take_results_of(&mut self, other: &Self) -> Result<usize, GradebookError> {
         let mut query = other
             .connection
             .prepare("SELECT fingerprint, report FROM result")
-            .map_err(|error| other.fault(error))?;
+            .map_err(|error| other.wrap_error(error))?;
         let mut verdicts = query
             .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))
-            .map_err(|error| other.fault(error))?
+            .map_err(|error| other.wrap_error(error))?
             .map(|row| {
                 let (fingerprint, report): (String, String) =
-                    row.map_err(|error| other.fault(error))?;
+                    row.map_err(|error| other.wrap_error(error))?;
                 Ok((fingerprint, other.verdict(&report)?))
             });
         let mut taken = 0;
         loop {
-            let batch = verdicts.by_ref().take(RESULTS_AT_ONCE);
+            let batch = verdicts.by_ref().take(IMPORT_BATCH_SIZE);
             let batch = batch.collect::<Result<Vec<_>, GradebookError>>()?;
             if batch.is_empty() {
                 return Ok(taken);
             }
-            self.in_one_step(|step| {
+            self.transaction(|tx| {
                 let mut results = batch.iter();
-                results.try_for_each(|(fingerprint, verdict)| keep(step, fingerprint, verdict))
+                results.try_for_each(|(fingerprint, verdict)| keep(tx, fingerprint, verdict))
             })?;
             taken += batch.len();
         }
     }
 
     pub(crate) fn verdict(&self, report: &str) -> Result<Verdict, GradebookError> {
-        let fault = |fault: String| GradebookError::Damaged {
+        let to_error = |error: String| GradebookError::Damaged {
             path: self.path().to_owned(),
-            fault,
+            fault: error,
         };
-        let mut verdicts = json::parse(report).map_err(|error| fault(error.to_string()))?;
+        let mut verdicts = json::parse(report).map_err(|error| to_error(error.to_string()))?;
         if verdicts.len() != 1 {
-            return Err(fault(format!(
+            return Err(to_error(format!(
                 "it holds {} verdicts instead of one",
                 verdicts.len()
             )));
@@ -100,18 +100,14 @@ impl Gradebook {
     }
 }
 
-pub(crate) fn keep(
-    step: &Connection,
-    fingerprint: &str,
-    verdict: &Verdict,
-) -> rusqlite::Result<()> {
+pub(crate) fn keep(tx: &Connection, fingerprint: &str, verdict: &Verdict) -> rusqlite::Result<()> {
     let provenance = verdict.provenance.as_ref();
     let report = render(
         std::slice::from_ref(verdict),
         Format::Json,
         &Style::default(),
     );
-    let added = step
+    let added = tx
         .prepare_cached(
             "INSERT OR IGNORE INTO result \
              (fingerprint, exercise, outcome, course, toolchain, graded_at, seconds, report) \
@@ -120,7 +116,7 @@ pub(crate) fn keep(
         .execute(params![
             fingerprint,
             verdict.exercise,
-            word(verdict.outcome),
+            variant_name(verdict.outcome),
             provenance.map_or("", |provenance| &provenance.course),
             provenance.map_or("", |provenance| &provenance.toolchain),
             provenance.map_or("", |provenance| &provenance.graded_at),
@@ -130,11 +126,12 @@ pub(crate) fn keep(
     if added == 0 {
         return Ok(());
     }
-    let mut insert = step.prepare_cached(
+
+    let mut insert = tx.prepare_cached(
         "INSERT OR IGNORE INTO test_outcome (fingerprint, test, status) VALUES (?, ?, ?)",
     )?;
     for test in verdict.criteria.iter().flat_map(|row| &row.tests) {
-        insert.execute(params![fingerprint, test.name, word(test.status)])?;
+        insert.execute(params![fingerprint, test.name, variant_name(test.status)])?;
     }
     Ok(())
 }

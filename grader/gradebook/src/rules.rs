@@ -1,5 +1,5 @@
-//! The rules of a class: deadlines, what being late costs, which attempt counts, the platform's scale.
-//! They stand in one file, `class.toml`, and every part of it may be left out.
+//! Reads the rules of a class from `class.toml`: deadlines, late penalties, which attempt counts,
+//! and the platform's scale. Every setting is optional.
 
 mod error;
 mod file;
@@ -26,24 +26,23 @@ pub use RulesError as RulesFault;
 pub const COURSE_MAXIMUM: f64 = 100.0;
 
 /// Enough for some 10,000 extensions and excuses.
-const LARGEST_MB: u64 = 1;
+const MAX_FILE_MB: u64 = 1;
 
 /// The rules of a class.
 #[derive(Debug, Clone, Default)]
 pub struct Rules {
-    /// What holds for every exercise.
+    /// The defaults for all exercises.
     common: Terms,
-    /// What holds for one exercise in place of that, by its package.
+    /// Overrides of the defaults, by package name.
     exercises: BTreeMap<String, Terms>,
-    /// Later deadlines for some.
     extensions: Vec<Extension>,
-    /// The places of the extensions, by their student in small letters.
+    /// Indices into `extensions`, by the student's id in lower case.
     extensions_of: BTreeMap<String, Vec<usize>>,
-    /// Which folder of a hand-in is meant, by the hand-in's name.
+    /// The folder to grade, by the submission's name.
     choices: BTreeMap<String, String>,
     /// Days that each student may be late without a penalty, in all exercises together.
     late_days: u32,
-    /// Of every time without one; the machine's, if nothing is said.
+    /// The zone of times that have no offset. `None` means the system's zone.
     zone: Option<TimeZone>,
     scheme: Option<Scheme>,
 }
@@ -51,55 +50,55 @@ pub struct Rules {
 /// The rules for one student and exercise.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Conditions {
-    /// The deadline, if there is one, where the class is: a day there has 23 to 25 hours.
+    /// The deadline, in the class's time zone so that late days follow daylight saving time.
     pub due: Option<Zoned>,
     /// Which attempt counts.
     pub attempt: Counting,
-    /// What being late costs; nothing, if nothing is said.
+    /// The late policy. Without one, late work has no penalty.
     pub late: Option<Late>,
-    /// Days late that cost nothing: what is left of those for the term.
+    /// The free late days that the student has left.
     pub late_days: u32,
 }
 
 /// The platform's scale for an exercise.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Scale {
-    /// What full marks are worth.
+    /// The grade for 100 points.
     pub maximum: f64,
-    /// What grades are multiples of.
+    /// Grades are rounded down to a multiple of this.
     pub step: f64,
 }
 
 impl Rules {
-    /// The rules in the file at `path`.
+    /// Reads and validates the file at `path`.
     ///
     /// # Errors
     ///
     /// [`RulesError`], which names the line or the entry.
     pub fn read(path: &Path) -> Result<Self, RulesError> {
-        let bytes = grader::text::read_at_most(path, LARGEST_MB).map_err(|fault| {
+        let bytes = grader::text::read_at_most(path, MAX_FILE_MB).map_err(|error| {
             RulesError::Unreadable {
                 path: path.to_owned(),
-                fault,
+                fault: error,
             }
         })?;
         let text = platforms::table::text_of(&bytes);
         Self::parse(&text, path)
     }
 
-    /// The rules in `text`, which lies at `path`.
+    /// Parses and validates `text`. The `path` is used only in errors.
     ///
     /// # Errors
     ///
-    /// As for [`read`](Self::read).
+    /// The same as for [`read`](Self::read).
     pub fn parse(text: &str, path: &Path) -> Result<Self, RulesError> {
-        let file: File = toml::from_str(text).map_err(|fault| RulesError::NotUnderstood {
+        let file: File = toml::from_str(text).map_err(|error| RulesError::NotUnderstood {
             path: path.to_owned(),
-            fault,
+            fault: error,
         })?;
-        Self::of(file).map_err(|fault| RulesError::Impossible {
+        Self::of(file).map_err(|error| RulesError::Impossible {
             path: path.to_owned(),
-            fault,
+            fault: error,
         })
     }
 
@@ -112,9 +111,9 @@ impl Rules {
             })
         });
         let mut extensions_of: BTreeMap<String, Vec<usize>> = BTreeMap::new();
-        for (at, extension) in file.extensions.iter().enumerate() {
+        for (index, extension) in file.extensions.iter().enumerate() {
             let student = extension.student.trim().to_lowercase();
-            extensions_of.entry(student).or_default().push(at);
+            extensions_of.entry(student).or_default().push(index);
         }
         let rules = Self {
             extensions_of,
@@ -132,6 +131,7 @@ impl Rules {
             zone: zone.transpose()?,
             scheme: file.scheme,
         };
+
         check(&rules.common, "the top-level settings")?;
         for (name, terms) in &rules.exercises {
             check(terms, &format!("[exercises.{name}]"))?;
@@ -139,12 +139,12 @@ impl Rules {
         let terms = rules.exercises.values().chain([&rules.common]);
         let dues = terms.filter_map(|terms| terms.due.as_ref());
         for due in dues.chain(rules.extensions.iter().map(|extension| &extension.due)) {
-            rules.moment(due)?;
+            rules.resolve_time(due)?;
         }
         Ok(rules)
     }
 
-    /// Names in the file that are none of `known`: most likely mistyped.
+    /// Returns the exercises that the file mentions but that are not `known`.
     #[must_use]
     pub fn unknown_exercises<'a>(&'a self, known: &[&str]) -> Vec<&'a str> {
         let named = self.exercises.keys().map(String::as_str);
@@ -161,23 +161,23 @@ impl Rules {
         names
     }
 
-    /// The ids that extensions name.
+    /// Returns the student id or group name of each extension.
     pub fn students_with_extensions(&self) -> impl Iterator<Item = &str> {
         self.extensions
             .iter()
             .map(|extension| extension.student.as_str())
     }
 
-    /// What holds for a student, known by `ids`, in an exercise.
+    /// Returns the conditions in `exercise` for the student with these `ids`.
     #[must_use]
     pub fn conditions(&self, exercise: &str, ids: &[&str]) -> Conditions {
-        let due = self.term(exercise, |terms| terms.due);
+        let due = self.setting(exercise, |terms| terms.due);
         let places = ids
             .iter()
             .filter_map(|id| self.extensions_of.get(&id.trim().to_lowercase()));
         let extensions = places
             .flatten()
-            .map(|&at| &self.extensions[at])
+            .map(|&index| &self.extensions[index])
             .filter(|extension| {
                 extension
                     .exercise
@@ -187,16 +187,16 @@ impl Rules {
         // The class's deadline may have been moved after an extension was given.
         let dues = extensions.map(|extension| extension.due).chain(due);
         Conditions {
-            due: dues.filter_map(|due| self.moment(&due).ok()).max(),
+            due: dues.filter_map(|due| self.resolve_time(&due).ok()).max(),
             attempt: self
-                .term(exercise, |terms| terms.attempt)
+                .setting(exercise, |terms| terms.attempt)
                 .unwrap_or_default(),
-            late: self.term(exercise, |terms| terms.late),
+            late: self.setting(exercise, |terms| terms.late),
             late_days: self.late_days,
         }
     }
 
-    /// The common deadline of an exercise.
+    /// Returns an exercise's deadline without extensions.
     #[must_use]
     pub fn due(&self, exercise: &str) -> Option<Zoned> {
         self.conditions(exercise, &[]).due
@@ -205,15 +205,15 @@ impl Rules {
     /// The platform's scale for an exercise.
     #[must_use]
     pub fn scale(&self, exercise: &str) -> Scale {
-        let maximum = self.term(exercise, |terms| terms.maximum);
-        let step = self.term(exercise, |terms| terms.step);
+        let maximum = self.setting(exercise, |terms| terms.maximum);
+        let step = self.setting(exercise, |terms| terms.step);
         Scale {
             maximum: maximum.unwrap_or(COURSE_MAXIMUM),
             step: step.unwrap_or(0.01),
         }
     }
 
-    /// The folder that the instructor chose in a hand-in with several versions.
+    /// The folder that the instructor chose in a submission with several versions.
     #[must_use]
     pub fn choice(&self, hand_in: &str) -> Option<&str> {
         self.choices.get(hand_in).map(String::as_str)
@@ -225,19 +225,19 @@ impl Rules {
         self.choices.keys().map(String::as_str)
     }
 
-    /// Whether somebody wrote down what full marks of an exercise are worth on the platform.
+    /// Returns whether the rules set a `maximum` for the exercise.
     #[must_use]
     pub fn has_maximum(&self, exercise: &str) -> bool {
-        self.term(exercise, |terms| terms.maximum).is_some()
+        self.setting(exercise, |terms| terms.maximum).is_some()
     }
 
-    /// The exercise's own value of a term, or else the common one.
-    fn term<T>(&self, exercise: &str, read: impl Fn(&Terms) -> Option<T>) -> Option<T> {
+    /// Returns the exercise's value for a setting, falling back to the default for the class.
+    fn setting<T>(&self, exercise: &str, read: impl Fn(&Terms) -> Option<T>) -> Option<T> {
         let own = self.exercises.get(exercise);
         own.and_then(&read).or(read(&self.common))
     }
 
-    /// The same rules, with a maximum from the platform for an exercise where they have none.
+    /// Sets the exercise's maximum to the platform's, unless the rules already have one.
     #[must_use]
     pub fn with_maximum(mut self, exercise: &str, maximum: f64) -> Self {
         if !self.has_maximum(exercise) {
@@ -247,20 +247,20 @@ impl Rules {
         self
     }
 
-    /// How the final mark is computed, if the file says so.
+    /// Returns the marking scheme, if the file has a `[final]` table.
     #[must_use]
     pub fn scheme(&self) -> Option<&Scheme> {
         self.scheme.as_ref()
     }
 
-    /// The time zone of times without one.
+    /// Returns the time zone of the class.
     #[must_use]
     pub fn zone(&self) -> TimeZone {
         self.zone.clone().unwrap_or_else(TimeZone::system)
     }
 
-    /// A time as people write it: a day alone ends with it.
-    fn moment(&self, written: &toml::value::Datetime) -> Result<Zoned, String> {
+    /// Resolves a time from the file. A date without a time means the end of that day.
+    fn resolve_time(&self, written: &toml::value::Datetime) -> Result<Zoned, String> {
         let wrong = |_| format!("`{written}` is not a time; write it like 2026-10-05T23:59:00");
         let text = written.to_string();
         if written.offset.is_some() {
@@ -292,12 +292,12 @@ pub(crate) fn end_of_minute(due: &Zoned) -> Zoned {
 }
 
 impl Scale {
-    /// Points of the course on this scale, rounded down: rounding never gives what was not earned, and
-    /// never lets somebody pass who has not.
+    /// Converts points out of 100 to this scale. It rounds down, so that rounding never turns a
+    /// fail into a pass.
     #[must_use]
     pub fn of(self, points: f64) -> f64 {
         let steps = points / COURSE_MAXIMUM * self.maximum / self.step;
-        // Binary fractions fall short of whole steps by some billionths.
+        // The epsilon keeps a floating-point error from costing a whole step.
         let rounded = ((steps + 1e-6).floor() * self.step * 1e9).round() / 1e9;
         rounded.min(self.maximum)
     }

@@ -1,19 +1,20 @@
-//! The tables, and the way from each earlier format to today's.
+//! The gradebook's tables, defined as a sequence of migrations.
 
-/// What marks an SQLite file as a gradebook: `SpBr`.
+/// Identifies an SQLite file as a gradebook. It spells `SpBr` in ASCII.
 pub(crate) const APPLICATION_ID: i64 = 0x5370_4272;
 /// The format that this release writes.
 pub const VERSION: i64 = MIGRATIONS.len() as i64;
 
-/// What leads from each format to the next; the first one from an empty file. A released step is
-/// never changed: files have taken it already.
-pub(crate) const MIGRATIONS: &[&str] = &["
+/// Entry `n` migrates format `n` to the next, where format 0 is an empty file. Never change a
+/// released migration, because existing files have already run it.
+pub(crate) const MIGRATIONS: &[&str] = &[
+    "
 CREATE TABLE student (
     id   INTEGER PRIMARY KEY,
     name TEXT NOT NULL
 ) STRICT;
 
--- Everything that platforms and universities call somebody.
+-- The ids that platforms and universities use for a student.
 CREATE TABLE student_id (
     kind    TEXT NOT NULL,
     text    TEXT NOT NULL,
@@ -21,8 +22,7 @@ CREATE TABLE student_id (
     PRIMARY KEY (kind, text)
 ) STRICT, WITHOUT ROWID;
 
--- What the tests showed for certain sources. The fingerprint covers sources, tests, compiler, limits
--- and seed, so that the same is never run twice.
+-- Cached test results. The fingerprint covers the sources, tests, compiler, limits and seed.
 CREATE TABLE result (
     fingerprint TEXT PRIMARY KEY,
     exercise    TEXT NOT NULL,
@@ -62,7 +62,7 @@ CREATE TABLE attempt (
     PRIMARY KEY (student, exercise, content)
 ) STRICT, WITHOUT ROWID;
 
--- What an instructor decided. No run writes here.
+-- Points that an instructor has set by hand. Grading never changes them.
 CREATE TABLE correction (
     student  INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
     exercise TEXT NOT NULL,
@@ -72,15 +72,16 @@ CREATE TABLE correction (
     PRIMARY KEY (student, exercise)
 ) STRICT, WITHOUT ROWID;
 
--- The points, of 100, as they were last told: to say which have changed since.
+-- The points out of 100 that the last run reported, for detecting changes.
 CREATE TABLE grade (
     student  INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
     exercise TEXT NOT NULL,
     points   REAL NOT NULL,
     PRIMARY KEY (student, exercise)
 ) STRICT, WITHOUT ROWID;
-", "
--- Ids of one assignment may be several students': a group shares a folder. All others are one student's.
+",
+    "
+-- A group shares a folder, so only the ids that outlast an assignment have to be unique.
 CREATE TABLE student_id_2 (
     kind       TEXT NOT NULL,
     text       TEXT NOT NULL,
@@ -98,10 +99,10 @@ CREATE UNIQUE INDEX lasting_id ON student_id (kind, text)
 -- Whether the last list of the class had the student.
 ALTER TABLE student ADD COLUMN is_listed INTEGER NOT NULL DEFAULT 1;
 
--- The points that runs told before the last (JSON): a platform may still have them.
+-- The points that earlier runs reported (JSON), which a platform may still show.
 ALTER TABLE grade ADD COLUMN earlier TEXT NOT NULL DEFAULT '[]';
 
--- Every time at which the same was handed in (JSON); `handed_in_at` is the first.
+-- Every time at which this code was submitted (JSON); `handed_in_at` is the first.
 ALTER TABLE attempt ADD COLUMN times TEXT NOT NULL DEFAULT '[]';
 -- The group that handed it in.
 ALTER TABLE attempt ADD COLUMN handed_in_by TEXT;
@@ -115,7 +116,8 @@ UPDATE attempt SET handed_in_by = label WHERE EXISTS (
     AND other.exercise = attempt.exercise AND other.content = attempt.content
     AND other.label = attempt.label
 );
-", "
+",
+    "
 -- What was written for a student into a platform's files, and what the last download showed.
 CREATE TABLE upload (
     exercise     TEXT NOT NULL,
@@ -144,7 +146,8 @@ CREATE TABLE ungraded (
     reason   TEXT NOT NULL,
     PRIMARY KEY (student, exercise)
 ) STRICT, WITHOUT ROWID;
-", "
+",
+    "
 -- The newest download of an exercise that was graded: it has nothing that was handed in later.
 CREATE TABLE download (
     exercise TEXT PRIMARY KEY,
@@ -161,4 +164,5 @@ CREATE TABLE enrolment (
     extended_until TEXT,
     PRIMARY KEY (student, exercise)
 ) STRICT, WITHOUT ROWID;
-"];
+",
+];

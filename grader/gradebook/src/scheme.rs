@@ -1,4 +1,4 @@
-//! How exercises and other results make the final mark: the table `[final]` of `class.toml`.
+//! Computes final marks according to the `[final]` table of `class.toml`.
 
 mod exact;
 mod lint;
@@ -22,10 +22,10 @@ pub struct Scheme {
     /// The mark for 100 per cent.
     #[serde(default = "Exact::hundred")]
     pub maximum: Exact,
-    /// What marks are multiples of.
+    /// Marks are rounded to a multiple of this.
     #[serde(default = "Exact::hundredth")]
     pub step: Exact,
-    /// How a mark gets to a multiple of `step`.
+    /// The direction in which marks are rounded.
     #[serde(default)]
     pub rounding: Rounding,
     /// The lowest mark of each letter.
@@ -36,25 +36,25 @@ pub struct Scheme {
     pub bonus_needs: Exact,
     #[serde(default)]
     groups: Vec<WrittenGroup>,
-    /// Results from elsewhere, by the name that groups use.
+    /// External results, such as an exam's, by the name that groups use for them.
     #[serde(default)]
     pub columns: BTreeMap<String, Column>,
-    /// What does not count for some students.
+    /// The items from which individual students are excused.
     #[serde(default)]
     pub excused: Vec<Excuse>,
 }
 
-/// How the one rounding of a mark goes.
+/// The direction in which a mark is rounded. Intermediate results are never rounded.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Rounding {
-    /// As the grades of exercises are rounded.
+    /// Rounds down, like the grades of exercises.
     #[default]
     Down,
-    /// Halves go up.
+    /// Rounds to the nearest step, and halves up.
     Nearest,
-    /// In the student's favour.
+    /// Rounds up, in the student's favour.
     Up,
 }
 
@@ -80,16 +80,17 @@ struct WrittenGroup {
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 #[non_exhaustive]
 pub struct Column {
-    /// The table, from the folder of `class.toml`; none while there are no results.
+    /// The table's path relative to `class.toml`, or `None` until there are results.
     pub file: Option<PathBuf>,
     /// The column's header, if it is not the name in the scheme.
     pub header: Option<String>,
-    /// What full marks are worth in it.
+    /// The number of points that counts as 100%.
     pub maximum: Exact,
     /// How many points a student can have above the maximum.
     #[serde(default)]
     pub bonus_points: Exact,
-    /// Whether a student without a row or a value was absent. Otherwise the instructor has to say so.
+    /// Whether a student without a row or a value was absent. Otherwise the instructor has to say
+    /// so.
     #[serde(default)]
     pub blank_is_missing: bool,
 }
@@ -103,7 +104,7 @@ pub struct Excuse {
     pub student: String,
     /// Exercises, columns or whole groups.
     pub from: Vec<String>,
-    /// For the instructor's own record; it is in no table.
+    /// A note for the instructor's own records, which appears in no output.
     #[serde(default, rename = "reason")]
     _reason: String,
 }

@@ -1,4 +1,4 @@
-//! From what happened and the rules of the class to the points that count. Pure arithmetic.
+//! Applies deadlines, late penalties and corrections to a student's attempts.
 
 use grader::score::{Points, Verdict};
 use jiff::{SignedDuration, Timestamp, ToSpan, Zoned};
@@ -7,7 +7,7 @@ use crate::attempts::Attempt;
 use crate::corrections::Correction;
 use crate::rules::{COURSE_MAXIMUM, Conditions, Counting, Late, end_of_minute};
 
-/// Where a student stands in one exercise.
+/// A student's result in one exercise, after the rules of the class have been applied.
 #[derive(Debug, Clone)]
 pub struct Standing {
     /// The points that count, of 100.
@@ -16,13 +16,13 @@ pub struct Standing {
     pub passed: bool,
     /// The attempt that counts.
     pub attempt: Attempt,
-    /// The last attempt, which may be another one.
+    /// The most recent attempt, which is not always the one that counts.
     pub latest: Attempt,
     /// How many attempts there are.
     pub attempts: usize,
     /// Whether and how the deadline changed the points.
     pub lateness: Lateness,
-    /// The same for the last attempt.
+    /// The lateness of the most recent attempt.
     pub latest_lateness: Lateness,
     /// How many of the term's late days the attempt took.
     pub late_days: u32,
@@ -30,28 +30,29 @@ pub struct Standing {
     pub correction: Option<Correction>,
 }
 
-/// How an attempt stands to its deadline.
+/// Whether an attempt met its deadline.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Lateness {
     /// There is no deadline.
     NoDeadline,
-    /// It came in time.
+    /// The attempt was on time, or within the grace period.
     InTime,
-    /// There is a deadline, but nothing says when it was handed in.
+    /// There is a deadline, but the submission time is unknown.
     TimeUnknown,
-    /// The platform calls it late, and no rule says what that costs.
+    /// The platform marks the attempt as late, but the class has no late policy.
     LateWithoutRules,
-    /// The platform calls it late without saying by how much; nothing is taken off.
+    /// The platform marks the attempt as late without saying by how much, so there is no penalty.
     LateByUnknown,
-    /// It was late by this time, which cost these points.
+    /// The attempt was late by this duration, and has this penalty.
     Late(SignedDuration, Points),
-    /// It came when nothing was accepted any more.
+    /// The attempt was late by this duration, and submissions had closed.
     Closed(SignedDuration),
 }
 
-/// Where somebody stands with these attempts, whose verdicts are those of today's weights.
+/// Chooses the attempt that counts and computes its points. The verdicts must already use the
+/// current weights.
 ///
-/// Nothing without an attempt.
+/// Returns `None` if there are no attempts.
 #[must_use]
 pub fn standing(
     attempts: &[Attempt],
@@ -60,7 +61,7 @@ pub fn standing(
 ) -> Option<Standing> {
     let latest = attempts
         .iter()
-        .max_by_key(|attempt| last(attempt, |_| true))?;
+        .max_by_key(|attempt| recency(attempt, |_| true))?;
     let judged = attempts.iter().map(|attempt| {
         let lateness = lateness_of(attempt, conditions);
         (
@@ -70,15 +71,16 @@ pub fn standing(
         )
     });
     let (attempt, lateness, earned) = match conditions.attempt {
-        // Of equals the first: it took no more than that.
+        // `max_by_key` returns the last maximum, so reversing makes the earliest attempt win a tie.
         Counting::Best => judged.rev().max_by_key(|(_, _, points)| *points),
-        // What came after closing replaces nothing.
+        // An attempt after closing does not replace an accepted one.
         Counting::Last => judged.max_by_key(|(attempt, lateness, _)| {
             let is_accepted = !matches!(lateness, Lateness::Closed(_));
             let is_open = |time| is_open(time, attempt, conditions);
-            (is_accepted, last(attempt, is_open))
+            (is_accepted, recency(attempt, is_open))
         }),
     }?;
+
     let points = correction.map_or(earned, |correction| correction.points);
     Some(Standing {
         points,
@@ -93,10 +95,11 @@ pub fn standing(
     })
 }
 
-/// The last moment at which a further hand-in can change a student's points, if there is a deadline and anything to change.
+/// Returns the last moment at which a new submission can change a student's points, or `None` if
+/// there is no deadline or nothing to gain.
 ///
-/// `points` are those of the attempt that counts so far, and `extended_until` is what the platform has granted. Where
-/// hand-ins never close, the time ends when the late penalty stops growing.
+/// `points` are those of the attempt that counts so far, and `extended_until` is what the platform
+/// has granted. Where submissions never close, the time ends when the late penalty stops growing.
 #[must_use]
 pub fn open_until(
     conditions: &Conditions,
@@ -104,7 +107,7 @@ pub fn open_until(
     points: Option<Points>,
 ) -> Option<Timestamp> {
     let to_gain = match (conditions.attempt, points) {
-        // Any hand-in replaces the last one, also for the worse.
+        // A new submission replaces the last one even if it is worse.
         (Counting::Last, Some(_)) => f64::INFINITY,
         _ => COURSE_MAXIMUM - f64::from(points.unwrap_or_default()),
     };
@@ -114,17 +117,18 @@ pub fn open_until(
     let Some(due) = &conditions.due else {
         return extended_until;
     };
+
     let late = conditions.late.unwrap_or_default();
     let largest_penalty = late.at_most.unwrap_or(COURSE_MAXIMUM);
     let while_penalty_is_below = |points: f64| {
         let days = if late.per_day > 0.0 {
-            // A binary fraction may exceed a whole number of days by some billionths.
+            // The epsilon keeps a floating-point error from adding a whole day.
             (points / late.per_day - 1e-9).ceil() - 1.0
         } else {
             0.0
         };
         let days = days.max(0.0) + f64::from(conditions.late_days);
-        // No calendar goes further than a million days.
+        // The cap keeps the date arithmetic from overflowing.
         SignedDuration::from_hours(days.min(1e6) as i64 * 24)
     };
     let span = match late.closes_after {
@@ -136,15 +140,18 @@ pub fn open_until(
     Some(end_of(&due, span.max(late.grace)))
 }
 
-/// What makes an attempt the last: the last time that counts; where none is known, that the platform still
-/// has it.
-fn last(attempt: &Attempt, counts: impl Fn(Timestamp) -> bool) -> (Option<Timestamp>, bool, u32) {
+/// Returns the sort key for finding the last attempt: its latest submission time that `counts`, and
+/// then whether it is in the current download.
+fn recency(
+    attempt: &Attempt,
+    counts: impl Fn(Timestamp) -> bool,
+) -> (Option<Timestamp>, bool, u32) {
     let mut times = attempt.times.iter().rev().copied();
     let last = times.find(|time| counts(*time)).or(attempt.handed_in_at);
     (last, attempt.is_current, attempt.number)
 }
 
-/// Whether hand-ins were still accepted.
+/// Returns whether submissions were still accepted at `time`.
 fn is_open(time: Timestamp, attempt: &Attempt, conditions: &Conditions) -> bool {
     let closes_after = conditions.late.and_then(|late| late.closes_after);
     conditions
@@ -171,6 +178,7 @@ fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
             None => Lateness::TimeUnknown,
         };
     };
+
     let due = &end_of_minute(&extended(due, attempt.extended_until));
     let by = handed_in_at.duration_since(due.timestamp());
     let late = conditions.late.unwrap_or_default();
@@ -181,11 +189,11 @@ fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
     if late.closes_after.is_some_and(is_after) {
         return Lateness::Closed(by);
     }
-    let days = days_begun(due, handed_in_at) - i64::from(conditions.late_days);
-    Lateness::Late(by, cost(late, days.max(0), &attempt.verdict))
+    let days = started_days(due, handed_in_at) - i64::from(conditions.late_days);
+    Lateness::Late(by, penalty(late, days.max(0), &attempt.verdict))
 }
 
-/// The late days that an attempt takes: no more than it was late, and none where being late costs nothing.
+/// Returns how many free late days an attempt uses. It uses none if there is no daily penalty.
 fn late_days_used(attempt: &Attempt, lateness: Lateness, conditions: &Conditions) -> u32 {
     let (Lateness::Late(..), Some(due), Some(time)) =
         (lateness, &conditions.due, attempt.handed_in_at)
@@ -195,19 +203,19 @@ fn late_days_used(attempt: &Attempt, lateness: Lateness, conditions: &Conditions
     if conditions.late.is_none_or(|late| late.per_day == 0.0) {
         return 0;
     }
-    let days = days_begun(&end_of_minute(&extended(due, attempt.extended_until)), time);
+    let days = started_days(&end_of_minute(&extended(due, attempt.extended_until)), time);
     u32::try_from(days)
         .unwrap_or(u32::MAX)
         .min(conditions.late_days)
 }
 
-/// The deadline, or the later one that the platform gave.
+/// Returns the later of the deadline and the platform's extension.
 fn extended(due: &Zoned, extension: Option<Timestamp>) -> Zoned {
     let later = extension.map(|time| time.to_zoned(due.time_zone().clone()));
     later.map_or_else(|| due.clone(), |later| later.max(due.clone()))
 }
 
-/// When so much time has passed since `due`: a day ends when the clocks there show the same time again.
+/// Adds `span` to `due`. Whole days are calendar days, which may have 23 or 25 hours.
 fn end_of(due: &Zoned, span: SignedDuration) -> Timestamp {
     let days = span.as_hours() / 24;
     let rest = span.saturating_sub(SignedDuration::from_hours(days * 24));
@@ -217,10 +225,10 @@ fn end_of(due: &Zoned, span: SignedDuration) -> Timestamp {
     end.map_or(Timestamp::MAX, |end| end.timestamp())
 }
 
-/// How many days have begun since `due`, as the clocks there count them.
-fn days_begun(due: &Zoned, time: Timestamp) -> i64 {
+/// Counts the started calendar days between `due` and `time`.
+fn started_days(due: &Zoned, time: Timestamp) -> i64 {
     let hours = time.duration_since(due.timestamp()).as_hours();
-    // Clocks are put forward and back by less than a day.
+    // Start with an underestimate, since clocks change by less than a day.
     let mut days = (hours / 24 - 1).max(0);
     let ends = |days: i64| {
         due.checked_add(days.days())
@@ -232,8 +240,8 @@ fn days_begun(due: &Zoned, time: Timestamp) -> i64 {
     days
 }
 
-/// What being late for so many days costs.
-fn cost(late: Late, days: i64, verdict: &Verdict) -> Points {
+/// Returns the penalty for being `days` late.
+fn penalty(late: Late, days: i64, verdict: &Verdict) -> Points {
     let cost = days as f64 * late.per_day;
     let cost = cost.min(late.at_most.unwrap_or(f64::MAX)).min(100.0);
     let earned = f64::from(verdict.points.unwrap_or_default());

@@ -1,4 +1,4 @@
-//! The file: opening, migrating, and telling what SQLite says in our words.
+//! Opens and migrates the SQLite file, and provides transactions and queries to the other modules.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -9,10 +9,10 @@ use serde::de::DeserializeOwned;
 use crate::error::GradebookError;
 use crate::schema::{APPLICATION_ID, MIGRATIONS, VERSION};
 
-/// How long to wait for another program that writes.
-const PATIENCE: Duration = Duration::from_secs(20);
+/// How long to wait for another program's write lock.
+const BUSY_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// A class's gradebook. Each change is written whole or not at all, whatever ends the program.
+/// A class's gradebook. Every change is atomic, even if the program is killed.
 #[derive(Debug)]
 pub struct Gradebook {
     pub(crate) connection: Connection,
@@ -20,30 +20,29 @@ pub struct Gradebook {
 }
 
 impl Gradebook {
-    /// Opens the gradebook at `path`, makes it if there is none, and brings one of an earlier format
-    /// to today's.
+    /// Opens the gradebook at `path`. A missing file is created, and an older format is migrated.
     ///
     /// # Errors
     ///
     /// [`GradebookError`], which says what to do.
     pub fn open(path: &Path) -> Result<Self, GradebookError> {
-        let fault = |error| told(path, error);
+        let to_error = |error| classify_error(path, error);
         create_if_missing(path);
-        let mut connection = Connection::open(path).map_err(fault)?;
-        connection.busy_timeout(PATIENCE).map_err(fault)?;
+        let mut connection = Connection::open(path).map_err(to_error)?;
+        connection.busy_timeout(BUSY_TIMEOUT).map_err(to_error)?;
+
+        // Leave the file untouched unless it is empty or a gradebook that this release can read.
         let number = |connection: &Connection, pragma: &str| {
             connection
                 .pragma_query_value(None, pragma, |row| row.get::<_, i64>(0))
-                .map_err(fault)
+                .map_err(to_error)
         };
-        let (mark, version) = (
-            number(&connection, "application_id")?,
-            number(&connection, "user_version")?,
-        );
+        let application_id = number(&connection, "application_id")?;
+        let version = number(&connection, "user_version")?;
         let tables: i64 = connection
             .query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))
-            .map_err(fault)?;
-        if mark != APPLICATION_ID && (mark != 0 || tables > 0) {
+            .map_err(to_error)?;
+        if application_id != APPLICATION_ID && (application_id != 0 || tables > 0) {
             return Err(GradebookError::NotAGradebook(path.to_owned()));
         }
         if version > VERSION {
@@ -52,23 +51,25 @@ impl Gradebook {
                 found: version,
             });
         }
+
         connection
             .pragma_update(None, "foreign_keys", true)
-            .map_err(fault)?;
-        migrate(&mut connection).map_err(fault)?;
+            .map_err(to_error)?;
+        migrate(&mut connection).map_err(to_error)?;
         Ok(Self {
             connection,
             path: path.to_owned(),
         })
     }
 
-    /// The file.
+    /// Returns the path of the file.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Keeps the changes that `work` makes only if it succeeds. No other program can write in the meantime.
+    /// Keeps the changes that `work` makes only if it succeeds. No other program can write in the
+    /// meantime.
     ///
     /// # Errors
     ///
@@ -93,7 +94,7 @@ impl Gradebook {
         } else {
             Ok(())
         };
-        // After some faults, such as a full disk, SQLite has undone everything by itself.
+        // After some errors, such as a full disk, SQLite has already rolled back.
         if (done.is_err() || kept.is_err()) && !self.connection.is_autocommit() {
             self.execute(undo)?;
         }
@@ -102,28 +103,28 @@ impl Gradebook {
 
     fn execute(&self, sql: &str) -> Result<(), GradebookError> {
         let done = self.connection.execute_batch(sql);
-        done.map_err(|error| self.fault(error))
+        done.map_err(|error| self.wrap_error(error))
     }
 
-    /// Does `work` in one step: all of it is written, or nothing.
-    pub(crate) fn in_one_step<T>(
+    /// Runs `work` in a transaction, or in a savepoint if a transaction is already open.
+    pub(crate) fn transaction<T>(
         &mut self,
         work: impl FnOnce(&Connection) -> rusqlite::Result<T>,
     ) -> Result<T, GradebookError> {
         let done = if self.connection.is_autocommit() {
-            // A writer asks for the lock at once: two that both read first would wait for each other.
-            let step = self
+            // Take the write lock at once. Two writers that both started by reading would deadlock.
+            let tx = self
                 .connection
                 .transaction_with_behavior(TransactionBehavior::Immediate);
-            step.and_then(|step| work(&step).and_then(|done| step.commit().map(|()| done)))
+            tx.and_then(|tx| work(&tx).and_then(|done| tx.commit().map(|()| done)))
         } else {
-            let step = self.connection.savepoint();
-            step.and_then(|step| work(&step).and_then(|done| step.commit().map(|()| done)))
+            let tx = self.connection.savepoint();
+            tx.and_then(|tx| work(&tx).and_then(|done| tx.commit().map(|()| done)))
         };
-        done.map_err(|error| self.fault(error))
+        done.map_err(|error| self.wrap_error(error))
     }
 
-    /// What `read` makes of each row of a query.
+    /// Runs a query, and collects the results of calling `read` on each row.
     pub(crate) fn select<T, C: FromIterator<T>>(
         &self,
         sql: &str,
@@ -133,10 +134,10 @@ impl Gradebook {
         self.connection
             .prepare_cached(sql)
             .and_then(|mut query| query.query_map(parameters, read)?.collect())
-            .map_err(|error| self.fault(error))
+            .map_err(|error| self.wrap_error(error))
     }
 
-    /// The value in a column of JSON.
+    /// Parses the contents of a JSON column.
     pub(crate) fn parse<T: DeserializeOwned>(&self, json: &str) -> Result<T, GradebookError> {
         serde_json::from_str(json).map_err(|error| GradebookError::Damaged {
             path: self.path.clone(),
@@ -144,17 +145,16 @@ impl Gradebook {
         })
     }
 
-    /// What SQLite said, in our words.
-    pub(crate) fn fault(&self, error: rusqlite::Error) -> GradebookError {
-        told(&self.path, error)
+    pub(crate) fn wrap_error(&self, error: rusqlite::Error) -> GradebookError {
+        classify_error(&self.path, error)
     }
 }
 
-/// Creates the file with the permissions that the umask allows. SQLite would never let the group write; its journal gets
-/// the permissions of this file.
+/// Creates the file with the permissions that the umask allows. SQLite would never let the group
+/// write; its journal gets the permissions of this file.
 fn create_if_missing(path: &Path) {
     let name = path.to_string_lossy();
-    // These two name no file for SQLite.
+    // SQLite does not treat these names as plain paths.
     if name != ":memory:" && !name.starts_with("file:") && !path.exists() {
         // If this fails, so does SQLite, which says why.
         let _ = std::fs::File::options()
@@ -164,34 +164,34 @@ fn create_if_missing(path: &Path) {
     }
 }
 
-/// Takes each step that is still to take, with its new number, as one.
+/// Runs all pending migrations in one transaction.
 fn migrate(connection: &mut Connection) -> rusqlite::Result<()> {
-    let step = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
+    let tx = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
     // Read again: another program may have migrated in the meantime.
-    let version: i64 = step.pragma_query_value(None, "user_version", |row| row.get(0))?;
-    let taken = usize::try_from(version).unwrap_or_default();
-    for migration in MIGRATIONS.iter().skip(taken) {
-        step.execute_batch(migration)?;
+    let version: i64 = tx.pragma_query_value(None, "user_version", |row| row.get(0))?;
+    let applied = usize::try_from(version).unwrap_or_default();
+    for migration in MIGRATIONS.iter().skip(applied) {
+        tx.execute_batch(migration)?;
     }
-    if taken < MIGRATIONS.len() {
-        step.pragma_update(None, "application_id", APPLICATION_ID)?;
-        step.pragma_update(None, "user_version", VERSION)?;
+    if applied < MIGRATIONS.len() {
+        tx.pragma_update(None, "application_id", APPLICATION_ID)?;
+        tx.pragma_update(None, "user_version", VERSION)?;
     }
-    step.commit()
+    tx.commit()
 }
 
-fn told(path: &Path, fault: rusqlite::Error) -> GradebookError {
+fn classify_error(path: &Path, error: rusqlite::Error) -> GradebookError {
     let path = path.to_owned();
-    match fault.sqlite_error_code() {
+    match error.sqlite_error_code() {
         Some(ErrorCode::NotADatabase) => GradebookError::NotAGradebook(path),
         Some(ErrorCode::DiskFull) => GradebookError::Full(path),
         Some(ErrorCode::DatabaseBusy | ErrorCode::DatabaseLocked) => GradebookError::InUse(path),
-        _ => GradebookError::Sqlite { path, fault },
+        _ => GradebookError::Sqlite { path, fault: error },
     }
 }
 
-/// The word that a variant has in reports and in the file.
-pub(crate) fn word(variant: impl serde::Serialize) -> String {
+/// Returns the serde name of a unit variant, which both reports and the gradebook use.
+pub(crate) fn variant_name(variant: impl serde::Serialize) -> String {
     let word = serde_json::to_value(variant).expect("a variant is a word");
     word.as_str().expect("a variant is a word").to_owned()
 }

@@ -71,7 +71,7 @@ fn record(book: &mut Gradebook, student: StudentKey, one: HandedIn) {
 }
 
 #[test]
-fn whoever_shares_an_id_is_one_person_also_if_that_turns_out_late() {
+fn two_records_are_merged_when_a_roster_links_their_ids() {
     let (mut book, _folder) = new_gradebook();
     let by_login = person("", &[(IdKind::Username, "ada")]);
     let by_mail = person("Ada Example", &[(IdKind::Email, "Ada@Example.org")]);
@@ -84,7 +84,7 @@ fn whoever_shares_an_id_is_one_person_also_if_that_turns_out_late() {
     ];
     let known = book.enrol(&[person("Ada Example", &both)]).unwrap();
 
-    // The address decides: what was known by the login alone comes along.
+    // The record with the email address survives, and inherits the other one's attempt.
     assert_eq!(known, [keys[1]]);
     let students = book.students().unwrap();
     assert_eq!(students.len(), 1);
@@ -98,7 +98,7 @@ fn whoever_shares_an_id_is_one_person_also_if_that_turns_out_late() {
 }
 
 #[test]
-fn the_same_again_is_the_same_attempt_and_keeps_its_first_time() {
+fn resubmitted_code_is_the_same_attempt_and_keeps_its_first_time() {
     let (mut book, _folder) = new_gradebook();
     let ada = book
         .enrol(&[person("Ada", &[(IdKind::Folder, "ada")])])
@@ -142,7 +142,7 @@ fn the_same_code_does_not_become_late_by_being_submitted_again() {
         record(&mut book, ada, one);
     }
     let attempts = book.attempts_of("quorum", ada).unwrap();
-    let late = Vec::from_iter(attempts.iter().map(|attempt| attempt.late));
+    let late: Vec<_> = attempts.iter().map(|attempt| attempt.late).collect();
     assert_eq!(late, [Some(false), Some(true)]);
 }
 
@@ -158,7 +158,7 @@ fn a_result_is_kept_and_another_gradebook_can_take_it_over() {
 }
 
 #[test]
-fn what_is_no_gradebook_or_comes_from_a_later_release_is_left_alone() {
+fn a_foreign_or_newer_file_is_left_alone() {
     let folder = tempfile::tempdir().unwrap();
     let text = folder.path().join("notes.txt");
     let notes = "not a gradebook, but long enough to have the head of one ".repeat(4);
@@ -185,12 +185,12 @@ fn what_is_no_gradebook_or_comes_from_a_later_release_is_left_alone() {
         .pragma_update(None, "user_version", 99)
         .unwrap();
     drop(book);
-    let fault = Gradebook::open(&newer).unwrap_err().to_string();
-    assert!(fault.contains("format 99"), "{fault}");
+    let error = Gradebook::open(&newer).unwrap_err().to_string();
+    assert!(error.contains("format 99"), "{error}");
 }
 
 #[test]
-fn only_points_that_differ_from_the_last_time_are_told() {
+fn only_changed_points_are_reported() {
     let (mut book, _folder) = new_gradebook();
     let people = ["ada", "bob"].map(|name| person(name, &[(IdKind::Folder, name)]));
     let keys = book.enrol(&people).unwrap();
@@ -255,7 +255,8 @@ pub(crate) fn parsed(rules: &str) -> Rules {
     Rules::parse(rules, Path::new("class.toml")).unwrap()
 }
 
-/// The points that count for one attempt in `quorum` that has `earned` so many.
+/// Returns the points that count for an attempt that `earned` these points and was submitted at
+/// `time`.
 fn points_at(rules: &str, earned: f64, time: &str) -> f64 {
     let conditions = parsed(rules).conditions("quorum", &[]);
     let attempts = [attempt(1, earned, Some(time))];
@@ -298,13 +299,13 @@ fn a_deadline_includes_its_minute_and_closing_counts_days_of_the_calendar() {
     let points = |time| points_at(class, 100.0, time);
     assert_eq!(points("2026-10-20T21:59:30Z"), 100.0);
     assert_eq!(points("2026-10-20T22:00:00Z"), 99.0);
-    // Clocks were put back on the 25th: 23:30 and 00:00 of Berlin.
+    // The clocks went back on the 25th, so these are 23:30 and 00:00 in Berlin.
     assert_eq!(points("2026-10-27T22:30:00Z"), 93.0);
     assert_eq!(points("2026-10-27T23:00:00Z"), 0.0);
 }
 
 #[test]
-fn the_latest_deadline_that_fits_holds() {
+fn an_extension_never_shortens_a_deadline() {
     let moved = CLASS.replace("2026-10-05T23:59:00", "2026-10-19T23:59:00");
     let rules = parsed(&moved);
     let due = rules.conditions("quorum", &["ada@example.org"]).due;
@@ -333,7 +334,7 @@ fn an_extension_moves_the_deadline_of_its_student_and_exercise_only() {
     let common: Timestamp = "2026-10-05T21:59:00Z".parse().unwrap();
     assert_eq!(due("quorum", "bob@example.org"), common);
     assert_eq!(due("vector-clock", "ada@example.org"), common);
-    // A day without a time ends with it.
+    // A date without a time means the end of that day.
     let extended: Timestamp = "2026-10-08T21:59:59Z".parse().unwrap();
     assert_eq!(due("quorum", "Ada@example.org"), extended);
 }
@@ -377,14 +378,14 @@ fn points_come_in_steps_of_the_platforms_scale() {
     let scale = rules.scale("quorum");
     assert_eq!(scale.of(100.0), 20.0);
     assert_eq!(scale.of(66.66), 13.0);
-    // Not passed with 69 stays below the 14 that it takes here.
+    // A failing 69 must stay below the passing grade of 14.
     assert_eq!(scale.of(69.0), 13.5);
     assert_eq!(scale.of(70.0), 14.0);
     assert_eq!(Rules::default().scale("quorum").of(66.66), 66.66);
 }
 
 #[test]
-fn rules_that_cannot_hold_are_refused_with_what_to_write() {
+fn invalid_rules_are_refused_with_advice() {
     let said = |text: &str| {
         Rules::parse(text, Path::new("class.toml"))
             .unwrap_err()
@@ -412,7 +413,7 @@ fn the_example_in_the_manual_is_understood() {
     assert_eq!(chosen, Some("v2/vector-clock"));
 }
 
-/// Gradebooks as releases wrote them. They stay as they are: every later release must open them.
+/// Gradebooks from earlier releases. Never change them, since every later release must open them.
 const FORMATS: [&str; 4] = [
     include_str!("tests/format-1.sql"),
     include_str!("tests/format-2.sql"),
@@ -422,7 +423,8 @@ const FORMATS: [&str; 4] = [
 
 /// Each column, as `table.column`.
 fn columns(book: &Gradebook) -> Vec<String> {
-    let query = "SELECT t.name || '.' || c.name FROM sqlite_schema t, pragma_table_info(t.name) c ORDER BY 1";
+    let query = "SELECT t.name || '.' || c.name FROM sqlite_schema t, pragma_table_info(t.name) \
+                 c ORDER BY 1";
     let mut query = book.connection.prepare(query).unwrap();
     let names = query.query_map([], |row| row.get(0)).unwrap();
     names.map(Result::unwrap).collect()
@@ -526,7 +528,7 @@ fn the_journal_has_the_permissions_of_the_gradebook() {
     assert_eq!(journal.permissions().mode() & 0o777, 0o664);
 }
 
-/// One hand-in of `members` with `content`, at a place called `label`.
+/// Records one submission by `members`, and returns its owners.
 fn deliver(
     book: &mut Gradebook,
     label: &str,
@@ -545,7 +547,7 @@ fn deliver(
     entered.owners.into_iter().flatten().collect()
 }
 
-/// Each student's name and what they handed in.
+/// Returns each student's name and number of attempts.
 fn held(book: &Gradebook) -> Vec<(String, usize)> {
     let attempts = book.attempts("quorum").unwrap();
     let students = book.students().unwrap().into_iter();
@@ -558,7 +560,7 @@ fn held(book: &Gradebook) -> Vec<(String, usize)> {
 }
 
 #[test]
-fn a_run_without_a_list_leaves_nothing_once_there_is_one() {
+fn a_roster_replaces_the_placeholders_of_earlier_runs() {
     let (mut book, _folder) = new_gradebook();
     let nameless = [person("ada", &[(IdKind::Folder, "ada")])];
     let ada = [person("Ada Example", &[(IdKind::Email, "ada@example.org")])];
@@ -574,7 +576,7 @@ fn a_run_without_a_list_leaves_nothing_once_there_is_one() {
     assert_eq!(held(&book), [("Ada Example".to_owned(), 1)]);
     assert_eq!(book.corrections("quorum").unwrap()[&key], correction);
 
-    // A number of one assignment, whose names were hidden at first.
+    // Bob is known only by his participant number until the names are revealed.
     let [number, email] = [
         (IdKind::MoodleParticipant, "53"),
         (IdKind::Email, "bob@example.org"),
@@ -593,7 +595,7 @@ fn a_run_without_a_list_leaves_nothing_once_there_is_one() {
     );
     assert_eq!(held(&book)[1..], [("Bob Sample".to_owned(), 1)]);
 
-    // And where the list is forgotten later, the hand-in stays hers.
+    // If a later run has no roster, Ada keeps her submission.
     assert_eq!(deliver(&mut book, "ada", "second", &nameless), [key]);
     assert_eq!(held(&book)[0], ("Ada Example".to_owned(), 1));
 }
@@ -623,7 +625,7 @@ fn the_version_that_was_handed_in_last_is_the_last_attempt() {
             .attempt
             .number
     };
-    // After closing nothing is accepted, and before it the old version again is the last.
+    // Resubmitting the old version makes it the last attempt, but only before closing.
     assert_eq!(counts("2026-10-20T10:00:00Z", &mut first.clone()), 2);
     assert_eq!(counts("2026-10-03T10:00:00Z", &mut first), 1);
 }
@@ -776,7 +778,7 @@ fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
         points(&|verdict| Some(verdict.clone())),
         [0.0, 0.0, 2.0, 0.0]
     );
-    // Points from other tests than today's stay each attempt's own.
+    // Attempts that cannot be rescored do not share their points.
     assert_eq!(points(&|_| None), [0.0, 1.0, 2.0, 3.0]);
 }
 

@@ -1,4 +1,4 @@
-//! Students whose hand-in was in the download, and got no verdict.
+//! Records the students whose submission was in the download but got no verdict.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 
-/// Why a hand-in has no verdict in this gradebook.
+/// Why a submission has no verdict in this gradebook.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Ungraded {
@@ -23,7 +23,7 @@ pub enum Ungraded {
 impl Ungraded {
     const ALL: [Self; 3] = [Self::OtherShard, Self::NoVerdict, Self::LeftAside];
 
-    /// The reason as tables and the gradebook have it.
+    /// Returns the text for this reason in tables. Gradebooks store it too, so it must not change.
     #[must_use]
     pub fn outcome(self) -> &'static str {
         match self {
@@ -64,10 +64,10 @@ impl Gradebook {
         exercise: &str,
         students: &BTreeMap<StudentKey, Ungraded>,
     ) -> Result<(), GradebookError> {
-        self.in_one_step(|step| {
-            step.execute("DELETE FROM ungraded WHERE exercise = ?", [exercise])?;
+        self.transaction(|tx| {
+            tx.execute("DELETE FROM ungraded WHERE exercise = ?", [exercise])?;
             let mut insert =
-                step.prepare("INSERT INTO ungraded (student, exercise, reason) VALUES (?, ?, ?)")?;
+                tx.prepare("INSERT INTO ungraded (student, exercise, reason) VALUES (?, ?, ?)")?;
             for (student, reason) in students {
                 insert.execute(params![student, exercise, reason.outcome()])?;
             }

@@ -1,4 +1,4 @@
-//! What was written into the files that platforms take grades from.
+//! Records the grades that were written into upload files for a platform.
 
 use platforms::grades::Records;
 use rusqlite::params;
@@ -7,7 +7,8 @@ use crate::error::GradebookError;
 use crate::store::Gradebook;
 
 impl Gradebook {
-    /// What earlier runs have written for each student in an exercise. Gradebooks of the formats 1 and 2 have no records.
+    /// Returns what earlier runs wrote for each student in an exercise. Formats 1 and 2 have no
+    /// such records.
     ///
     /// # Errors
     ///
@@ -30,8 +31,8 @@ impl Gradebook {
         exercise: &str,
         records: &Records,
     ) -> Result<(), GradebookError> {
-        self.in_one_step(|step| {
-            let mut insert = step.prepare(
+        self.transaction(|tx| {
+            let mut insert = tx.prepare(
                 "INSERT OR REPLACE INTO upload (exercise, platform_row, record) VALUES (?, ?, ?)",
             )?;
             for (row, record) in records {

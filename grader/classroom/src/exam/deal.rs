@@ -9,12 +9,12 @@ use sha2::{Digest, Sha256};
 use super::drawing::Drawing;
 use super::printed::main_id;
 
-/// The height that a page has for both drawings, in their units.
-const ROOM: usize = 620;
-/// With fewer, the wrong step could be guessed.
-const LEAST_STEPS: usize = 6;
-const ATTEMPTS: usize = 2_000;
-/// The digits of a code that follow from the two runs. Codes of earlier versions have no others.
+/// The maximum combined height of a sheet's two drawings, in SVG units.
+const MAX_HEIGHT: usize = 620;
+/// In a shorter run, students could guess the wrong step.
+const MIN_STEPS: usize = 6;
+const MAX_DRAWS: usize = 2_000;
+/// How many digits of a sheet's code depend on its two runs. Older codes have only these digits.
 const RUN_DIGITS: usize = 8;
 
 pub(super) struct Question<'a> {
@@ -24,7 +24,7 @@ pub(super) struct Question<'a> {
 }
 
 pub(super) struct Sheet<'a> {
-    /// Stands on the sheet and in the key, and changes with the runs and with the open question.
+    /// A hash of the questions, printed on both the sheet and the key so that they can be matched.
     pub(super) code: String,
     pub(super) wrong_step: Question<'a>,
     pub(super) next_step: Question<'a>,
@@ -36,7 +36,7 @@ pub(super) fn code_of_runs(code: &str) -> &str {
     code.get(..RUN_DIGITS).unwrap_or(code)
 }
 
-/// The same on every machine and with every compiler.
+/// Hashes `text` in a way that is stable across machines and compilers.
 pub(super) fn hash(text: &str) -> u64 {
     Sha256::digest(text)
         .iter()
@@ -44,8 +44,9 @@ pub(super) fn hash(text: &str) -> u64 {
         .fold(0, |sum, byte| sum << 8 | u64::from(*byte))
 }
 
-/// A sheet for each of the `students`, in their order, with one of the `open` questions. No two have the same runs, and none
-/// has the runs of one of the `codes`. Students draw in the order of their ids, so the order of a roster changes nothing.
+/// Deals each student a sheet whose runs differ from all others, including the printed sheets with
+/// these `codes`. Students draw in the order of their ids, so the order of the roster does not
+/// matter.
 pub(super) fn deal<'a>(
     pool: &'a Pool,
     open: &[&'a OpenQuestion],
@@ -53,8 +54,11 @@ pub(super) fn deal<'a>(
     seed: &str,
     codes: &[&str],
 ) -> Result<Vec<Sheet<'a>>, String> {
-    let mut taken = BTreeSet::from_iter(codes.iter().map(|code| code_of_runs(code).to_owned()));
-    let mut order = Vec::from_iter(students.iter().enumerate());
+    let mut taken: BTreeSet<_> = codes
+        .iter()
+        .map(|code| code_of_runs(code).to_owned())
+        .collect();
+    let mut order: Vec<_> = students.iter().enumerate().collect();
     order.sort_by_key(|(_, student)| (main_id(student), &student.name));
     let mut sheets = BTreeMap::new();
     for (place, student) in order {
@@ -72,14 +76,14 @@ pub(super) fn deal<'a>(
     Ok(sheets.into_values().collect())
 }
 
-/// The sheets that a student may get. The first that no other student has is theirs.
+/// Returns a student's candidate sheets. The student gets the first one that is not taken.
 pub(super) fn draws<'a>(
     pool: &'a Pool,
     open: &[&'a OpenQuestion],
     seed: &str,
     id: &str,
 ) -> impl Iterator<Item = Sheet<'a>> {
-    (0..ATTEMPTS).filter_map(move |attempt| draw(pool, open, &format!("{seed}\n{id}\n{attempt}")))
+    (0..MAX_DRAWS).filter_map(move |attempt| draw(pool, open, &format!("{seed}\n{id}\n{attempt}")))
 }
 
 fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<Sheet<'a>> {
@@ -88,10 +92,12 @@ fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<She
         state = hash(&state.to_string());
         (state % bound.max(1) as u64) as usize
     };
-    let mut topics = Vec::from_iter(&pool.topics);
+
+    // Question 1 shows a run with a mistake, and a few steps beyond it.
+    let mut topics: Vec<_> = pool.topics.iter().collect();
     let topic = *topics.get(below(topics.len()))?;
     let case = topic.breaches.get(below(topic.breaches.len()))?;
-    let steps = (case.step + 1 + below(5)).max(LEAST_STEPS);
+    let steps = (case.step + 1 + below(5)).max(MIN_STEPS);
     let drawing = (steps <= case.trace.steps.len()).then(|| Drawing::of_run(&case.trace, steps))?;
     let wrong_step = Question {
         topic,
@@ -99,7 +105,8 @@ fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<She
         drawing,
     };
 
-    topics.retain(|it| !std::ptr::eq(*it, topic));
+    // Question 2 is about a different topic.
+    topics.retain(|other| !std::ptr::eq(*other, topic));
     let topic = *topics.get(below(topics.len()))?;
     let cases = if below(2) == 0 {
         &topic.near_misses
@@ -113,8 +120,9 @@ fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<She
         drawing: Drawing::up_to(&case.trace, case.step),
     };
 
-    let (first, second) = (&wrong_step.drawing, &next_step.drawing);
-    if first.height + second.height > ROOM {
+    let first = &wrong_step.drawing;
+    let second = &next_step.drawing;
+    if first.height + second.height > MAX_HEIGHT {
         return None;
     }
     let runs = format!("{}{}", first.svg(None).0, second.svg(None).0);

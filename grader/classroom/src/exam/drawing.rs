@@ -1,6 +1,6 @@
-//! A run for print: a space-time diagram with numbered steps, and beside it each event with the node's reaction.
-//! The text is wrapped here and not by the browser, so the height is known before a sheet is chosen. A screen reader
-//! gets the same steps as a table.
+//! Draws a run for print, as a space-time diagram with each step's event and reaction beside it.
+//! Text is wrapped here instead of in the browser, so that the height is known before a sheet is
+//! chosen. Screen readers get the same steps as a table.
 
 use grader::authoring::exam::reaction;
 use maud::{Markup, html};
@@ -12,39 +12,42 @@ const PADDING: usize = 3;
 /// An upper estimate of the mean width of ten characters.
 const TEN_CHARACTERS: usize = 53;
 const REACTION: &str = "Reaction: new values, and messages sent";
-/// For screen readers only. It is no class, since a latecomer's sheet joins a file with an earlier style sheet.
+/// Hides an element from all but screen readers. The style is inline because a latecomer's sheet
+/// may join a file with an older style sheet.
 pub(super) const VISUALLY_HIDDEN: &str =
     "position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)";
 
 pub(super) struct Drawing {
     shapes: Markup,
-    /// Without the row of headers.
+    /// The body of the table for screen readers.
     rows: Vec<Markup>,
     pub(super) height: usize,
 }
 
 impl Drawing {
-    /// The first `steps` of a run.
+    /// Draws the first `steps` of a run.
     pub(super) fn of_run(trace: &Trace, steps: usize) -> Self {
         draw(trace, steps, None)
     }
 
-    /// A run up to the event of `step` and the state that this event meets, without the reaction.
+    /// Draws a run up to the event of `step`, and shows the nodes' state instead of the reaction.
     pub(super) fn up_to(trace: &Trace, step: usize) -> Self {
         draw(trace, step + 1, Some(step))
     }
 
-    /// The diagram. Without a label, it is the text from which a sheet's code follows, which must stay as it is.
+    /// Renders the diagram. Sheet codes hash the output without a label, so that must never change.
     pub(super) fn svg(&self, label: Option<&str>) -> Markup {
         html! {
-            svg.run viewBox={ "0 0 " (WIDTH) " " (self.height) } role=[label.and(Some("img"))] aria-label=[label] { (self.shapes) }
+            svg.run viewBox={ "0 0 " (WIDTH) " " (self.height) }
+                role=[label.and(Some("img"))] aria-label=[label] { (self.shapes) }
         }
     }
 
-    /// The diagram and the table of the question with this number.
+    /// Renders the diagram and the table for question `number`.
     pub(super) fn figure(&self, number: u8) -> Markup {
+        let label = format!("Diagram of run {number}. The table after it has the same steps.");
         html! {
-            (self.svg(Some(&format!("Diagram of run {number}. The table after it has the same steps."))))
+            (self.svg(Some(&label)))
             div style=(VISUALLY_HIDDEN) { table {
                 caption { "Run " (number) }
                 tr { @for header in ["Step", "Event", REACTION] { th scope="col" { (header) } } }
@@ -55,7 +58,8 @@ impl Drawing {
 }
 
 pub(super) fn event(trace: &Trace, index: usize) -> String {
-    let (step, name) = (&trace.steps[index], |node: &usize| &trace.start[*node].name);
+    let step = &trace.steps[index];
+    let name = |node: &usize| &trace.start[*node].name;
     match (&step.event, step.sent_in) {
         (Event::Delivered(_, to, text), Some(sent)) => {
             format!("{} gets “{text}” of step {}", name(to), sent + 1)
@@ -69,27 +73,25 @@ pub(super) fn event(trace: &Trace, index: usize) -> String {
     }
 }
 
-fn states(nodes: &[&Node]) -> String {
+/// Describes the nodes' states, combining neighbours whose state is the same.
+fn states(nodes: &[&Node]) -> Vec<String> {
     let groups = nodes
         .chunk_by(|one, other| one.facts == other.facts)
         .map(|group| {
-            let facts = Vec::from_iter(
-                group[0]
-                    .facts
-                    .iter()
-                    .map(|(name, value)| format!("{name} = {value}")),
-            );
+            let facts: Vec<_> = group[0]
+                .facts
+                .iter()
+                .map(|(name, value)| format!("{name} = {value}"))
+                .collect();
             let facts = if facts.is_empty() {
                 "empty".to_owned()
             } else {
                 facts.join(", ")
             };
-            format!(
-                "{}: {facts}",
-                Vec::from_iter(group.iter().map(|it| it.label())).join(", ")
-            )
+            let labels: Vec<_> = group.iter().map(|node| node.label()).collect();
+            format!("{}: {facts}", labels.join(", "))
         });
-    Vec::from_iter(groups).join("  |  ")
+    groups.collect()
 }
 
 struct Canvas {
@@ -100,16 +102,22 @@ struct Canvas {
 
 impl Canvas {
     fn state(&mut self, left: usize, when: &str, nodes: &[&Node]) {
-        let text = states(nodes);
-        self.rows.push(html! { tr { th scope="row" { (when) } td colspan="2" { (text.replace("  |  ", "; ")) } } });
-        self.row("state", &[(left, format!("{when}, {text}"))]);
+        let states = states(nodes);
+        self.rows.push(html! {
+            tr { th scope="row" { (when) } td colspan="2" { (states.join("; ")) } }
+        });
+        self.row(
+            "state",
+            &[(left, format!("{when}, {}", states.join("  |  ")))],
+        );
     }
 
-    /// Adds texts side by side, each from its own left edge to the next. Returns the middle of the first line.
+    /// Adds a row of `cells`, each given by its left edge and its text. Returns the y coordinate of
+    /// the middle of the first line.
     fn row(&mut self, class: &str, cells: &[(usize, String)]) -> usize {
         let top = self.bottom;
         for (index, (left, text)) in cells.iter().enumerate() {
-            let right = cells.get(index + 1).map_or(WIDTH, |it| it.0);
+            let right = cells.get(index + 1).map_or(WIDTH, |cell| cell.0);
             for (number, line) in
                 (1..).zip(textwrap::wrap(text, (right - left) * 10 / TEN_CHARACTERS))
             {
@@ -129,7 +137,7 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
     let longest_name = trace
         .start
         .iter()
-        .map(|it| it.name.len())
+        .map(|node| node.name.len())
         .max()
         .unwrap_or(0);
     let gap = (longest_name * 6).clamp(22, 40);
@@ -139,6 +147,7 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
     let cells = |number: String, event: String, reaction: String| {
         [(left, number), (left + 22, event), (middle, reaction)]
     };
+
     let mut canvas = Canvas {
         parts: Vec::new(),
         rows: Vec::new(),
@@ -149,6 +158,8 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
         &cells(String::new(), "Event".into(), REACTION.into()),
     );
     canvas.state(left, "At first", &trace.before(0));
+
+    // Add a row for each step, with a dot on its node's lane and an arrow for a delivered message.
     let mut dots: Vec<(usize, usize)> = Vec::new();
     for (index, step) in trace.steps[..steps].iter().enumerate() {
         let text = if asked == Some(index) {
@@ -158,11 +169,13 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
             reaction(trace, index)
         };
         let spoken = match text.as_str() {
-            "?" => "for you to say",
+            _ if asked == Some(index) => "for you to say",
             "–" => "none",
             text => text,
         };
-        canvas.rows.push(html! { tr { th scope="row" { (index + 1) } td { (event(trace, index)) } td { (spoken) } } });
+        canvas.rows.push(html! {
+            tr { th scope="row" { (index + 1) } td { (event(trace, index)) } td { (spoken) } }
+        });
         let y = canvas.row(
             "step",
             &cells(format!("{}.", index + 1), event(trace, index), text),
@@ -172,10 +185,13 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
         canvas.parts.push(html! {
             @if step.node().is_some() { circle cx=(x) cy=(y) r="2.2" {} }
             @if let Some(sent) = step.sent_in {
-                path.message d={ "M" (dots[sent].0) " " (dots[sent].1) "L" (x) " " (y) } marker-end="url(#arrow)" {}
+                path.message d={ "M" (dots[sent].0) " " (dots[sent].1) "L" (x) " " (y) }
+                    marker-end="url(#arrow)" {}
             }
         });
     }
+
+    // The lanes come last, because they need the total height.
     let height = canvas.bottom + 1;
     let shapes = html! {
         @for (index, node) in trace.start.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Makes an exam's two files from what is printed already and from the students who have no sheet yet.
+//! Builds an exam's two files by adding sheets for new students to those that are already printed.
 
 use std::collections::BTreeSet;
 
@@ -9,8 +9,8 @@ use super::deal::{self, Sheet};
 use super::printed::{Entry, Printed};
 use super::{Exam, ExamError, Papers, pages};
 
-/// So many names are listed in a note.
-const NAMED: usize = 5;
+/// The maximum number of names in a note.
+const MAX_NAMES: usize = 5;
 
 pub(super) struct Edition<'a> {
     pub(super) exam: &'a Exam,
@@ -21,7 +21,7 @@ pub(super) struct Edition<'a> {
 }
 
 impl Edition<'_> {
-    /// The pool takes long to build, and is only asked for if there is something to draw or to look up.
+    /// Builds the papers. Building the `pool` is slow, so it is skipped if nothing has to be added.
     pub(super) fn papers(
         &self,
         pool: impl FnOnce() -> Result<Pool, String>,
@@ -33,62 +33,84 @@ impl Edition<'_> {
             seed,
             ..
         } = *self;
-        if printed.seed().is_some_and(|it| it != seed) {
+        if printed
+            .seed()
+            .is_some_and(|printed_seed| printed_seed != seed)
+        {
             return Err(ExamError::OtherExam);
         }
+
         let mut places = printed.entries_of(&exam.students);
         let students = exam.students.iter().zip(&places);
-        let late = Vec::from_iter(students.filter(|it| it.1.is_none()).map(|it| it.0));
-        let (mut entries, mut notes) = (printed.entries.clone(), self.notes(&places, &late));
-        if !late.is_empty() || !exam.submissions.is_empty() || !entries.iter().all(Entry::is_whole)
+        let latecomers: Vec<_> = students
+            .filter(|(_, place)| place.is_none())
+            .map(|(student, _)| student)
+            .collect();
+        let mut entries = printed.entries.clone();
+        let mut notes = self.notes(&places, &latecomers);
+
+        if !latecomers.is_empty()
+            || !exam.submissions.is_empty()
+            || !entries.iter().all(Entry::is_complete)
         {
             let pool = pool().map_err(ExamError::Course)?;
-            // Only the key lists all ids of a student, so a key that is written again takes them from the roster.
+            // Only the key lists all ids of a student, so a key that is written again takes them
+            // from the roster.
             for (student, place) in exam.students.iter().zip(&places) {
                 if let Some(place) = place.filter(|&place| entries[place].answers.is_none()) {
                     entries[place].ids = ids(student);
                 }
             }
-            for entry in entries.iter_mut().filter(|it| !it.is_whole()) {
+            for entry in entries.iter_mut().filter(|entry| !entry.is_complete()) {
                 notes.extend(self.restore(&pool, entry)?);
             }
-            entries.extend(self.deal(&pool, &late)?);
+
+            // Append the latecomers' sheets, and then add everyone's oral check.
+            entries.extend(self.deal(&pool, &latecomers)?);
             let mut added = printed.entries.len()..;
-            for place in places.iter_mut().filter(|it| it.is_none()) {
+            for place in places.iter_mut().filter(|place| place.is_none()) {
                 *place = added.next();
             }
             for (place, submission) in places.iter().flatten().zip(&exam.submissions) {
                 entries[*place].oral_check =
-                    pages::oral_check(&submission.as_ref().map(|it| pool.places_in(it)));
+                    pages::oral_check(&submission.as_ref().map(|files| pool.places_in(files)));
             }
         }
-        let has_oral_checks = entries.iter().any(|it| !it.oral_check.is_empty());
+
+        let has_oral_checks = entries.iter().any(|entry| !entry.oral_check.is_empty());
         let sheets = printed
             .sheets
             .clone()
             .unwrap_or_else(|| pages::frame_of_sheets(exercise));
-        let key = printed.key.clone().filter(|_| exam.submissions.is_empty());
-        let key = key.unwrap_or_else(|| pages::frame_of_key(exercise, seed, has_oral_checks));
+        let key = match &printed.key {
+            Some(frame) if exam.submissions.is_empty() => frame.clone(),
+            _ => pages::frame_of_key(exercise, seed, has_oral_checks),
+        };
         Ok(Papers {
-            sheets: sheets.around(entries.iter().filter_map(|it| it.sheet.clone())),
+            sheets: sheets.around(entries.iter().filter_map(|entry| entry.sheet.clone())),
             key: key.around(
                 entries
                     .iter()
-                    .filter_map(|it| Some(it.answers.clone()? + &it.oral_check)),
+                    .filter_map(|entry| Some(entry.answers.clone()? + &entry.oral_check)),
             ),
             kept: printed.entries.len(),
-            added: late.len(),
+            added: latecomers.len(),
             notes,
         })
     }
 
     fn deal(&self, pool: &Pool, students: &[&Person]) -> Result<Vec<Entry>, ExamError> {
-        let open = Vec::from_iter(
-            pool.open_questions
-                .iter()
-                .filter(|it| self.scope.allows(it)),
-        );
-        let taken = Vec::from_iter(self.printed.entries.iter().map(|entry| &*entry.code));
+        let open: Vec<_> = pool
+            .open_questions
+            .iter()
+            .filter(|question| self.scope.allows(question))
+            .collect();
+        let taken: Vec<_> = self
+            .printed
+            .entries
+            .iter()
+            .map(|entry| &*entry.code)
+            .collect();
         let sheets = deal::deal(pool, &open, students, &self.dealing_seed(), &taken)
             .map_err(ExamError::Course)?;
         let entries = students.iter().zip(sheets).map(|(student, sheet)| {
@@ -104,7 +126,8 @@ impl Edition<'_> {
         Ok(entries.collect())
     }
 
-    /// Writes the half of an entry that was lost with its file. The code proves that the runs are the same ones.
+    /// Regenerates an entry's sheet or answers after their file was lost. A matching code proves
+    /// that the runs are the same.
     fn restore(&self, pool: &Pool, entry: &mut Entry) -> Result<Option<String>, ExamError> {
         let seed = self.dealing_seed();
         let mut drawn = entry
@@ -115,6 +138,8 @@ impl Edition<'_> {
             .find(|sheet| sheet.code == deal::code_of_runs(&entry.code))
             .ok_or(ExamError::OtherExam)?;
         drop(drawn);
+
+        // The lesson's questions may have changed, so look for the one in the surviving half.
         let half = entry
             .sheet
             .as_ref()
@@ -123,14 +148,15 @@ impl Edition<'_> {
             .unwrap_or_default();
         let is_asked = |open: &&OpenQuestion| pages::asks(&half, open);
         sheet.open = pool.open_questions.iter().find(is_asked);
-        let is_gone = sheet.open.is_none() && half.contains("<p><b>3. </b>");
+        let is_gone = sheet.open.is_none() && pages::has_open_question(&half);
         if is_gone && entry.sheet.is_none() {
             return Err(ExamError::OtherExam);
         }
         self.complete(entry, pool, &sheet);
         Ok(is_gone.then(|| {
             format!(
-                "the key has no answer to question 3 on the sheet of {}, because the lesson no longer asks that question",
+                "the key has no answer to question 3 on the sheet of {}, because the lesson no \
+                 longer asks that question",
                 entry.label
             )
         }))
@@ -147,33 +173,37 @@ impl Edition<'_> {
         format!("{} {}", self.exercise, self.seed)
     }
 
-    /// About the sheets whose students the roster no longer has.
-    fn notes(&self, places: &[Option<usize>], late: &[&Person]) -> Vec<String> {
-        let claimed = BTreeSet::from_iter(places.iter().flatten());
+    /// Returns notes about printed sheets whose students are no longer on the roster.
+    fn notes(&self, places: &[Option<usize>], latecomers: &[&Person]) -> Vec<String> {
+        let claimed: BTreeSet<_> = places.iter().flatten().collect();
         let entries = self.printed.entries.iter().enumerate();
-        let left = Vec::from_iter(
-            entries
-                .filter(|it| !claimed.contains(&it.0))
-                .map(|it| it.1.label.as_str()),
-        );
+        let left: Vec<_> = entries
+            .filter(|(index, _)| !claimed.contains(index))
+            .map(|(_, entry)| entry.label.as_str())
+            .collect();
         let mut notes = Vec::new();
         if !left.is_empty() {
-            let (named, others) = left.split_at(left.len().min(NAMED));
+            let (named, others) = left.split_at(left.len().min(MAX_NAMES));
             let others = match others.len() {
                 0 => String::new(),
                 count => format!(" and {count} more"),
             };
             notes.push(format!(
-                "these students are not in the roster, but their sheets and keys were kept: {}{others}",
+                "these students are not in the roster, but their sheets and keys were kept: \
+                 {}{others}",
                 named.join(", ")
             ));
         }
-        for student in late {
+        for student in latecomers {
             let namesake = left
                 .iter()
-                .find(|it| it.starts_with(&format!("{} (", student.name)));
+                .find(|label| label.starts_with(&format!("{} (", student.name)));
             notes.extend(namesake.map(|label| {
-                format!("{} gets a new sheet; if this is {label} under another id, hand out only one of the two", pages::label(student))
+                format!(
+                    "{} gets a new sheet; if this is {label} under another id, hand out only \
+                         one of the two",
+                    pages::label(student)
+                )
             }));
         }
         notes

@@ -1,7 +1,9 @@
-//! Reads an exam's two files back. They are its only record: the course may have changed since they were written, so a
-//! sheet that may have been printed is carried over as text, and never drawn again.
+//! Reads an exam's two files back. They are its only record: the course may have changed since they
+//! were written, so a sheet that may have been printed is carried over as text, and never drawn
+//! again.
 //!
-//! Text from outside is escaped in these files, so every `<` in them begins a tag that `pages` has written.
+//! Text from outside is escaped in these files, so every `<` in them begins a tag that `pages` has
+//! written.
 //!
 //! If the markup changes, this module must still read the files that earlier versions wrote.
 
@@ -13,8 +15,8 @@ use grader::text::{Undecodable, decode, read_at_most};
 use platforms::person::Person;
 
 const END: &str = "</section>";
-/// The sheets of more than 10,000 students.
-const LARGEST_MB: u64 = 128;
+/// Enough for the sheets of more than 10,000 students.
+const MAX_FILE_MB: u64 = 128;
 
 /// The exam that a folder already holds. The default is no exam.
 #[derive(Default)]
@@ -25,7 +27,7 @@ pub struct Printed {
     pub(super) key: Option<Frame>,
 }
 
-/// What stands before and after the sections of a file.
+/// The markup before and after the sections of a file.
 #[derive(Clone)]
 pub(super) struct Frame(pub(super) String, pub(super) String);
 
@@ -39,7 +41,7 @@ pub(super) struct Entry {
     pub(super) code: String,
     /// Its section of the sheets, without the closing tag; `None` if that file lacks it.
     pub(super) sheet: Option<String>,
-    /// The same for the key, up to the oral check.
+    /// Its section of the key without the oral check; `None` if that file lacks it.
     pub(super) answers: Option<String>,
     pub(super) oral_check: String,
 }
@@ -53,28 +55,32 @@ impl Printed {
     pub fn read(sheets: &Path, key: &Path) -> Result<Self, String> {
         let mut printed = Self::default();
         for (path, is_key) in [(sheets, false), (key, true)] {
-            let fault = |cause: &str| {
+            let to_error = |cause: &str| {
                 format!(
-                    "{} {cause}, so nothing was replaced; restore the file that `exam` wrote, or name another folder with `--to`",
+                    "{} {cause}, so nothing was replaced; restore the file that `exam` wrote, or \
+                     name another folder with `--to`",
                     path.display()
                 )
             };
-            let text = match read_at_most(path, LARGEST_MB).map(|bytes| decode(&bytes)) {
+            let text = match read_at_most(path, MAX_FILE_MB).map(|bytes| decode(&bytes)) {
                 Ok(Ok(text)) => text,
-                Ok(Err(Undecodable::Utf16)) => return Err(fault("is saved as UTF-16")),
-                Ok(Err(_)) => return Err(fault("is not saved as UTF-8")),
+                Ok(Err(Undecodable::Utf16)) => return Err(to_error("is saved as UTF-16")),
+                Ok(Err(_)) => return Err(to_error("is not saved as UTF-8")),
                 Err(error) if error.kind() == ErrorKind::NotFound => continue,
-                Err(error) => return Err(fault(&format!("cannot be read ({error})"))),
+                Err(error) => return Err(to_error(&format!("cannot be read ({error})"))),
             };
             printed
                 .add(&text, is_key)
-                .ok_or_else(|| fault("is not an exam, or was edited or cut short"))?;
+                .ok_or_else(|| to_error("is not an exam, or was edited or cut short"))?;
         }
+
+        // A student with two incomplete entries has different codes in the two files.
         let mut halves = BTreeSet::new();
         let mut entries = printed.entries.iter();
-        if !entries.all(|it| it.is_whole() || halves.insert(&it.label)) {
+        if !entries.all(|entry| entry.is_complete() || halves.insert(&entry.label)) {
             return Err(format!(
-                "{} is not the key of {}, since their codes differ; put the sheets and the key of the same exam into this folder",
+                "{} is not the key of {}, since their codes differ; put the sheets and the key \
+                 of the same exam into this folder",
                 key.display(),
                 sheets.display()
             ));
@@ -101,9 +107,13 @@ impl Printed {
     }
 
     pub(super) fn add(&mut self, text: &str, is_key: bool) -> Option<()> {
-        let (start, end) = (text.find("<section")?, text.rfind(END)? + END.len());
+        let start = text.find("<section")?;
+        let end = text.rfind(END)? + END.len();
         let frame = Frame(text[..start].to_owned(), text[end..].to_owned());
-        frame.1.contains("</html>").then_some(())?;
+        if !frame.1.contains("</html>") {
+            return None;
+        }
+
         let opening = if is_key {
             "<section class=\"key\""
         } else {
@@ -114,7 +124,9 @@ impl Printed {
             .map(|(at, entry)| ((entry.code.clone(), entry.label.clone()), at))
             .collect();
         for section in text.get(start..end)?.split_terminator(END) {
-            section.trim_start().starts_with(opening).then_some(())?;
+            if !section.trim_start().starts_with(opening) {
+                return None;
+            }
             let header = between(section, "<header>", "</header>")?;
             let label = unescaped(between(header, ">", "</b>")?);
             let code = between(header, ", sheet ", "</span>")?.to_owned();
@@ -128,23 +140,25 @@ impl Printed {
                     });
                     self.entries.len() - 1
                 });
+
             let entry = &mut self.entries[place];
             if is_key {
                 let oral = ["<p><b>Oral check: ", "<p><b>No oral check: "]
                     .iter()
-                    .filter_map(|it| section.find(it))
+                    .filter_map(|marker| section.find(marker))
                     .min();
                 let (answers, oral_check) = section.split_at(oral.unwrap_or(section.len()));
                 let ids = answers.split("<data").skip(1);
                 entry.ids = ids
-                    .filter_map(|it| between(it, "value=\"", "\"").map(unescaped))
+                    .filter_map(|element| between(element, "value=\"", "\"").map(unescaped))
                     .collect();
-                (entry.answers, entry.oral_check) =
-                    (Some(answers.to_owned()), oral_check.to_owned());
+                entry.answers = Some(answers.to_owned());
+                entry.oral_check = oral_check.to_owned();
             } else {
                 entry.sheet = Some(section.to_owned());
             }
         }
+
         if is_key {
             let seed = between(&frame.0, "The seed is <code>", "</code>")?;
             self.seed = Some(unescaped(seed));
@@ -155,7 +169,8 @@ impl Printed {
         Some(())
     }
 
-    /// The place of each student's entry. A name may have been corrected since, and a roster may have other columns.
+    /// Returns the index of each student's entry. It matches by id, because names and the roster's
+    /// columns may have changed.
     pub(super) fn entries_of(&self, students: &[Person]) -> Vec<Option<usize>> {
         let mut by_main_id: HashMap<&str, Vec<usize>> = HashMap::new();
         let mut by_listed_id: HashMap<&str, Vec<usize>> = HashMap::new();
@@ -177,9 +192,18 @@ impl Printed {
             taken.insert(first);
             Some(first)
         };
+
+        // Match the id on the sheet first, and fall back to any lasting id.
         let mut places: Vec<Option<usize>> = students
             .iter()
-            .map(|student| take_first(Vec::from_iter(by_main_id.get(main_id(student)))))
+            .map(|student| {
+                take_first(
+                    by_main_id
+                        .get(main_id(student))
+                        .into_iter()
+                        .collect::<Vec<_>>(),
+                )
+            })
             .collect();
         for (student, place) in students.iter().zip(&mut places) {
             let lasting = student
@@ -195,11 +219,12 @@ impl Printed {
 }
 
 impl Entry {
-    pub(super) fn is_whole(&self) -> bool {
+    pub(super) fn is_complete(&self) -> bool {
         self.sheet.is_some() && self.answers.is_some()
     }
 
-    /// The ways to read the [`main_id`] from the label, which is `name (id)` or the id alone. Both may hold parentheses.
+    /// Returns the candidates for the [`main_id`] in the label, which is `name (id)` or just the
+    /// id. There can be several, since names and ids may contain parentheses.
     pub(super) fn main_ids(&self) -> Vec<&str> {
         let open = self.label.strip_suffix(')').unwrap_or_default();
         let inner = open.rmatch_indices(" (").map(|(at, _)| &open[at + 2..]);
@@ -207,7 +232,7 @@ impl Entry {
     }
 }
 
-/// The id that stands on a student's sheet, and from which the sheet is drawn.
+/// Returns the id that is printed on a student's sheet, and that seeds its questions.
 pub(super) fn main_id(student: &Person) -> &str {
     student
         .ids
@@ -217,7 +242,7 @@ pub(super) fn main_id(student: &Person) -> &str {
 }
 
 impl Frame {
-    /// The whole file. The sections come without their closing tag.
+    /// Assembles the file from `sections`, which lack their closing tags.
     pub(super) fn around(&self, sections: impl Iterator<Item = String>) -> String {
         sections.fold(self.0.clone(), |text, section| text + &section + END) + &self.1
     }

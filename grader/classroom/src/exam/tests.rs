@@ -10,25 +10,27 @@ use super::deal::code_of_runs;
 use super::edition::Edition;
 use super::{Exam, ExamError, Papers, Printed};
 
-/// The first three students of an exam that version 0.2.0 has written with the seed `autumn`. Never change them.
+/// The first three students of an exam that version 0.2.0 has written with the seed `autumn`. Never
+/// change them.
 const RELEASED: [&str; 2] = [
     include_str!("tests/released-sheets.html"),
     include_str!("tests/released-key.html"),
 ];
 
-/// The same for two students from the next release, whose key lists their ids.
+/// An exam for two students from the next release, whose key lists their ids.
 const RELEASED_WITH_IDS: [&str; 2] = [
     include_str!("tests/with-ids-sheets.html"),
     include_str!("tests/with-ids-key.html"),
 ];
 
-/// The same from the release after that, whose codes also cover the open question.
+/// An exam from the release after that, whose codes also cover the open question.
 const RELEASED_WITH_LONG_CODES: [&str; 2] = [
     include_str!("tests/long-codes-sheets.html"),
     include_str!("tests/long-codes-key.html"),
 ];
 
-/// Two topics with so many runs each. The last step of a run is the wrong one, and sends `secret`.
+/// Builds two topics with `runs` runs each. The last step of a run is the wrong one, and sends
+/// `secret`.
 fn pool(runs: usize, steps: usize) -> Pool {
     let mut pool = Pool::default();
     for name in ["vote", "append"] {
@@ -38,7 +40,8 @@ fn pool(runs: usize, steps: usize) -> Pool {
             let mut case = Case::default();
             case.trace.start.push(Node::default());
             case.trace.steps = vec![Step::new(Event::Local(0, format!("{name} {run}"))); steps];
-            (case.step, case.forbidden) = (steps - 1, Some("secret".to_owned()));
+            case.step = steps - 1;
+            case.forbidden = Some("secret".to_owned());
             case.trace.steps[steps - 1]
                 .sent
                 .push((0, "secret".to_owned()));
@@ -65,11 +68,11 @@ fn students(numbers: impl Iterator<Item = usize>) -> Vec<Person> {
     numbers.map(student).collect()
 }
 
-/// What is read from a folder with these sheets and this key. An empty text stands for no file.
+/// Reads a folder with these sheets and this key. An empty text means that the file is missing.
 fn read(texts: [&str; 2]) -> Result<Printed, String> {
     let folder = tempfile::tempdir().unwrap();
     let paths = ["sheets.html", "key.html"].map(|name| folder.path().join(name));
-    for (path, text) in paths.iter().zip(texts).filter(|it| !it.1.is_empty()) {
+    for (path, text) in paths.iter().zip(texts).filter(|file| !file.1.is_empty()) {
         std::fs::write(path, text).unwrap();
     }
     Printed::read(&paths[0], &paths[1])
@@ -85,7 +88,8 @@ fn exam(students: Vec<Person>) -> Exam {
 
 fn edit(exam: &Exam, earlier: [&str; 2], seed: &str, pool: Pool) -> Result<Papers, ExamError> {
     let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
-    let (printed, exercise) = (&read(earlier).unwrap(), "raft-core");
+    let printed = &read(earlier).unwrap();
+    let exercise = "raft-core";
     let scope = &Scope::of_exercise(course.outline(), exercise);
     Edition {
         exam,
@@ -104,14 +108,17 @@ fn first(students: Vec<Person>, seed: &str, pool: Pool) -> Papers {
 fn sections(html: &str) -> Vec<&str> {
     let rests = html.split("<section").skip(1);
     rests
-        .map(|it| it.split_once("</section>").unwrap().0)
+        .map(|rest| rest.split_once("</section>").unwrap().0)
         .collect()
 }
 
-/// Of the runs alone.
+/// Returns the parts of the sheets' codes that depend only on their runs.
 fn codes(papers: &Papers) -> BTreeSet<String> {
     let printed = read([&papers.sheets, &papers.key]).unwrap();
-    let codes = printed.entries.iter().map(|it| code_of_runs(&it.code));
+    let codes = printed
+        .entries
+        .iter()
+        .map(|entry| code_of_runs(&entry.code));
     codes.map(str::to_owned).collect()
 }
 
@@ -189,7 +196,8 @@ fn an_exam_of_the_last_release_is_kept_and_takes_latecomers_and_oral_checks() {
         new.sheets
             .starts_with(RELEASED[0].strip_suffix("</body></html>").unwrap())
     );
-    let (key, old_key) = (sections(&new.key), sections(RELEASED[1]));
+    let key = sections(&new.key);
+    let old_key = sections(RELEASED[1]);
     assert_eq!(key[0], old_key[0]);
     assert_eq!(
         key[1],
@@ -228,11 +236,10 @@ fn a_lost_file_is_written_again_only_with_the_same_runs() {
     assert_eq!(restored.sheets, old.sheets);
     let restored = edit(&class, [&old.sheets, ""], "s", pool(2, 6)).unwrap();
     let answers = |key| {
-        Vec::from_iter(
-            sections(key)
-                .iter()
-                .map(|it| it.split_once("<p>").unwrap().1),
-        )
+        sections(key)
+            .iter()
+            .map(|section| section.split_once("<p>").unwrap().1)
+            .collect::<Vec<_>>()
     };
     assert_eq!(answers(&restored.key), answers(&old.key));
 
@@ -243,7 +250,7 @@ fn a_lost_file_is_written_again_only_with_the_same_runs() {
         restored
             .notes
             .iter()
-            .filter(|it| it.contains("question 3"))
+            .filter(|note| note.contains("question 3"))
             .count(),
         7
     );
@@ -311,10 +318,8 @@ fn a_file_that_is_not_as_it_was_written_is_refused_with_the_cause() {
     let [sheets, key] = RELEASED;
     let windows = format!("\u{feff}{}\r\n", key.replace('\n', "\r\n"));
     assert_eq!(read([sheets, &windows]).unwrap().seed(), Some("autumn"));
-    let (cut, other) = (
-        &sheets[..sheets.rfind("<section").unwrap()],
-        key.replace(", sheet ", ", sheet 0"),
-    );
+    let cut = &sheets[..sheets.rfind("<section").unwrap()];
+    let other = key.replace(", sheet ", ", sheet 0");
     for (texts, cause) in [
         ([cut, key], "cut short"),
         ([key, key], "is not an exam"),
@@ -355,10 +360,8 @@ fn only_the_key_has_the_answers_and_names_stay_text() {
 #[ignore = "needs Chromium and axe-core"]
 fn sheets_and_key_work_with_a_screen_reader() {
     let papers = first(students(0..2), "s", pool(2, 6));
-    let (folder, mut browser) = (
-        tempfile::tempdir().unwrap(),
-        test_support::browser::Browser::start(),
-    );
+    let folder = tempfile::tempdir().unwrap();
+    let mut browser = test_support::browser::Browser::start();
     for (name, text) in [("key.html", papers.key), ("sheets.html", papers.sheets)] {
         std::fs::write(folder.path().join(name), text).unwrap();
         browser.open(&folder.path().join(name));

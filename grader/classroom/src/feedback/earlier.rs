@@ -1,7 +1,7 @@
-//! Feedback that earlier runs left in a folder.
+//! Removes outdated feedback that earlier runs left in a folder.
 //!
-//! It is removed only if the same student gets feedback on the same exercise under another name now, and only if the
-//! files are as the grader wrote them. Other students' feedback stays: it may be of another download or shard.
+//! Feedback is removed only if it is unedited, and the same student now gets feedback on the same
+//! exercise under another name. Anything else may belong to another download or shard.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fs;
@@ -15,14 +15,15 @@ use platforms::person::{IdKind, Person};
 use super::stamp::{self, Audience, digest};
 use super::{MARKDOWN, PAGE, member_label, note_on};
 
-/// The end of a Moodle folder in the first release, which named folders after students also in team work.
+/// The first release's suffix for Moodle folders, which it named after students even in team
+/// assignments.
 const FIRST_MOODLE_SUFFIX: &str = "_assignsubmission_file/";
 const MOODLE_SUFFIX: &str = "_assignsubmission_file_/";
 
 pub(super) struct Earlier {
     folder: PathBuf,
     layout: Layout,
-    /// What this run has neither replaced nor removed yet, by prefix.
+    /// The feedback that this run has not yet replaced or removed, by path prefix.
     found: BTreeMap<String, Found>,
     prefixes_by_token: HashMap<String, Vec<String>>,
     removed: usize,
@@ -33,7 +34,7 @@ struct Found {
     /// A digest of both files.
     content: String,
     is_unchanged: bool,
-    /// Version 0.1.0 wrote no stamps, so only the name tells whose its feedback is.
+    /// Version 0.1.0 wrote no stamps, so its feedback can be attributed only by name.
     has_stamp: bool,
 }
 
@@ -81,7 +82,7 @@ impl Earlier {
         earlier
     }
 
-    /// Removes what is replaced by the feedback for `audience` that is about to be written at `prefix`.
+    /// Removes the old feedback for `audience`, before the new one is written at `prefix`.
     pub(super) fn remove_replaced(&mut self, prefix: &str, audience: &Audience) {
         self.found.remove(prefix);
         let mut names = owners(self.layout, prefix);
@@ -127,11 +128,13 @@ impl Earlier {
             });
         }
         let unknown = self.found.into_iter().filter(|(_, it)| !it.has_stamp);
-        let text = "These students now have two feedback folders or files, because their earlier feedback was \
-                    edited or has other files beside it; remove the earlier one before you upload";
+        let text = "These students now have two feedback folders or files, because their earlier \
+                    feedback was edited or has other files beside it; remove the earlier one \
+                    before you upload";
         notes.extend(note_on(self.kept, text));
-        let text = "This run has not replaced the following feedback from an earlier version of Splitbrain; \
-                    remove it if the same students have newer feedback under another name";
+        let text = "This run has not replaced the following feedback from an earlier version of \
+                    Splitbrain; remove it if the same students have newer feedback under another \
+                    name";
         notes.extend(note_on(unknown.map(|(prefix, _)| prefix).collect(), text));
         notes
     }
@@ -140,19 +143,20 @@ impl Earlier {
         self.folder.join(format!("{prefix}{name}"))
     }
 
-    /// The Markdown file and the page.
+    /// Reads the Markdown file and the HTML page at `prefix`.
     fn read(&self, prefix: &str) -> Option<(String, String)> {
-        /// A larger file is no feedback, and stays.
-        const LARGEST_MB: u64 = 32;
+        /// A larger file cannot be feedback, so it is left alone.
+        const MAX_FILE_MB: u64 = 32;
         let read = |name| {
-            let bytes = grader::text::read_at_most(&self.path(prefix, name), LARGEST_MB);
+            let bytes = grader::text::read_at_most(&self.path(prefix, name), MAX_FILE_MB);
             String::from_utf8(bytes.ok()?).ok()
         };
         read(MARKDOWN).zip(read(PAGE))
     }
 }
 
-/// The places in `folder` at which the layout has feedback. Links and deeper folders are the instructor's.
+/// Returns the path prefixes in `folder` that may hold feedback. It skips links and deeper folders,
+/// which the grader never creates.
 fn prefixes(folder: &Path, layout: Layout) -> Vec<String> {
     let parent = match layout {
         Layout::Ilias => "multi_feedback/",
@@ -171,7 +175,8 @@ fn prefixes(folder: &Path, layout: Layout) -> Vec<String> {
     prefixes.collect()
 }
 
-/// Whether a Markdown file of version 0.1.0 is about this exercise. A correction without a hand-in names none.
+/// Whether a Markdown file of version 0.1.0 is about this exercise. A correction without a
+/// submission names none.
 fn is_report_on(exercise: &str, markdown: &str) -> bool {
     let origin = format!("{exercise} from ");
     let mut lines = markdown.lines();
@@ -181,7 +186,7 @@ fn is_report_on(exercise: &str, markdown: &str) -> bool {
 /// Whether files without a stamp begin and end as version 0.1.0 wrote them.
 fn looks_unchanged(markdown: &str, page: &str) -> bool {
     let beginnings = ["**Your grade: ", "## Test results of your group"];
-    beginnings.iter().any(|it| markdown.starts_with(it))
+    beginnings.iter().any(|start| markdown.starts_with(start))
         && markdown.ends_with("</sub>\n")
         && page.starts_with("<!DOCTYPE html>")
         && page.ends_with("</main></body></html>")
@@ -194,9 +199,11 @@ fn tokens_of_owners(exercises: &[&str], owners: &[String]) -> Vec<String> {
     pairs.collect()
 }
 
-/// The parts of a prefix that stay when a student is renamed, is no longer anonymous, or uploads again.
+/// Extracts the parts of a prefix that survive a change of name, the end of anonymous grading, or a
+/// new upload.
 fn owners(layout: Layout, prefix: &str) -> Vec<String> {
-    let is_number = |text: &&str| !text.is_empty() && text.bytes().all(|it| it.is_ascii_digit());
+    let is_number =
+        |text: &&str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let last_number = |suffix: &str| {
         let mut parts = prefix.strip_suffix(suffix)?.rsplit('_');
         parts.next().filter(is_number)
@@ -208,7 +215,7 @@ fn owners(layout: Layout, prefix: &str) -> Vec<String> {
             _ => Vec::new(),
         },
         Layout::Canvas => {
-            // An anonymous student has no number before that of the file.
+            // An anonymous submission has a file number but no user number.
             let numbers = prefix.rsplit('_').filter(is_number).zip(["file", "user"]);
             let numbers = numbers.map(|(number, kind)| format!("{kind} {number}"));
             numbers.collect()
@@ -218,7 +225,7 @@ fn owners(layout: Layout, prefix: &str) -> Vec<String> {
     }
 }
 
-/// What [`owners`] gives for other names that the feedback of this audience may have had.
+/// Returns the [`owners`] of the other names that this audience's feedback may have had.
 fn former_owners(layout: Layout, audience: &Audience) -> Vec<String> {
     let members = audience.members.iter();
     let ids = |kind, word: &str| -> Vec<String> {

@@ -1,6 +1,7 @@
-//! The comment at the end of `feedback.html`, by which a later run knows whose feedback it is and that it is unchanged.
+//! Writes and reads the stamp, a comment at the end of `feedback.html`. It tells a later run whose
+//! feedback this is, and whether it was edited.
 //!
-//! It is no file of its own, so that a folder holds only what the platform takes back.
+//! A separate file would not do, because the folder may contain only what the platform imports.
 
 use std::collections::BTreeSet;
 
@@ -16,14 +17,15 @@ use super::{MARKDOWN, PAGE};
 const OPEN: &str = "\n<!-- splitbrain feedback ";
 const CLOSE: &str = " -->\n";
 
-/// The students who get the feedback on one hand-in.
+/// The students who get the feedback on one submission.
 #[derive(Clone)]
 pub(super) struct Audience {
-    /// The hand-in's name in the download.
+    /// The submission's name in the download.
     pub(super) label: String,
     pub(super) members: Vec<Person>,
     pub(super) exercises: BTreeSet<String>,
-    /// A digest for each exercise and each id of a member. Feedback that shares one is for the same student.
+    /// A digest for each exercise and each id of a member. Feedback that shares one is for the same
+    /// student.
     pub(super) tokens: BTreeSet<String>,
 }
 
@@ -34,10 +36,10 @@ impl Audience {
         let mut tokens = BTreeSet::new();
         for (exercise, student) in readers {
             let ids = student.person.ids.iter();
-            // The other members could find a number from its digest, by trying all.
+            // Other group members could recover a student number from its digest by brute force.
             let ids = ids.filter(|id| !is_group || id.kind != IdKind::StudentNumber);
             tokens.extend(ids.map(|id| digest(&[exercise, &format!("{:?}", id.kind), &id.text])));
-            // Keys alone repeat in other gradebooks.
+            // Include the name, because other gradebooks use the same keys.
             let key = student.key.to_string();
             tokens.insert(digest(&[exercise, &key, &student.person.name]));
         }
@@ -50,10 +52,9 @@ impl Audience {
     }
 }
 
-/// What a page's last line says.
 pub(super) struct Stamp {
     pub(super) tokens: Vec<String>,
-    /// Whether both files are as they were written, and where they were written.
+    /// Whether both files still have their original contents and location.
     pub(super) is_unchanged: bool,
 }
 
@@ -84,7 +85,7 @@ pub(super) fn read(prefix: &str, markdown: &str, page: &str) -> Option<Stamp> {
     })
 }
 
-/// 96 bits of SHA-256, in letters that cannot end a comment.
+/// Returns 96 bits of SHA-256 in Base64, whose alphabet cannot end an HTML comment.
 pub(super) fn digest(texts: &[&str]) -> String {
     let mut hasher = Sha256::new();
     for text in texts {

@@ -1,13 +1,14 @@
-//! Hand-ins that somebody should look at, those first that are our fault.
+//! Lists the submissions that the instructor should review, starting with the grader's own
+//! failures.
 
 use grader::score::Outcome;
 use maud::{Markup, html};
 
-use super::overview::{HandIn, Overview, Places, report_anchor};
+use super::overview::{HandIn, Overview, StudentIndex, report_anchor};
 use super::text;
 use crate::message::one_line;
 
-/// Why a look is worth it, by outcome; an outcome that needs none is missing.
+/// The outcomes that need a review, each with its heading and explanation.
 const REASONS: [(Outcome, &str, &str); 6] = [
     (
         Outcome::GraderFault,
@@ -22,7 +23,8 @@ const REASONS: [(Outcome, &str, &str); 6] = [
     (
         Outcome::Unusable,
         "Nothing to grade",
-        "The submission contains no library that can be graded, and its report says why. This is often easy to fix.",
+        "The submission contains no library that can be graded, and its report says why. This is \
+         often easy to fix.",
     ),
     (
         Outcome::Refused,
@@ -41,16 +43,16 @@ const REASONS: [(Outcome, &str, &str); 6] = [
     ),
 ];
 
-/// So many names are shown at once; a longer list opens with a click.
-const SHOWN: usize = 6;
+/// A list with more names than this starts collapsed.
+const MAX_SHOWN: usize = 6;
 
-pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
+pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup {
     let groups = REASONS.map(|(outcome, title, why)| {
-        let found = all(overview, places).filter(|it| it.hand_in.outcome == Some(outcome));
+        let found = all(overview, places).filter(|found| found.hand_in.outcome == Some(outcome));
         (title, why, found.collect::<Vec<Found<'_>>>())
     });
     let remarked: Vec<Found<'_>> = all(overview, places)
-        .filter(|it| !it.hand_in.remarks.is_empty())
+        .filter(|found| !found.hand_in.remarks.is_empty())
         .collect();
     let nothing = remarked.is_empty() && groups.iter().all(|(_, _, found)| found.is_empty());
     html! {
@@ -58,16 +60,18 @@ pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
             h2 { "Submissions to review" }
             @if nothing { p { "There is nothing to review: every submission was tested." } }
             @for (title, why, found) in groups.iter().filter(|(_, _, found)| !found.is_empty()) {
-                details.group open[found.len() <= SHOWN] {
+                details.group open[found.len() <= MAX_SHOWN] {
                     summary { h3 { (title) ": " (found.len()) } " " span.quiet { (why) } }
-                    p.links { @for it in found { (it.link(overview)) " " } }
+                    p.links { @for item in found { (item.link(overview)) " " } }
                 }
             }
             @if !remarked.is_empty() {
-                details.group open[remarked.len() <= SHOWN] {
+                details.group open[remarked.len() <= MAX_SHOWN] {
                     summary { h3 { "No verdict yet, or a remark: " (remarked.len()) } }
-                    ul { @for it in &remarked {
-                        li { (it.link(overview)) ": " (one_line(&it.hand_in.remarks.join(" "))) }
+                    ul { @for item in &remarked {
+                        li {
+                            (item.link(overview)) ": " (one_line(&item.hand_in.remarks.join(" ")))
+                        }
                     } }
                 }
             }
@@ -87,16 +91,18 @@ impl Found<'_> {
         html! {
             a href={ "#" (report_anchor(self.student, self.exercise)) } {
                 (text(self.name))
-                @if overview.exercises.len() > 1 { " (" (text(&overview.exercises[self.exercise].id)) ")" }
+                @if overview.exercises.len() > 1 {
+                    " (" (text(&overview.exercises[self.exercise].id)) ")"
+                }
             }
         }
     }
 }
 
-/// Every hand-in that counts, exercise by exercise, in the order of the class.
+/// Every submission that counts, exercise by exercise, in the order of the class.
 fn all<'a>(
     overview: &'a Overview,
-    places: &'a Places<'a>,
+    places: &'a StudentIndex<'a>,
 ) -> impl Iterator<Item = Found<'a>> + use<'a> {
     (0..overview.exercises.len()).flat_map(move |exercise| {
         let students = places.students.iter().enumerate();

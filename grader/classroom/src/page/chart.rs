@@ -1,4 +1,4 @@
-//! The distribution of points as a picture: ten bars, the passing score as a line.
+//! Draws a histogram of the points, with a line at the passing score.
 
 use maud::{Markup, html};
 
@@ -6,16 +6,16 @@ use super::format::{count, number};
 use super::overview::{HandIn, Scale};
 
 const BARS: usize = 10;
-/// The size of the picture. It is shown as wide as a phone, so that its letters stay readable.
+/// The chart is as wide as a phone, so that its labels never shrink.
 const WIDTH: f64 = 360.0;
 const HEIGHT: f64 = 215.0;
-/// The corners of the field that the bars stand in.
+/// The edges of the plot area.
 const LEFT: f64 = 30.0;
 const RIGHT: f64 = WIDTH - 12.0;
 const TOP: f64 = 36.0;
 const BOTTOM: f64 = HEIGHT - 36.0;
 
-/// How many hand-ins stand in one bar.
+/// The numbers of submissions in one bar.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct Bar {
     passed: usize,
@@ -28,7 +28,7 @@ impl Bar {
     }
 }
 
-/// The picture, or a sentence if there are no points to show.
+/// Renders the histogram, or a sentence if there are no points to show.
 pub(super) fn distribution(hand_ins: &[HandIn], scale: Scale) -> Markup {
     if !(scale.maximum > 0.0 && scale.maximum.is_finite()) {
         return html! { p { "This exercise has no points." } };
@@ -38,8 +38,9 @@ pub(super) fn distribution(hand_ins: &[HandIn], scale: Scale) -> Markup {
     if most == 0 {
         return html! { p { "No student has points yet." } };
     }
+
     let step = step(most);
-    // Room for the line above the highest bar.
+    // The y axis ends at the first grid line that no bar exceeds.
     let top = most.next_multiple_of(step);
     let height = |hand_ins: usize| (BOTTOM - TOP) * hand_ins as f64 / top as f64;
     let across = |points: f64| LEFT + (RIGHT - LEFT) * points / scale.maximum;
@@ -51,38 +52,46 @@ pub(super) fn distribution(hand_ins: &[HandIn], scale: Scale) -> Markup {
         ("start", passing - 3.0)
     };
     html! {
-        svg.chart viewBox={ "0 0 " (WIDTH) " " (HEIGHT) } role="img" aria-label=(in_words(&bars, scale)) {
+        svg.chart viewBox={ "0 0 " (WIDTH) " " (HEIGHT) }
+            role="img" aria-label=(alt_text(&bars, scale)) {
             @for hand_ins in (0..=top).step_by(step) {
                 @let y = px(BOTTOM - height(hand_ins));
                 line.grid x1=(LEFT) x2=(RIGHT) y1=(y) y2=(y) {}
                 text.quiet x=(LEFT - 5.0) y=(y) dy="4" text-anchor="end" { (hand_ins) }
             }
             text.quiet x="0" y="12" { "submissions" }
-            @for (at, bar) in bars.iter().enumerate() {
-                @let (from, to) = (across(edge(at)) + 2.0, across(edge(at + 1)) - 2.0);
+            @for (index, bar) in bars.iter().enumerate() {
+                @let (from, to) = (across(edge(index)) + 2.0, across(edge(index + 1)) - 2.0);
                 @let (passed, all) = (height(bar.passed), height(bar.all()));
                 @if bar.others > 0 {
-                    rect.others x=(px(from)) width=(px(to - from)) y=(px(BOTTOM - all)) height=(px(all - passed)) {}
+                    rect.others x=(px(from)) width=(px(to - from))
+                        y=(px(BOTTOM - all)) height=(px(all - passed)) {}
                 }
                 @if bar.passed > 0 {
-                    rect.passed x=(px(from)) width=(px(to - from)) y=(px(BOTTOM - passed)) height=(px(passed)) {}
+                    rect.passed x=(px(from)) width=(px(to - from))
+                        y=(px(BOTTOM - passed)) height=(px(passed)) {}
                 }
                 @if bar.all() > 0 {
-                    text.count x=(px(f64::midpoint(from, to))) y=(px(BOTTOM - all - 4.0)) text-anchor="middle" { (bar.all()) }
+                    text.count x=(px(f64::midpoint(from, to))) y=(px(BOTTOM - all - 4.0))
+                        text-anchor="middle" { (bar.all()) }
                 }
             }
             line.axis x1=(LEFT) x2=(RIGHT) y1=(BOTTOM) y2=(BOTTOM) {}
-            @for at in 0..=BARS {
-                text.quiet x=(px(across(edge(at)))) y=(BOTTOM + 15.0) text-anchor="middle" { (number(edge(at))) }
+            @for index in 0..=BARS {
+                text.quiet x=(px(across(edge(index)))) y=(BOTTOM + 15.0) text-anchor="middle" {
+                    (number(edge(index)))
+                }
             }
-            text.quiet x=(px(f64::midpoint(LEFT, RIGHT))) y=(HEIGHT - 5.0) text-anchor="middle" { "points" }
+            text.quiet x=(px(f64::midpoint(LEFT, RIGHT))) y=(HEIGHT - 5.0) text-anchor="middle" {
+                "points"
+            }
             line.passing x1=(px(passing)) x2=(px(passing)) y1="17" y2=(BOTTOM) {}
             text x=(px(beside)) y="12" text-anchor=(anchor) { (number(scale.passing)) " to pass" }
         }
     }
 }
 
-/// A place in the picture, without decimals that nobody sees.
+/// Formats a coordinate with at most one decimal.
 fn px(value: f64) -> String {
     number((value * 10.0).round() / 10.0)
 }
@@ -93,9 +102,9 @@ fn bars(hand_ins: &[HandIn], scale: Scale) -> [Bar; BARS] {
         let Some(points) = hand_in.points else {
             continue;
         };
-        // The last bar has also who reached everything, or more.
-        let at = (points / scale.maximum * BARS as f64 + 1e-9) as usize;
-        let bar = &mut bars[at.min(BARS - 1)];
+        // The last bar includes full marks and anything above.
+        let index = (points / scale.maximum * BARS as f64 + 1e-9) as usize;
+        let bar = &mut bars[index.min(BARS - 1)];
         if hand_in.passed {
             bar.passed += 1;
         } else {
@@ -105,31 +114,31 @@ fn bars(hand_ins: &[HandIn], scale: Scale) -> [Bar; BARS] {
     bars
 }
 
-/// The distance of the lines behind the bars: at most six of them, at round numbers.
+/// Returns a round spacing that gives at most six grid lines.
 fn step(most: usize) -> usize {
     let round = (0..).flat_map(|zeros| [1, 2, 5].map(|digit| digit * 10_usize.pow(zeros)));
     let mut round = round.skip_while(|step| most.div_ceil(*step) > 5);
     round.next().expect("the numbers never end")
 }
 
-/// The same for whoever sees no pictures.
-fn in_words(bars: &[Bar; BARS], scale: Scale) -> String {
+/// Describes the histogram for screen readers.
+fn alt_text(bars: &[Bar; BARS], scale: Scale) -> String {
     let edge = |bar: usize| number(scale.maximum * bar as f64 / BARS as f64);
     let filled = bars.iter().enumerate().filter(|(_, bar)| bar.all() > 0);
-    let said = filled.map(|(at, bar)| {
+    let descriptions = filled.map(|(index, bar)| {
         let hand_ins = count(bar.all(), "submission", "submissions");
         format!(
             "{} to {}: {hand_ins}, {} passed",
-            edge(at),
-            edge(at + 1),
+            edge(index),
+            edge(index + 1),
             bar.passed
         )
     });
-    let said: Vec<String> = said.collect();
+    let descriptions: Vec<String> = descriptions.collect();
     format!(
         "Distribution of points, {} to pass. {}",
         number(scale.passing),
-        said.join("; ")
+        descriptions.join("; ")
     )
 }
 
@@ -155,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn each_hand_in_with_points_stands_in_one_bar() {
+    fn each_submission_with_points_is_counted_in_one_bar() {
         let scale = Scale {
             maximum: 20.0,
             passing: 14.0,
@@ -182,12 +191,12 @@ mod tests {
             maximum: 100.0,
             passing: 70.0,
         };
-        let said = distribution(&[hand_in(None, false)], scale).into_string();
-        assert_eq!(said, "<p>No student has points yet.</p>");
+        let descriptions = distribution(&[hand_in(None, false)], scale).into_string();
+        assert_eq!(descriptions, "<p>No student has points yet.</p>");
     }
 
     #[test]
-    fn the_lines_behind_the_bars_stand_at_round_numbers() {
+    fn grid_lines_are_at_round_numbers() {
         assert_eq!([1, 5, 6, 23, 26, 180].map(step), [1, 1, 2, 5, 10, 50]);
     }
 }

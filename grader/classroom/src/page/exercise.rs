@@ -4,31 +4,31 @@ use maud::{Markup, html};
 
 use super::chart;
 use super::format::{count, duration, number, percent};
-use super::overview::{Criterion, Exercise, Overview, Places, Test, report_anchor};
+use super::overview::{Criterion, Exercise, Overview, StudentIndex, Test, report_anchor};
 use super::stats::{mean, median};
 use super::text;
 
-/// So many of the hardest criteria are shown at once.
-const HARDEST: usize = 5;
+/// How many criteria are shown before the rest are collapsed.
+const MAX_SHOWN: usize = 5;
 
-/// Each exercise in full; without `places`, nobody is named.
+/// Renders a section for each exercise. Without `places`, no student is named.
 pub(super) fn sections(
     overview: &Overview,
     mistakes: &[Markup],
-    places: Option<&Places<'_>>,
+    places: Option<&StudentIndex<'_>>,
 ) -> Markup {
     html! {
         section #exercises {
             h2 { "Exercises" }
             @if overview.exercises.is_empty() { p { "No exercise has been graded yet." } }
-            @for (at, exercise) in overview.exercises.iter().enumerate() {
-                (in_full(exercise, at, mistakes.get(at), places))
+            @for (index, exercise) in overview.exercises.iter().enumerate() {
+                (section(exercise, index, mistakes.get(index), places))
             }
         }
     }
 }
 
-/// What is said of all hand-ins of an exercise.
+/// Summary statistics for one exercise.
 struct Figures {
     hand_ins: usize,
     passed: usize,
@@ -40,25 +40,27 @@ struct Figures {
 impl Figures {
     fn of(exercise: &Exercise) -> Self {
         let hand_ins = &exercise.hand_ins;
-        let points: Vec<f64> = hand_ins.iter().filter_map(|it| it.points).collect();
+        let points: Vec<f64> = hand_ins
+            .iter()
+            .filter_map(|hand_in| hand_in.points)
+            .collect();
         Self {
             hand_ins: hand_ins.len(),
-            passed: hand_ins.iter().filter(|it| it.passed).count(),
+            passed: hand_ins.iter().filter(|hand_in| hand_in.passed).count(),
             mean: mean(&points),
             median: median(points),
-            seconds: hand_ins.iter().map(|it| it.seconds).sum(),
+            seconds: hand_ins.iter().map(|hand_in| hand_in.seconds).sum(),
         }
     }
 }
 
 fn or_dash(value: Option<f64>) -> String {
-    // One decimal is as exact as many numbers together are.
     value.map_or("–".to_owned(), |value| {
         number((value * 10.0).round() / 10.0)
     })
 }
 
-/// One line for each exercise.
+/// Renders a table with a row for each exercise.
 pub(super) fn table(overview: &Overview) -> Markup {
     html! {
         div.wide tabindex="0" { table {
@@ -71,10 +73,10 @@ pub(super) fn table(overview: &Overview) -> Markup {
                 th.number scope="col" { "To pass" }
                 th.number scope="col" { "Grading time" }
             } }
-            tbody { @for (at, exercise) in overview.exercises.iter().enumerate() {
+            tbody { @for (index, exercise) in overview.exercises.iter().enumerate() {
                 @let figures = Figures::of(exercise);
                 tr {
-                    th scope="row" { a href={ "#e" (at) } { (short_title(exercise)) } }
+                    th scope="row" { a href={ "#e" (index) } { (short_title(exercise)) } }
                     td.number { (figures.hand_ins) }
                     td.number {
                         (bar(figures.passed as f64 / figures.hand_ins.max(1) as f64)) " "
@@ -82,7 +84,9 @@ pub(super) fn table(overview: &Overview) -> Markup {
                     }
                     td.number { (or_dash(figures.median)) }
                     td.number { (or_dash(figures.mean)) }
-                    td.number { (number(exercise.scale.passing)) " of " (number(exercise.scale.maximum)) }
+                    td.number {
+                        (number(exercise.scale.passing)) " of " (number(exercise.scale.maximum))
+                    }
                     td.number { (duration(figures.seconds)) }
                 }
             } }
@@ -96,7 +100,7 @@ fn short_title(exercise: &Exercise) -> String {
     text(&format!("{} {title}", exercise.id))
 }
 
-/// A part of a whole as a little bar; the number stands beside it.
+/// Draws a fraction between 0 and 1 as a small bar.
 fn bar(part: f64) -> Markup {
     html! {
         svg.part viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true" {
@@ -110,18 +114,21 @@ fn title(exercise: &Exercise) -> String {
     text(&format!("{} {}", exercise.id, exercise.title))
 }
 
-fn in_full(
+fn section(
     exercise: &Exercise,
-    at: usize,
+    index: usize,
     mistakes: Option<&Markup>,
-    places: Option<&Places<'_>>,
+    places: Option<&StudentIndex<'_>>,
 ) -> Markup {
     let figures = Figures::of(exercise);
     html! {
-        section.exercise id={ "e" (at) } {
+        section.exercise id={ "e" (index) } {
             h3 { (title(exercise)) }
             p {
-                strong { (figures.passed) " of " (count(figures.hand_ins, "hand-in", "hand-ins")) " passed" }
+                strong {
+                    (figures.passed) " of "
+                    (count(figures.hand_ins, "hand-in", "hand-ins")) " passed"
+                }
                 " (" (percent(figures.passed as f64, figures.hand_ins as f64)) "). Median "
                 (or_dash(figures.median)) ", average " (or_dash(figures.mean)) " of "
                 (number(exercise.scale.maximum)) " points."
@@ -138,40 +145,46 @@ fn in_full(
             }
             @if let Some(mistakes) = mistakes { (mistakes) }
             (never_passed(&exercise.tests))
-            p.quiet { (cost(exercise, at, places, &figures)) }
+            p.quiet { (grading_time(exercise, index, places, &figures)) }
         }
     }
 }
 
-/// The criteria in which the class lost the largest part of the points, the hardest first.
+/// Lists the criteria by the share of points that the class lost, hardest first.
 fn hardest(criteria: &[Criterion]) -> Markup {
-    let share = |it: &Criterion| {
-        if it.maximum > 0.0 {
-            it.average / it.maximum
+    let share = |criterion: &Criterion| {
+        if criterion.maximum > 0.0 {
+            criterion.average / criterion.maximum
         } else {
             1.0
         }
     };
-    let mut sorted: Vec<&Criterion> = criteria.iter().filter(|it| it.graded > 0).collect();
+    let mut sorted: Vec<&Criterion> = criteria
+        .iter()
+        .filter(|criterion| criterion.graded > 0)
+        .collect();
     sorted.sort_by(|one, other| share(one).total_cmp(&share(other)));
-    let (first, others) = sorted.split_at(sorted.len().min(HARDEST));
+    let (first, others) = sorted.split_at(sorted.len().min(MAX_SHOWN));
     let rows = |criteria: &[&Criterion]| {
         html! {
-                    div.wide tabindex="0" { table {
-                        thead { tr {
-                            th scope="col" { "Criterion" }
-                            th scope="col" { "Average" }
-                            th.number scope="col" { "Full marks" }
-                        } }
-                        tbody { @for it in criteria { tr {
-                            th scope="row" { (text(&it.name)) }
-                            td {
-        (bar(share(it))) " " span { (or_dash(Some(it.average))) " of " (number(it.maximum)) }
-                            }
-                            td.number { (it.full) " of " (it.graded) }
-                        } } }
-                    } }
-                }
+            div.wide tabindex="0" { table {
+                thead { tr {
+                    th scope="col" { "Criterion" }
+                    th scope="col" { "Average" }
+                    th.number scope="col" { "Full marks" }
+                } }
+                tbody { @for criterion in criteria { tr {
+                    th scope="row" { (text(&criterion.name)) }
+                    td {
+                        (bar(share(criterion))) " "
+                        span {
+                            (or_dash(Some(criterion.average))) " of " (number(criterion.maximum))
+                        }
+                    }
+                    td.number { (criterion.full) " of " (criterion.graded) }
+                } } }
+            } }
+        }
     };
     html! {
         @if !first.is_empty() {
@@ -189,21 +202,22 @@ fn hardest(criteria: &[Criterion]) -> Markup {
     }
 }
 
-/// Where a whole class fails, the student is seldom to blame.
+/// Lists the tests that no submission passes, which may point to a problem in the course.
 fn never_passed(tests: &[Test]) -> Markup {
     let tests: Vec<&Test> = tests
         .iter()
-        .filter(|it| it.ran > 0 && it.passed == 0)
+        .filter(|test| test.ran > 0 && test.passed == 0)
         .collect();
     html! {
         @if !tests.is_empty() {
             div.group {
                 h4 { "Tests that no submission passes" }
-                p { "If the whole class fails a test, the handout or the test may be at fault. Check both." }
-                ul { @for it in tests {
+                p { "If the whole class fails a test, the handout or the test may be at fault. \
+                     Check both." }
+                ul { @for test in tests {
                     li {
-                        (text(&grader::report::sentence(&it.name)))
-                        span.quiet { " (" (text(&it.criterion)) ", ran for " (it.ran) ")" }
+                        (text(&grader::report::sentence(&test.name)))
+                        span.quiet { " (" (text(&test.criterion)) ", ran for " (test.ran) ")" }
                     }
                 } }
             }
@@ -211,7 +225,12 @@ fn never_passed(tests: &[Test]) -> Markup {
     }
 }
 
-fn cost(exercise: &Exercise, at: usize, places: Option<&Places<'_>>, figures: &Figures) -> Markup {
+fn grading_time(
+    exercise: &Exercise,
+    index: usize,
+    places: Option<&StudentIndex<'_>>,
+    figures: &Figures,
+) -> Markup {
     let slowest = exercise
         .hand_ins
         .iter()
@@ -222,8 +241,9 @@ fn cost(exercise: &Exercise, at: usize, places: Option<&Places<'_>>, figures: &F
             "Grading took " (duration(figures.seconds)) " in total, "
             (duration(figures.seconds / figures.hand_ins as f64)) " on average, and at most "
             (duration(slowest.seconds))
-            @if let Some((student, name)) = places.map(|places| places.student(&slowest.student)) {
-                ", for " a href={ "#" (report_anchor(student, at)) } { (text(name)) }
+            @if let Some(places) = places {
+                @let (student, name) = places.student(&slowest.student);
+                ", for " a href={ "#" (report_anchor(student, index)) } { (text(name)) }
             }
             "."
         }

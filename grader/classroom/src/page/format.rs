@@ -1,8 +1,8 @@
-//! Numbers and texts as a person reads them.
+//! Formats numbers and text for the page.
 
 use maud::{Markup, html};
 
-/// A number with at most two decimals, none where they say nothing.
+/// Formats a number with at most two decimals and no trailing zeros.
 pub(super) fn number(value: f64) -> String {
     if !value.is_finite() {
         return "–".to_owned();
@@ -15,7 +15,7 @@ pub(super) fn number(value: f64) -> String {
     }
 }
 
-/// One or several of something.
+/// Formats a count with the singular or plural of its noun.
 pub(super) fn count(count: usize, one: &str, several: &str) -> String {
     format!("{count} {}", if count == 1 { one } else { several })
 }
@@ -28,7 +28,6 @@ pub(super) fn percent(part: f64, whole: f64) -> String {
     format!("{:.0} %", 100.0 * part / whole)
 }
 
-/// A time in the units that fit it.
 pub(super) fn duration(seconds: f64) -> String {
     let whole = seconds.round() as u64;
     match whole {
@@ -38,9 +37,13 @@ pub(super) fn duration(seconds: f64) -> String {
     }
 }
 
-/// Sets what stands between backticks as code.
+/// Renders text between backticks as code.
 pub(crate) fn prose(text: &str) -> Markup {
-    html! { @for (index, part) in text.split('`').enumerate() { @if index % 2 == 1 { code { (part) } } @else { (part) } } }
+    html! {
+        @for (index, part) in text.split('`').enumerate() {
+            @if index % 2 == 1 { code { (part) } } @else { (part) }
+        }
+    }
 }
 
 #[cfg(test)]
@@ -48,7 +51,7 @@ mod tests {
     use super::{duration, number, percent};
 
     #[test]
-    fn numbers_have_no_decimals_that_say_nothing() {
+    fn numbers_have_no_trailing_zeros() {
         let shown = [100.0, 87.5, 33.333, 0.0, -0.001].map(number);
         assert_eq!(shown, ["100", "87.5", "33.33", "0", "0"]);
     }
@@ -60,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_of_nothing_is_no_number() {
+    fn a_percentage_of_zero_is_a_dash() {
         assert_eq!(percent(0.0, 0.0), "–");
         assert_eq!(percent(1.0, 3.0), "33 %");
     }

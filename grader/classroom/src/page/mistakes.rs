@@ -12,16 +12,20 @@ use super::format::{count, prose};
 use super::text;
 use crate::message::one_line;
 
-const SHOWN: usize = 3;
+const MAX_SHOWN: usize = 3;
 
-/// From the verdict that counts for each student. `folder` is the exercise's.
+/// Renders the section from the verdicts that count. `folder` is the exercise's folder, which has
+/// its stories.
 pub(crate) fn section<'a>(verdicts: impl Iterator<Item = &'a Verdict>, folder: &Path) -> Markup {
     let mut by_title: BTreeMap<&str, (usize, &Finding)> = BTreeMap::new();
-    let (mut imperfect, mut diagnosed) = (0, 0);
-    for verdict in verdicts.filter(|it| it.outcome == Outcome::Graded && !it.is_full()) {
+    let mut imperfect = 0;
+    let mut diagnosed = 0;
+    for verdict in
+        verdicts.filter(|verdict| verdict.outcome == Outcome::Graded && !verdict.is_full())
+    {
         let findings = verdict.findings.iter();
         let mut mistakes = findings
-            .filter_map(|it| Some((it.known_mistake()?, it)))
+            .filter_map(|finding| Some((finding.known_mistake()?, finding)))
             .peekable();
         imperfect += 1;
         diagnosed += usize::from(mistakes.peek().is_some());
@@ -37,11 +41,13 @@ pub(crate) fn section<'a>(verdicts: impl Iterator<Item = &'a Verdict>, folder: &
             p.quiet {
                 "The grader recognised a known mistake in " (diagnosed) " of "
                 (count(imperfect, "submission", "submissions"))
-                " that lost points in tests. Each match is a guess, and other submissions may contain the same mistakes."
+                " that lost points in tests. Each match is a guess, and other submissions may \
+                 contain the same mistakes."
             }
-            ol { @for (title, (students, finding)) in mistakes.into_iter().take(SHOWN) { li {
+            ol { @for (title, (students, finding)) in mistakes.into_iter().take(MAX_SHOWN) { li {
                 p {
-                    strong { (prose(&text(title))) } " (" (count(students, "student", "students")) ")"
+                    strong { (prose(&text(title))) }
+                    " (" (count(students, "student", "students")) ")"
                     @for line in finding.message.lines() { br; (prose(&one_line(line))) }
                 }
                 (story(finding, folder))

@@ -1,34 +1,34 @@
-//! What the page is made of: plain data, so that anybody can fill it in.
+//! The data that the class page shows.
 
 use std::collections::BTreeMap;
 
 use grader::score::Outcome;
 use serde::{Deserialize, Serialize};
 
-/// A class and what it handed in.
+/// A class and its submissions.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Overview {
-    /// What the page is called, such as the course and its term.
+    /// The page's title, such as the course and its term.
     pub title: String,
-    /// When the data was read, as a person writes it.
+    /// When the data was read, formatted for display.
     #[serde(default)]
     pub made_at: Option<String>,
-    /// Everybody in the class, also who handed in nothing.
+    /// All students, including those who submitted nothing.
     pub students: Vec<Student>,
     /// The exercises, in their order in the course.
     pub exercises: Vec<Exercise>,
-    /// Whether the page shall tell nothing of single students, so that others may see it.
+    /// Whether to omit everything about individual students, so that the page can be shared.
     #[serde(default)]
     pub without_names: bool,
-    /// What a detector has found, for the exercises that it has compared.
+    /// The results of the similarity check, for each exercise that it compared.
     #[serde(default)]
     pub similar: Vec<crate::similar::Similarity>,
 }
 
-/// Somebody in the class.
+/// A student in the class.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Student {
-    /// What the gradebook knows them by.
+    /// An id that distinguishes the student from all others.
     pub key: String,
     /// Their name; the key, if it is not known.
     pub name: String,
@@ -41,12 +41,12 @@ pub struct Exercise {
     pub id: String,
     /// Its title.
     pub title: String,
-    /// What points are counted in.
+    /// The scale of its points.
     pub scale: Scale,
-    /// When it was last graded, as a person writes it.
+    /// When it was last graded, formatted for display.
     #[serde(default)]
     pub graded_at: Option<String>,
-    /// What counts of each student who handed in, in any order.
+    /// The submission that counts for each student, in any order.
     pub hand_ins: Vec<HandIn>,
     /// How the class did in each criterion, in the handout's order.
     pub criteria: Vec<Criterion>,
@@ -54,16 +54,16 @@ pub struct Exercise {
     pub tests: Vec<Test>,
 }
 
-/// What points are counted in.
+/// The scale of an exercise's points.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Scale {
-    /// The most that can be reached.
+    /// The points for full marks.
     pub maximum: f64,
-    /// From how many an exercise is passed.
+    /// The points needed to pass.
     pub passing: f64,
 }
 
-/// What one student handed in for one exercise, and what it is worth.
+/// One student's submission for one exercise, with its result.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct HandIn {
     /// The student's key.
@@ -71,7 +71,7 @@ pub struct HandIn {
     /// The points on the exercise's scale that count in the end, after lateness and corrections;
     /// none while there is no verdict.
     pub points: Option<f64>,
-    /// How far the submission came; none while the instructor must decide what is meant.
+    /// The outcome of grading, or `None` while the instructor's decision is needed.
     pub outcome: Option<Outcome>,
     /// Whether it is passed.
     pub passed: bool,
@@ -81,13 +81,13 @@ pub struct HandIn {
     /// What an instructor changed.
     #[serde(default)]
     pub correction: Option<Correction>,
-    /// What else somebody should look at, each as a sentence.
+    /// Further notes for the instructor, as complete sentences.
     #[serde(default)]
     pub remarks: Vec<String>,
     /// The seconds that grading it took.
     pub seconds: f64,
-    /// The report, as [`grader::report::html::fragment`] gives it with headings of the level
-    /// [`super::REPORT_HEADING`]. It is markup and goes into the page as it is.
+    /// The HTML from [`grader::report::html::fragment`], with headings at level
+    /// [`super::REPORT_HEADING`]. It is inserted without escaping.
     pub report: String,
 }
 
@@ -96,7 +96,7 @@ pub struct HandIn {
 pub struct Correction {
     /// The points before, if there were any.
     pub before: Option<f64>,
-    /// Why.
+    /// The instructor's reason.
     pub reason: String,
 }
 
@@ -105,13 +105,13 @@ pub struct Correction {
 pub struct Criterion {
     /// Its name.
     pub name: String,
-    /// What it is worth in the exercise's own points.
+    /// The criterion's points in the exercise's spec.
     pub maximum: f64,
-    /// What those whose tests ran earned on average.
+    /// The average points of the submissions that were tested.
     pub average: f64,
-    /// How many of them earned all of it.
+    /// The number of submissions with full points.
     pub full: usize,
-    /// How many they are.
+    /// The number of submissions that were tested.
     pub graded: usize,
 }
 
@@ -122,30 +122,34 @@ pub struct Test {
     pub name: String,
     /// The criterion that it belongs to.
     pub criterion: String,
-    /// How many passed it.
+    /// The number of submissions that passed the test.
     pub passed: usize,
-    /// Of how many it ran for.
+    /// The number of submissions on which the test ran.
     pub ran: usize,
 }
 
-/// Who stands where in the page: everybody of the class, and after them whoever handed in without
-/// being in it.
-pub(super) struct Places<'a> {
+/// Assigns each student an index on the page. Anyone who submitted without being in the class comes
+/// last.
+pub(super) struct StudentIndex<'a> {
     /// Keys and names in the page's order.
     pub students: Vec<(&'a str, &'a str)>,
     by_key: BTreeMap<&'a str, usize>,
-    /// For each exercise the hand-in of each student.
+    /// The submissions, indexed by exercise and then by student.
     hand_ins: Vec<Vec<Option<&'a HandIn>>>,
 }
 
-impl<'a> Places<'a> {
+impl<'a> StudentIndex<'a> {
     pub fn of(overview: &'a Overview) -> Self {
         let mut students: Vec<(&str, &str)> = Vec::new();
         let mut by_key = BTreeMap::new();
         let known = overview.students.iter();
-        let known = known.map(|it| (it.key.as_str(), it.name.as_str()));
-        let hand_ins = overview.exercises.iter().flat_map(|it| &it.hand_ins);
-        let strangers = hand_ins.map(|it| (it.student.as_str(), it.student.as_str()));
+        let known = known.map(|student| (student.key.as_str(), student.name.as_str()));
+        let hand_ins = overview
+            .exercises
+            .iter()
+            .flat_map(|exercise| &exercise.hand_ins);
+        let strangers =
+            hand_ins.map(|hand_in| (hand_in.student.as_str(), hand_in.student.as_str()));
         for (key, name) in known.chain(strangers) {
             by_key.entry(key).or_insert_with(|| {
                 students.push((key, if name.trim().is_empty() { key } else { name }));
@@ -167,24 +171,24 @@ impl<'a> Places<'a> {
         }
     }
 
-    /// What `student` handed in for `exercise`, both by their places.
+    /// Looks up a submission by the indices of its student and exercise.
     pub fn hand_in(&self, student: usize, exercise: usize) -> Option<&'a HandIn> {
         self.hand_ins[exercise][student]
     }
 
-    /// The place and the name of a student.
+    /// Returns a student's index and name.
     pub fn student(&self, key: &str) -> (usize, &'a str) {
         let place = self.by_key[key];
         (place, self.students[place].1)
     }
 }
 
-/// The name in the page of one student's reports.
+/// Returns the HTML id of a student's section.
 pub(super) fn anchor(student: usize) -> String {
     format!("s{student}")
 }
 
-/// The name in the page of one report.
+/// Returns the HTML id of one report.
 pub(super) fn report_anchor(student: usize, exercise: usize) -> String {
     format!("s{student}e{exercise}")
 }

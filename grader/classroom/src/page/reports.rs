@@ -1,17 +1,19 @@
-//! The report of each hand-in, closed until somebody opens it.
+//! Renders each submission's report in a collapsed section.
 
 use grader::score::Outcome;
 use maud::{Markup, PreEscaped, html};
 
 use super::format::number;
-use super::overview::{Exercise, HandIn, Overview, Places, anchor, report_anchor};
+use super::overview::{Exercise, HandIn, Overview, StudentIndex, anchor, report_anchor};
 use super::text;
 use crate::message::one_line;
 
-pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
+pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup {
     let exercises = 0..overview.exercises.len();
     let handed_in = |student| {
-        let hand_ins = exercises.clone().map(|at| places.hand_in(student, at));
+        let hand_ins = exercises
+            .clone()
+            .map(|index| places.hand_in(student, index));
         hand_ins.flatten().count()
     };
     html! {
@@ -21,9 +23,9 @@ pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
                 section.student id=(anchor(student)) {
                     h3 { (text(name)) " " @if key != name { span.quiet { (text(key)) } } }
                     @if handed_in(student) == 0 { p { "This student has submitted nothing." } }
-                    @for (at, exercise) in overview.exercises.iter().enumerate() {
-                        @if let Some(hand_in) = places.hand_in(student, at) {
-                            (report(exercise, hand_in, &report_anchor(student, at)))
+                    @for (index, exercise) in overview.exercises.iter().enumerate() {
+                        @if let Some(hand_in) = places.hand_in(student, index) {
+                            (report(exercise, hand_in, &report_anchor(student, index)))
                         }
                     }
                     p { a href="#students" { "All students" } }
@@ -33,14 +35,16 @@ pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
     }
 }
 
-/// The anchor stands inside, so that a browser opens the report when a link leads there.
+/// Renders one report. The anchor is inside `details`, so that following a link expands it.
 ///
-/// With its script the page takes what is in `noscript` for mere text and builds it when it is
-/// needed: that makes a class of thousands of reports open at once.
+/// With scripts enabled, browsers treat the contents of `noscript` as text. The script parses it on
+/// demand, so a page with thousands of reports still opens quickly.
 fn report(exercise: &Exercise, hand_in: &HandIn, anchor: &str) -> Markup {
     html! {
         details {
-            summary { (text(&exercise.id)) " " (text(&exercise.title)) ": " (result(exercise, hand_in)) }
+            summary {
+                (text(&exercise.id)) " " (text(&exercise.title)) ": " (result(exercise, hand_in))
+            }
             div id=(anchor) {
                 (changes(hand_in))
                 noscript { (PreEscaped(&hand_in.report)) }
@@ -64,7 +68,7 @@ fn result(exercise: &Exercise, hand_in: &HandIn) -> Markup {
     }
 }
 
-/// What the grader's report does not know.
+/// Renders the lateness, correction and remarks, which the grader's report lacks.
 fn changes(hand_in: &HandIn) -> Markup {
     html! {
         @if let Some(late) = &hand_in.late { p { "Late: " (text(late)) "." } }

@@ -3,24 +3,30 @@
 use maud::{Markup, html};
 
 use super::format::number;
-use super::overview::{HandIn, Overview, Places, anchor, report_anchor};
+use super::overview::{HandIn, Overview, StudentIndex, anchor, report_anchor};
 use super::text;
 
-pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
+pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup {
     html! {
         section #students {
             h2 { "Students" }
-            // Searching needs the script, which shows this.
+            // The script reveals the search box, which does not work without it.
             div.search #search hidden {
                 label for="wanted" { "Search by name or key" } " "
                 input #wanted type="search" autocomplete="off" spellcheck="false" {}
                 " " span.quiet #found role="status" {}
             }
             p.quiet {
-                "Click a score to open its report" span #sorts hidden { ", or a column heading to sort" } ". " span.bad { "✗" } " not passed, "
-                b { "L" } " late, " b { "C" } " corrected by the instructor, " b { "–" } " not submitted, " b { "?" } " no verdict yet."
+                "Click a score to open its report"
+                span #sorts hidden { ", or a column heading to sort" } ". "
+                span.bad { "✗" } " not passed, "
+                b { "L" } " late, "
+                b { "C" } " corrected by the instructor, "
+                b { "–" } " not submitted, "
+                b { "?" } " no verdict yet."
             }
-            div.wide.tall tabindex="0" role="region" aria-label="Points of all students" { table #points {
+            div.wide.tall tabindex="0" role="region"
+                aria-label="Points of all students" { table #points {
                 thead { tr {
                     th scope="col" { "Name" }
                     th scope="col" { "Key" }
@@ -29,16 +35,22 @@ pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
                         th.number scope="col" title=(text(&exercise.title)) { (text(&exercise.id)) }
                     }
                 } }
-                tbody { @for student in 0..places.students.len() { (row(overview, places, student)) } }
+                tbody {
+                    @for student in 0..places.students.len() { (row(overview, places, student)) }
+                }
             } }
         }
     }
 }
 
-fn row(overview: &Overview, places: &Places<'_>, student: usize) -> Markup {
+fn row(overview: &Overview, places: &StudentIndex<'_>, student: usize) -> Markup {
     let (key, name) = places.students[student];
     let hand_ins = (0..overview.exercises.len()).map(|exercise| places.hand_in(student, exercise));
-    let passed = hand_ins.clone().flatten().filter(|it| it.passed).count();
+    let passed = hand_ins
+        .clone()
+        .flatten()
+        .filter(|hand_in| hand_in.passed)
+        .count();
     html! {
         tr {
             th scope="row" { a href={ "#" (anchor(student)) } { (text(name)) } }
@@ -57,17 +69,23 @@ fn cell(hand_in: Option<&HandIn>, anchor: &str) -> Markup {
     };
     html! {
         td.number data-value=[hand_in.points.map(number)] {
-            @if !hand_in.passed && hand_in.points.is_some() { span.bad { (sign("✗", "not passed")) } " " }
+            @if !hand_in.passed && hand_in.points.is_some() {
+                span.bad { (sign("✗", "not passed")) } " "
+            }
             @if hand_in.late.is_some() { b { (sign("L", "late")) } " " }
             @if hand_in.correction.is_some() { b { (sign("C", "corrected")) } " " }
             a href={ "#" (anchor) } {
-                @if let Some(points) = hand_in.points { (number(points)) } @else { (sign("?", "no verdict yet")) }
+                @if let Some(points) = hand_in.points {
+                    (number(points))
+                } @else {
+                    (sign("?", "no verdict yet"))
+                }
             }
         }
     }
 }
 
-/// A screen reader says the meaning in place of the symbol.
+/// Renders a symbol that screen readers announce as its `meaning`.
 fn sign(symbol: &str, meaning: &str) -> Markup {
     html! { span role="img" title=(meaning) aria-label=(meaning) { (symbol) } }
 }

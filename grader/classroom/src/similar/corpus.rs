@@ -1,4 +1,4 @@
-//! The sources of one exercise as detectors take them: without tests, and under numbers in place of names.
+//! Writes one exercise's sources for the detector, without tests and in numbered folders.
 
 use std::path::{Path, PathBuf};
 
@@ -7,20 +7,21 @@ use grader::source::{Files, SourceTree};
 
 use super::SimilarError;
 
-/// Says whose each number is. A folder with this file was written here, and may be replaced.
+/// The file that maps numbers to students. It also marks a folder as ours, and so as safe to
+/// replace.
 const KEY: &str = "key.json";
 
 pub(super) struct Corpus {
     pub(super) exercise: String,
     pub(super) folder: PathBuf,
-    /// The names of the students of each submission; the first has the number 1.
+    /// The authors of each submission. Index 0 is submission number 1.
     pub(super) owners: Vec<String>,
-    /// So many of the first submissions are this class's own.
+    /// The number of submissions from this class. They come first in `owners`.
     pub(super) hand_ins: usize,
 }
 
 impl Corpus {
-    /// Begins the exercise's folder in `to` anew, with the starter as base code.
+    /// Recreates the exercise's folder in `to`, with the starter as the code to ignore.
     pub(super) fn create(exercise: &Exercise, to: &Path) -> Result<Self, SimilarError> {
         let folder = to.join(&exercise.name);
         if folder.join(KEY).is_file() {
@@ -52,7 +53,7 @@ impl Corpus {
         self.add_other(owners, files)
     }
 
-    /// Adds work that is compared only with the class's hand-ins, after the last of them.
+    /// Adds work from outside the class. Call this after adding all of the class's submissions.
     pub(super) fn add_other(&mut self, owners: String, files: &Files) -> Result<(), SimilarError> {
         self.owners.push(owners);
         self.write_sources(&format!("submissions/{}", self.owners.len()), files)

@@ -1,4 +1,4 @@
-//! The result of a comparison: its file, and its text for a terminal.
+//! Stores, loads and prints the result of a comparison.
 
 use std::path::Path;
 
@@ -9,10 +9,10 @@ use super::{Compared, SimilarError, corpus};
 use crate::message::one_line;
 
 const FILE: &str = "pairs.json";
-/// Some 500,000 pairs.
-const LARGEST_MB: u64 = 128;
-/// So many pairs of an exercise are printed.
-const PRINTED: usize = 10;
+/// Enough for about 500,000 pairs.
+const MAX_FILE_MB: u64 = 128;
+/// The maximum number of pairs that are printed for an exercise.
+const MAX_PRINTED: usize = 10;
 
 /// The similar pairs of one exercise.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,7 +23,7 @@ pub struct Similarity {
     pub detector: String,
     /// How many submissions were compared.
     pub compared: usize,
-    /// The most similar first.
+    /// The pairs, most similar first.
     pub pairs: Vec<Pair>,
 }
 
@@ -38,7 +38,7 @@ pub struct Work {
     pub owners: String,
     /// Its folder in `submissions/`.
     pub number: usize,
-    /// How much of its code, the starter's aside, the other one has too, in per cent.
+    /// The percentage of its code that the other submission shares, not counting starter code.
     pub share: u8,
 }
 
@@ -49,38 +49,38 @@ pub(super) fn write(folder: &Path, similarity: &Similarity) -> Result<(), Simila
     )
 }
 
-/// The results that [`compare`](super::compare) has left in `folder`.
+/// Reads the results that [`compare`](super::compare) wrote to `folder`.
 ///
 /// # Errors
 ///
 /// [`SimilarError::NoResult`].
 pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarError> {
-    let fault = |path: &Path, cause: String| SimilarError::NoResult {
+    let to_error = |path: &Path, cause: String| SimilarError::NoResult {
         path: path.to_owned(),
         cause,
     };
-    let entries = std::fs::read_dir(folder).map_err(|error| fault(folder, error.to_string()))?;
+    let entries = std::fs::read_dir(folder).map_err(|error| to_error(folder, error.to_string()))?;
     let inner = entries
         .flatten()
         .map(|entry| entry.path())
         .chain([folder.to_owned()]);
     let mut files: Vec<_> = inner
-        .map(|it| it.join(FILE))
-        .filter(|it| it.is_file())
+        .map(|folder| folder.join(FILE))
+        .filter(|file| file.is_file())
         .collect();
     if files.is_empty() {
-        return Err(fault(folder, format!("it has no {FILE}")));
+        return Err(to_error(folder, format!("it has no {FILE}")));
     }
     files.sort();
     let read = files.iter().map(|path| {
-        let bytes = grader::text::read_at_most(path, LARGEST_MB);
-        let bytes = bytes.map_err(|error| fault(path, error.to_string()))?;
-        serde_json::from_slice(&bytes).map_err(|error| fault(path, error.to_string()))
+        let bytes = grader::text::read_at_most(path, MAX_FILE_MB);
+        let bytes = bytes.map_err(|error| to_error(path, error.to_string()))?;
+        serde_json::from_slice(&bytes).map_err(|error| to_error(path, error.to_string()))
     });
     read.collect()
 }
 
-/// The result for a terminal; `folder` is where it was written.
+/// Formats the result for a terminal. `folder` is where it was saved.
 #[must_use]
 pub fn summary(compared: &Compared, folder: &Path) -> String {
     let mut text = String::new();
@@ -95,19 +95,19 @@ pub fn summary(compared: &Compared, folder: &Path) -> String {
             "{exercise}: {compared} submissions compared by {detector}; similar pairs: {}\n",
             pairs.len()
         );
-        for Pair(works) in pairs.iter().take(PRINTED) {
-            let [one, other] = works.each_ref().map(|it| {
+        for Pair(works) in pairs.iter().take(MAX_PRINTED) {
+            let [one, other] = works.each_ref().map(|work| {
                 format!(
                     "{:>3}% of {} (no. {})",
-                    it.share,
-                    sanitize::line(&it.owners),
-                    it.number
+                    work.share,
+                    sanitize::line(&work.owners),
+                    work.number
                 )
             });
             text += &format!("  {one:<48} {other}\n");
         }
-        if pairs.len() > PRINTED {
-            text += &format!("  and {} more\n", pairs.len() - PRINTED);
+        if pairs.len() > MAX_PRINTED {
+            text += &format!("  and {} more\n", pairs.len() - MAX_PRINTED);
         }
     }
     for line in &compared.left_out {
@@ -115,7 +115,8 @@ pub fn summary(compared: &Compared, folder: &Path) -> String {
     }
     let folder = folder.display();
     text + &format!(
-        "\nSimilarity is no proof of copying: read both submissions, in {folder}/EXERCISE/submissions.\n\
-         For the class page, add `--similar {folder}` to `grade --class … --html …`.\n"
+        "\nSimilarity is no proof of copying: read both submissions, in \
+         {folder}/EXERCISE/submissions.\nFor the class page, add `--similar {folder}` to `grade \
+         --class … --html …`.\n"
     )
 }

@@ -1,4 +1,4 @@
-//! Archives as people make them, in memory. The same files and times give the same bytes.
+//! Builds reproducible zip and tar archives in memory.
 
 use std::collections::BTreeMap;
 use std::io::{Cursor, Seek, Write};
@@ -8,30 +8,29 @@ use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
-use super::hand_in::Stored;
+use super::hand_in::RawFiles;
 
-/// What every archive says that may be done with a file.
+/// The Unix mode of every archived file.
 const PERMISSIONS: u32 = 0o644;
 
 /// An archive of one file.
-type Pressed = ZipArchive<Cursor<Vec<u8>>>;
+type Compressed = ZipArchive<Cursor<Vec<u8>>>;
 
-/// Makes zips. Most files of a class are the same as somebody else's, and each is compressed only
-/// once.
+/// Builds zips, and caches compressed files because most students submit the same ones.
 #[derive(Default)]
-pub(super) struct Press {
-    by_content: BTreeMap<Vec<u8>, Pressed>,
-    /// The same under the names that they have in archives.
-    by_name: BTreeMap<String, BTreeMap<Vec<u8>, Pressed>>,
+pub(super) struct ZipCache {
+    by_content: BTreeMap<Vec<u8>, Compressed>,
+    /// Renamed copies of the entries in `by_content`, by path and then by content.
+    by_name: BTreeMap<String, BTreeMap<Vec<u8>, Compressed>>,
 }
 
-impl Press {
-    /// A zip of `files`, all of them saved at `time`.
-    pub(super) fn zip(&mut self, files: &Stored, time: DateTime) -> Vec<u8> {
+impl ZipCache {
+    /// Zips `files` with the modification time `time`.
+    pub(super) fn zip(&mut self, files: &RawFiles, time: DateTime) -> Vec<u8> {
         let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
         for (path, bytes) in files {
-            // No two students have the same `lib.rs`, so that compressing these would take longer
-            // than all the rest.
+            // Every student's `lib.rs` is unique, so compressing those would dominate the running
+            // time.
             let done = if path.ends_with(".zip") || path.ends_with("lib.rs") {
                 add(&mut writer, path, bytes, time, CompressionMethod::Stored)
             } else {
@@ -65,9 +64,9 @@ impl Press {
             alone.raw_copy_file_rename(content.by_index_raw(0)?, path)?;
             named.insert(bytes.to_vec(), alone.finish_into_readable()?);
         }
-        let pressed = named.get_mut(bytes).expect("it was put there");
-        let file = pressed.by_index_raw(0)?;
-        writer.raw_copy_file_touch(file, in_a_zip(time), Some(PERMISSIONS))
+        let compressed = named.get_mut(bytes).expect("it was put there");
+        let file = compressed.by_index_raw(0)?;
+        writer.raw_copy_file_touch(file, zip_time(time), Some(PERMISSIONS))
     }
 }
 
@@ -82,13 +81,13 @@ pub(super) fn add(
     let options = SimpleFileOptions::default()
         .compression_method(method)
         .compression_level((method == CompressionMethod::Deflated).then_some(1))
-        .last_modified_time(in_a_zip(time))
+        .last_modified_time(zip_time(time))
         .unix_permissions(PERMISSIONS);
     writer.start_file(path, options)?;
     writer.write_all(bytes)
 }
 
-fn in_a_zip(time: DateTime) -> zip::DateTime {
+fn zip_time(time: DateTime) -> zip::DateTime {
     let part = |part: i8| u8::try_from(part).unwrap_or(0);
     zip::DateTime::from_date_and_time(
         u16::try_from(time.year()).unwrap_or(1980),
@@ -101,8 +100,8 @@ fn in_a_zip(time: DateTime) -> zip::DateTime {
     .unwrap_or_default()
 }
 
-/// A tar of `files`, all of them saved at `time`.
-pub(super) fn tar(files: &Stored, time: DateTime) -> Vec<u8> {
+/// Builds a tar of `files` with the modification time `time`.
+pub(super) fn tar(files: &RawFiles, time: DateTime) -> Vec<u8> {
     let start = jiff::civil::date(1970, 1, 1).at(0, 0, 0, 0);
     let seconds = start.duration_until(time).as_secs();
     let mut builder = tar::Builder::new(Vec::new());
@@ -117,7 +116,6 @@ pub(super) fn tar(files: &Stored, time: DateTime) -> Vec<u8> {
     builder.into_inner().expect("memory can be written")
 }
 
-/// `bytes`, compressed as `gzip` does it.
 pub(super) fn gz(bytes: &[u8]) -> Vec<u8> {
     let mut packed = flate2::GzBuilder::new().write(Vec::new(), flate2::Compression::fast());
     packed.write_all(bytes).expect("memory can be written");

@@ -1,26 +1,26 @@
-//! When exercises are due and when they are handed in, and how Moodle says it.
+//! Generates deadlines and submission times, and formats them as Moodle does.
 
 use jiff::ToSpan;
 use jiff::civil::{DateTime, date};
 
-use super::chance::Chance;
+use super::random::Random;
 
-/// When the exercise at `place` of the course is due: one every week, at a minute to midnight.
+/// Returns the deadline of the course's exercise at index `place`. One is due each week, at 23:59.
 pub(super) fn due(place: usize) -> DateTime {
     let weeks = i64::try_from(place).unwrap_or(0);
     date(2026, 10, 12).at(23, 59, 0, 0) + weeks.weeks()
 }
 
-/// When somebody hands in, and whether that is late. Most do it on the last day, one in ten after
-/// it.
-pub(super) fn hand_in(due: DateTime, chance: &mut Chance) -> (DateTime, bool) {
-    let late = chance.happens(10);
+/// Draws a submission time, and returns whether it is late. Most students submit on the last day,
+/// and one in ten is late.
+pub(super) fn hand_in(due: DateTime, random: &mut Random) -> (DateTime, bool) {
+    let late = random.happens(10);
     let hours = if late {
-        *chance.one_of(&[0, 0, 1, 3, 9, 30, 60])
+        *random.one_of(&[0, 0, 1, 3, 9, 30, 60])
     } else {
-        *chance.one_of(&[0, 0, 0, 1, 1, 2, 3, 5, 9, 20, 30, 50, 90])
+        *random.one_of(&[0, 0, 0, 1, 1, 2, 3, 5, 9, 20, 30, 50, 90])
     };
-    let seconds = (hours * 3600 + 1 + chance.below(3599)) as i64;
+    let seconds = (hours * 3600 + 1 + random.below(3599)) as i64;
     let at = if late {
         due + seconds.seconds()
     } else {
@@ -29,12 +29,12 @@ pub(super) fn hand_in(due: DateTime, chance: &mut Chance) -> (DateTime, bool) {
     (at, late)
 }
 
-/// A moment in Moodle's words: `Monday, 5 October 2026, 2:03 PM`.
-pub(super) fn in_words(moment: DateTime) -> String {
+/// Formats a time as Moodle does: `Monday, 5 October 2026, 2:03 PM`.
+pub(super) fn format_time(moment: DateTime) -> String {
     moment.strftime("%A, %-d %B %Y, %-I:%M %p").to_string()
 }
 
-/// The time from `from` to `to` in Moodle's words: its two largest units.
+/// Formats a time span as Moodle does, in its two largest units.
 pub(super) fn time_between(from: DateTime, to: DateTime) -> String {
     let seconds = from.duration_until(to).as_secs();
     let units = [
@@ -64,12 +64,12 @@ mod tests {
     use jiff::ToSpan;
     use jiff::civil::date;
 
-    use super::{Chance, due, hand_in, in_words, time_between};
+    use super::{Random, due, format_time, hand_in, time_between};
 
     #[test]
-    fn times_are_told_as_moodle_tells_them() {
+    fn times_are_formatted_as_in_moodle() {
         let start = date(2026, 10, 5).at(14, 3, 0, 0);
-        assert_eq!(in_words(start), "Monday, 5 October 2026, 2:03 PM");
+        assert_eq!(format_time(start), "Monday, 5 October 2026, 2:03 PM");
         assert_eq!(
             time_between(start, start + 7_500.seconds()),
             "2 hours 5 mins"
@@ -84,8 +84,8 @@ mod tests {
 
     #[test]
     fn late_means_after_the_due_date() {
-        let mut chance = Chance::new(1, &["late"]);
-        let drawn: Vec<_> = (0..200).map(|_| hand_in(due(3), &mut chance)).collect();
+        let mut random = Random::new(1, &["late"]);
+        let drawn: Vec<_> = (0..200).map(|_| hand_in(due(3), &mut random)).collect();
         assert!(drawn.iter().all(|(at, late)| (*at > due(3)) == *late));
         let late = drawn.iter().filter(|(_, late)| *late).count();
         assert!((5..50).contains(&late), "{late} of 200 are late");

@@ -1,8 +1,8 @@
-//! Canvas's names for what it hands out, and its gradebook.
+//! Imitates Canvas's file names and gradebook export.
 
 use super::student::Student;
 
-/// The name of one file: all lie in one folder.
+/// Returns a file's name in the download, where all students' files share one folder.
 pub(super) fn file(student: &Student, late: bool, attachment: usize, name: &str) -> String {
     let letters = student.sortable_name.to_lowercase();
     let letters: String = letters
@@ -16,7 +16,7 @@ pub(super) fn file(student: &Student, late: bool, attachment: usize, name: &str)
     )
 }
 
-/// The name of a file that was handed in again, while Canvas still keeps the first one.
+/// Adds the suffix that Canvas gives a file when it is uploaded a second time.
 pub(super) fn again(name: &str) -> String {
     let at = name.find(".tar").or_else(|| name.rfind('.'));
     let (stem, ending) = name.split_at(at.unwrap_or(name.len()));
@@ -55,7 +55,7 @@ mod tests {
     use super::again;
 
     #[test]
-    fn a_number_stands_before_the_ending() {
+    fn the_suffix_goes_before_the_extension() {
         assert_eq!(again("lib.rs"), "lib-1.rs");
         assert_eq!(again("hand-in.tar.gz"), "hand-in-1.tar.gz");
     }

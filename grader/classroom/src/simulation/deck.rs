@@ -1,9 +1,9 @@
-//! Who hands in what: cards are dealt, so that even a small class has some of everything.
+//! Deals the kinds of submission from a shuffled deck, so that even a small class has a good mix.
 
-use super::chance::Chance;
 use super::kind::Kind;
+use super::random::Random;
 
-/// The cards of forty students.
+/// How often each kind occurs among forty students.
 const DECK: &[(Kind, usize)] = &[
     (Kind::Nothing, 3),
     (Kind::Reference, 11),
@@ -18,8 +18,8 @@ const DECK: &[(Kind, usize)] = &[
     (Kind::Mishap, 4),
 ];
 
-/// What the student at `place` of the class hands in for `exercise`, and how many before them handed
-/// in the same kind, so that they can take turns.
+/// Returns the kind of submission for the student at index `place`, and a serial number within that
+/// kind for cycling through its variants.
 pub(super) fn card(seed: u64, exercise: &str, place: usize) -> (Kind, usize) {
     let size: usize = DECK.iter().map(|(_, count)| count).sum();
     let round = place / size;
@@ -28,19 +28,18 @@ pub(super) fn card(seed: u64, exercise: &str, place: usize) -> (Kind, usize) {
         (first..first + count).map(|turn| (*kind, turn))
     });
     let mut cards: Vec<(Kind, usize)> = cards.collect();
-    Chance::new(seed, &["deck", exercise, &round.to_string()]).shuffle(&mut cards);
+    Random::new(seed, &["deck", exercise, &round.to_string()]).shuffle(&mut cards);
     cards[place % size]
 }
 
-/// The places of two students of whom the second copies everything from the first, if the class has
-/// two.
+/// Picks the indices of an author and of a student who copies from them.
 pub(super) fn copying_pair(seed: u64, students: usize) -> Option<(usize, usize)> {
     if students < 2 {
         return None;
     }
-    let mut chance = Chance::new(seed, &["copying"]);
-    let first = chance.below(students);
-    let second = (first + 1 + chance.below(students - 1)) % students;
+    let mut random = Random::new(seed, &["copying"]);
+    let first = random.below(students);
+    let second = (first + 1 + random.below(students - 1)) % students;
     Some((first, second))
 }
 
@@ -62,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_copies_from_oneself() {
+    fn the_copying_pair_is_two_different_students() {
         assert_eq!(copying_pair(1, 1), None);
         for seed in 0..50 {
             let (first, second) = copying_pair(seed, 2).unwrap();

@@ -1,23 +1,23 @@
-//! The hand-ins for one exercise, as the platform hands them out.
+//! Generates the platform's download for one exercise.
 
 use std::path::Path;
 
 use grader::course::Course;
 use jiff::civil::DateTime;
 
-use super::archive::Press;
-use super::chance::Chance;
+use super::archive::ZipCache;
 use super::error::SimulationError;
 use super::expected::{ExerciseExpectations, ExpectedHandIn};
-use super::hand_in::{HandIn, Stored};
+use super::hand_in::{HandIn, RawFiles};
 use super::kind::Kind;
 use super::packing::Packer;
-use super::shelf::Shelf;
+use super::random::Random;
 use super::student::Student;
-use super::work::Workshop;
+use super::work::Generator;
+use super::writer::DownloadWriter;
 use super::{Download, Plan, Platform, calendar, canvas, deck, moodle};
 
-/// Writes the download of `package` and the file of names and ids into the folder `to`.
+/// Writes the download and the roster for `package` into the folder `to`.
 pub(super) fn write(
     course: &Course,
     plan: &Plan,
@@ -25,18 +25,23 @@ pub(super) fn write(
     package: &str,
     to: &Path,
 ) -> Result<(Download, ExerciseExpectations), SimulationError> {
-    let place = course.entries().iter().position(|it| it.package == package);
+    let place = course
+        .entries()
+        .iter()
+        .position(|entry| entry.package == package);
     let due = calendar::due(place.unwrap_or(0));
-    let workshop = Workshop::open(course, plan.seed, package)?;
-    let mut counter = Counter::new(plan, package);
-    let mut press = Press::default();
-    let mut shelf = Shelf::open(to, package, plan.zip)?;
+    let generator = Generator::open(course, plan.seed, package)?;
+    let mut counter = PlatformIds::new(plan, package);
+    let mut zip_cache = ZipCache::default();
+    let mut writer = DownloadWriter::open(to, package, plan.zip)?;
+
+    // Generate and pack each student's submission.
     let mut hand_ins = Vec::new();
     let mut times = Vec::new();
     for place in 0..students.len() {
-        let (hand_in, copied_from) = hand_in(&workshop, plan, students, place);
-        let chance = &mut Chance::new(plan.seed, &["packing", package, &place.to_string()]);
-        let (time, late) = calendar::hand_in(due, chance);
+        let (hand_in, copied_from) = hand_in(&generator, plan, students, place);
+        let random = &mut Random::new(plan.seed, &["packing", package, &place.to_string()]);
+        let (time, late) = calendar::hand_in(due, random);
         let student = &students[place];
         let mut expected = ExpectedHandIn {
             student: student.student_number.clone(),
@@ -55,32 +60,35 @@ pub(super) fn write(
             let mut packer = Packer {
                 platform: plan.platform,
                 time,
-                press: &mut press,
-                chance,
+                zip_cache: &mut zip_cache,
+                random,
             };
-            let parcel = packer.pack(hand_in);
+            let upload = packer.pack(hand_in);
             expected.handed_in = Some(time.to_string());
             expected.late = late;
-            expected.packing = Some(parcel.form);
+            expected.packing = Some(upload.form);
             let files;
             (files, expected.places) =
-                counter.named(student, &expected.platform_id, late, parcel.uploads);
-            shelf.put(&files, time)?;
+                counter.named(student, &expected.platform_id, late, upload.uploads);
+            writer.put(&files, time)?;
         }
         times.push(is_there.then_some(time));
         hand_ins.push(expected);
     }
+
+    // Write the roster.
     let roster_name = format!("{package}.csv");
     let roster = to.join(&roster_name);
     let text = match plan.platform {
         Platform::Moodle => worksheet(students, &hand_ins, &times, due),
-        Platform::Canvas => canvas::gradebook(students, &workshop.title(), counter.assignment),
+        Platform::Canvas => canvas::gradebook(students, &generator.title(), counter.assignment),
     };
     std::fs::write(&roster, text).map_err(|error| SimulationError::write(&roster, &error))?;
+
     let download = Download {
         exercise: package.to_owned(),
-        folder: shelf.folder.clone(),
-        zip: shelf.close()?,
+        folder: writer.folder.clone(),
+        zip: writer.close()?,
         roster,
         handed_in: times.iter().flatten().count(),
         late: hand_ins.iter().filter(|hand_in| hand_in.late).count(),
@@ -95,20 +103,21 @@ pub(super) fn write(
     Ok((download, expectations))
 }
 
-/// What the student at `place` hands in, and whose it is if not the student's own.
+/// Returns the submission of the student at index `place`, and the author's student number if it is
+/// a copy.
 fn hand_in(
-    workshop: &Workshop<'_>,
+    generator: &Generator<'_>,
     plan: &Plan,
     students: &[Student],
     place: usize,
 ) -> (HandIn, Option<String>) {
     match deck::copying_pair(plan.seed, students.len()) {
-        Some((first, _)) if first == place => (workshop.copied(first), None),
+        Some((first, _)) if first == place => (generator.copied(first), None),
         Some((first, second)) if second == place => {
             let number = students[first].student_number.clone();
-            (workshop.copied(first), Some(number))
+            (generator.copied(first), Some(number))
         }
-        _ => (workshop.hand_in(place, &students[place]), None),
+        _ => (generator.hand_in(place, &students[place]), None),
     }
 }
 
@@ -125,55 +134,57 @@ fn worksheet(
     moodle::worksheet(&rows, due)
 }
 
-/// The numbers that a platform gives to what belongs to one assignment.
-struct Counter {
+/// Generates the ids that a platform assigns within one assignment.
+struct PlatformIds {
     platform: Platform,
-    chance: Chance,
+    random: Random,
     assignment: usize,
     participant: usize,
     attachment: usize,
 }
 
-impl Counter {
+impl PlatformIds {
     fn new(plan: &Plan, package: &str) -> Self {
-        let mut chance = Chance::new(plan.seed, &["numbers", package]);
+        let mut random = Random::new(plan.seed, &["numbers", package]);
         Self {
             platform: plan.platform,
-            assignment: 5_000 + chance.below(4_000),
-            participant: 20_000 + chance.below(60_000),
-            attachment: 100_000 + chance.below(800_000),
-            chance,
+            assignment: 5_000 + random.below(4_000),
+            participant: 20_000 + random.below(60_000),
+            attachment: 100_000 + random.below(800_000),
+            random,
         }
     }
 
-    /// Who the next student is in the download.
+    /// Returns the next student's id in the download.
     fn platform_id(&mut self, student: &Student) -> String {
-        self.participant += 1 + self.chance.below(3);
+        self.participant += 1 + self.random.below(3);
         match self.platform {
             Platform::Moodle => self.participant.to_string(),
             Platform::Canvas => student.canvas_user.clone(),
         }
     }
 
-    /// What a student uploaded under its names in the download, and what to look for there.
+    /// Renames a student's uploads as the platform does. Also returns their top-level entries in
+    /// the download.
     fn named(
         &mut self,
         student: &Student,
         id: &str,
         late: bool,
-        uploads: Stored,
-    ) -> (Stored, Vec<String>) {
+        uploads: RawFiles,
+    ) -> (RawFiles, Vec<String>) {
         let folder = moodle::folder(student, id);
-        let mut files = Stored::new();
-        let is_second_try = self.chance.happens(15);
+        let mut files = RawFiles::new();
+        let is_second_try = self.random.happens(15);
         for (path, bytes) in uploads {
             let name = match self.platform {
                 Platform::Moodle => format!("{folder}/{path}"),
                 Platform::Canvas => {
-                    self.attachment += 1 + self.chance.below(5);
-                    let name = match is_second_try {
-                        true => canvas::again(&path),
-                        false => path,
+                    self.attachment += 1 + self.random.below(5);
+                    let name = if is_second_try {
+                        canvas::again(&path)
+                    } else {
+                        path
                     };
                     canvas::file(student, late, self.attachment, &name)
                 }

@@ -1,4 +1,4 @@
-//! Why no class was written.
+//! The error type for generating a class.
 
 use std::path::{Path, PathBuf};
 
@@ -7,16 +7,16 @@ use grader::course::CourseError;
 
 use super::MOST_STUDENTS;
 
-/// Why no class was written, or only a part of it.
+/// An error in generating a class. Some files may already have been written.
 #[derive(Debug, thiserror::Error)]
 pub enum SimulationError {
-    /// A class of that size makes no sense.
+    /// The number of students is out of range.
     #[error("a class has between 1 and {MOST_STUDENTS} students, not {0}")]
     Students(usize),
     /// An exercise that is asked for does not exist.
     #[error(transparent)]
     Exercise(CourseError),
-    /// The folder holds something.
+    /// The output folder is not empty.
     #[error(
         "{} is not empty, and existing files are never overwritten; name a folder that does not \
          exist yet",
@@ -24,14 +24,17 @@ pub enum SimulationError {
     )]
     NotEmpty(PathBuf),
     /// A file or folder cannot be written.
-    #[error("{} cannot be written: {fault}; check its permissions and the free space", path.display())]
+    #[error(
+        "{} cannot be written: {fault}; check its permissions and the free space",
+        path.display()
+    )]
     Write {
         /// The file or folder.
         path: PathBuf,
-        /// What the system said.
+        /// The operating system's error message.
         fault: String,
     },
-    /// There is no `expected.json` to be read.
+    /// `expected.json` is missing or invalid.
     #[error("{} is not what `simulate-class` writes: {fault}", path.display())]
     Expectations {
         /// The file.
@@ -48,7 +51,7 @@ pub enum SimulationError {
 }
 
 impl SimulationError {
-    /// Whether the command was wrong, not the course or the machine.
+    /// Returns whether the error is in the user's input, as opposed to the course or the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
         matches!(

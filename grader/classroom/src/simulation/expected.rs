@@ -1,4 +1,4 @@
-//! What a right grader says about the class, as far as that is certain.
+//! The verdicts that a correct grader gives a simulated class.
 
 use std::path::Path;
 
@@ -19,15 +19,15 @@ pub struct Expectations {
     pub schema_version: u32,
     /// The seed of the class.
     pub seed: u64,
-    /// Where the hand-ins come from.
+    /// The platform whose download format is used.
     pub platform: Platform,
     /// The class.
     pub students: Vec<Student>,
-    /// What was handed in, by exercise.
+    /// The submissions for each exercise.
     pub exercises: Vec<ExerciseExpectations>,
 }
 
-/// The hand-ins for one exercise.
+/// The submissions for one exercise.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExerciseExpectations {
@@ -35,7 +35,7 @@ pub struct ExerciseExpectations {
     pub exercise: String,
     /// The folder of the download, beside `expected.json`.
     pub folder: String,
-    /// The file of names and ids, likewise.
+    /// The name of the roster, beside `expected.json`.
     pub roster: String,
     /// When it was due, in the platform's own time.
     pub due: String,
@@ -43,41 +43,41 @@ pub struct ExerciseExpectations {
     pub hand_ins: Vec<ExpectedHandIn>,
 }
 
-/// What one student handed in for one exercise.
+/// What one student submitted for one exercise.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExpectedHandIn {
     /// The student's number.
     pub student: String,
-    /// Who the student is in the download: Moodle's participant, or Canvas's user.
+    /// The student's Moodle participant number or Canvas user id.
     pub platform_id: String,
-    /// What the student's part of the download consists of: one folder, or some files.
+    /// The student's folder or files in the download.
     pub places: Vec<String>,
-    /// When it was handed in, in the platform's own time.
+    /// When it was submitted, in the platform's own time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handed_in: Option<String>,
     /// Whether that was after the due date.
     pub late: bool,
-    /// What it is.
+    /// The kind of submission.
     pub kind: Kind,
-    /// Which mutant, which mistake, and so on.
+    /// The name of the mutant or mistake, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
     /// How it is packed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub packing: Option<String>,
-    /// The number of the student whose sources these are, byte for byte.
+    /// The student number of the author, if this is an exact copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub copied_from: Option<String>,
-    /// What a right grader says.
+    /// The expected result.
     pub answer: Answer,
 }
 
-/// What a right grader says about a hand-in.
+/// The expected result of grading a submission.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "says", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Answer {
-    /// Nothing was handed in, so there is nothing to grade.
+    /// Nothing was submitted, so there is nothing to grade.
     NothingHandedIn,
     /// A question to the instructor: which of several versions is meant?
     Question {
@@ -86,40 +86,40 @@ pub enum Answer {
     },
     /// A verdict.
     Verdict {
-        /// How far the hand-in comes.
+        /// The expected outcome.
         outcome: Outcome,
-        /// The fewest points that are right.
+        /// The lowest acceptable score.
         least: Points,
-        /// The most points that are right.
+        /// The highest acceptable score.
         most: Points,
         /// Whether it is passed, if that is certain.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         passed: Option<bool>,
-        /// Words of which the report must have one, since they name the cause.
+        /// The report must contain one of these phrases, which name the cause.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         names_one_of: Vec<String>,
     },
 }
 
 impl Expectations {
-    /// Reads what was written beside the class in `folder`.
+    /// Reads `expected.json` from `folder`.
     ///
     /// # Errors
     ///
     /// [`SimulationError::Expectations`] if the file is missing or of another format.
     pub fn read(folder: &Path) -> Result<Self, SimulationError> {
         let path = folder.join(EXPECTED);
-        let fault = |fault: String| SimulationError::Expectations {
+        let to_error = |error: String| SimulationError::Expectations {
             path: path.clone(),
-            fault,
+            fault: error,
         };
-        let text = std::fs::read_to_string(&path).map_err(|error| fault(error.to_string()))?;
-        serde_json::from_str(&text).map_err(|error| fault(error.to_string()))
+        let text = std::fs::read_to_string(&path).map_err(|error| to_error(error.to_string()))?;
+        serde_json::from_str(&text).map_err(|error| to_error(error.to_string()))
     }
 }
 
 impl Answer {
-    /// A verdict of no points on code that comes no further than `outcome`.
+    /// Expects 0 points and this `outcome`.
     pub(super) fn stops_at(outcome: Outcome, names_one_of: &[&str]) -> Self {
         Self::Verdict {
             outcome,
@@ -130,7 +130,7 @@ impl Answer {
         }
     }
 
-    /// A verdict of at most `most` points on code whose tests run.
+    /// Expects the tests to run and to give at most `most` points.
     pub(super) fn at_most(most: Points, passing_score: u32) -> Self {
         Self::Verdict {
             outcome: Outcome::Graded,
@@ -141,7 +141,7 @@ impl Answer {
         }
     }
 
-    /// The verdict on a right solution.
+    /// Expects full marks.
     pub(super) fn full() -> Self {
         Self::Verdict {
             outcome: Outcome::Graded,
@@ -152,7 +152,7 @@ impl Answer {
         }
     }
 
-    /// What is wrong with `verdict`, if this is the right answer.
+    /// Describes how `verdict` differs from this expectation, or returns `None` if it matches.
     #[must_use]
     pub fn contradiction(&self, verdict: &Verdict) -> Option<String> {
         let Self::Verdict {

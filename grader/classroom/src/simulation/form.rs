@@ -1,7 +1,7 @@
-//! The forms in which people hand in a crate.
+//! The ways in which students package a crate.
 
 use super::Platform;
-use super::hand_in::{HandIn, Stored};
+use super::hand_in::{HandIn, RawFiles};
 
 /// A way to hand in a crate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub(super) enum Form {
 
 use Form::*;
 
-/// The forms, the frequent ones several times.
+/// The forms to draw from. Common ones are repeated to make them more likely.
 pub(super) const FORMS: &[Form] = &[
     Zip,
     Zip,
@@ -51,7 +51,7 @@ pub(super) const FORMS: &[Form] = &[
 ];
 
 impl Form {
-    /// How a hand-in of this form is packed, in words.
+    /// Describes the form for `expected.json`.
     pub(super) fn words(self) -> &'static str {
         match self {
             Zip => "zip of the crate's folder",
@@ -70,7 +70,8 @@ impl Form {
         }
     }
 
-    /// Whether `hand_in` may come so, which perhaps has to name its exercise.
+    /// Returns whether this form can hold `hand_in`. If `names_it` is set, the form must preserve
+    /// the exercise's name.
     pub(super) fn suits(self, hand_in: &HandIn, names_it: bool, platform: Platform) -> bool {
         match self {
             // Only Moodle keeps folders.
@@ -82,8 +83,8 @@ impl Form {
     }
 }
 
-/// Whether some sources lie in folders below `src`, so that they cannot lie side by side.
-fn has_folders(files: &Stored) -> bool {
+/// Returns whether `src` has subfolders, in which case the files cannot be uploaded one by one.
+fn has_folders(files: &RawFiles) -> bool {
     let mut inner = files.keys().filter_map(|path| path.strip_prefix("src/"));
     inner.any(|path| path.contains('/'))
 }

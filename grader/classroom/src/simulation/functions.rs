@@ -1,4 +1,4 @@
-//! The functions of a crate, whose bodies can be taken away.
+//! Locates a crate's functions, so that they can be removed or stubbed out.
 
 use std::ops::Range;
 
@@ -9,19 +9,18 @@ use syn::visit::Visit;
 /// A function with a body.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Function {
-    /// Its file.
     pub(super) file: String,
-    /// Its name, behind that of its type if it has one: `VectorClock::merge`.
+    /// The name, qualified by its type for a method, as in `VectorClock::merge`.
     pub(super) name: String,
-    /// All of it, with its documentation.
+    /// The byte range of the whole item, including its documentation.
     pub(super) whole: Range<usize>,
-    /// Its body, with its braces.
+    /// The byte range of the body, including its braces.
     pub(super) body: Range<usize>,
-    /// Whether it belongs to a trait that somebody else wants implemented.
-    pub(super) of_trait: bool,
+    /// Whether it is part of a trait implementation.
+    pub(super) in_trait_impl: bool,
 }
 
-/// All functions of `tree` whose bodies may be `todo!()`.
+/// Returns the functions in `tree` whose bodies can be replaced with `todo!()`.
 pub(super) fn of(tree: &SourceTree) -> Vec<Function> {
     let mut functions = Vec::new();
     for file in tree.files() {
@@ -29,7 +28,7 @@ pub(super) fn of(tree: &SourceTree) -> Vec<Function> {
             file: &file.path,
             text: &file.text,
             owner: None,
-            of_trait: false,
+            in_trait_impl: false,
             functions: &mut functions,
         };
         finder.visit_file(&file.ast);
@@ -41,13 +40,13 @@ struct Finder<'a> {
     file: &'a str,
     text: &'a str,
     owner: Option<String>,
-    of_trait: bool,
+    in_trait_impl: bool,
     functions: &'a mut Vec<Function>,
 }
 
 impl Finder<'_> {
     fn add(&mut self, signature: &syn::Signature, whole: Range<usize>, body: Range<usize>) {
-        // `todo!()` is no constant, and no value of a type that only the body tells.
+        // `todo!()` can break the build in a `const fn`, or in one that returns `impl Trait`.
         let output = &self.text[signature.output.span().byte_range()];
         if signature.constness.is_some() || output.contains("impl ") {
             return;
@@ -61,7 +60,7 @@ impl Finder<'_> {
             },
             whole,
             body,
-            of_trait: self.of_trait,
+            in_trait_impl: self.in_trait_impl,
         });
     }
 }
@@ -72,33 +71,35 @@ impl<'ast> Visit<'ast> for Finder<'_> {
             return;
         };
         self.owner = of.path.segments.last().map(|last| last.ident.to_string());
-        self.of_trait = item.trait_.is_some();
+        self.in_trait_impl = item.trait_.is_some();
         syn::visit::visit_item_impl(self, item);
         self.owner = None;
-        self.of_trait = false;
+        self.in_trait_impl = false;
     }
 
-    // What stands inside a body belongs to it: neither of the two looks further.
+    // Neither visitor recurses, so nested functions count as part of the enclosing body.
     fn visit_impl_item_fn(&mut self, item: &'ast syn::ImplItemFn) {
-        let (whole, body) = (item.span().byte_range(), item.block.span().byte_range());
+        let whole = item.span().byte_range();
+        let body = item.block.span().byte_range();
         self.add(&item.sig, whole, body);
     }
 
     fn visit_item_fn(&mut self, item: &'ast syn::ItemFn) {
-        let (whole, body) = (item.span().byte_range(), item.block.span().byte_range());
+        let whole = item.span().byte_range();
+        let body = item.block.span().byte_range();
         self.add(&item.sig, whole, body);
     }
 }
 
-/// The one function whose body holds all that differs between `before` and `after`, two texts of
-/// `file`.
+/// Returns the function whose body contains every difference between two versions of `file`.
 pub(super) fn changed<'a>(
     functions: &'a [Function],
     file: &str,
     before: &str,
     after: &str,
 ) -> Option<&'a Function> {
-    let (old, new) = (before.as_bytes(), after.as_bytes());
+    let old = before.as_bytes();
+    let new = after.as_bytes();
     let start = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let most = old.len().min(new.len()) - start;
     let same_at_the_end = old.iter().rev().zip(new.iter().rev());
@@ -107,9 +108,9 @@ pub(super) fn changed<'a>(
             .take(most)
             .take_while(|(a, b)| a == b)
             .count();
-    functions
-        .iter()
-        .find(|it| it.file == file && it.body.start < start && end < it.body.end)
+    functions.iter().find(|function| {
+        function.file == file && function.body.start < start && end < function.body.end
+    })
 }
 
 #[cfg(test)]
@@ -118,22 +119,25 @@ mod tests {
 
     use super::{changed, of};
 
-    const TEXT: &str = "fn a() -> u8 {\n    1\n}\n\nstruct S;\n\nimpl S {\n    /// Two.\n    fn b() -> \
-                        u8 {\n        fn inner() {}\n        2\n    }\n    const fn c() {}\n}\n\n\
-                        fn d() -> impl Copy {\n    3\n}\n";
+    const TEXT: &str = "fn a() -> u8 {\n    1\n}\n\nstruct S;\n\nimpl S {\n    /// Two.\n    fn \
+                        b() -> u8 {\n        fn inner() {}\n        2\n    }\n    const fn c() \
+                        {}\n}\n\nfn d() -> impl Copy {\n    3\n}\n";
 
     #[test]
     fn a_change_inside_one_body_is_found() {
         let files = Files::from([("src/lib.rs".to_owned(), TEXT.to_owned())]);
         let functions = of(&SourceTree::parse(&files).unwrap());
-        let names: Vec<&str> = functions.iter().map(|it| it.name.as_str()).collect();
+        let names: Vec<&str> = functions
+            .iter()
+            .map(|function| function.name.as_str())
+            .collect();
         assert_eq!(names, ["a", "S::b"]);
         let whole = &TEXT[functions[1].whole.clone()];
         assert!(whole.starts_with("/// Two.") && whole.ends_with("2\n    }"));
 
         let name_of = |from: &str, to: &str| {
             let after = TEXT.replace(from, to);
-            changed(&functions, "src/lib.rs", TEXT, &after).map(|it| it.name.clone())
+            changed(&functions, "src/lib.rs", TEXT, &after).map(|function| function.name.clone())
         };
         assert_eq!(name_of("    1", "    10"), Some("a".to_owned()));
         assert_eq!(

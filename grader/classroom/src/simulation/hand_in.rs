@@ -1,4 +1,4 @@
-//! What one student made for one exercise, before it is packed.
+//! A simulated submission before it is packed.
 
 use std::collections::BTreeMap;
 
@@ -7,22 +7,21 @@ use grader::source::Files;
 use super::expected::Answer;
 use super::kind::Kind;
 
-/// Files by their path, as they are stored.
-pub(super) type Stored = BTreeMap<String, Vec<u8>>;
+/// The raw contents of files, by path.
+pub(super) type RawFiles = BTreeMap<String, Vec<u8>>;
 
-/// What a student made.
 #[derive(Debug, Clone)]
 pub(super) struct HandIn {
     pub(super) kind: Kind,
-    /// Which mutant, which mistake, and so on.
+    /// The name of the mutant or mistake, if there is one.
     pub(super) detail: Option<String>,
     /// The package that the folder and the manifest are named after.
     pub(super) package: String,
     /// The files of the crate.
-    pub(super) files: Stored,
+    pub(super) files: RawFiles,
     /// The crate's manifest, for those who hand in the whole folder.
     pub(super) manifest: String,
-    /// Whether other files may lie beside it, and its files may be stored in another way.
+    /// Whether leftovers may be added, such as notes or Windows line endings.
     pub(super) may_be_untidy: bool,
     /// How it has to be packed.
     pub(super) wrapping: Wrapping,
@@ -31,7 +30,7 @@ pub(super) struct HandIn {
 
 impl HandIn {
     /// The files of the crate with its manifest.
-    pub(super) fn whole(&self) -> Stored {
+    pub(super) fn whole(&self) -> RawFiles {
         let mut files = self.files.clone();
         let manifest = self.manifest.clone().into_bytes();
         files.insert("Cargo.toml".to_owned(), manifest);
@@ -39,21 +38,21 @@ impl HandIn {
     }
 }
 
-/// What a hand-in's meaning asks of its packing.
+/// A constraint on how a submission is packed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Wrapping {
     /// Any will do.
     Any,
-    /// Something has to name the exercise.
+    /// The packing must preserve the exercise's name.
     Named,
-    /// The archive breaks off in its middle.
+    /// The archive is truncated.
     CutOff,
-    /// An earlier version lies beside it.
-    Beside(Stored),
+    /// This earlier version is submitted too.
+    Beside(RawFiles),
 }
 
-/// `files` as they are stored by an editor that does nothing odd.
-pub(super) fn stored(files: &Files) -> Stored {
+/// Encodes `files` as plain UTF-8.
+pub(super) fn stored(files: &Files) -> RawFiles {
     let files = files.iter();
     files
         .map(|(path, text)| (path.clone(), text.clone().into_bytes()))

@@ -1,20 +1,20 @@
-//! The kinds of work that are handed in.
+//! The kinds of work that are submitted.
 
 use serde::{Deserialize, Serialize};
 
-/// What kind of work was handed in.
+/// What kind of work was submitted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
-    /// None at all.
+    /// No submission.
     Nothing,
-    /// A right solution.
+    /// A correct solution.
     Reference,
     /// A solution with one mistake.
     Mutant,
     /// A solution of which some functions are still to be written.
     Unfinished,
-    /// What the student was given, and not a line more.
+    /// The unchanged starter.
     Starter,
     /// A solution that the compiler rejects.
     DoesNotCompile,
@@ -26,6 +26,6 @@ pub enum Kind {
     Forbidden,
     /// The solution of another exercise.
     OtherExercise,
-    /// A right solution that was saved or packed in a way that spoils it.
+    /// A correct solution that was saved or packed wrongly.
     Mishap,
 }

@@ -1,41 +1,61 @@
-//! What people leave beside their code, and what their editors do to it. It costs nobody a point.
+//! Adds harmless clutter to a submission. None of it may cost a point.
 
-use super::hand_in::Stored;
+use super::hand_in::RawFiles;
 use super::mistakes::LIBRARY;
 
-const DEMO: &str = "with a main.rs to try it";
-const OLD_FILE: &str = "with an old version that no mod declares";
-const OWN_TESTS: &str = "with own tests";
-const WINDOWS: &str = "with the line ends and the byte order mark of Windows";
-const NOTES: &str = "with notes";
+#[derive(Clone, Copy)]
+pub(super) enum Leftover {
+    Demo,
+    OldFile,
+    OwnTests,
+    Windows,
+    Notes,
+}
 
-/// All of it.
-pub(super) const LEFTOVERS: &[&str] = &[DEMO, OLD_FILE, OWN_TESTS, WINDOWS, NOTES];
+pub(super) const LEFTOVERS: &[Leftover] = &[
+    Leftover::Demo,
+    Leftover::OldFile,
+    Leftover::OwnTests,
+    Leftover::Windows,
+    Leftover::Notes,
+];
 
-/// Adds one of the [`LEFTOVERS`] to the files of a crate.
-pub(super) fn leave(leftover: &str, files: &mut Stored) {
+impl Leftover {
+    pub(super) fn description(self) -> &'static str {
+        match self {
+            Self::Demo => "with a main.rs to try it",
+            Self::OldFile => "with an old version that no mod declares",
+            Self::OwnTests => "with own tests",
+            Self::Windows => "with the line ends and the byte order mark of Windows",
+            Self::Notes => "with notes",
+        }
+    }
+}
+
+/// Adds `leftover` to the files of a crate.
+pub(super) fn leave(leftover: Leftover, files: &mut RawFiles) {
     let mut add = |path: &str, text: &str| {
         files.insert(path.to_owned(), text.as_bytes().to_vec());
     };
     match leftover {
-        DEMO => add(
+        Leftover::Demo => add(
             "src/main.rs",
             "fn main() {\n    println!(\"{:?}\", std::fs::read(\"state.json\"));\n}\n",
         ),
-        OLD_FILE => add("src/lib_old.rs", "this was no Rust yet {\n"),
-        OWN_TESTS => {
+        Leftover::OldFile => add("src/lib_old.rs", "this was no Rust yet {\n"),
+        Leftover::OwnTests => {
             let test = "#[test]\nfn reads() {\n    let _ = std::fs::read(\"state.json\");\n}\n";
             add("src/own_tests.rs", test);
             if let Some(library) = files.get_mut(LIBRARY) {
                 library.extend(b"\n#[cfg(test)]\nmod own_tests;\n");
             }
         }
-        WINDOWS => {
+        Leftover::Windows => {
             for bytes in files.values_mut() {
                 let text = String::from_utf8_lossy(bytes).replace('\n', "\r\n");
                 *bytes = format!("\u{feff}{text}").into_bytes();
             }
         }
-        _ => add("notes.txt", "Took me three evenings.\n"),
+        Leftover::Notes => add("notes.txt", "Took me three evenings.\n"),
     }
 }

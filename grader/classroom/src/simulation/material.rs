@@ -1,4 +1,4 @@
-//! What the hand-ins for one exercise are made of.
+//! Loads the parts of an exercise from which submissions are generated.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,27 +15,26 @@ use super::error::SimulationError;
 use super::functions::{self, Function};
 use super::text;
 
-/// With fewer functions of the starter than this, everybody's unfinished work would be the same.
-const FEWEST: usize = 3;
+/// With fewer functions to choose from, all unfinished submissions would look alike.
+const MIN_FUNCTIONS: usize = 3;
 
-/// An exercise, taken apart.
 pub(super) struct Material {
     pub(super) spec: Spec,
-    /// The model answer as a student would have it.
+    /// The reference solution without its tests and authoring markers.
     pub(super) reference: Files,
     pub(super) mutants: Vec<Mutant>,
-    /// Functions that some tests are known to call, with those tests. They are those of the starter,
-    /// unless these are too few.
+    /// Functions, each with the tests that are known to call it. Only the contract's functions are
+    /// included, unless there are too few.
     pub(super) tested: Vec<(Function, BTreeSet<String>)>,
-    /// The methods of which the contract says that they must be there. Without a free function, the
-    /// `use` that leads to it would not compile.
+    /// The methods that the contract requires. Free functions are excluded, because removing one
+    /// would also break its `use`.
     pub(super) promised: Vec<Function>,
     /// The texts that the functions were found in.
     sources: Files,
     hidden: Files,
     tree: SourceTree,
     kept: Kept,
-    /// What students start from. Few hand it in, and it takes a while to derive.
+    /// The starter. It is derived lazily, because that is slow and few students submit it.
     starter: OnceCell<Option<Files>>,
 }
 
@@ -62,12 +61,19 @@ impl Material {
         let tested = tested(&functions, &mutants, &sources);
         let is_given = |(function, _): &&(Function, _)| promised.contains(&function.name);
         let given: Vec<_> = tested.iter().filter(is_given).cloned().collect();
-        let is_promised =
-            |it: &&Function| !it.of_trait && it.name.contains("::") && promised.contains(&it.name);
+        let is_promised = |function: &&Function| {
+            !function.in_trait_impl
+                && function.name.contains("::")
+                && promised.contains(&function.name)
+        };
         Ok(Self {
             spec: exercise.spec.clone(),
-            reference: text::of_a_student(&sources),
-            tested: if given.len() < FEWEST { tested } else { given },
+            reference: text::tidy_all(&sources),
+            tested: if given.len() < MIN_FUNCTIONS {
+                tested
+            } else {
+                given
+            },
             promised: functions.iter().filter(is_promised).cloned().collect(),
             mutants,
             sources,
@@ -78,13 +84,13 @@ impl Material {
         })
     }
 
-    /// What students start from, if it can be derived; `cargo xtask verify` says why not.
+    /// Returns the starter, or `None` if it cannot be derived.
     pub(super) fn starter(&self) -> Option<&Files> {
         let derive = || derive::starter(&self.tree, &self.kept, PublicTests::Removed).ok();
         self.starter.get_or_init(derive).as_ref()
     }
 
-    /// The reference with the mistake of `mutant`.
+    /// Returns the reference with `mutant` applied.
     pub(super) fn mutated(&self, mutant: &Mutant) -> Files {
         let mut files = self.reference.clone();
         let changed = mutant.changed.iter();
@@ -92,7 +98,7 @@ impl Material {
         files
     }
 
-    /// The reference with other text in the place of some functions, or of their bodies.
+    /// Returns the reference with these edits to its functions.
     pub(super) fn edited(&self, edits: Vec<(&Function, Edit)>) -> Files {
         let mut by_file: BTreeMap<&str, Vec<Edit>> = BTreeMap::new();
         for (function, edit) in edits {
@@ -114,7 +120,7 @@ impl Material {
         texts.map(|text| text.matches(&call).count()).sum()
     }
 
-    /// The most points of somebody who fails `tests`: each other test that fails costs more.
+    /// Returns the highest possible score for a submission that fails `tests`.
     pub(super) fn most_points(&self, tests: &BTreeSet<String>) -> Points {
         let all = self.spec.tests().into_iter();
         let results: BTreeMap<String, TestResult> = all
@@ -130,8 +136,8 @@ impl Material {
     }
 }
 
-/// The mutants that are sound, made in `tree`, the `reference` without its tests. `cargo xtask verify`
-/// reports the others.
+/// Applies each valid mutant to `tree`, which is the `reference` without its tests. Invalid mutants
+/// are left for `verify` to report.
 fn mutants(exercise: &Exercise, reference: &SourceTree, tree: &SourceTree) -> Vec<Mutant> {
     let (mutants, _) = mutant::load_folder(&exercise.folder.join("mutants"));
     let known = exercise.spec.tests();
@@ -154,8 +160,8 @@ fn mutants(exercise: &Exercise, reference: &SourceTree, tree: &SourceTree) -> Ve
         .collect()
 }
 
-/// Which tests call which functions. A test that fails as soon as one body is another calls that
-/// function, so it fails too if there is no body at all.
+/// Infers which tests call which functions. A test that rejects a mutant of a single function must
+/// call that function, so it also fails if the body is a stub.
 fn tested(
     functions: &[Function],
     mutants: &[Mutant],
@@ -167,7 +173,7 @@ fn tested(
         if let (Some((path, after)), None) = (changed.next(), changed.next())
             && let Some(function) = functions::changed(functions, path, &sources[path], after)
         {
-            let place = functions.iter().position(|it| it == function);
+            let place = functions.iter().position(|other| other == function);
             let place = place.expect("it is one of them");
             tests.entry(place).or_default().extend(mutant.fails.clone());
         }

@@ -1,24 +1,22 @@
-//! What spoils a right solution: code that does not compile or is not permitted, and files that
-//! were saved or packed in a bad way.
+//! Ways to break a correct solution: invalid or forbidden code, and badly saved or packed files.
 
 use grader::score::Outcome;
 
-use super::chance::Chance;
 use super::expected::Answer;
-use super::hand_in::{Stored, Wrapping};
+use super::hand_in::{RawFiles, Wrapping};
+use super::random::Random;
 
-/// The file that everybody has.
 pub(super) const LIBRARY: &str = "src/lib.rs";
 
 /// Code at the end of `lib.rs` that keeps the rest from being tested.
 pub(super) struct Addition {
     pub(super) name: &'static str,
     pub(super) code: &'static str,
-    /// Words of which the report must have one.
+    /// The report must contain one of these phrases.
     pub(super) named: &'static [&'static str],
 }
 
-/// What no compiler takes.
+/// Code that does not compile.
 pub(super) const UNCOMPILABLE: &[Addition] = &[
     Addition {
         name: "wrong type",
@@ -32,12 +30,14 @@ pub(super) const UNCOMPILABLE: &[Addition] = &[
     },
     Addition {
         name: "use after move",
-        code: "fn draft_pair(words: Vec<String>) -> (Vec<String>, Vec<String>) {\n    (words, words)\n}\n",
+        code: "fn draft_pair(words: Vec<String>) -> (Vec<String>, Vec<String>) {\n    (words, \
+               words)\n}\n",
         named: &["E0382", "moved"],
     },
     Addition {
         name: "missing brace",
-        code: "fn draft_twice(count: u64) -> u64 {\n    if count > 1 {\n        count * 2\n    } else {\n        count\n}\n",
+        code: "fn draft_twice(count: u64) -> u64 {\n    if count > 1 {\n        count * 2\n    } \
+               else {\n        count\n}\n",
         named: &["draft_twice"],
     },
     Addition {
@@ -52,12 +52,13 @@ pub(super) const UNCOMPILABLE: &[Addition] = &[
     },
     Addition {
         name: "merge conflict",
-        code: "<<<<<<< HEAD\nconst DRAFT_LIMIT: u8 = 3;\n=======\nconst DRAFT_LIMIT: u8 = 4;\n>>>>>>> mine\n",
+        code: "<<<<<<< HEAD\nconst DRAFT_LIMIT: u8 = 3;\n=======\nconst DRAFT_LIMIT: u8 = 4;\n\
+               >>>>>>> mine\n",
         named: &["<<"],
     },
 ];
 
-/// What the rules of the course refuse.
+/// Code that the submission policy rejects.
 pub(super) const FORBIDDEN: &[Addition] = &[
     Addition {
         name: "unsafe code",
@@ -66,12 +67,13 @@ pub(super) const FORBIDDEN: &[Addition] = &[
     },
     Addition {
         name: "reads a file",
-        code: "fn draft_state() -> String {\n    std::fs::read_to_string(\"state.json\").unwrap_or_default()\n}\n",
+        code: "fn draft_state() -> String {\n    \
+               std::fs::read_to_string(\"state.json\").unwrap_or_default()\n}\n",
         named: &["std::fs", "file"],
     },
 ];
 
-/// A solution that was right until it was saved or packed.
+/// A mistake in saving or packing a correct solution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Mishap {
     TwoVersions,
@@ -106,8 +108,8 @@ impl Mishap {
         }
     }
 
-    /// Does it to `files`, a right solution.
-    pub(super) fn befall(self, files: &mut Stored, chance: &mut Chance) -> (Wrapping, Answer) {
+    /// Applies the mishap to `files`. Returns the required packing and the expected result.
+    pub(super) fn apply(self, files: &mut RawFiles, random: &mut Random) -> (Wrapping, Answer) {
         let unusable = |words| Answer::stops_at(Outcome::Unusable, words);
         let library = files.remove(LIBRARY).unwrap_or_default();
         let text = String::from_utf8_lossy(&library).into_owned();
@@ -116,19 +118,20 @@ impl Mishap {
             Self::TwoVersions => {
                 put(LIBRARY, library);
                 let mut earlier = files.clone();
-                let note = format!("\n// Still to do: section {}.\n", 2 + chance.below(4));
+                let note = format!("\n// Still to do: section {}.\n", 2 + random.below(4));
                 let bytes = earlier.get_mut(LIBRARY).expect("it was put there");
                 bytes.extend(note.into_bytes());
                 let names = vec!["v1".to_owned(), "v2".to_owned()];
                 (Wrapping::Beside(earlier), Answer::Question { names })
             }
-            // A source file alone may be the library, whatever it is called: these two come in a folder.
+            // The grader accepts a lone source file under any name, so these two cases need a
+            // folder.
             Self::CapitalLetter => {
                 put("src/Lib.rs", library);
                 (Wrapping::Named, unusable(&["Lib.rs"]))
             }
             Self::OnlyMain => {
-                // All that is left of the work is the line with the name.
+                // Keep only the comment with the student's name.
                 let line = text.lines().find(|line| line.starts_with("// "));
                 let main = format!("{}\n\nfn main() {{}}\n", line.unwrap_or_default());
                 files.retain(|path, _| !path.starts_with("src/"));

@@ -1,9 +1,9 @@
-//! Moodle's names for what it hands out, and its grading worksheet.
+//! Imitates Moodle's folder names and grading worksheet.
 
 use jiff::ToSpan;
 use jiff::civil::DateTime;
 
-use super::calendar::{in_words, time_between};
+use super::calendar::{format_time, time_between};
 use super::student::Student;
 
 /// The columns of the grading worksheet.
@@ -26,13 +26,13 @@ pub(super) fn folder(student: &Student, participant: &str) -> String {
     clean(&format!("{name}_{participant}_assignsubmission_file"))
 }
 
-/// A file name without what some systems refuse.
+/// Removes the characters that Moodle strips from file names.
 fn clean(name: &str) -> String {
     let refused = |letter: char| letter.is_control() || "&<>\"`|':\\/".contains(letter);
     name.chars().filter(|letter| !refused(*letter)).collect()
 }
 
-/// One row: a student, the participant's number, and when something was handed in.
+/// One row: a student, the participant's number, and when something was submitted.
 pub(super) type Row<'a> = (&'a Student, &'a str, Option<DateTime>);
 
 /// The grading worksheet, as it is some days after the due date.
@@ -65,13 +65,13 @@ fn row(student: &Student, participant: &str, at: Option<DateTime>, due: DateTime
         status,
         String::new(),
         "100.00".to_owned(),
-        at.map_or("-".to_owned(), in_words),
+        at.map_or("-".to_owned(), format_time),
         "-".to_owned(),
         String::new(),
     ]
 }
 
-/// A field as Moodle's server writes it: in quotes also if there is a blank in it.
+/// Quotes a CSV field as Moodle does, which includes fields with spaces.
 fn quoted(field: &str) -> String {
     if field.contains([',', '"', ' ', '\t', '\n', '\r', '\\']) {
         format!("\"{}\"", field.replace('"', "\"\""))

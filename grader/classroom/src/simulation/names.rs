@@ -1,7 +1,6 @@
-//! Invented names from many languages. The family names are made up, so that no combination is
-//! somebody's whom one could know.
+//! Generates names in many languages. The family names are invented, to avoid naming real people.
 
-use super::chance::Chance;
+use super::random::Random;
 
 /// A name as its owner writes it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -10,11 +9,11 @@ pub(super) struct Name {
     pub(super) full: String,
     /// As lists sort it: `Family, Given`.
     pub(super) sortable: String,
-    /// Given and family name in plain letters, for addresses; people with one name have one.
+    /// The parts of the name in ASCII, for email addresses and logins.
     pub(super) plain: Vec<String>,
 }
 
-/// A name in its own letters and in plain ones.
+/// A name in its native script and in ASCII.
 type Spelt = (&'static str, &'static str);
 
 struct Language {
@@ -214,11 +213,11 @@ const LANGUAGES: &[Language] = &[
     },
 ];
 
-/// A name for the student at `place` of a class; neighbours have other languages. `with_middle` asks
-/// for a second given name, where the language has them.
-pub(super) fn draw(place: usize, with_middle: bool, chance: &mut Chance) -> Name {
+/// Draws a name for the student at index `place`, which selects the language. `with_middle` adds a
+/// second given name if the language has them.
+pub(super) fn draw(place: usize, with_middle: bool, random: &mut Random) -> Name {
     let language = &LANGUAGES[place % LANGUAGES.len()];
-    let (given, plain_given) = *chance.one_of(language.given);
+    let (given, plain_given) = *random.one_of(language.given);
     if language.family.is_empty() {
         return Name {
             full: given.to_owned(),
@@ -226,7 +225,7 @@ pub(super) fn draw(place: usize, with_middle: bool, chance: &mut Chance) -> Name
             plain: vec![plain_given.to_owned()],
         };
     }
-    let (family, plain_family) = *chance.one_of(language.family);
+    let (family, plain_family) = *random.one_of(language.family);
     let plain = vec![plain_given.to_owned(), plain_family.to_owned()];
     if language.is_family_first {
         let full = format!("{family}{given}");
@@ -236,10 +235,11 @@ pub(super) fn draw(place: usize, with_middle: bool, chance: &mut Chance) -> Name
             plain,
         };
     }
-    let middle = chance.one_of(language.given).0;
-    let given = match with_middle && middle != given {
-        true => format!("{given} {middle}"),
-        false => given.to_owned(),
+    let middle = random.one_of(language.given).0;
+    let given = if with_middle && middle != given {
+        format!("{given} {middle}")
+    } else {
+        given.to_owned()
     };
     Name {
         full: format!("{given} {family}"),

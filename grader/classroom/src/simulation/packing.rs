@@ -1,19 +1,19 @@
-//! Packs what was made as people pack it.
+//! Packs submissions in the many ways that students do.
 
 use jiff::civil::DateTime;
 
 use super::Platform;
-use super::archive::{Press, gz, tar};
-use super::chance::Chance;
+use super::archive::{ZipCache, gz, tar};
 use super::form::{FORMS, Form};
-use super::hand_in::{HandIn, Stored, Wrapping};
+use super::hand_in::{HandIn, RawFiles, Wrapping};
 use super::leftovers::{LEFTOVERS, leave};
+use super::random::Random;
 
-/// What macOS puts beside each file on foreign disks and in archives.
+/// The contents of the `._` file that macOS adds to an archive for each file.
 const APPLE_DOUBLE: &[u8] =
     b"\x00\x05\x16\x07\x00\x02\x00\x00Mac OS X        \x00\x02\x00\x00\x00\x09\
                               \x00\x00\x00\x32\x00\x00\x00\x00com.apple.quarantine\xff\xfe";
-/// The names of archives whose owners had other worries.
+/// Archive names that do not mention the exercise.
 const ARCHIVES: &[&str] = &[
     "hand-in",
     "Archive",
@@ -22,31 +22,31 @@ const ARCHIVES: &[&str] = &[
     "new folder (2)",
 ];
 
-/// What somebody uploads.
-pub(super) struct Parcel {
-    /// How it is packed, in words.
+/// A student's upload.
+pub(super) struct Upload {
+    /// A description of the packing.
     pub(super) form: String,
     /// Files by their names, on some platforms in folders.
-    pub(super) uploads: Stored,
+    pub(super) uploads: RawFiles,
 }
 
-/// Somebody who is about to hand in.
+/// The context for packing one student's submission.
 pub(super) struct Packer<'a> {
     pub(super) platform: Platform,
     pub(super) time: DateTime,
-    pub(super) press: &'a mut Press,
-    pub(super) chance: &'a mut Chance,
+    pub(super) zip_cache: &'a mut ZipCache,
+    pub(super) random: &'a mut Random,
 }
 
 impl Packer<'_> {
-    /// Packs `hand_in` as its owner does.
-    pub(super) fn pack(&mut self, mut hand_in: HandIn) -> Parcel {
+    /// Packs `hand_in` in a random form that its wrapping allows.
+    pub(super) fn pack(&mut self, mut hand_in: HandIn) -> Upload {
         let package = hand_in.package.clone();
         match std::mem::replace(&mut hand_in.wrapping, Wrapping::Any) {
             Wrapping::CutOff => {
                 let mut bytes = self.zip(&below(&package, hand_in.whole()));
                 bytes.truncate(bytes.len() * 2 / 3);
-                parcel(Form::Zip.words(), format!("{package}.zip"), bytes)
+                upload(Form::Zip.words(), format!("{package}.zip"), bytes)
             }
             Wrapping::Beside(earlier) => {
                 let second = hand_in.whole();
@@ -57,14 +57,14 @@ impl Packer<'_> {
                 let is_named = wrapping == Wrapping::Named;
                 let suits = |form: &&Form| form.suits(&hand_in, is_named, self.platform);
                 let forms: Vec<&Form> = FORMS.iter().filter(suits).collect();
-                let form = **self.chance.one_of(&forms);
+                let form = **self.random.one_of(&forms);
                 let mut words = form.words().to_owned();
-                if hand_in.may_be_untidy && self.chance.happens(35) {
-                    let leftover = *self.chance.one_of(LEFTOVERS);
+                if hand_in.may_be_untidy && self.random.happens(35) {
+                    let leftover = *self.random.one_of(LEFTOVERS);
                     leave(leftover, &mut hand_in.files);
-                    words = format!("{words}; {leftover}");
+                    words = format!("{words}; {}", leftover.description());
                 }
-                Parcel {
+                Upload {
                     form: words,
                     uploads: self.uploads(form, hand_in),
                 }
@@ -72,29 +72,29 @@ impl Packer<'_> {
         }
     }
 
-    fn zip(&mut self, files: &Stored) -> Vec<u8> {
-        self.press.zip(files, self.time)
+    fn zip(&mut self, files: &RawFiles) -> Vec<u8> {
+        self.zip_cache.zip(files, self.time)
     }
 
-    fn two_versions(&mut self, package: &str, first: Stored, second: Stored) -> Parcel {
-        if self.chance.happens(50) {
+    fn two_versions(&mut self, package: &str, first: RawFiles, second: RawFiles) -> Upload {
+        if self.random.happens(50) {
             let mut both = below(&format!("v1/{package}"), first);
             both.extend(below(&format!("v2/{package}"), second));
             let bytes = self.zip(&both);
-            return parcel("two folders in a zip", format!("{package}.zip"), bytes);
+            return upload("two folders in a zip", format!("{package}.zip"), bytes);
         }
         let versions = [("v1", first), ("v2", second)];
         let archives = versions.map(|(version, files)| {
             let bytes = self.zip(&below(package, files));
             (format!("{package}-{version}.zip"), bytes)
         });
-        Parcel {
+        Upload {
             form: "two zips beside each other".to_owned(),
-            uploads: Stored::from(archives),
+            uploads: RawFiles::from(archives),
         }
     }
 
-    fn uploads(&mut self, form: Form, hand_in: HandIn) -> Stored {
+    fn uploads(&mut self, form: Form, hand_in: HandIn) -> RawFiles {
         let package = hand_in.package.as_str();
         let folder = || below(package, hand_in.whole());
         let (ending, bytes) = match form {
@@ -103,66 +103,67 @@ impl Packer<'_> {
             Form::CrateFolder => return folder(),
             Form::Twice => {
                 let again = self.zip(&below("copy", hand_in.whole()));
-                return Stored::from([
+                return RawFiles::from([
                     (format!("{package}.zip"), self.zip(&folder())),
                     ("the same again.zip".to_owned(), again),
                 ]);
             }
             Form::Tar => ("tar", tar(&folder(), self.time)),
             Form::TarFromMac => {
-                let files = beside_each(folder(), "");
+                let files = with_apple_doubles(folder(), "");
                 ("tar.gz", gz(&tar(&files, self.time)))
             }
             Form::Zip => ("zip", self.zip(&folder())),
             Form::ZipOfContents => ("zip", self.zip(&hand_in.whole())),
             Form::ZipOfSources => ("zip", self.zip(&hand_in.files)),
-            Form::ZipFromMac => ("zip", self.zip(&beside_each(folder(), "__MACOSX/"))),
+            Form::ZipFromMac => ("zip", self.zip(&with_apple_doubles(folder(), "__MACOSX/"))),
             Form::ZipWithTarget => {
                 let files = with_target(package, hand_in.whole());
                 ("zip", self.zip(&files))
             }
             Form::ZipInZip => {
                 let inner = (format!("{package}.zip"), self.zip(&folder()));
-                ("zip", self.zip(&Stored::from([inner])))
+                ("zip", self.zip(&RawFiles::from([inner])))
             }
             Form::ZipOfWorkspace => {
                 let files = workspace(package, hand_in.whole());
                 ("zip", self.zip(&files))
             }
         };
-        let name = match self.chance.happens(60) {
-            true => package,
-            false => self.chance.one_of(ARCHIVES),
+        let name = if self.random.happens(60) {
+            package
+        } else {
+            self.random.one_of(ARCHIVES)
         };
-        Stored::from([(format!("{name}.{ending}"), bytes)])
+        RawFiles::from([(format!("{name}.{ending}"), bytes)])
     }
 }
 
-fn parcel(form: &str, name: String, bytes: Vec<u8>) -> Parcel {
-    Parcel {
+fn upload(form: &str, name: String, bytes: Vec<u8>) -> Upload {
+    Upload {
         form: form.to_owned(),
-        uploads: Stored::from([(name, bytes)]),
+        uploads: RawFiles::from([(name, bytes)]),
     }
 }
 
-/// `files` in a folder.
-fn below(folder: &str, files: Stored) -> Stored {
+/// Moves `files` into `folder`.
+fn below(folder: &str, files: RawFiles) -> RawFiles {
     let files = files.into_iter();
     files
         .map(|(path, bytes)| (format!("{folder}/{path}"), bytes))
         .collect()
 }
 
-/// The sources side by side, without their folder.
-fn flat(files: Stored) -> Stored {
+/// Moves the sources out of `src/`.
+fn flat(files: RawFiles) -> RawFiles {
     let files = files.into_iter();
     files
         .map(|(path, bytes)| (path.trim_start_matches("src/").to_owned(), bytes))
         .collect()
 }
 
-/// What macOS adds: a file for each file, in a folder of its own if `above` names one.
-fn beside_each(mut files: Stored, above: &str) -> Stored {
+/// Adds macOS's `._` file for each file, under the path prefix `above`.
+fn with_apple_doubles(mut files: RawFiles, above: &str) -> RawFiles {
     for path in files.keys().cloned().collect::<Vec<_>>() {
         let (folder, name) = path.rsplit_once('/').unwrap_or(("", &path));
         let shadow = format!("{above}{folder}/._{name}");
@@ -171,8 +172,8 @@ fn beside_each(mut files: Stored, above: &str) -> Stored {
     files
 }
 
-/// The crate's folder with what `cargo` leaves in it, in small.
-fn with_target(package: &str, mut files: Stored) -> Stored {
+/// Returns the crate's folder with a small imitation of `target/`.
+fn with_target(package: &str, mut files: RawFiles) -> RawFiles {
     let krate = package.replace('-', "_");
     let mut add = |path: String, bytes: &[u8]| drop(files.insert(path, bytes.to_vec()));
     let tag = b"Signature: 8a477f597d28d172789f06886806bc55\n";
@@ -187,8 +188,8 @@ fn with_target(package: &str, mut files: Stored) -> Stored {
     below(package, files)
 }
 
-/// The crate where the course has it.
-fn workspace(package: &str, files: Stored) -> Stored {
+/// Wraps the crate in a workspace with the course's layout.
+fn workspace(package: &str, files: RawFiles) -> RawFiles {
     let manifest = "[workspace]\nresolver = \"1\"\nmembers = [\"crates/*\"]\n";
     let mut files = below(&format!("crates/{package}"), files);
     files.insert("Cargo.toml".to_owned(), manifest.as_bytes().to_vec());

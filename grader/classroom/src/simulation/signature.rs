@@ -1,13 +1,13 @@
-//! What tells one student's sources from another's.
+//! Adds comments that make each student's sources unique.
 
 use grader::source::Files;
 
-use super::chance::Chance;
 use super::mistakes::LIBRARY;
+use super::random::Random;
 use super::student::Student;
 
-/// What a student writes above the code, and nobody else.
-pub(super) fn signature(student: &Student, chance: &mut Chance) -> String {
+/// Returns a header comment that identifies the student.
+pub(super) fn signature(student: &Student, random: &mut Random) -> String {
     let Student {
         name,
         student_number: number,
@@ -15,7 +15,7 @@ pub(super) fn signature(student: &Student, chance: &mut Chance) -> String {
         username,
         ..
     } = student;
-    match chance.below(6) {
+    match random.below(6) {
         0 => format!("// {name}, {number}"),
         1 => format!("// Author: {name} <{email}>"),
         2 => format!("// Student number: {number}"),
@@ -34,15 +34,15 @@ const REMARKS: &[&str] = &[
     "// see lecture 4, slide 23",
 ];
 
-/// Writes the signature above `lib.rs`, and `everywhere` above the other files too. Some leave a
-/// remark besides.
-pub(super) fn sign(files: &mut Files, signature: &str, everywhere: bool, chance: &mut Chance) {
+/// Prepends the signature to `lib.rs`, or to all files if `everywhere` is set, and sometimes
+/// appends a remark.
+pub(super) fn sign(files: &mut Files, signature: &str, everywhere: bool, random: &mut Random) {
     for (path, text) in files.iter_mut() {
         if everywhere || path == LIBRARY {
             text.insert_str(0, &format!("{signature}\n\n"));
         }
-        if path == LIBRARY && chance.happens(40) {
-            text.push_str(&format!("\n{}\n", chance.one_of(REMARKS)));
+        if path == LIBRARY && random.happens(40) {
+            text.push_str(&format!("\n{}\n", random.one_of(REMARKS)));
         }
     }
 }

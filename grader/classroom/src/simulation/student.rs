@@ -1,18 +1,18 @@
-//! The students of a class, with the ids that others give them.
+//! Generates students and their ids.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::chance::Chance;
 use super::names::{self, Name};
+use super::random::Random;
 
-/// The places of two students who have the same name.
+/// The indices of two students who are given the same name on purpose.
 const NAMESAKES: (usize, usize) = (1, 5);
-/// How often a name is drawn again because somebody has it already. Larger classes have namesakes.
-const MOST_DRAWS: usize = 40;
+/// How many names are drawn before a duplicate is accepted.
+const MAX_DRAWS: usize = 40;
 
-/// Somebody who never lived.
+/// A fictional student.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Student {
@@ -20,37 +20,37 @@ pub struct Student {
     pub name: String,
     /// The name as lists sort it: `Family, Given`.
     pub sortable_name: String,
-    /// The university's number, with its zeros ahead: Moodle's `ID number`, Canvas's `SIS User ID`.
+    /// The student number with leading zeros: Moodle's `ID number`, or Canvas's `SIS User ID`.
     pub student_number: String,
-    /// The address.
+    /// The email address.
     pub email: String,
     /// The name to log in with.
     pub username: String,
-    /// Canvas's own number of the user.
+    /// The user id in Canvas.
     pub canvas_user: String,
 }
 
-/// The first `size` students of the class of `seed`.
+/// Generates the first `size` students for `seed`.
 pub(super) fn class(seed: u64, size: usize) -> Vec<Student> {
-    let mut chance = Chance::new(seed, &["class"]);
-    let mut number = 8_000 + chance.below(2_000);
-    let mut canvas_user = 600 + chance.below(300);
-    let first_language = chance.below(100);
+    let mut random = Random::new(seed, &["class"]);
+    let mut number = 8_000 + random.below(2_000);
+    let mut canvas_user = 600 + random.below(300);
+    let first_language = random.below(100);
     let mut known: BTreeSet<Name> = BTreeSet::new();
     let mut logins: BTreeMap<String, usize> = BTreeMap::new();
     let mut names: Vec<Name> = Vec::new();
     let mut students = Vec::new();
     for place in 0..size {
-        let mut chance = Chance::new(seed, &["student", &place.to_string()]);
+        let mut random = Random::new(seed, &["student", &place.to_string()]);
         let name = if place == NAMESAKES.1 {
             names[NAMESAKES.0].clone()
         } else {
-            unknown_name(first_language + place, &known, &mut chance)
+            unknown_name(first_language + place, &known, &mut random)
         };
         known.insert(name.clone());
         names.push(name.clone());
-        number += 1 + chance.below(40);
-        canvas_user += 1 + chance.below(9);
+        number += 1 + random.below(40);
+        canvas_user += 1 + random.below(9);
         students.push(Student {
             student_number: format!("{number:07}"),
             email: format!("{}@example.org", unique(name.plain.join("."), &mut logins)),
@@ -63,10 +63,10 @@ pub(super) fn class(seed: u64, size: usize) -> Vec<Student> {
     students
 }
 
-fn unknown_name(place: usize, known: &BTreeSet<Name>, chance: &mut Chance) -> Name {
-    let mut draws = (0..MOST_DRAWS).map(|draw| names::draw(place + draw, draw > 2, chance));
+fn unknown_name(place: usize, known: &BTreeSet<Name>, random: &mut Random) -> Name {
+    let mut draws = (0..MAX_DRAWS).map(|draw| names::draw(place + draw, draw > 2, random));
     let fresh = draws.find(|name| !known.contains(name));
-    fresh.unwrap_or_else(|| names::draw(place, true, chance))
+    fresh.unwrap_or_else(|| names::draw(place, true, random))
 }
 
 /// The first letter of the given name, and the family name.
@@ -77,7 +77,7 @@ fn login(name: &Name) -> String {
     }
 }
 
-/// `text`, with a number behind it if somebody has it already.
+/// Appends a number to `text` if it is already taken.
 fn unique(text: String, taken: &mut BTreeMap<String, usize>) -> String {
     let count = taken.entry(text.clone()).or_default();
     *count += 1;
@@ -107,9 +107,9 @@ mod tests {
         assert!(
             students
                 .iter()
-                .all(|it| it.student_number.starts_with("00"))
+                .all(|student| student.student_number.starts_with("00"))
         );
-        assert!(students.iter().all(|it| it.email.is_ascii()));
+        assert!(students.iter().all(|student| student.email.is_ascii()));
     }
 
     #[test]
@@ -126,6 +126,10 @@ mod tests {
             names.any(|letter| letters.contains(&letter))
         };
         assert!(has('а'..='я') && has('一'..='龥') && has('ب'..='ي') && has('α'..='ω'));
-        assert!(students.iter().any(|it| !it.sortable_name.contains(',')));
+        assert!(
+            students
+                .iter()
+                .any(|student| !student.sortable_name.contains(','))
+        );
     }
 }

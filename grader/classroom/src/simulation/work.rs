@@ -1,4 +1,4 @@
-//! How a hand-in comes about.
+//! Generates the sources of each kind of submission.
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -7,7 +7,6 @@ use grader::course::Course;
 use grader::score::{Outcome, Points};
 use grader::source::{Edit, Files};
 
-use super::chance::Chance;
 use super::deck;
 use super::error::SimulationError;
 use super::expected::Answer;
@@ -15,12 +14,13 @@ use super::hand_in::{HandIn, Wrapping, stored};
 use super::kind::Kind;
 use super::material::{Material, Mutant};
 use super::mistakes::{Addition, FORBIDDEN, LIBRARY, MISHAPS, UNCOMPILABLE};
+use super::random::Random;
 use super::signature::{sign, signature};
 use super::student::Student;
 use super::text;
 
-/// Where the hand-ins for one exercise come from.
-pub(super) struct Workshop<'a> {
+/// Generates the submissions for one exercise.
+pub(super) struct Generator<'a> {
     course: &'a Course,
     seed: u64,
     package: &'a str,
@@ -29,15 +29,15 @@ pub(super) struct Workshop<'a> {
     other: OnceCell<Option<(String, Files)>>,
 }
 
-/// A crate's sources, and what becomes of them.
+/// A crate's sources and their expected result.
 struct Work {
-    /// Which mutant, which mistake, and so on.
+    /// The name of the mutant or mistake, if there is one.
     detail: Option<String>,
     files: Files,
     answer: Answer,
 }
 
-impl<'a> Workshop<'a> {
+impl<'a> Generator<'a> {
     pub(super) fn open(
         course: &'a Course,
         seed: u64,
@@ -62,45 +62,44 @@ impl<'a> Workshop<'a> {
         })
     }
 
-    /// The exercise's number and the first words of its title, as an assignment is called.
+    /// Returns the assignment's title on the platform.
     pub(super) fn title(&self) -> String {
         let spec = &self.material.spec;
         let title = spec.title.split(':').next().unwrap_or_default();
         format!("{} {title}", spec.id)
     }
 
-    /// What the student at `place` of the class hands in.
+    /// Generates the submission of the student at index `place`.
     pub(super) fn hand_in(&self, place: usize, student: &Student) -> HandIn {
         let (kind, turn) = deck::card(self.seed, self.package, place);
-        let signature = signature(student, &mut self.chance("signature", place));
+        let signature = signature(student, &mut self.random("signature", place));
         self.make(kind, turn, place, &signature)
     }
 
-    /// What the student at `place` hands in, of whom somebody copies: there is something to copy,
-    /// and no name in it.
+    /// Generates the submission that two students share. It has real code and no author's name.
     pub(super) fn copied(&self, place: usize) -> HandIn {
         let (kind, turn) = match deck::card(self.seed, self.package, place) {
             card @ (Kind::Reference | Kind::Mutant | Kind::Unfinished, _) => card,
             (_, turn) => (Kind::Mutant, turn),
         };
         let mut hand_in = self.make(kind, turn, place, "// Last version, works on my machine.");
-        // Whoever compares the two finds the same bytes.
+        // Both copies must be identical.
         hand_in.may_be_untidy = false;
         hand_in
     }
 
-    fn chance(&self, about: &str, place: usize) -> Chance {
-        Chance::new(self.seed, &[about, self.package, &place.to_string()])
+    fn random(&self, about: &str, place: usize) -> Random {
+        Random::new(self.seed, &[about, self.package, &place.to_string()])
     }
 
     fn make(&self, kind: Kind, turn: usize, place: usize, signature: &str) -> HandIn {
-        let chance = &mut self.chance("work", place);
-        // An exercise without mutants has only right solutions in their place.
-        let (kind, mut work) = match self.work(kind, turn, chance) {
+        let random = &mut self.random("work", place);
+        // Fall back to the reference if this kind is unavailable, for example for lack of mutants.
+        let (kind, mut work) = match self.work(kind, turn, random) {
             Some(work) => (kind, work),
             None => (Kind::Reference, self.right()),
         };
-        sign(&mut work.files, signature, kind == Kind::Mishap, chance);
+        sign(&mut work.files, signature, kind == Kind::Mishap, random);
         let mut hand_in = HandIn {
             kind,
             detail: work.detail,
@@ -111,6 +110,7 @@ impl<'a> Workshop<'a> {
             wrapping: Wrapping::Any,
             answer: work.answer,
         };
+
         if kind == Kind::OtherExercise
             && let Some(other) = &hand_in.detail
         {
@@ -121,14 +121,19 @@ impl<'a> Workshop<'a> {
         if kind == Kind::Mishap {
             let mishap = in_turn(MISHAPS, turn);
             hand_in.detail = Some(mishap.name().to_owned());
-            (hand_in.wrapping, hand_in.answer) = mishap.befall(&mut hand_in.files, chance);
+            (hand_in.wrapping, hand_in.answer) = mishap.apply(&mut hand_in.files, random);
         }
         hand_in
     }
 
-    fn work(&self, kind: Kind, turn: usize, chance: &mut Chance) -> Option<Work> {
+    fn work(&self, kind: Kind, turn: usize, random: &mut Random) -> Option<Work> {
         let material = &self.material;
-        let mutants = |hangs: bool| material.mutants.iter().filter(move |it| it.hangs == hangs);
+        let mutants = |hangs: bool| {
+            material
+                .mutants
+                .iter()
+                .filter(move |mutant| mutant.hangs == hangs)
+        };
         match kind {
             Kind::Nothing => Some(Work {
                 detail: None,
@@ -136,11 +141,11 @@ impl<'a> Workshop<'a> {
                 answer: Answer::NothingHandedIn,
             }),
             Kind::Reference | Kind::Mishap => Some(self.right()),
-            Kind::Mutant => self.one_of(mutants(false).collect(), chance),
+            Kind::Mutant => self.one_of(mutants(false).collect(), random),
             Kind::EndlessLoop => self
-                .one_of(mutants(true).collect(), chance)
-                .or_else(|| self.hanging(chance)),
-            Kind::Unfinished => self.unfinished(chance),
+                .one_of(mutants(true).collect(), random)
+                .or_else(|| self.hanging(random)),
+            Kind::Unfinished => self.unfinished(random),
             Kind::Starter => material.starter().map(|files| Work {
                 detail: None,
                 files: files.clone(),
@@ -150,7 +155,7 @@ impl<'a> Workshop<'a> {
                 Some(self.with(in_turn(UNCOMPILABLE, turn), Outcome::DoesNotCompile))
             }
             Kind::Forbidden => Some(self.with(in_turn(FORBIDDEN, turn), Outcome::Refused)),
-            Kind::LacksFunction => self.lacking(chance),
+            Kind::LacksFunction => self.lacking(random),
             Kind::OtherExercise => self.another(),
         }
     }
@@ -167,11 +172,11 @@ impl<'a> Workshop<'a> {
         Answer::at_most(points, self.material.spec.passing_score)
     }
 
-    fn one_of(&self, mutants: Vec<&Mutant>, chance: &mut Chance) -> Option<Work> {
+    fn one_of(&self, mutants: Vec<&Mutant>, random: &mut Random) -> Option<Work> {
         if mutants.is_empty() {
             return None;
         }
-        let mutant = chance.one_of(&mutants);
+        let mutant = random.one_of(&mutants);
         Some(Work {
             detail: Some(mutant.name.clone()),
             files: self.material.mutated(mutant),
@@ -179,18 +184,18 @@ impl<'a> Workshop<'a> {
         })
     }
 
-    /// Up to half of the functions are still to be written.
-    fn unfinished(&self, chance: &mut Chance) -> Option<Work> {
+    /// Replaces up to half of the tested functions with `todo!()`.
+    fn unfinished(&self, random: &mut Random) -> Option<Work> {
         let mut places: Vec<usize> = (0..self.material.tested.len()).collect();
-        chance.shuffle(&mut places);
-        places.truncate(1 + chance.below(places.len().div_ceil(2).max(1)));
+        random.shuffle(&mut places);
+        places.truncate(1 + random.below(places.len().div_ceil(2).max(1)));
         places.sort_unstable();
         self.with_bodies(&places, "todo!()")
     }
 
-    /// One function never returns. It is one that is seldom called: each test that does so waits until
-    /// its time is over.
-    fn hanging(&self, chance: &mut Chance) -> Option<Work> {
+    /// Makes one function loop forever. It picks a rarely called one, because each test that calls
+    /// it runs until its timeout.
+    fn hanging(&self, random: &mut Random) -> Option<Work> {
         let tested = &self.material.tested;
         let mut places: Vec<usize> = (0..tested.len()).collect();
         places.sort_by_cached_key(|place| self.material.mentions(&tested[*place].0));
@@ -198,10 +203,10 @@ impl<'a> Workshop<'a> {
         if places.is_empty() {
             return None;
         }
-        self.with_bodies(&[*chance.one_of(&places)], "loop {}")
+        self.with_bodies(&[*random.one_of(&places)], "loop {}")
     }
 
-    /// The reference with `body` in those of the tested functions.
+    /// Replaces the bodies of the tested functions at these indices with `body`.
     fn with_bodies(&self, places: &[usize], body: &str) -> Option<Work> {
         if places.is_empty() {
             return None;
@@ -228,13 +233,13 @@ impl<'a> Workshop<'a> {
         })
     }
 
-    /// A function that the contract names is not there.
-    fn lacking(&self, chance: &mut Chance) -> Option<Work> {
+    /// Removes a method that the contract requires.
+    fn lacking(&self, random: &mut Random) -> Option<Work> {
         let promised = &self.material.promised;
         if promised.is_empty() {
             return None;
         }
-        let function = chance.one_of(promised);
+        let function = random.one_of(promised);
         let edit = Edit::replace(function.whole.clone(), "");
         let name = function.name.rsplit("::").next().unwrap_or_default();
         Some(Work {
@@ -271,8 +276,8 @@ fn manifest(package: &str, dependencies: &[String]) -> String {
     )
 }
 
-/// The name and a solution of another exercise of the course, if there is one. If none is written
-/// yet, or cannot be read, it is the beginning of one.
+/// Picks another exercise, and returns its name and its solution, or a stub if the solution cannot
+/// be read.
 fn another(course: &Course, seed: u64, package: &str) -> Option<(String, Files)> {
     let written = course.written();
     let planned = course.entries().iter().map(|entry| entry.package.as_str());
@@ -283,10 +288,12 @@ fn another(course: &Course, seed: u64, package: &str) -> Option<(String, Files)>
     if others.is_empty() {
         return None;
     }
-    let name = *Chance::new(seed, &["another exercise", package]).one_of(&others);
-    let reference = course.exercise(name).and_then(|it| it.reference());
+    let name = *Random::new(seed, &["another exercise", package]).one_of(&others);
+    let reference = course
+        .exercise(name)
+        .and_then(|exercise| exercise.reference());
     let files = match reference {
-        Ok(reference) => text::of_a_student(&reference.without_tests().texts()),
+        Ok(reference) => text::tidy_all(&reference.without_tests().texts()),
         Err(_) => {
             let text = format!("//! My {name}.\n\n/// To begin with.\npub fn begin() {{}}\n");
             Files::from([(LIBRARY.to_owned(), text)])

@@ -1,4 +1,5 @@
-//! Canvas's late policy. It deducts points only after our upload, so the penalty is known only from a later export.
+//! Canvas's late policy. It deducts points only after our upload, so the penalty is known only from
+//! a later export.
 
 use std::path::Path;
 
@@ -11,12 +12,12 @@ use platforms::table::Table;
 use super::{Term, TermError};
 use crate::upload::saved_at;
 
-/// What Canvas's late policy has done to a late hand-in.
+/// What Canvas's late policy has done to a late submission.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum Penalty {
     /// Canvas has the grade, or a higher one.
     None,
-    /// Canvas has these points, of 100.
+    /// Canvas has reduced the grade to these points out of 100.
     Leaves(Points),
     /// No export has shown the grade yet.
     Unseen,
@@ -27,7 +28,8 @@ pub(super) enum Penalty {
 }
 
 impl Penalty {
-    /// For a hand-in with these `points` in `exercise`.
+    /// Infers the penalty by comparing Canvas's score with the grade that was `sent` for these
+    /// `points`.
     pub(super) fn of(sent: Sent, points: Points, rules: &Rules, exercise: &str) -> Self {
         let mut scale = rules.scale(exercise);
         if !rules.has_maximum(exercise) {
@@ -46,7 +48,8 @@ impl Penalty {
     }
 }
 
-/// The records for Canvas, each with its student's number there.
+/// Returns the records for Canvas with their user ids. Their stored keys have the form
+/// `Canvas/assignment/user`.
 pub(super) fn by_user(records: &Records) -> impl Iterator<Item = (&str, &Record)> {
     records.iter().filter_map(|(key, record)| {
         let (_, user) = key.strip_prefix("Canvas/")?.split_once('/')?;
@@ -55,12 +58,13 @@ pub(super) fn by_user(records: &Records) -> impl Iterator<Item = (&str, &Record)
 }
 
 impl Term<'_> {
-    /// If `file` is Canvas's export of its gradebook, stores the scores that it has for the grades of all exercises. Call
-    /// this before [`new`](Self::new), so that the marks have Canvas's late penalties.
+    /// If `file` is Canvas's export of its gradebook, stores the scores that it has for the grades
+    /// of all exercises. Call this before [`new`](Self::new), so that the marks have Canvas's late
+    /// penalties.
     ///
     /// # Errors
     ///
-    /// The file is no table, or the gradebook cannot be used.
+    /// The file is not a table, or the gradebook cannot be used.
     pub fn note_scores(gradebook: &mut Gradebook, file: &Path) -> Result<(), TermError> {
         let mut export = None;
         for exercise in gradebook.exercises()? {

@@ -1,4 +1,4 @@
-//! What each student has in a column from elsewhere.
+//! Reads external results, such as an exam's, from the tables that the scheme names.
 
 use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
@@ -11,9 +11,9 @@ use platforms::person::Id;
 use platforms::roster::{ScoreRow, ScoreTable};
 
 use super::{Cell, Notes, Sources, TermError, Topic};
-use crate::summary::called;
+use crate::summary::display_name;
 
-/// What a cell says.
+/// The parsed contents of a cell.
 #[derive(Debug, Clone, PartialEq)]
 enum Value {
     Points(Exact),
@@ -74,10 +74,12 @@ impl<'a> Tables<'a> {
         let (rows, owners) = self.read(&path, column.header.as_deref().unwrap_or(name))?;
         if rows.iter().all(|row| row.text == "N/A") {
             return all_open(format!(
-                "{} has N/A for all students; if Canvas hides these grades, post them and export again",
+                "{} has N/A for all students; if Canvas hides these grades, post them and export \
+                 again",
                 file.display()
             ));
         }
+
         let values = values(&path, &rows, owners, column, notes)?;
         let file = file.display();
         let mut cells = BTreeMap::new();
@@ -86,7 +88,7 @@ impl<'a> Tables<'a> {
             let mut open = |why: String| {
                 notes.add(
                     Topic::Open,
-                    format!("{}, {name}: {why}", called(&student.person)),
+                    format!("{}, {name}: {why}", display_name(&student.person)),
                 );
                 Cell::from(Score::Open)
             };
@@ -103,7 +105,8 @@ impl<'a> Tables<'a> {
                     ))
                 }
                 Some((line, Value::Pending)) => open(format!(
-                    "line {line} of {file} is not graded yet; grade it on the platform, and export again"
+                    "line {line} of {file} is not graded yet; grade it on the platform, and \
+                     export again"
                 )),
                 Some((_, Value::Missing)) => Score::Missing.into(),
                 Some((_, Value::Excused)) => Score::Excused.into(),
@@ -118,7 +121,7 @@ impl<'a> Tables<'a> {
         Ok(cells)
     }
 
-    /// The rows of a column, and the student of each.
+    /// Returns the rows of a column, and the student whom each belongs to.
     fn read(
         &mut self,
         path: &Path,
@@ -152,27 +155,28 @@ impl<'a> Tables<'a> {
             if let Some(one) = owner
                 && let Some(other) = students.find(|other| other.key != one.key)
             {
-                let fault = format!(
-                    "line {}: the ids in this row belong to two students, {} and {}; check whether one column \
-                     was sorted without the others, and correct the file",
+                let error = format!(
+                    "line {}: the ids in this row belong to two students, {} and {}; check \
+                     whether one column was sorted without the others, and correct the file",
                     row.line,
-                    called(&one.person),
-                    called(&other.person)
+                    display_name(&one.person),
+                    display_name(&other.person)
                 );
-                return Err(TermError::input(path, fault));
+                return Err(TermError::input(path, error));
             }
             owners.push(owner);
         }
         if owners.iter().all(Option::is_none) {
-            let fault = "no row has an id that the gradebook knows; add a column `email`, `student number` or \
-                         `username` with the same ids as the roster, or pass a --roster that has both kinds of id";
-            return Err(TermError::input(path, fault));
+            let error = "no row has an id that the gradebook knows; add a column `email`, \
+                         `student number` or `username` with the same ids as the roster, or pass \
+                         a --roster that has both kinds of id";
+            return Err(TermError::input(path, error));
         }
         Ok(owners)
     }
 }
 
-/// The values that the rows have for each student, with their lines.
+/// Parses the rows, and returns each student's values with their line numbers.
 fn values(
     path: &Path,
     rows: &[ScoreRow],
@@ -187,14 +191,14 @@ fn values(
         match owner {
             Some(student) if student.is_listed => {
                 let value = value
-                    .map_err(|fault| TermError::input(path, format!("line {line}: {fault}")))?;
+                    .map_err(|error| TermError::input(path, format!("line {line}: {error}")))?;
                 values
                     .entry(student.key)
                     .or_default()
                     .extend(value.map(|value| (line, value)));
             }
             None if value != Ok(None) => {
-                let name = called(&row.person);
+                let name = display_name(&row.person);
                 let text = format!(
                     "{}, line {line}: {name} with `{}`",
                     path.display(),
@@ -208,7 +212,8 @@ fn values(
     Ok(values)
 }
 
-/// Nothing for a blank. Moodle has a dash for that, and Canvas `N/A` if the student was not given the assignment.
+/// Parses a cell, and returns `None` if it is blank. Moodle exports a blank as a dash, and Canvas
+/// as `N/A`.
 fn value(row: &ScoreRow, column: &Column) -> Result<Option<Value>, String> {
     let text = row.text.as_str();
     match text.to_ascii_lowercase().as_str() {
@@ -228,7 +233,8 @@ fn points(text: &str, column: &Column) -> Result<Exact, String> {
     let highest = maximum + &column.bonus_points;
     let invalid = |reason: &str| {
         format!(
-            "`{}` is not a valid result, because {reason}; write the points from 0 to {maximum}, `absent` or `excused`",
+            "`{}` is not a valid result, because {reason}; write the points from 0 to {maximum}, \
+             `absent` or `excused`",
             excerpt(text)
         )
     };
@@ -239,8 +245,10 @@ fn points(text: &str, column: &Column) -> Result<Exact, String> {
     if number.is_negative() {
         return Err(invalid("it is negative"));
     }
+
     let mut points = Exact::from(&number);
-    // A reading as thousands is plausible even somewhat above a large maximum, since the student may have extra credit.
+    // A reading as thousands is plausible even somewhat above a large maximum, since the student
+    // may have extra credit.
     if percent.is_some() {
         points = &points * maximum / Exact::hundred();
     } else if let Some(other) = number.as_thousands().as_ref().map(Exact::from)
@@ -248,16 +256,16 @@ fn points(text: &str, column: &Column) -> Result<Exact, String> {
             || *maximum >= Exact::from(1000) && other <= maximum * &Exact::from(10))
     {
         return Err(format!(
-            "the separator in `{text}` can mean thousands or decimals, so the result can be {other} or {points}; \
-             write `{other}`, or `{text}0` if you mean {points}"
+            "the separator in `{text}` can mean thousands or decimals, so the result can be \
+             {other} or {points}; write `{other}`, or `{text}0` if you mean {points}"
         ));
     }
     if points > highest {
         let bonus = (!column.bonus_points.is_zero())
             .then(|| format!(", and {} bonus points", column.bonus_points));
         return Err(format!(
-            "{points} is more than the column's maximum, {maximum}{}; correct the result, or change \
-             `maximum` or `bonus-points` in class.toml",
+            "{points} is more than the column's maximum, {maximum}{}; correct the result, or \
+             change `maximum` or `bonus-points` in class.toml",
             bonus.unwrap_or_default()
         ));
     }

@@ -1,4 +1,4 @@
-//! What each student has in the exercises of the scheme.
+//! Computes each student's results in the exercises of the scheme.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use super::late_days::{self, Choice, Counted, Work, rank};
 use super::{Cell, Notes, Sources, Topic, worksheets};
 use crate::deadlines::{Deadlines, share_extension};
 use crate::error::ClassError;
-use crate::summary::called;
+use crate::summary::display_name;
 
 /// A student's cells, by the item's name. An item that the student is excused from has no cell.
 type Cells = BTreeMap<String, Cell>;
@@ -27,7 +27,8 @@ pub(super) struct Exercises<'a> {
     weighting: &'a Weighting<'a>,
     deadlines: Deadlines<'a>,
     finality: Finality<'a>,
-    /// The exercises that are in the gradebook or in the scheme, in the order in which they take late days.
+    /// The exercises that are in the gradebook or in the scheme, in the order in which they take
+    /// late days.
     graded: Vec<Graded<'a>>,
 }
 
@@ -75,8 +76,15 @@ impl<'a> Exercises<'a> {
     /// Returns the student's cells in the `columns`, together with those in the exercises.
     pub(super) fn cells(&self, student: &Student, columns: &Cells, notes: &mut Notes) -> Cells {
         let is_excused = |name| self.sources.excused.contains(&(student.key, name));
-        let graded = Vec::from_iter(self.graded.iter().filter(|it| !is_excused(it.name)));
-        let work = Vec::from_iter(graded.iter().map(|it| self.work(it, student)));
+        let graded: Vec<_> = self
+            .graded
+            .iter()
+            .filter(|exercise| !is_excused(exercise.name))
+            .collect();
+        let work: Vec<_> = graded
+            .iter()
+            .map(|exercise| self.work(exercise, student))
+            .collect();
         let cells = |work: &[Work<'_>], counted: &[Counted], notes: &mut Notes| {
             let mut cells = columns.clone();
             for case in self.cases(student, &graded, work, counted) {
@@ -88,44 +96,54 @@ impl<'a> Exercises<'a> {
             self.mark(&cells(work, counted, &mut Notes::default()))
         };
         let best = |work: &[Work<'_>], in_order: &[Counted]| {
-            late_days::best(work, in_order, self.weighting, |it| mark(work, it))
+            late_days::best(work, in_order, self.weighting, |counted| {
+                mark(work, counted)
+            })
         };
+
         let in_order = late_days::in_order(&work);
         let moved = best(&work, &in_order);
         let counted = moved.as_ref().unwrap_or(&in_order);
         let mut cells = cells(&work, counted, notes);
 
-        // Late days that are spent already could still move to a new submission, if that gave a better mark.
-        let has_used_days = in_order.iter().any(|it| it.late_days() > 0);
+        // Late days that are spent already could still move to a new submission, if that gave a
+        // better mark.
+        let has_used_days = in_order.iter().any(|counted| counted.late_days() > 0);
         let could_use_more_days = |case: &Case<'_>| {
             let finality = &self.finality;
             let (start, end) =
                 finality.period_with_all_late_days(case.graded, student.key, case.work)?;
             let mut more = work.clone();
-            let mut perfect = more.iter().flat_map(|it| &it.attempts).next()?.clone();
+            let mut perfect = more.iter().flat_map(|work| &work.attempts).next()?.clone();
             perfect.verdict.points = Some(Points::from(COURSE_MAXIMUM));
-            (perfect.handed_in_at, perfect.times) = (Some(start), vec![start]);
-            (perfect.late, perfect.extended_until) =
-                (None, case.graded.extended_until(student.key));
-            let same = more.iter_mut().find(|it| it.exercise == case.graded.name)?;
+            perfect.handed_in_at = Some(start);
+            perfect.times = vec![start];
+            perfect.late = None;
+            perfect.extended_until = case.graded.extended_until(student.key);
+            let same = more
+                .iter_mut()
+                .find(|work| work.exercise == case.graded.name)?;
             same.attempts.push(perfect);
             let in_order = late_days::in_order(&more);
             let hoped = mark(&more, &best(&more, &in_order).unwrap_or(in_order));
             (rank(hoped) > rank(mark(&work, counted)))
                 .then(|| finality.still_open(case.graded, end))
         };
+
+        // Report moved late days, points that can still change, and differences from the platform.
         let usual = self.cases(student, &graded, &work, &in_order);
         for (case, actual) in usual.zip(self.cases(student, &graded, &work, counted)) {
             let cell = cells.get_mut(case.graded.name);
             let cell = cell.expect("each exercise of the scheme has a cell");
-            let (points, usual) = (actual.counted.points, case.counted.points);
+            let points = actual.counted.points;
+            let usual = case.counted.points;
             if points != usual {
                 let text = format!("{points} instead of {usual}");
                 case.note(notes, Topic::LateDaysMoved, &text);
             }
             if cell.score != Score::Open && case.work.correction.is_none() {
                 let mut doubt = self.finality.doubt(case.graded, student.key, case.counted);
-                if has_used_days && doubt.as_ref().is_none_or(|it| it.remark.is_none()) {
+                if has_used_days && doubt.as_ref().is_none_or(|doubt| doubt.remark.is_none()) {
                     doubt = could_use_more_days(&case).or(doubt);
                 }
                 if let Some(doubt) = doubt {
@@ -150,7 +168,9 @@ impl<'a> Exercises<'a> {
         let mut attempts = attempts.cloned().unwrap_or_default();
         let enrolment = graded.enrolments.get(&student.key);
         share_extension(&mut attempts, enrolment);
-        let groups = attempts.iter().filter_map(|it| it.group.as_deref());
+        let groups = attempts
+            .iter()
+            .filter_map(|attempt| attempt.group.as_deref());
         Work {
             exercise: graded.name,
             conditions: (self.deadlines).conditions(graded.name, student, enrolment, groups),
@@ -159,7 +179,8 @@ impl<'a> Exercises<'a> {
         }
     }
 
-    /// Returns the student's cases in the exercises of the scheme. The three slices have the same order.
+    /// Returns the student's cases in the exercises of the scheme. The three slices have the same
+    /// order.
     fn cases<'c>(
         &'c self,
         student: &'c Student,
@@ -174,7 +195,11 @@ impl<'a> Exercises<'a> {
             work,
             counted,
         });
-        cases.filter(|case| self.weighting.items().any(|it| it.name == case.graded.name))
+        cases.filter(|case| {
+            self.weighting
+                .items()
+                .any(|item| item.name == case.graded.name)
+        })
     }
 
     /// Returns the cell for what the student has submitted so far.
@@ -220,7 +245,8 @@ impl<'a> Exercises<'a> {
     }
 
     fn of_submission(&self, standing: &Standing, case: &Case<'_>, notes: &mut Notes) -> Cell {
-        let (verdict, cell) = (&standing.attempt.verdict, Cell::earned(standing.points));
+        let verdict = &standing.attempt.verdict;
+        let cell = Cell::earned(standing.points);
         // A penalty cannot take more points than the tests gave.
         let earned = verdict.points.unwrap_or_default();
         match standing.lateness {
@@ -238,21 +264,27 @@ impl<'a> Exercises<'a> {
         }
     }
 
-    /// Returns the cell for a submission that the platform calls late, and from which the rules have deducted nothing.
+    /// Returns the cell for a submission that the platform calls late, and from which the rules
+    /// have deducted nothing.
     fn of_late_submission(&self, standing: &Standing, case: &Case<'_>, notes: &mut Notes) -> Cell {
-        let (points, rules, exercise) = (standing.points, self.sources.rules, case.graded.name);
+        let points = standing.points;
+        let rules = self.sources.rules;
+        let exercise = case.graded.name;
         let conditions = &case.work.conditions;
         let has_own_rules = conditions.late.is_some();
-        // The rules know when it came: in time, in an extension, or on a late day.
+        // With a known submission time, the rules have already decided that there is no penalty.
         let is_judged = matches!(standing.lateness, Lateness::InTime | Lateness::Late(..));
-        // If the best attempt counts, a late attempt cannot cost the points of an attempt that was on time.
-        let is_safe =
-            |it: &&Attempt| conditions.attempt == Counting::Best && it.late == Some(false);
+        // If the best attempt counts, a late attempt cannot cost the points of an attempt that was
+        // on time.
+        let is_safe = |attempt: &&Attempt| {
+            conditions.attempt == Counting::Best && attempt.late == Some(false)
+        };
         let on_time = case.work.attempts.iter().filter(is_safe);
-        let on_time = on_time.filter_map(|it| it.verdict.points).max();
+        let on_time = on_time.filter_map(|attempt| attempt.verdict.points).max();
         if is_judged && has_own_rules || on_time >= Some(points) {
             return Cell::earned(points);
         }
+
         let penalty = (case.graded.platform).penalty(case.student, points, rules, exercise);
         let (topic, what_to_do) = match penalty {
             Some(Penalty::Leaves(left)) => {
@@ -267,7 +299,8 @@ impl<'a> Exercises<'a> {
             }
             Some(Penalty::Zero) => (
                 Topic::Open,
-                "the submission was late, and Canvas shows 0 points; use `correct` to enter the points that should count",
+                "the submission was late, and Canvas shows 0 points; use `correct` to enter the \
+                 points that should count",
             ),
             Some(Penalty::Unseen) if !has_own_rules => {
                 (Topic::AwaitsCanvas, "no export has shown the grade yet")
@@ -294,7 +327,7 @@ impl<'a> Exercises<'a> {
 
 impl Case<'_> {
     fn note(&self, notes: &mut Notes, topic: Topic, text: &str) {
-        let name = called(&self.student.person);
+        let name = display_name(&self.student.person);
         notes.add(topic, format!("{name}, {}: {text}", self.graded.name));
     }
 

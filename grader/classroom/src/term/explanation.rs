@@ -1,10 +1,10 @@
-//! The line from which a student can compute their own mark.
+//! Explains a final mark in enough detail for the student to check it.
 
 use gradebook::scheme::{Exact, Group, GroupResult, Item, Rounding, Score, Weighting};
 
 use super::{Cell, Row};
 
-/// The mark first, then each group with its items.
+/// States the mark, and then each group with its items.
 pub(super) fn explain(row: &Row, weighting: &Weighting<'_>) -> String {
     let groups = weighting.groups.iter().zip(&row.mark.groups);
     let groups = groups.map(|(group, result)| of_group(row, weighting, group, result));
@@ -22,7 +22,8 @@ pub(super) fn word(score: &Score) -> &'static str {
 }
 
 fn total(row: &Row, weighting: &Weighting<'_>) -> String {
-    let (mark, scheme) = (&row.mark, weighting.scheme);
+    let mark = &row.mark;
+    let scheme = weighting.scheme;
     let Some((exact, rounded)) = mark.exact.as_ref().zip(mark.rounded.as_ref()) else {
         return "No mark, since nothing counts so far.".to_owned();
     };
@@ -65,12 +66,14 @@ fn of_group(row: &Row, weighting: &Weighting<'_>, group: &Group, result: &GroupR
             weighting,
             result.dropped.contains(&place),
         );
-        match group.is_named_after_its_only_item() {
-            true => text,
-            false => format!("{} {text}", item.name),
+        if group.is_named_after_its_only_item() {
+            text
+        } else {
+            format!("{} {text}", item.name)
         }
     });
-    let (name, items) = (&group.name, items.collect::<Vec<_>>().join(", "));
+    let name = &group.name;
+    let items = items.collect::<Vec<_>>().join(", ");
     let Some(percent) = &result.percent else {
         return format!("{name} does not count: {items}.");
     };
@@ -91,11 +94,11 @@ fn of_group(row: &Row, weighting: &Weighting<'_>, group: &Group, result: &GroupR
         "{name} is {}% of the mark, with {percent}%: {items}.",
         result.share
     );
-    match group.at_least.as_ref().filter(|_| result.is_failed) {
-        Some(least) => {
+    match &group.at_least {
+        Some(least) if result.is_failed => {
             format!("{sentence} That is below the required {least}%, which gives the lowest grade.")
         }
-        None => sentence,
+        _ => sentence,
     }
 }
 
@@ -116,8 +119,9 @@ fn of_item(item: &Item, cell: &Cell, weighting: &Weighting<'_>, is_dropped: bool
         remarks.extend((cell.score == Score::Missing).then(|| "counts as 0".to_owned()));
         remarks.extend((item.weight != Exact::from(1)).then(|| format!("weight {}", item.weight)));
     }
-    match remarks.is_empty() {
-        true => value,
-        false => format!("{value} ({})", remarks.join("; ")),
+    if remarks.is_empty() {
+        value
+    } else {
+        format!("{value} ({})", remarks.join("; "))
     }
 }

@@ -11,7 +11,7 @@ use super::Topic;
 use super::graded::{Download, Graded};
 use super::late_days::{Counted, Work};
 
-/// What the instructor must know about the time of a student's points.
+/// A reason why a student's points may still change.
 pub(super) struct Doubt {
     pub(super) topic: Topic,
     /// The line for the instructor.
@@ -20,7 +20,7 @@ pub(super) struct Doubt {
     pub(super) remark: Option<String>,
 }
 
-/// What holds for all students and exercises when the marks are computed.
+/// The facts that apply to all students and exercises.
 pub(super) struct Finality<'a> {
     rules: &'a Rules,
     now: Timestamp,
@@ -38,7 +38,7 @@ impl<'a> Finality<'a> {
             rules,
             now: Timestamp::now(),
             is_on_moodle: ids.any(|id| id.kind == IdKind::MoodleParticipant),
-            extended_groups: names.filter(|it| directory.find(it).is_err()).collect(),
+            extended_groups: names.filter(|name| directory.find(name).is_err()).collect(),
         }
     }
 
@@ -49,22 +49,26 @@ impl<'a> Finality<'a> {
         student: StudentKey,
         counted: &Counted,
     ) -> Option<Doubt> {
-        let (conditions, standing) = (&counted.conditions, counted.standing.as_ref());
+        let conditions = &counted.conditions;
+        let standing = counted.standing.as_ref();
         let points = standing.map(|standing| standing.points);
         let extension = graded.extended_until(student);
         let end = open_until(conditions, extension, points);
         if let Some(end) = end.filter(|end| *end > self.now) {
             return Some(self.still_open(graded, end));
         }
+
         let can_change =
             conditions.attempt == Counting::Last || counted.points < Points::from(COURSE_MAXIMUM);
         let is_late = standing.is_some_and(|standing| {
             let both = [standing.lateness, standing.latest_lateness];
             both.iter()
-                .any(|it| matches!(it, Lateness::Late(..) | Lateness::Closed(_)))
+                .any(|lateness| matches!(lateness, Lateness::Late(..) | Lateness::Closed(_)))
         });
         let due = |conditions: &Conditions| conditions.due.as_ref().map(|due| due.timestamp());
         let deadline = due(conditions).max(extension);
+
+        // The roster may show an extension that was granted after the exercise was graded.
         let new_extension = graded.shown.new_extensions.get(&student).copied();
         if let Some(time) = new_extension.filter(|time| Some(*time) > deadline) {
             let end = open_until(conditions, new_extension, points);
@@ -73,13 +77,17 @@ impl<'a> Finality<'a> {
                 return Some(Doubt::regrade(Topic::NewExtension, text));
             }
         }
+
+        // Check that the last download is recent enough.
         let unrecorded = |text: &str| Some(Doubt::regrade(Topic::OldGradebook, text.to_owned()));
         let (last_submission, graded_at) = match graded.download {
             Download::SavedAt(time) => {
                 let end = end.filter(|end| *end > time);
                 return end.map(|end| self.still_open(graded, end));
             }
-            Download::Incomplete if standing.is_some_and(|it| it.latest.late == Some(true)) => {
+            Download::Incomplete
+                if standing.is_some_and(|standing| standing.latest.late == Some(true)) =>
+            {
                 return unrecorded("the platform may have deducted a late penalty");
             }
             _ if !can_change => return None,
@@ -89,20 +97,26 @@ impl<'a> Finality<'a> {
                 graded_at,
             } => (last_submission, graded_at),
         };
+
+        // What remains is format 3, which recorded extensions and groups only with a submission.
         let row = graded.shown.groups.get(&student);
         if self.is_on_moodle && standing.is_none() && row.is_none() {
             return unrecorded("the student may have an extension in Moodle");
         }
-        let groups = match (standing.and_then(|it| it.latest.group.as_ref()), row) {
+        let groups = match (
+            standing.and_then(|standing| standing.latest.group.as_ref()),
+            row,
+        ) {
             (Some(_), _) => Vec::new(),
-            (None, Some(group)) => Vec::from_iter(group.as_deref()),
+            (None, Some(group)) => group.as_deref().into_iter().collect::<Vec<_>>(),
             (None, None) => self.extended_groups.clone(),
         };
         if due(&self.rules.conditions(graded.name, &groups)) > deadline {
             return unrecorded("the student may be in a group that has an extension");
         }
         let end = end.filter(|end| *end > last_submission)?;
-        // A download is usually made right after the class's deadline, so it may well predate the end of an extension.
+        // A download is usually made right after the class's deadline, so it may well predate the
+        // end of an extension.
         let is_extended = deadline > self.rules.due(graded.name).map(|due| due.timestamp());
         if is_extended || end > graded_at {
             let end = self.shown(end);
@@ -115,8 +129,9 @@ impl<'a> Finality<'a> {
         })
     }
 
-    /// Returns the earliest time at which a submission could be absent from the gradebook, and the end of the period in
-    /// which it could earn points if it got all of the student's late days. Returns `None` if that period is over by then.
+    /// Returns the earliest time at which a submission could be absent from the gradebook, and the
+    /// end of the period in which it could earn points if it got all of the student's late days.
+    /// Returns `None` if that period is over by then.
     pub(super) fn period_with_all_late_days(
         &self,
         graded: &Graded<'_>,

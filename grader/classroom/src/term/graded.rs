@@ -23,7 +23,7 @@ pub(super) struct Shown {
 /// The submissions for one exercise, and everything else that decides their points.
 pub(super) struct Graded<'a> {
     pub(super) name: &'a str,
-    /// The verdicts in these attempts have today's points, but no details.
+    /// The verdicts in these attempts have the current points, but no details.
     pub(super) attempts: BTreeMap<StudentKey, Vec<Attempt>>,
     pub(super) corrections: BTreeMap<StudentKey, Correction>,
     pub(super) ungraded: BTreeMap<StudentKey, Ungraded>,
@@ -35,13 +35,15 @@ pub(super) struct Graded<'a> {
     team_extensions: HashMap<String, Timestamp>,
 }
 
-/// What is known about the last download of an exercise. That depends on the format that the gradebook had when the exercise
-/// was last graded.
+/// What is known about the last download of an exercise. That depends on the format that the
+/// gradebook had when the exercise was last graded.
 #[derive(Clone, Copy)]
 pub(super) enum Download {
-    /// The download was saved at this time, and the extensions and groups of its roster are recorded.
+    /// The download was saved at this time, and the extensions and groups of its roster are
+    /// recorded.
     SavedAt(Timestamp),
-    /// Format 3 recorded no time of download, and recorded extensions and groups only together with a submission.
+    /// Format 3 recorded no time of download, and recorded extensions and groups only together with
+    /// a submission.
     Undated {
         last_submission: Timestamp,
         graded_at: Timestamp,
@@ -79,8 +81,9 @@ impl<'a> Graded<'a> {
         })
     }
 
-    /// Returns the student's latest extension on the platform. Any member of a team can submit for the whole team, so a
-    /// student without a submission also has the extensions of the other members.
+    /// Returns the student's latest extension on the platform. Any member of a team can submit for
+    /// the whole team, so a student without a submission also has the extensions of the other
+    /// members.
     pub(super) fn extended_until(&self, student: StudentKey) -> Option<Timestamp> {
         let enrolment = self.enrolments.get(&student);
         let other = match self.attempts.get(&student) {
@@ -88,9 +91,11 @@ impl<'a> Graded<'a> {
                 let current = attempts.iter().filter(|attempt| attempt.is_current);
                 current.filter_map(|attempt| attempt.extended_until).max()
             }
-            None => enrolment.and_then(|it| self.team_extensions.get(it.group.as_ref()?).copied()),
+            None => {
+                enrolment.and_then(|own| self.team_extensions.get(own.group.as_ref()?).copied())
+            }
         };
-        enrolment.and_then(|it| it.extended_until).max(other)
+        enrolment.and_then(|own| own.extended_until).max(other)
     }
 }
 
@@ -104,15 +109,17 @@ impl Download {
             return Ok(Self::SavedAt(time));
         }
         let attempts = || attempts.values().flatten();
-        let is_from_format_1 = |it: &Attempt| {
-            it.is_current && it.tests.is_none() && it.verdict.outcome == Outcome::Graded
+        let is_from_format_1 = |attempt: &Attempt| {
+            attempt.is_current
+                && attempt.tests.is_none()
+                && attempt.verdict.outcome == Outcome::Graded
         };
         if attempts().any(is_from_format_1)
             || gradebook.unrecorded_overlays()?.contains_key(exercise)
         {
             return Ok(Self::Incomplete);
         }
-        let last_submission = attempts().flat_map(|it| &it.times).max().copied();
+        let last_submission = attempts().flat_map(|attempt| &attempt.times).max().copied();
         let graded_at = gradebook.graded_at(exercise)?.max(last_submission);
         Ok(Self::Undated {
             last_submission: last_submission.unwrap_or(Timestamp::MIN),

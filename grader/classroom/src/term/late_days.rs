@@ -1,7 +1,8 @@
 //! Spends one student's free late days so that no submission lowers their mark.
 //!
-//! Late days go to the exercises in the order of their deadlines. An early submission can therefore use up days that a later
-//! exercise needs more, and the student would have been better off without it. [`best`] finds those cases.
+//! Late days go to the exercises in the order of their deadlines. An early submission can therefore
+//! use up days that a later exercise needs more, and the student would have been better off without
+//! it. [`best`] finds those cases.
 
 use std::cmp::Reverse;
 
@@ -24,7 +25,8 @@ pub(super) struct Work<'a> {
 /// Which attempts at an exercise are considered, and whether they get late days.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Choice {
-    /// All attempts are considered and get the remaining late days. This is how the exercise itself is graded.
+    /// All attempts are considered and get the remaining late days. This is how the exercise itself
+    /// is graded.
     All,
     /// All attempts are considered, with the full late penalty. Only bonus work has this choice.
     WithoutLateDays,
@@ -46,7 +48,9 @@ pub(super) struct Counted {
 
 impl Counted {
     pub(super) fn late_days(&self) -> u32 {
-        self.standing.as_ref().map_or(0, |it| it.late_days)
+        self.standing
+            .as_ref()
+            .map_or(0, |standing| standing.late_days)
     }
 }
 
@@ -63,11 +67,13 @@ impl Work<'_> {
             Choice::Only(index) => &self.attempts[index..=index],
             Choice::Nothing => &[],
         };
-        // Corrected points belong to the exercise as it was graded, with its late days. Under any other choice, a correction
-        // can only lower the points.
+        // Corrected points belong to the exercise as it was graded, with its late days. Under any
+        // other choice, a correction can only lower the points.
         let correction = self.correction.filter(|_| choice == Choice::All);
         let standing = standing(attempts, &conditions, correction);
-        let earned = standing.as_ref().map_or(Points::ZERO, |it| it.points);
+        let earned = standing
+            .as_ref()
+            .map_or(Points::ZERO, |standing| standing.points);
         let points = match self.correction {
             Some(correction) if choice == Choice::All => correction.points,
             Some(correction) => correction.points.min(earned),
@@ -83,7 +89,10 @@ impl Work<'_> {
 
     /// Returns the choices besides [`Choice::All`].
     fn alternatives(&self, is_bonus: bool) -> Vec<Choice> {
-        let mut choices = Vec::from_iter(is_bonus.then_some(Choice::WithoutLateDays));
+        let mut choices: Vec<_> = is_bonus
+            .then_some(Choice::WithoutLateDays)
+            .into_iter()
+            .collect();
         if self.conditions.attempt == Counting::Best {
             choices.extend((0..self.attempts.len()).map(Choice::Only));
         }
@@ -107,13 +116,14 @@ fn count(work: &[Work<'_>], choices: &[Choice]) -> Vec<Counted> {
     counted.collect()
 }
 
-/// Returns what makes one mark better than another. Reaching every group's minimum counts for more than a higher number.
+/// Returns what makes one mark better than another. Reaching every group's minimum counts for more
+/// than a higher number.
 pub(super) fn rank(mark: Mark) -> (Option<Exact>, Option<Exact>) {
     (mark.for_platform, mark.exact)
 }
 
-/// Counts the `work` in the way that gives the best `mark`, with as few choices other than [`Choice::All`] as possible.
-/// Returns `None` if no other choice can help.
+/// Counts the `work` in the way that gives the best `mark`, with as few choices other than
+/// [`Choice::All`] as possible. Returns `None` if no other choice can help.
 ///
 /// More work only adds to the choices, so it never lowers the result.
 pub(super) fn best(
@@ -129,6 +139,8 @@ pub(super) fn best(
     if !work.iter().zip(in_order).any(lacks_days) {
         return None;
     }
+
+    // Extend the plans by one exercise at a time, and prune those that cannot win.
     let pools = Pool::all(work, weighting);
     let mut plans = vec![Plan::default()];
     for one in work {
@@ -140,7 +152,9 @@ pub(super) fn best(
             let usual = one.count(Choice::All, plan.used);
             longer.push(plan.with(&usual));
             if usual.late_days() > 0 {
-                let others = alternatives.iter().map(|&it| one.count(it, plan.used));
+                let others = alternatives
+                    .iter()
+                    .map(|&choice| one.count(choice, plan.used));
                 let saving = others.filter(|other| other.late_days() < usual.late_days());
                 longer.extend(saving.map(|other| plan.with(&other)));
             }
@@ -171,10 +185,14 @@ impl Plan {
     }
 
     fn changes(&self) -> usize {
-        self.choices.iter().filter(|it| **it != Choice::All).count()
+        self.choices
+            .iter()
+            .filter(|choice| **choice != Choice::All)
+            .count()
     }
 
-    /// Returns figures that are all better when they are higher, and that capture the plan's whole effect on the mark.
+    /// Returns figures that are all better when they are higher, and that capture the plan's whole
+    /// effect on the mark.
     fn merits(&self, pools: &[Pool]) -> Vec<f64> {
         let mut merits = vec![-f64::from(self.used), -(self.changes() as f64)];
         for pool in pools {
@@ -189,7 +207,8 @@ impl Plan {
     }
 }
 
-/// Exercises of one group whose points affect the mark only through their weighted sum, after the lowest are dropped.
+/// Exercises of one group whose points affect the mark only through their weighted sum, after the
+/// lowest are dropped.
 struct Pool {
     /// The index of each exercise's [`Work`], and the exercise's weight.
     members: Vec<(usize, f64)>,
@@ -211,7 +230,8 @@ impl Pool {
                     continue;
                 };
                 let weight = item.weight.to_f64();
-                // Which item a group drops depends on the weights, so only items of equal weight are interchangeable.
+                // Which item a group drops depends on the weights, so only items of equal weight
+                // are interchangeable.
                 let fits = |pool: &&mut Self| group.dropped == 0 || pool.members[0].1 == weight;
                 match pools.iter_mut().find(fits) {
                     Some(pool) => pool.members.push((index, weight)),
@@ -227,8 +247,8 @@ impl Pool {
     }
 }
 
-/// Removes each plan that another plan matches or beats in every merit. Without this, the number of plans would double with
-/// each late exercise.
+/// Removes each plan that another plan matches or beats in every merit. Without this, the number of
+/// plans would double with each late exercise.
 fn undominated(plans: Vec<Plan>, pools: &[Pool]) -> Vec<Plan> {
     let covers = |one: &[f64], other: &[f64]| one.iter().zip(other).all(|(a, b)| a >= b);
     let mut kept: Vec<(Vec<f64>, Plan)> = Vec::new();

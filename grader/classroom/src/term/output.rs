@@ -1,4 +1,4 @@
-//! The marks as a table, in a platform's file, and as a summary for the instructor.
+//! Writes the final marks as a table, into a platform's file, and as a summary for the instructor.
 
 use std::path::Path;
 
@@ -11,19 +11,18 @@ use super::explanation::{explain, word};
 use super::{Row, Term, TermError, Topic};
 use crate::page::stats::median;
 use crate::settings;
-use crate::summary::{Group, attention, called};
-use crate::tables::{IDS, whose};
+use crate::summary::{Group, attention, display_name};
+use crate::tables::{IDS, identity_cells};
 use crate::upload::{Overwrite, saved_at};
 
 const PLATFORM_MARK: &str = "platform mark";
 
 impl Row {
     fn final_mark(&self) -> Option<f64> {
-        self.mark
-            .rounded
-            .as_ref()
-            .filter(|_| self.mark.is_final)
-            .map(Exact::to_f64)
+        if !self.mark.is_final {
+            return None;
+        }
+        self.mark.rounded.as_ref().map(Exact::to_f64)
     }
 
     fn platform_mark(&self) -> Option<f64> {
@@ -32,14 +31,17 @@ impl Row {
 }
 
 impl Term<'_> {
-    /// The name under which the gradebook keeps the [`Records`] of [`fill`](Self::fill). No package can have it.
+    /// The name under which the gradebook keeps the [`Records`] of [`fill`](Self::fill). No package
+    /// can have it.
     pub const RECORDS: &'static str = "final mark";
 
-    /// A row for each student. Moodle's grade import takes it as it is.
+    /// Returns a table with a row for each student, in a form that Moodle's grade import accepts.
     #[must_use]
     pub fn csv(&self, flavour: Flavour) -> Vec<u8> {
-        let (weighting, scheme) = (&self.weighting, self.weighting.scheme);
-        let (has_letters, is_open) = (!scheme.letters.is_empty(), !self.is_complete());
+        let weighting = &self.weighting;
+        let scheme = self.weighting.scheme;
+        let has_letters = !scheme.letters.is_empty();
+        let is_open = !self.is_complete();
         let fixed = ["name"]
             .into_iter()
             .chain(IDS.map(|(name, _)| name))
@@ -51,7 +53,10 @@ impl Term<'_> {
         for group in &weighting.groups {
             columns.push(format!("{} (%)", group.name));
             columns.extend(group.items.iter().map(|item| {
-                let maximum = scheme.columns.get(&item.name).map(|it| it.maximum.clone());
+                let maximum = scheme
+                    .columns
+                    .get(&item.name)
+                    .map(|column| column.maximum.clone());
                 format!(
                     "{} (of {})",
                     item.name,
@@ -64,15 +69,17 @@ impl Term<'_> {
             .iter()
             .any(|group| group.at_least.is_some());
         columns.extend(has_hurdle.then(|| PLATFORM_MARK.to_owned()));
+
         let rows = self.rows.iter().map(|row| {
-            let mut values = whose(&row.student.person);
+            let mut values = identity_cells(&row.student.person);
             values.push(row.final_mark().into());
             values.extend(has_letters.then(|| row.mark.letter.clone().into()));
             values.extend(is_open.then(|| row.mark.rounded.as_ref().map(Exact::to_f64).into()));
             values.push(explain(row, weighting).into());
             for (group, result) in weighting.groups.iter().zip(&row.mark.groups) {
                 let number = |number: Option<&Exact>| match group.at_least {
-                    // Rounded to the nearest, a result below the hurdle could be shown as reaching it.
+                    // Rounded to the nearest, a result below the hurdle could be shown as reaching
+                    // it.
                     Some(_) => Value::from(number.map(|number| number.to_hundredths().to_f64())),
                     None => Value::from(number.map(Exact::to_f64)),
                 };
@@ -93,23 +100,24 @@ impl Term<'_> {
         grades::csv(&columns, rows, flavour)
     }
 
-    /// What the instructor must know before a platform imports the [table](Self::csv).
+    /// Returns warnings about importing the [table](Self::csv) into a platform.
     #[must_use]
     pub fn notes_on_table(&self) -> Vec<Note> {
         let mut notes = Vec::new();
         if self.rows.iter().any(|row| row.lowered_mark().is_some()) {
             notes.push(Note {
                 text: format!(
-                    "Import the column `{PLATFORM_MARK}`. If you imported `mark`, students who missed an \
-                     `at-least` requirement would appear to have passed"
+                    "Import the column `{PLATFORM_MARK}`. If you imported `mark`, students who \
+                     missed an `at-least` requirement would appear to have passed"
                 ),
                 people: Vec::new(),
             });
         }
+
         let people = || self.rows.iter().map(|row| &row.student.person);
         let has_any = |kind| people().any(|person| person.id(kind).is_some());
         let lacking = people().filter(|person| person.id(IdKind::Email).is_none());
-        let lacking: Vec<String> = lacking.map(called).collect();
+        let lacking: Vec<String> = lacking.map(display_name).collect();
         if !lacking.is_empty() && (has_any(IdKind::Email) || has_any(IdKind::MoodleParticipant)) {
             let mut others = IDS.iter().filter(|(_, kind)| *kind != IdKind::GitLogin);
             let remedy = match others
@@ -119,18 +127,23 @@ impl Term<'_> {
                 None => "pass a --roster that has their addresses, or remove their rows".to_owned(),
             };
             notes.push(Note {
-                text: format!("These students have no email address, so Moodle cannot import the table by `email`; {remedy}"),
+                text: format!(
+                    "These students have no email address, so Moodle cannot import the \
+                               table by `email`; {remedy}"
+                ),
                 people: lacking,
             });
         }
         notes
     }
 
-    /// Fills the final marks into one assignment of a platform's file, as [`Upload`](crate::Upload) does with grades.
+    /// Fills the final marks into one assignment of a platform's file, as [`Upload`](crate::Upload)
+    /// does with grades.
     ///
     /// # Errors
     ///
-    /// The file takes no grades, or has another maximum than the scheme: scaling the marks would round them twice.
+    /// The file does not accept grades, or its maximum differs from the scheme's. Marks are never
+    /// rescaled, since that would round them twice.
     pub fn fill(
         &self,
         file: &Path,
@@ -138,19 +151,21 @@ impl Term<'_> {
         overwrite: &Overwrite,
         records: &mut Records,
     ) -> Result<Filled, TermError> {
-        let in_file = |fault: grades::FillError| TermError::input(file, fault.to_string());
+        let in_file = |error: grades::FillError| TermError::input(file, error.to_string());
         let table = Table::read(file)?;
-        let (column, ours) = (column.map(Assignment::new), &self.weighting.scheme.maximum);
+        let column = column.map(Assignment::new);
+        let ours = &self.weighting.scheme.maximum;
         let theirs = grades::maximum(&table, column.as_ref()).map_err(in_file)?;
         if let Some(theirs) = theirs.filter(|theirs| *theirs != ours.to_f64()) {
             return Err(TermError::input(
                 file,
                 format!(
-                    "the assignment has {theirs} points, but the marks go up to {ours}; change the assignment's \
-                     points, or change `maximum` in [final]"
+                    "the assignment has {theirs} points, but the marks go up to {ours}; change \
+                     the assignment's points, or change `maximum` in [final]"
                 ),
             ));
         }
+
         let grades = self.rows.iter().map(|row| Grade {
             person: row.student.person.clone(),
             points: row.platform_mark(),
@@ -170,7 +185,7 @@ impl Term<'_> {
         Ok(updated.map_err(in_file)?.filled)
     }
 
-    /// The figures of the class, then what needs a look.
+    /// Returns the statistics of the class, followed by everything that needs attention.
     #[must_use]
     pub fn summary(&self) -> String {
         let scheme = self.weighting.scheme;
@@ -184,6 +199,7 @@ impl Term<'_> {
             let median = (median * 1000.0).round() / 1000.0;
             text += &format!("; median {median} of {}", scheme.maximum);
         }
+
         let mut letters: Vec<_> = scheme.letters.iter().collect();
         letters.sort_by(|one, other| other.1.cmp(one.1));
         let counts = letters.iter().map(|(letter, _)| {
@@ -196,8 +212,9 @@ impl Term<'_> {
         if self.rows.iter().any(|row| row.mark.letter.is_some()) {
             text += &format!("\n\n{}", counts.collect::<String>());
         }
+
         let groups = self.notes.0.iter().map(|(topic, lines)| Group {
-            what: topic.heading(),
+            heading: topic.heading(),
             lines: lines.clone(),
         });
         format!("{text}\n\n{}", attention(groups.collect()))
@@ -211,40 +228,43 @@ impl Topic {
             Self::Open => "no final mark: your decision is needed",
             Self::NotDue => "no final mark: a submission can still change the points",
             Self::OldDownload => {
-                "no final mark: a submission made after the last download may change the points; download the \
-                 exercise and grade it again"
+                "no final mark: a submission made after the last download may change the points; \
+                 download the exercise and grade it again"
             }
             Self::NewExtension => {
-                "no final mark: the roster shows an extension that the gradebook has not recorded; download the \
-                 exercise again, and grade it with this worksheet as --roster"
+                "no final mark: the roster shows an extension that the gradebook has not \
+                 recorded; download the exercise again, and grade it with this worksheet as \
+                 --roster"
             }
             Self::OldGradebook => {
-                "no final mark: an earlier version of Splitbrain graded the exercise, and did not record all that a \
-                 mark depends on; download the exercise and its roster, and grade it again, or use `correct`"
+                "no final mark: an earlier version of Splitbrain graded the exercise, and did \
+                 not record all that a mark depends on; download the exercise and its roster, \
+                 and grade it again, or use `correct`"
             }
             Self::UndatedDownload => {
-                "an earlier version of Splitbrain did not record when you downloaded these exercises, so the time of \
-                 grading counts; if students could still submit after a download, download and grade it again"
+                "an earlier version of Splitbrain did not record when you downloaded these \
+                 exercises, so the time of grading counts; if students could still submit after \
+                 a download, download and grade it again"
             }
             Self::LateDaysMoved => {
-                "these exercises count with other points than their grades show, because the student's late days \
-                 give a better mark that way"
+                "these exercises count with other points than their grades show, because the \
+                 student's late days give a better mark that way"
             }
             Self::AwaitsCanvas => {
-                "no final mark: Canvas's late policy may deduct points; upload the grades, export Canvas's \
-                 gradebook again, and pass it with --roster"
+                "no final mark: Canvas's late policy may deduct points; upload the grades, \
+                 export Canvas's gradebook again, and pass it with --roster"
             }
             Self::UnmatchedExtensions => {
                 "these extensions in the rules do not match exactly one student; check their ids"
             }
             Self::IneffectiveSettings => settings::HEADING,
             Self::LateWithoutPenalty => {
-                "these late submissions count in full; to deduct points, set [late] and `due` and pass a roster \
-                 with submission times, or use `correct`"
+                "these late submissions count in full; to deduct points, set [late] and `due` \
+                 and pass a roster with submission times, or use `correct`"
             }
             Self::OtherOnPlatform => {
-                "the platform shows a different grade, which the final mark ignores; to count it, use `correct` \
-                 or [[final.excused]]"
+                "the platform shows a different grade, which the final mark ignores; to count \
+                 it, use `correct` or [[final.excused]]"
             }
             Self::UnknownIds => "these results do not count, because their id matches no student",
             Self::Missing => "missing work that counts as 0",
@@ -252,11 +272,12 @@ impl Topic {
                 "these students are below a group's `at-least`, so they get the lowest letter"
             }
             Self::Left => {
-                "these students are not on the last roster, so they were left out; if any is still enrolled, \
-                 pass a current roster with --roster"
+                "these students are not on the last roster, so they were left out; if any is \
+                 still enrolled, pass a current roster with --roster"
             }
             Self::NotInScheme => {
-                "these exercises are graded, but do not count because they are in no group of the scheme"
+                "these exercises are graded, but do not count because they are in no group of \
+                 the scheme"
             }
         }
     }

@@ -37,7 +37,8 @@ impl OnPlatform {
         })
     }
 
-    /// Returns what Canvas has made of a late submission with these `points`, or `None` if no grade was written for Canvas.
+    /// Returns what Canvas has made of a late submission with these `points`, or `None` if no grade
+    /// was written for Canvas.
     pub(super) fn penalty(
         &self,
         student: &Student,
@@ -50,7 +51,8 @@ impl OnPlatform {
         if let Some(sent) = record.sent() {
             return Some(Penalty::of(sent, points, rules, exercise));
         }
-        // A record of format 3 has only the score that differed from the grade, and does not say which grade that was.
+        // A record of format 3 has only the score that differed from the grade, and does not say
+        // which grade that was.
         let percent = record.kept().and_then(|kept| kept.percent);
         let mut reported = self.reported.get(&student.key).into_iter().flatten();
         Some(match percent.map(Points::from) {

@@ -1,5 +1,6 @@
-//! `tests/` has the files of a term as the first release with `[final]` wrote and read them, with a gradebook of format 3.
-//! `tests/format-4/` has those of the next release. Never change these files.
+//! `tests/` has the files of a term as the first release with `[final]` wrote and read them, with a
+//! gradebook of format 3. `tests/format-4/` has those of the next release. Never change these
+//! files.
 
 mod extensions;
 mod more_work;
@@ -32,7 +33,8 @@ fn open(sql: &str) -> (Gradebook, Course, TempDir) {
 /// Returns the table of marks and the summary for the gradebook that `sql` creates.
 fn stored_term(sql: &str, rules_path: &Path, rosters: &[PathBuf]) -> (String, String) {
     let (mut gradebook, course, _folder) = open(sql);
-    let (rules, ask) = (Rules::read(rules_path).unwrap(), Contradiction::Ask);
+    let rules = Rules::read(rules_path).unwrap();
+    let ask = Contradiction::Ask;
     let term = Term::new(&mut gradebook, &course, &rules, rules_path, rosters, ask).unwrap();
     let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
     (table, term.summary())
@@ -66,10 +68,12 @@ fn a_score_in_canvas_is_no_late_penalty_if_format_3_does_not_say_which_grade_it_
 
 #[test]
 fn a_late_attempt_in_canvas_does_not_cost_the_points_of_one_that_was_on_time() {
-    // Canvas shows 20 of 100 for Ada's late attempt. Bo's code, which has 60 points, becomes her first attempt.
-    let earlier = "INSERT INTO attempt SELECT 1, exercise, content, 0, fingerprint, label, folder, ignored, NULL, 0, 0, \
-                   times, NULL, tests, NULL FROM attempt WHERE student = 2; \
-                   UPDATE upload SET record = json_set(record, '$.kept.percent', 20.0) WHERE platform_row = 'Canvas/55/1';";
+    // Canvas shows 20 of 100 for Ada's late attempt. Bo's code, which has 60 points, becomes her
+    // first attempt.
+    let earlier = "INSERT INTO attempt SELECT 1, exercise, content, 0, fingerprint, label, \
+                   folder, ignored, NULL, 0, 0, times, NULL, tests, NULL FROM attempt WHERE \
+                   student = 2; UPDATE upload SET record = json_set(record, '$.kept.percent', \
+                   20.0) WHERE platform_row = 'Canvas/55/1';";
     let sql = format!("{}{earlier}", include_str!("tests/gradebook.sql"));
     let rules = Path::new(PACKAGE).join("src/term/tests/class.toml");
     let (table, _) = stored_term(&sql, &rules, &[]);
@@ -98,7 +102,8 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
     assert_eq!(rows[0], format!("{},platform mark", earlier[0]));
     assert_eq!(rows[2], format!("{},64.5", earlier[2]));
     assert_eq!(rows[4], format!("{},75", earlier[4]));
-    // That release gave Ada 91, without Canvas's late penalty of 10, and wrote 55 into Canvas for Cy, who has failed.
+    // That release gave Ada 91, without Canvas's late penalty of 10, and wrote 55 into Canvas for
+    // Cy, who has failed.
     assert!(rows[1].starts_with("Ada,,,ada,,87,B,"), "{}", rows[1]);
     let lowered = earlier[3].replace(
         "grade F.",
@@ -106,7 +111,7 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
     );
     assert_eq!(rows[3], format!("{lowered},49"));
 
-    // The marks that it has written are still known as the gradebook's own.
+    // The marks that the old release uploaded are still recognised as ours, and are replaced.
     let uploaded = folder.path().join("export.csv");
     let export = "Student,ID,SIS Login ID,Section,Course mark (56)\nPoints Possible,,,,100.00\n\
                   Ada,1,ada,A,91\nBo,2,bo,A,64.5\nCy,3,cy,A,55\nDi,4,di,A,75\n";

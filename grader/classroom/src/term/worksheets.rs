@@ -1,7 +1,8 @@
 //! The extensions in the Moodle worksheets that are passed as rosters when marks are computed.
 //!
-//! A worksheet belongs to one assignment, but does not name it. Moodle numbers the participants of each assignment
-//! separately, so the numbers in the names of the submissions tell which exercise a worksheet is for.
+//! A worksheet belongs to one assignment, but does not name it. Moodle numbers the participants of
+//! each assignment separately, so the numbers in the names of the submissions tell which exercise a
+//! worksheet is for.
 
 use std::collections::BTreeMap;
 
@@ -24,20 +25,26 @@ pub(super) fn consult(rosters: &[Roster], students: &[Student], exercises: &mut 
         let rows = rows.filter(|row| row.person.id(IdKind::MoodleParticipant).is_some());
         let rows = rows.filter_map(|row| Some((keys.find(&row.person)?, row)));
         let worksheet: Worksheet<'_> = rows.collect();
-        let fits = Vec::from_iter(exercises.iter().map(|it| fits(&worksheet, &it.attempts)));
+        let fits: Vec<_> = exercises
+            .iter()
+            .map(|exercise| fits(&worksheet, &exercise.attempts))
+            .collect();
         let matches = fits.iter().filter(|fit| **fit == Some(true)).count();
-        // If no exercise has the worksheet's numbers, it may be for any exercise that has no other numbers.
+        // If no exercise has the worksheet's numbers, it may be for any exercise that has no other
+        // numbers.
         let wanted = (matches > 0).then_some(true);
         let candidates = exercises.iter_mut().zip(fits);
         let candidates = candidates.filter_map(|(it, fit)| (fit == wanted).then_some(it));
         let mut candidates: Vec<&mut Graded<'_>> = candidates.collect();
+
+        // Find the extensions that none of these exercises has recorded.
         let unrecorded = |student: StudentKey, row: &Enrolled| {
-            let mut recorded = candidates.iter().flat_map(|it| {
-                let own = it
+            let mut recorded = candidates.iter().flat_map(|exercise| {
+                let own = exercise
                     .enrolments
                     .get(&student)
                     .and_then(|own| own.extended_until);
-                [own, it.extended_until(student)]
+                [own, exercise.extended_until(student)]
             });
             row.extended_until
                 .filter(|time| !recorded.any(|known| known == Some(*time)))
@@ -45,6 +52,7 @@ pub(super) fn consult(rosters: &[Roster], students: &[Student], exercises: &mut 
         let new = worksheet.iter();
         let new = new.filter_map(|(&student, row)| Some((student, unrecorded(student, row)?)));
         let new: BTreeMap<StudentKey, Timestamp> = new.collect();
+
         for (&student, row) in &worksheet {
             // Any member of a team can submit for the whole team.
             let applies = |owner: &StudentKey| {
@@ -66,8 +74,9 @@ pub(super) fn consult(rosters: &[Roster], students: &[Student], exercises: &mut 
     }
 }
 
-/// Returns whether the submissions have the worksheet's participant numbers, or `None` if they have no numbers to compare.
-/// The submission of a team has the team's number, which the worksheet does not show.
+/// Returns whether the submissions have the worksheet's participant numbers, or `None` if they have
+/// no numbers to compare. The submission of a team has the team's number, which the worksheet does
+/// not show.
 fn fits(worksheet: &Worksheet<'_>, attempts: &BTreeMap<StudentKey, Vec<Attempt>>) -> Option<bool> {
     let comparisons = attempts.values().flatten().filter_map(|attempt| {
         let row = worksheet.get(&attempt.student)?;

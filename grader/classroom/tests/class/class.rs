@@ -1,4 +1,4 @@
-//! An invented class of a copy of the tiny course.
+//! A simulated class for a copy of the tiny course.
 
 use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, Mutex};
@@ -25,7 +25,7 @@ pub struct Class {
 }
 
 impl Class {
-    /// A class on Moodle, whose hand-ins `seed` decides.
+    /// Generates a class on Moodle from `seed`.
     pub fn invented(seed: u64) -> Self {
         Self::on(Platform::Moodle, seed)
     }
@@ -69,7 +69,7 @@ pub fn replace_in(path: &Path, from: &str, to: &str) {
     std::fs::write(path, text.replace(from, to)).expect("it can be written");
 }
 
-/// Grades the class in `folder`, as [`Class::grade`] does: also for a process that knows only that.
+/// Works like [`Class::grade`], but needs only the folder, so that a child process can call it.
 pub fn grade(folder: &Path, book: &str, rules: &Rules) -> (Run, Vec<Standings>) {
     let roster = folder.join("class").join(format!("{EXERCISE}.csv"));
     grade_with(
@@ -81,7 +81,7 @@ pub fn grade(folder: &Path, book: &str, rules: &Rules) -> (Run, Vec<Standings>) 
     )
 }
 
-/// Grades the hand-ins in `class` with the course and the gradebook in `folder`.
+/// Grades the submissions in `class` with the course and the gradebook in `folder`.
 pub fn grade_with(
     folder: &Path,
     class: &Path,
@@ -101,7 +101,7 @@ pub fn grade_with(
         part: Part::ALL,
         limit: None,
         options: Options {
-            // What is handed in here is our own code.
+            // The submissions are our own code, so they need no sandbox.
             profile: Profile::Off,
             jobs: 2,
             seed: course.seed().to_owned(),
@@ -116,7 +116,7 @@ pub fn grade_with(
     (run, standings.expect("the gradebook can be read"))
 }
 
-/// A copy of the tiny course in `folder`. All copies share one recipe, so cargo runs only once.
+/// Copies the tiny course into `folder`. All copies share one recipe, so Cargo runs only once.
 pub fn copy_course(folder: &Path) {
     static FIRST: LazyLock<Course> = LazyLock::new(|| {
         let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("there is room");

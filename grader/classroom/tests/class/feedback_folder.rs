@@ -7,7 +7,7 @@ use classroom::write_feedback;
 
 use crate::situation::{Situation, Version};
 
-/// Each with its name.
+/// The tests of this module, with their names.
 pub const ALL: &[(&str, fn())] = &[
     (
         "feedback_of_earlier_releases_is_replaced_by_its_number",
@@ -26,7 +26,7 @@ pub const ALL: &[(&str, fn())] = &[
 
 const FOLDER: &str = "feedback";
 
-/// Grades, and writes into the feedback folder. Gives what that holds then, and the notes.
+/// Grades the class and writes its feedback. Returns the folder's entries and the notes.
 fn write(class: &Situation, lists: &[&str]) -> (Vec<String>, String) {
     let graded = class.grade(lists);
     let no_lists: [&Path; 0] = [];
@@ -85,8 +85,8 @@ fn earlier_releases() {
     let class = Situation::new("");
     class.hand_in("Red_40_assignsubmission_file", Version::Right);
     put_released(&class, "Cy Test_14_assignsubmission_file", "quorum");
-    let sheet = "Identifier,Full name,Email address,Status,Group,Grade,Maximum grade,Last modified (grade)\n\
-                 Participant 14,Cy Test,cy@example.org,,Red,,100.00,-\n";
+    let sheet = "Identifier,Full name,Email address,Status,Group,Grade,Maximum grade,Last \
+                 modified (grade)\nParticipant 14,Cy Test,cy@example.org,,Red,,100.00,-\n";
     let (folders, _) = write(&class, &[sheet]);
     assert_eq!(folders, ["Red_40_assignsubmission_file_"]);
 }
@@ -95,7 +95,8 @@ fn changed_groups() {
     let class = Situation::new("");
     let list = |group: &str| {
         format!(
-            "name,email,group\nAda,ada@example.org,{group}\nBob,bob@example.org,{group}\nCy,cy@example.org,grey\n"
+            "name,email,group\nAda,ada@example.org,{group}\nBob,bob@example.org,{group}\n\
+             Cy,cy@example.org,grey\n"
         )
     };
     class.hand_in("red", Version::Right);

@@ -38,7 +38,7 @@ pub fn named_and_counted() {
         );
         let entries = standings[0].entries.iter();
         entries
-            .map(|it| it.standing.attempt.verdict.clone())
+            .map(|entry| entry.standing.attempt.verdict.clone())
             .collect()
     };
     let course = Course::find(&root.join("course")).expect("it is a course");
@@ -68,7 +68,8 @@ pub fn named_and_counted() {
     place("in 3 of 5 submissions");
     assert!(!page(root, &course.with_diagnosis(false)).contains(HALF));
 
-    // Stored symptoms do not outlive their mutant, and a mutant that does not compile costs no point.
+    // Stored symptoms do not outlive their mutant, and a mutant that does not compile costs no
+    // point.
     let mutant = root.join("course/crates/quorum/mutants/half-is-a-majority.patch");
     replace_in(&mutant, "div_ceil", "missing");
     hand_in("gus", "nodes - nodes / 2", "votes > nodes / 2");
@@ -89,7 +90,8 @@ fn double_tests(course: &Path) {
         let text = fs::read_to_string(&tests).expect("the course has it");
         let text = format!("{text}#[test]\nfn larger() {{ assert_eq!({check}); }}\n");
         fs::write(tests, text).expect("there is room");
-        let (test, larger) = (format!("\"{file}::"), format!("\"{file}::larger\", "));
+        let test = format!("\"{file}::");
+        let larger = format!("\"{file}::larger\", ");
         replace_in(&course.join("spec/quorum.json"), &test, &(larger + &test));
     }
 }
@@ -98,7 +100,7 @@ fn titles(verdict: &Verdict) -> String {
     verdict
         .findings
         .iter()
-        .filter_map(|it| it.known_mistake())
+        .filter_map(|finding| finding.known_mistake())
         .collect()
 }
 

@@ -1,5 +1,4 @@
-//! A whole class of the tiny course, from a platform's download to the gradebook: what everybody gets,
-//! what is never done twice, and what a killed run leaves.
+//! Grades whole classes of the tiny course, from a platform's download to the gradebook.
 
 // The grader starts the program that uses it again, which libtest's `main` does not allow.
 #[cfg(target_os = "linux")]

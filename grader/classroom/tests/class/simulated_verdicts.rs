@@ -1,5 +1,4 @@
-//! What is expected of a simulated class is what the grader says: each kind of work and each mishap
-//! is graded once, on a tiny course.
+//! Checks the simulator's expectations against the real grader, once for each kind of submission.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +13,7 @@ pub fn as_expected() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// One line for each hand-in about which the grader says something else.
+/// Describes each submission whose verdict differs from the expected one.
 fn wrong_expectations() -> Vec<String> {
     let course = TwoExercises::new();
     let plan = Plan {
@@ -46,17 +45,17 @@ fn wrong_expectations() -> Vec<String> {
         }
         let path = to.join("quorum").join(place);
         let verdicts = grade_all(&course.course(), &plan.exercises, Some(&path), &options);
-        let fault = match (&hand_in.answer, verdicts) {
+        let error = match (&hand_in.answer, verdicts) {
             (Answer::Question { names }, Err(question)) => {
                 let question = question.to_string();
                 let is_named = names.iter().all(|name| question.contains(name));
                 (!is_named).then_some(question)
             }
-            (_, Err(fault)) => Some(fault.to_string()),
+            (_, Err(error)) => Some(error.to_string()),
             (answer, Ok(verdicts)) => answer.contradiction(&verdicts[0]),
         };
-        let fault = fault.map(|fault| format!("{:?} {:?}: {fault}", hand_in.kind, hand_in.detail));
-        wrong.extend(fault);
+        let error = error.map(|error| format!("{:?} {:?}: {error}", hand_in.kind, hand_in.detail));
+        wrong.extend(error);
     }
     assert!(seen.len() > 22, "only {} kinds of work", seen.len());
     wrong

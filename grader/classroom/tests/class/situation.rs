@@ -1,4 +1,4 @@
-//! One class in a folder of its own, written by hand: what is handed in, the lists, the rules.
+//! A fixture for a class whose submissions, rosters and rules the test spells out.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -22,11 +22,10 @@ pub struct Situation {
     rules: Rules,
 }
 
-/// What a run gave.
+/// The outputs of a run.
 pub struct Graded {
     pub run: Run,
     pub standings: Vec<Standings>,
-    /// What the instructor reads.
     pub summary: String,
     table: Table,
     /// The Markdown files by their folders.
@@ -38,7 +37,7 @@ pub struct Graded {
 pub enum Version {
     /// 100 points.
     Right,
-    /// Half of four nodes is a majority there.
+    /// Wrongly treats two of four nodes as a majority.
     Worse,
 }
 
@@ -101,7 +100,7 @@ impl Situation {
         corrected.expect("there is room");
     }
 
-    /// Grades with these lists, each as its text.
+    /// Grades the class with rosters that have these contents.
     pub fn grade(&self, lists: &[&str]) -> Graded {
         let files = lists.iter().enumerate().map(|(number, text)| {
             let path = self.path(&format!("list{number}.csv"));
@@ -154,7 +153,7 @@ fn read_feedback(folder: &Path) -> BTreeMap<String, String> {
     files.collect()
 }
 
-/// A gradebook with the results of both versions: every situation would compile them again otherwise.
+/// Returns a gradebook with cached results for both versions, so that they are compiled only once.
 fn graded_before() -> &'static Path {
     static GRADED: OnceLock<Situation> = OnceLock::new();
     let situation = GRADED.get_or_init(|| {

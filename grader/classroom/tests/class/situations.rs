@@ -1,11 +1,11 @@
-//! Situations from the reports of people who grade classes.
+//! Situations that come up when grading a real class.
 
 use std::fmt::Write;
 
 use crate::class::replace_in;
 use crate::situation::{Situation, Version};
 
-/// Each with its name.
+/// The tests of this module, with their names.
 pub const ALL: &[(&str, fn())] = &[
     (
         "a_student_without_a_hand_in_has_a_row_and_can_be_corrected",
@@ -77,7 +77,7 @@ fn absent() {
     assert_eq!(graded.cell("Bob Sample", "passed"), Some("yes"));
     assert!(graded.feedback["Bob Sample"].contains("Your grade: 85 of 100 points: passed"));
 
-    // Ada's hand-in is not in the next download, and her correction is told nevertheless.
+    // Ada still gets feedback on her correction when her submission is not in the download.
     class.correct("ada@example.org", 60.0, "the demonstration failed");
     class.remove("ada");
     class.hand_in("bob", Version::Right);
@@ -188,7 +188,7 @@ fn earlier_tests() {
         .hand_in("ada", Version::Right)
         .hand_in("bob", Version::Right);
     class.grade(&[LIST]);
-    // Ada's hand-in is not in the download any more when the tests have changed.
+    // Ada's submission is not in the download any more when the tests have changed.
     let tests = class.path("course/crates/quorum/hidden/majorities.rs");
     replace_in(&tests, "//! ", "//! Changed. ");
     class.remove("ada");

@@ -1,4 +1,4 @@
-//! The trials. Each grades a class of its own.
+//! The test harness, and the tests that use a simulated class.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -18,7 +18,7 @@ use crate::situations;
 
 /// Tells a process of this program to grade the class in that folder, and nothing else.
 const GRADE: &str = "SPLITBRAIN_TEST_CLASS";
-/// How often a run is killed before one may end. Set it higher to look for rare moments.
+/// Sets how many runs are killed before one may finish. Raise it to hit rare timings.
 const KILLS: &str = "SPLITBRAIN_TEST_KILLS";
 
 pub fn run() -> ! {
@@ -40,11 +40,11 @@ pub fn run() -> ! {
         ),
         trial(
             "everybody_on_moodle_gets_what_their_hand_in_is_worth",
-            || worth(&Class::on(Platform::Moodle, 1)),
+            || check_verdicts(&Class::on(Platform::Moodle, 1)),
         ),
         trial(
             "everybody_on_canvas_gets_what_their_hand_in_is_worth",
-            || worth(&Class::on(Platform::Canvas, 4)),
+            || check_verdicts(&Class::on(Platform::Canvas, 4)),
         ),
         trial("of_several_versions_the_chosen_one_is_graded", chosen),
         trial(
@@ -71,7 +71,7 @@ pub fn run() -> ! {
     libtest_mimic::run(&Arguments::from_args(), trials).exit()
 }
 
-fn worth(class: &Class) {
+fn check_verdicts(class: &Class) {
     let (run, standings) = class.grade("class.db");
     let mut wrong = Vec::new();
     for expected in &class.expected.exercises[0].hand_ins {
@@ -81,7 +81,7 @@ fn worth(class: &Class) {
         };
         let mut entries = standings[0].entries.iter();
         let entry = entries.find(|entry| is_meant(&entry.student.person));
-        let said = match (&expected.answer, entry) {
+        let mismatch = match (&expected.answer, entry) {
             (Answer::NothingHandedIn, None) => None,
             (Answer::Question { names }, None) => {
                 let mut questions = run.questions.iter();
@@ -95,14 +95,17 @@ fn worth(class: &Class) {
             (_, None) => Some("no verdict".to_owned()),
             (answer, Some(entry)) => answer.contradiction(&entry.standing.attempt.verdict),
         };
-        wrong.extend(said.map(|said| format!("{:?} {:?}: {said}", expected.places, expected.kind)));
+        wrong.extend(
+            mismatch
+                .map(|mismatch| format!("{:?} {:?}: {mismatch}", expected.places, expected.kind)),
+        );
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert!(run.faults.is_empty(), "{:?}", run.faults);
 }
 
 fn chosen() {
-    // The first class in which somebody handed in several versions.
+    // Find a class in which a student submitted several versions.
     let several = |class: &Class| {
         let hand_ins = &class.expected.exercises[0].hand_ins;
         let is_asked = |answer: &Answer| matches!(answer, Answer::Question { .. });
@@ -190,11 +193,13 @@ fn without_details() {
 
     let mut overview = reports.overview("Class", "", &[]).unwrap();
     let mut expected = classroom::overview("Class", &gradebook, &whole, "", &[]).unwrap();
-    (overview.made_at, expected.made_at) = (None, None);
+    overview.made_at = None;
+    expected.made_at = None;
     let page = written(&|to| reports.write_page(&overview, to));
     assert_eq!(page, classroom::page::render(&expected));
 
-    let (one_by_one, at_once) = (class.at("one-by-one.zip"), class.at("at-once.zip"));
+    let one_by_one = class.at("one-by-one.zip");
+    let at_once = class.at("at-once.zip");
     let no_lists: [&Path; 0] = [];
     reports
         .write_feedback(&run, &no_lists, &one_by_one)
@@ -212,7 +217,7 @@ fn twice() {
     assert_eq!((again.ran, again.verdicts), (0, first.verdicts));
     assert!(same[0].changes.is_empty());
 
-    // Other weights: other points, but nothing runs for them.
+    // New weights change the points without running any tests.
     let spec = class.at(&format!("course/spec/{EXERCISE}.json"));
     replace_in(&spec, "\"points\": 60", "\"points\": 30");
     replace_in(&spec, "\"points\": 40", "\"points\": 70");
@@ -226,7 +231,7 @@ fn twice() {
     assert_eq!(after[0].changes.len(), differ.count());
     assert!(!after[0].changes.is_empty());
 
-    // Another hidden test: everything runs again that can.
+    // Changing a hidden test invalidates all cached results.
     let tests = class.at(&format!("course/crates/{EXERCISE}/hidden/decisions.rs"));
     replace_in(&tests, "#[test]", "// Changed.\n#[test]");
     let (changed, _) = class.grade("class.db");
@@ -239,7 +244,7 @@ fn killed() {
     let kills: u64 = std::env::var(KILLS).map_or(4, |kills| kills.parse().expect("a number"));
     for kill in 0..kills {
         let mut process = start(&class);
-        // Later and later, so that runs end in every phase.
+        // Kill each run later than the last, to cover all phases.
         let moment = Duration::from_millis(40 + kill * 2_000 / kills);
         std::thread::sleep(moment);
         process.kill().expect("it is ours");
@@ -257,7 +262,7 @@ fn start(class: &Class) -> std::process::Child {
         .expect("this program starts")
 }
 
-/// Every row of a gradebook, but for when and how fast something was graded.
+/// Returns the rows of a gradebook, without the times and durations of grading.
 fn rows(path: &Path) -> Vec<String> {
     let connection = Connection::open(path).expect("it is a gradebook");
     let check: String = connection

@@ -1,5 +1,5 @@
-//! The page about a class as people use it. Needs Chromium:
-//! `cargo test -p classroom --test parts page:: -- --ignored`
+//! Tests the class page in a browser. With Chromium installed, run
+//! `cargo test -p classroom --test parts page:: -- --ignored`.
 #![cfg(unix)]
 
 mod class;
@@ -40,7 +40,7 @@ fn a_click_on_points_leads_to_the_report_and_nothing_is_asked_for() {
     );
     browser.click("document.querySelector('#points a[href=\"#s4e1\"]')");
     browser.wait_for(&format!("{report}?.checkVisibility()"));
-    // Where a reader sees it.
+    // The report must be scrolled into the upper half of the window.
     let top = "document.querySelector('#s4e1').getBoundingClientRect().top / innerHeight";
     browser.wait_for(&format!("{top} >= 0 && {top} < 0.5"));
     assert_eq!(browser.requests().len(), 1, "{:?}", browser.requests());
@@ -139,7 +139,10 @@ fn the_page_fits_on_a_phone_and_on_a_desk() {
             ("students", "#students"),
             ("report", "#s4"),
         ] {
-            browser.eval(&format!("document.querySelector('#s4 details').open = true, document.querySelector('{part}').scrollIntoView()"));
+            browser.eval(&format!(
+                "document.querySelector('#s4 details').open = true, \
+                 document.querySelector('{part}').scrollIntoView()"
+            ));
             browser.wait_for("document.querySelector('#s4 .verdict')");
             let picture = browser.picture();
             let picture = base64::engine::general_purpose::STANDARD
@@ -159,7 +162,10 @@ fn the_page_fits_on_a_phone_and_on_a_desk() {
 #[ignore = "needs Chromium and axe-core"]
 fn the_page_works_with_a_screen_reader() {
     let (mut browser, _folder) = opened(&class(24, 2));
-    browser.eval("document.querySelectorAll('#exercises details, #s4 details').forEach((it) => it.open = true)");
+    browser.eval(
+        "document.querySelectorAll('#exercises details, #s4 details').forEach((it) => \
+                  it.open = true)",
+    );
     browser.wait_for("document.querySelector('#s4 .verdict')");
     for width in [390, 1280] {
         browser.look_like(width, 900, "light");

@@ -62,10 +62,8 @@ fn a_disguised_copy_is_found_but_no_independent_solution_and_no_starter() {
     let course = Course::find(checkout()).unwrap();
     let exercise = course.exercise("vector-clock").unwrap();
     let folder = tempfile::tempdir().unwrap();
-    let (class, to) = (
-        folder.path().join("class"),
-        folder.path().join("similarity"),
-    );
+    let class = folder.path().join("class");
+    let to = folder.path().join("similarity");
 
     let original = exercise.reference().unwrap().texts();
     let disguise = |text: &String| {
@@ -105,7 +103,7 @@ fn a_disguised_copy_is_found_but_no_independent_solution_and_no_starter() {
         .map(|pair| {
             pair.0
                 .each_ref()
-                .map(|it| (it.owners.as_str(), it.share >= 90))
+                .map(|work| (work.owners.as_str(), work.share >= 90))
         })
         .collect();
     assert_eq!(pairs, [[("ada", true), ("eve", true)]], "{compared:?}");
@@ -148,7 +146,7 @@ fn formatted(text: &str, settings: &str) -> String {
 fn owners_of_pairs(compared: &similar::Compared) -> Vec<[&str; 2]> {
     let pairs = compared.exercises[0].pairs.iter();
     let mut pairs: Vec<_> = pairs
-        .map(|pair| pair.0.each_ref().map(|it| it.owners.as_str()))
+        .map(|pair| pair.0.each_ref().map(|work| work.owners.as_str()))
         .collect();
     pairs.sort_unstable();
     pairs
@@ -216,7 +214,8 @@ fn a_class_is_compared_with_earlier_terms_and_the_reference_but_these_not_with_e
 fn a_folder_with_other_files_is_not_replaced() {
     let course = Course::find(checkout()).unwrap();
     let folder = tempfile::tempdir().unwrap();
-    let (class, to) = (folder.path().join("class"), folder.path().join("mine"));
+    let class = folder.path().join("class");
+    let to = folder.path().join("mine");
     let files = Files::from([(
         "src/lib.rs".to_owned(),
         "pub struct VectorClock;".to_owned(),
@@ -224,8 +223,8 @@ fn a_folder_with_other_files_is_not_replaced() {
     hand_in(&class, "ada", &files);
     hand_in(&class, "bob", &files);
     hand_in(&to, "vector-clock", &files);
-    let fault = compare(&course, &class, &to).unwrap_err();
-    assert!(matches!(fault, SimilarError::Occupied(_)), "{fault}");
+    let error = compare(&course, &class, &to).unwrap_err();
+    assert!(matches!(error, SimilarError::Occupied(_)), "{error}");
     assert!(
         to.join("vector-clock/src/lib.rs").is_file(),
         "the instructor's file is still there"

@@ -1,4 +1,4 @@
-//! A simulated class, as an instructor and a platform would see it.
+//! Tests the files of a simulated class.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -72,7 +72,7 @@ fn the_same_seed_writes_the_same_class_byte_for_byte() {
 fn an_exercise_looks_the_same_whichever_others_are_asked_for() {
     let course = TwoExercises::new();
     let all = write(&course, &plan(5, Platform::Moodle, &[]), "all");
-    // Exercises go by their numbers too, and nobody gets one twice.
+    // An exercise can be named by its number, and duplicates are ignored.
     let one = write(
         &course,
         &plan(5, Platform::Moodle, &["EX01", "leases"]),
@@ -100,7 +100,7 @@ fn no_two_students_hand_in_the_same_sources_but_for_one_who_copied() {
             };
             let path = course.path("class").join(&exercise.folder).join(place);
             let opened = HandIn::open(&path).expect("it can be read");
-            // What has no sources, or several, is some student's own mishap.
+            // Skip the mishaps, which have no sources or several versions.
             if let Ok(found) = opened.submission(&exercise.exercise, &entries) {
                 owners
                     .entry(found.files)
@@ -110,7 +110,10 @@ fn no_two_students_hand_in_the_same_sources_but_for_one_who_copied() {
         }
         assert!(owners.len() > STUDENTS / 2, "{}", owners.len());
         let shared: Vec<_> = owners.values().filter(|owners| owners.len() > 1).collect();
-        let copied = exercise.hand_ins.iter().find(|it| it.copied_from.is_some());
+        let copied = exercise
+            .hand_ins
+            .iter()
+            .find(|hand_in| hand_in.copied_from.is_some());
         let copied = copied.expect("somebody copies");
         let pair: BTreeSet<&str> = [
             copied.student.as_str(),
@@ -122,8 +125,8 @@ fn no_two_students_hand_in_the_same_sources_but_for_one_who_copied() {
     }
 }
 
-/// Reads the download as class grading does, and compares who handed in, when, and whether there are
-/// sources in it.
+/// Reads the download as class grading does, and compares who submitted, when, and whether there
+/// are sources in it.
 fn check_who_is_who(
     course: &TwoExercises,
     class: &str,
@@ -143,8 +146,8 @@ fn check_who_is_who(
         let handed_in: BTreeSet<&str> = exercise
             .hand_ins
             .iter()
-            .filter(|it| it.kind != Kind::Nothing)
-            .map(|it| it.student.as_str())
+            .filter(|hand_in| hand_in.kind != Kind::Nothing)
+            .map(|hand_in| hand_in.student.as_str())
             .collect();
         assert_eq!(found.missing.len(), STUDENTS - handed_in.len());
         let mut seen = BTreeSet::new();
@@ -153,7 +156,7 @@ fn check_who_is_who(
             let number = person
                 .id(IdKind::StudentNumber)
                 .expect("the roster knows it");
-            let of = |it: &&simulation::ExpectedHandIn| it.student == number.text;
+            let of = |expected: &&simulation::ExpectedHandIn| expected.student == number.text;
             let expected = exercise.hand_ins.iter().find(of).expect("it is a student");
             assert_eq!(person.id(id).unwrap().text, expected.platform_id);
             assert_eq!(hand_in.late, Some(expected.late), "{}", person.name);
@@ -186,7 +189,7 @@ fn a_canvas_download_and_its_gradebook_tell_who_handed_in() {
     for exercise in &class.exercises {
         check_who_is_who(&course, "class", exercise, IdKind::CanvasUser);
         // Canvas packs files, never folders.
-        for place in exercise.hand_ins.iter().flat_map(|it| &it.places) {
+        for place in exercise.hand_ins.iter().flat_map(|hand_in| &hand_in.places) {
             assert!(
                 course
                     .path("class")
@@ -203,18 +206,18 @@ fn a_class_has_some_of_everything() {
     let course = TwoExercises::new();
     let class = write(&course, &plan(31, Platform::Moodle, &["quorum"]), "class");
     let hand_ins = &class.exercises[0].hand_ins;
-    let kinds: BTreeSet<Kind> = hand_ins.iter().map(|it| it.kind).collect();
+    let kinds: BTreeSet<Kind> = hand_ins.iter().map(|hand_in| hand_in.kind).collect();
     // The tiny course has no methods, so that none can be missing.
     assert_eq!(kinds.len(), 10, "{kinds:?}");
     assert!(
         hand_ins
             .iter()
-            .any(|it| matches!(it.answer, Answer::Question { .. }))
+            .any(|hand_in| matches!(hand_in.answer, Answer::Question { .. }))
     );
-    assert!(hand_ins.iter().any(|it| it.late));
+    assert!(hand_ins.iter().any(|hand_in| hand_in.late));
     let forms: BTreeSet<_> = hand_ins
         .iter()
-        .filter_map(|it| it.packing.as_ref())
+        .filter_map(|hand_in| hand_in.packing.as_ref())
         .collect();
     assert!(forms.len() > 12, "{forms:?}");
 }
@@ -224,16 +227,16 @@ fn a_folder_that_holds_something_is_left_alone() {
     let course = TwoExercises::new();
     let before = contents(&course.path("spec"));
     let plan = plan(1, Platform::Moodle, &[]);
-    let fault = simulation::write(&course.course(), &plan, &course.path("spec")).unwrap_err();
+    let error = simulation::write(&course.course(), &plan, &course.path("spec")).unwrap_err();
     assert!(
-        fault.is_usage() && fault.to_string().contains("is not empty"),
-        "{fault}"
+        error.is_usage() && error.to_string().contains("is not empty"),
+        "{error}"
     );
     assert_eq!(contents(&course.path("spec")), before);
 }
 
 #[test]
-fn a_wrong_order_is_told_before_anything_is_written() {
+fn an_invalid_plan_is_rejected_before_anything_is_written() {
     let course = TwoExercises::new();
     let to = course.path("class");
     let order = |students: usize, exercise: &str| Plan {
@@ -244,10 +247,10 @@ fn a_wrong_order_is_told_before_anything_is_written() {
         (order(0, "quorum"), "between 1 and"),
         (order(5, "quorun"), "did you mean `quorum`"),
     ] {
-        let fault = simulation::write(&course.course(), &order, &to).unwrap_err();
+        let error = simulation::write(&course.course(), &order, &to).unwrap_err();
         assert!(
-            fault.is_usage() && fault.to_string().contains(says),
-            "{fault}"
+            error.is_usage() && error.to_string().contains(says),
+            "{error}"
         );
         assert!(!to.exists());
     }

@@ -46,7 +46,7 @@ pub fn copy(from: &Path, to: &Path, change: &dyn Fn(String) -> String) {
     std::fs::create_dir_all(to).expect("a fresh folder can be written");
     for entry in std::fs::read_dir(from).expect("the course can be read") {
         let path = entry.expect("the course can be read").path();
-        // What a grade of the course itself left there.
+        // Skip the build output from grading the course itself.
         if !path.ends_with("target") {
             copy(
                 &path,

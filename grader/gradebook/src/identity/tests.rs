@@ -62,7 +62,7 @@ fn a_column_that_was_sorted_alone_is_a_question_for_each_student() {
             "{why}"
         );
     }
-    // Where the instructor says that the list is right, the names decide.
+    // If the roster is trusted, the names decide.
     let found = identify(&class(), &sorted, Contradiction::TrustTheList);
     assert_eq!(found, [same(1), same(2), same(3)]);
 }
@@ -83,7 +83,7 @@ fn a_new_address_or_name_is_the_same_student_and_another_name_a_question() {
 }
 
 #[test]
-fn two_rows_of_one_list_part_a_student_whom_an_earlier_list_had_made_of_them() {
+fn a_roster_splits_two_students_who_were_wrongly_merged() {
     let both = [
         (NUMBER, "1001"),
         (NUMBER, "1003"),
@@ -99,7 +99,7 @@ fn two_rows_of_one_list_part_a_student_whom_an_earlier_list_had_made_of_them() {
 }
 
 #[test]
-fn who_was_known_by_a_login_alone_is_the_student_whom_the_list_gives_it_to() {
+fn a_record_with_only_a_login_is_merged_into_its_owners() {
     let before = [
         known(1, "Ada Example", &[(EMAIL, "ada@x.org")]),
         known(2, "quick", &[(LOGIN, "quick")]),
@@ -110,7 +110,7 @@ fn who_was_known_by_a_login_alone_is_the_student_whom_the_list_gives_it_to() {
 }
 
 #[test]
-fn a_folder_or_a_number_of_one_assignment_is_no_sign_of_a_student_with_a_name() {
+fn a_folder_or_participant_number_does_not_identify_a_named_student() {
     let before = [known(
         1,
         "Ada Example",

@@ -1,4 +1,4 @@
-//! Why rules cannot be used.
+//! The error type for `class.toml`.
 
 use std::path::PathBuf;
 
@@ -12,10 +12,10 @@ pub enum RulesError {
     Unreadable {
         /// The file.
         path: PathBuf,
-        /// What the system said.
+        /// The underlying error.
         fault: std::io::Error,
     },
-    /// It is not TOML, or says what nobody understands.
+    /// The file is not valid TOML, or has an unknown setting or a value of the wrong type.
     #[error("{} is not a valid rules file:\n{}", path.display(), explain(fault))]
     NotUnderstood {
         /// The file.
@@ -23,7 +23,7 @@ pub enum RulesError {
         /// What is wrong, and where.
         fault: toml::de::Error,
     },
-    /// It says something that cannot hold.
+    /// A setting has an invalid value.
     #[error("{}: {fault}", path.display())]
     Impossible {
         /// The file.

@@ -1,4 +1,4 @@
-//! The file of the rules, as it is written.
+//! The structure of `class.toml`, as serde reads it.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use serde::{Deserialize, Deserializer};
 use super::COURSE_MAXIMUM;
 use crate::scheme::Scheme;
 
-/// The file, as it is written. What holds for every exercise stands at its head.
+/// The top level of the file, which includes the default [`Terms`].
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub(super) struct File {
@@ -35,15 +35,10 @@ pub(super) struct File {
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub(super) struct Terms {
-    /// The deadline.
     pub(super) due: Option<toml::value::Datetime>,
-    /// Which attempt counts.
     pub(super) attempt: Option<Counting>,
-    /// What full marks are worth on the platform.
     pub(super) maximum: Option<f64>,
-    /// What grades on the platform are multiples of.
     pub(super) step: Option<f64>,
-    /// What being late costs.
     pub(super) late: Option<Late>,
 }
 
@@ -51,27 +46,27 @@ pub(super) struct Terms {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Counting {
-    /// The one with the most points, after what being late costs.
+    /// The attempt with the most points after late penalties.
     #[default]
     Best,
     /// The last one.
     Last,
 }
 
-/// What being late costs.
+/// A policy for late submissions.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Late {
-    /// So late costs nothing, such as `10m`.
+    /// How late a submission may be without a penalty.
     #[serde(deserialize_with = "duration")]
     pub grace: SignedDuration,
-    /// Points of 100 for each day that has begun.
+    /// The penalty for each started day, in points out of 100.
     pub per_day: f64,
     /// Whether `per_day` and `at_most` are percentages of the points that the tests gave.
     pub of_earned: bool,
-    /// No more than this is taken off.
+    /// The largest penalty.
     pub at_most: Option<f64>,
-    /// After this time nothing is accepted, such as `7d`.
+    /// How long after the deadline submissions are still accepted.
     #[serde(deserialize_with = "some_duration")]
     pub closes_after: Option<SignedDuration>,
 }
@@ -82,16 +77,15 @@ pub struct Late {
 pub(super) struct Extension {
     /// Any id of the student.
     pub(super) student: String,
-    /// The exercise; every one, if it is left out.
+    /// `None` extends all exercises.
     pub(super) exercise: Option<String>,
-    /// The deadline in place of the common one.
     pub(super) due: toml::value::Datetime,
-    /// Why. Nothing reads it but people.
+    /// A note for the instructor's own records.
     #[serde(default, rename = "reason")]
     _reason: String,
 }
 
-/// A time span as people write it: `10m`, `36h`, `7d`. A day has 24 hours.
+/// Deserializes a time span such as `10m`, `36h` or `7d`.
 fn duration<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SignedDuration, D::Error> {
     let text = String::deserialize(deserializer)?;
     let wrong = || {
@@ -110,7 +104,7 @@ fn some_duration<'de, D: Deserializer<'de>>(
     duration(deserializer).map(Some)
 }
 
-/// Whether the figures can hold.
+/// Checks that the numbers are in range. `place` names the table in the error.
 pub(super) fn check(terms: &Terms, place: &str) -> Result<(), String> {
     let positive = |name: &str, value: Option<f64>| match value {
         Some(value) if !(value > 0.0 && value.is_finite()) => Err(format!(

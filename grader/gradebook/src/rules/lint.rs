@@ -82,14 +82,14 @@ impl Rules {
     }
 
     fn end_of_extension(&self, extension: &Extension) -> Option<Zoned> {
-        Some(end_of_minute(&self.moment(&extension.due).ok()?))
+        Some(end_of_minute(&self.resolve_time(&extension.due).ok()?))
     }
 
     fn earliest_deadline(&self) -> Option<Zoned> {
         self.exercises
             .values()
             .chain([&self.common])
-            .filter_map(|terms| self.moment(&terms.due?).ok())
+            .filter_map(|terms| self.resolve_time(&terms.due?).ok())
             .min()
     }
 }

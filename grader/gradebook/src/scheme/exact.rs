@@ -1,4 +1,5 @@
-//! Numbers without rounding errors. In floating point, a mark of exactly 80 can end up just below its letter.
+//! Numbers without rounding errors. In floating point, a mark of exactly 80 can end up just below
+//! its letter.
 
 use std::fmt;
 use std::iter::Sum;
@@ -21,7 +22,8 @@ const DECIMALS: usize = 4;
 pub struct Exact(BigRational);
 
 impl Exact {
-    /// Reads a number that is not negative, in any spelling that [`Number`] accepts, such as `17.5` or `17,5`.
+    /// Reads a number that is not negative, in any spelling that [`Number`] accepts, such as `17.5`
+    /// or `17,5`.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let number: Number = text.parse().ok()?;
@@ -62,7 +64,8 @@ impl Exact {
         Self(steps * &step.0)
     }
 
-    /// Rounds down to the two decimals of a table, so that the number is never shown as more than it is.
+    /// Rounds down to the two decimals of a table, so that the number is never shown as more than
+    /// it is.
     #[must_use]
     pub fn to_hundredths(&self) -> Self {
         self.rounded(&Self::hundredth(), Rounding::Down)

@@ -1,18 +1,18 @@
-//! From one student's scores to the mark. Pure arithmetic.
+//! Computes one student's final mark from their scores.
 
 use std::cmp::Reverse;
 
 use super::{Exact, Group, Rounding, Scheme, Weighting};
 
-/// What a student has in one item.
+/// A student's result in one exercise or column.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Score {
     /// A result, in per cent; it may be 0.
     Earned(Exact),
-    /// No work. It counts as 0, and may be dropped.
+    /// The student submitted nothing. This counts as 0, and may be dropped.
     Missing,
-    /// It does not count, and uses up no drop.
+    /// The item is ignored, and does not count towards `drop-lowest`.
     Excused,
     /// Not known yet, so the mark is not final.
     Open,
@@ -28,37 +28,38 @@ impl Score {
     }
 }
 
-/// A student's mark, and how it came about.
+/// A student's mark, with the intermediate results.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Mark {
-    /// In the order of [`Weighting::groups`].
+    /// The result of each group, in the order of [`Weighting::groups`].
     pub groups: Vec<GroupResult>,
-    /// On the scheme's scale, before rounding; none if no item counts. Open items are left out.
+    /// The unrounded mark without open items, or `None` if no item counts.
     pub exact: Option<Exact>,
-    /// The same after the one rounding.
+    /// The mark, rounded to the scheme's step.
     pub rounded: Option<Exact>,
     /// Whether there is a mark, and no item is open.
     pub is_final: bool,
     /// The letter of the rounded mark, once that is final.
     pub letter: Option<String>,
-    /// What bonus points would add above the maximum. It is not in `exact`.
+    /// The bonus points that were cut from `exact` because they exceed the maximum.
     pub surplus: Exact,
-    /// The final mark for a platform, which derives its letter from the number. If a group is below its `at-least`, this is
-    /// lowered to a mark that has the lowest letter.
+    /// The final mark for a platform, which derives its letter from the number. If a group is below
+    /// its `at-least`, this is lowered to a mark that has the lowest letter.
     pub for_platform: Option<Exact>,
 }
 
-/// What a student has in one group.
+/// A student's result in one group.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct GroupResult {
     /// The weighted average of the items that count; none if all are excused or open.
     pub percent: Option<Exact>,
-    /// The group's share of this student's mark, in per cent: groups without a result pass theirs on. A bonus
-    /// has its weight, or 0 if the mark without it is below `bonus-needs`.
+    /// The group's percentage of this student's mark. The weight of a group without a result is
+    /// spread over the others. For a bonus group, this is its weight, or 0 if the student misses
+    /// `bonus-needs`.
     pub share: Exact,
-    /// The places of the items that are dropped.
+    /// The indices of the dropped items.
     pub dropped: Vec<usize>,
     /// Whether `percent` is below the group's `at-least`.
     pub is_failed: bool,
@@ -66,14 +67,14 @@ pub struct GroupResult {
 
 /// An item with a result.
 struct Candidate<'a> {
-    place: usize,
+    index: usize,
     weight: &'a Exact,
     percent: Exact,
     is_missing: bool,
 }
 
 impl Weighting<'_> {
-    /// The mark of a student who has `score` in the item of each name.
+    /// Computes a student's mark. `score` returns their result for an item's name.
     pub fn mark(&self, score: impl Fn(&str) -> Score) -> Mark {
         let mut groups: Vec<GroupResult> = self
             .groups
@@ -86,7 +87,8 @@ impl Weighting<'_> {
         let surplus = uncapped.zip(exact.clone()).map(|(sum, exact)| sum - exact);
         let rounded = exact.as_ref().map(|exact| scheme.round(exact));
         let is_final = rounded.is_some() && !self.items().any(|item| score(&item.name).is_open());
-        let mut for_platform = rounded.clone().filter(|_| is_final);
+
+        let mut for_platform = if is_final { rounded.clone() } else { None };
         if groups.iter().any(|group| group.is_failed) {
             for_platform = for_platform.map(|mark| mark.min(scheme.highest_failing_mark()));
         }
@@ -101,7 +103,8 @@ impl Weighting<'_> {
         }
     }
 
-    /// Turns the weights in `results` into shares, and adds the groups up on the scheme's scale. A bonus alone is no mark.
+    /// Normalises the weights in `results` into shares, and returns the weighted sum on the
+    /// scheme's scale. Returns `None` if no regular group counts.
     fn sum_up(&self, results: &mut [GroupResult]) -> Option<Exact> {
         let hundred = Exact::hundred();
         let points = |result: &GroupResult| {
@@ -113,6 +116,7 @@ impl Weighting<'_> {
             .iter()
             .zip(results)
             .partition(|(group, _)| group.is_bonus);
+
         let weights: Exact = regular.iter().map(|(_, result)| result.share.clone()).sum();
         if weights.is_zero() {
             return None;
@@ -121,6 +125,7 @@ impl Weighting<'_> {
             result.share = &(&result.share / &weights) * &hundred;
         }
         let mut sum: Exact = regular.iter().map(|(_, result)| points(result)).sum();
+
         let has_bonus = self.scheme.round(&sum) >= self.scheme.bonus_needs;
         for (_, result) in bonuses {
             if !has_bonus {
@@ -138,19 +143,25 @@ impl Scheme {
     }
 
     pub(super) fn letter(&self, mark: &Exact) -> Option<String> {
-        let reached = self.letters.iter().filter(|(_, edge)| *edge <= mark);
-        let (letter, _) = reached.max_by_key(|(_, edge)| *edge)?;
+        let reached = self
+            .letters
+            .iter()
+            .filter(|(_, threshold)| *threshold <= mark);
+        let (letter, _) = reached.max_by_key(|(_, threshold)| *threshold)?;
         Some(letter.clone())
     }
 
-    /// One per cent of the maximum below the second letter, so that a platform which shows no decimals does not round it up
-    /// to that letter's mark.
+    /// Returns a mark that is 1% of the maximum below the second-lowest letter. The margin keeps a
+    /// platform that hides decimals from showing it as a pass.
     fn highest_failing_mark(&self) -> Exact {
-        let edges = self.letters.values().filter(|edge| !edge.is_zero());
-        let Some(edge) = edges.min() else {
+        let thresholds = self
+            .letters
+            .values()
+            .filter(|threshold| !threshold.is_zero());
+        let Some(threshold) = thresholds.min() else {
             return self.maximum.clone();
         };
-        let below = edge - &(&self.maximum / &Exact::hundred());
+        let below = threshold - &(&self.maximum / &Exact::hundred());
         below
             .rounded(&self.step, Rounding::Down)
             .max(Exact::default())
@@ -158,12 +169,12 @@ impl Scheme {
 }
 
 impl Group {
-    /// Its `share` is still the group's weight.
+    /// Computes the group's result. `share` holds the raw weight until the caller normalises it.
     fn result(&self, score: &impl Fn(&str) -> Score) -> GroupResult {
         let mut candidates = Vec::new();
         let mut open = 0;
         let mut is_final = true;
-        for (place, item) in self.items.iter().enumerate() {
+        for (index, item) in self.items.iter().enumerate() {
             let score = score(&item.name);
             let is_missing = score == Score::Missing;
             is_final &= !score.is_open();
@@ -177,12 +188,14 @@ impl Group {
                 }
             };
             candidates.push(Candidate {
-                place,
+                index,
                 weight: &item.weight,
                 percent,
                 is_missing,
             });
         }
+
+        // Drop the worst items, but always keep one.
         let kept = (candidates.len() + open).saturating_sub(self.dropped);
         let kept = kept.max(1).min(candidates.len());
         let mut percent = (kept > 0).then(|| move_best_to_front(&mut candidates, kept));
@@ -195,7 +208,7 @@ impl Group {
                 .as_ref()
                 .map(|_| self.weight.clone())
                 .unwrap_or_default(),
-            dropped: candidates[kept..].iter().map(|it| it.place).collect(),
+            dropped: candidates[kept..].iter().map(|item| item.index).collect(),
             is_failed: is_final
                 && percent
                     .as_ref()
@@ -206,24 +219,25 @@ impl Group {
     }
 }
 
-/// Puts the `count` candidates with the highest weighted average first, and returns that average. Of equals, one
-/// that was handed in is kept, and then the earlier one.
+/// Moves the `count` candidates with the highest weighted average to the front, and returns that
+/// average. Ties favour submitted work, and then the earlier item.
 ///
-/// With unequal weights these need not be the highest percentages: a heavy 60 can hurt more than a light 50. So this is
-/// Dinkelbach's method: take the items that lift the last average most, until it no longer rises.
+/// With unequal weights these need not be the highest percentages: a heavy 60 can hurt more than a
+/// light 50. So this is Dinkelbach's method: take the items that lift the last average most, until
+/// it no longer rises.
 fn move_best_to_front(candidates: &mut [Candidate<'_>], count: usize) -> Exact {
     let mut average = Exact::default();
     loop {
-        candidates.sort_by_cached_key(|it| {
+        candidates.sort_by_cached_key(|item| {
             (
-                Reverse(&(&it.percent - &average) * it.weight),
-                it.is_missing,
-                it.place,
+                Reverse(&(&item.percent - &average) * item.weight),
+                item.is_missing,
+                item.index,
             )
         });
         let kept = candidates[..count].iter();
-        let points: Exact = kept.clone().map(|it| &it.percent * it.weight).sum();
-        let next = points / kept.map(|it| it.weight.clone()).sum();
+        let points: Exact = kept.clone().map(|item| &item.percent * item.weight).sum();
+        let next = points / kept.map(|item| item.weight.clone()).sum();
         if next == average {
             return average;
         }

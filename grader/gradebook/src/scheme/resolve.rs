@@ -1,4 +1,4 @@
-//! Checks a scheme, and puts the exercises of its plans into its groups.
+//! Validates a scheme, and expands the course plans in its groups into exercises.
 
 use std::collections::BTreeSet;
 
@@ -6,13 +6,13 @@ use grader::course::Course;
 
 use super::{Exact, Excuse, Scheme, WrittenGroup};
 
-/// A scheme that can hold, with all items of its groups.
+/// A validated scheme whose groups list all of their items.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Weighting<'a> {
     /// The scheme as it is written.
     pub scheme: &'a Scheme,
-    /// In the order of the file.
+    /// The groups, in the order of the file.
     pub groups: Vec<Group>,
 }
 
@@ -20,17 +20,18 @@ pub struct Weighting<'a> {
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Group {
-    /// What tables and excuses call it.
+    /// The name that tables and excuses use.
     pub name: String,
     /// Its share of the mark, relative to those of the other groups.
     pub weight: Exact,
-    /// In the order of the plan, then of the file.
+    /// The plan's exercises, followed by the items that the file lists.
     pub items: Vec<Item>,
-    /// How many items do not count.
+    /// How many of a student's worst items are dropped.
     pub dropped: usize,
     /// The percentage below which the student gets the lowest letter.
     pub at_least: Option<Exact>,
-    /// Whether it comes on top of the other groups. Its `weight` is then the most that it adds, in per cent of the maximum.
+    /// Whether it comes on top of the other groups. Its `weight` is then the most that it adds, in
+    /// per cent of the maximum.
     pub is_bonus: bool,
 }
 
@@ -40,7 +41,7 @@ pub struct Group {
 pub struct Item {
     /// The exercise's package, or the column's name.
     pub name: String,
-    /// Relative to the other items of its group.
+    /// The weight relative to the other items of the group.
     pub weight: Exact,
 }
 
@@ -63,13 +64,18 @@ impl<'a> Curriculum<'a> {
                 let counts = plans.map(|plan| {
                     let weeks = plan.weeks.iter();
                     weeks
-                        .filter(|week| week.exercises.iter().any(|it| it == exercise))
+                        .filter(|week| week.exercises.iter().any(|name| name == exercise))
                         .count()
                 });
                 counts.max().unwrap_or_default().max(1)
             };
             let exercises = outline.exercises_of(name).into_iter().flatten();
-            (name, exercises.map(|it| (it, weeks(it))).collect())
+            (
+                name,
+                exercises
+                    .map(|exercise| (exercise, weeks(exercise)))
+                    .collect(),
+            )
         };
         Self {
             exercises: course.written(),
@@ -79,11 +85,11 @@ impl<'a> Curriculum<'a> {
 }
 
 impl Scheme {
-    /// The groups with their items in `course`.
+    /// Validates the scheme against `course`, and expands its plans.
     ///
     /// # Errors
     ///
-    /// What cannot hold, and what to write instead.
+    /// A message that names the invalid setting and says how to fix it.
     pub fn resolve(&self, course: &Course) -> Result<Weighting<'_>, String> {
         self.resolve_in(&Curriculum::of(course))
     }
@@ -104,37 +110,44 @@ impl Scheme {
     }
 
     fn check_scale(&self) -> Result<(), String> {
-        let (maximum, step) = (&self.maximum, &self.step);
+        let maximum = &self.maximum;
+        let step = &self.step;
         if step.is_zero() || !step.is_multiple_of(&Exact::hundredth()) {
             return Err(format!(
-                "`step` in [final] is {step}, but platforms keep two decimals; write 0.01 or a multiple of it"
+                "`step` in [final] is {step}, but platforms keep two decimals; write 0.01 or a \
+                 multiple of it"
             ));
         }
         if maximum.is_zero() || !maximum.is_multiple_of(step) {
             return Err(format!(
-                "`maximum` in [final] is {maximum}, but must be more than 0 and a multiple of the step, {step}"
+                "`maximum` in [final] is {maximum}, but must be more than 0 and a multiple of \
+                 the step, {step}"
             ));
         }
         if self.bonus_needs > *maximum {
             return Err(format!(
-                "`bonus-needs` in [final] is {}, but the highest mark is {maximum}; write a mark, not a percentage",
+                "`bonus-needs` in [final] is {}, but the highest mark is {maximum}; write a \
+                 mark, not a percentage",
                 self.bonus_needs
             ));
         }
-        let mut edges = BTreeSet::new();
-        for (letter, edge) in &self.letters {
-            if edge > maximum {
+
+        let mut thresholds = BTreeSet::new();
+        for (letter, threshold) in &self.letters {
+            if threshold > maximum {
                 return Err(format!(
-                    "the letter `{letter}` begins at {edge}, but the highest mark is {maximum}; write its lowest mark, not a percentage"
+                    "the letter `{letter}` begins at {threshold}, but the highest mark is \
+                     {maximum}; write its lowest mark, not a percentage"
                 ));
             }
-            if !edges.insert(edge) {
+            if !thresholds.insert(threshold) {
                 return Err(format!(
-                    "`{letter}` and another letter both begin at {edge}; give each its own lowest mark"
+                    "`{letter}` and another letter both begin at {threshold}; give each its own \
+                     lowest mark"
                 ));
             }
         }
-        match edges.first() {
+        match thresholds.first() {
             Some(lowest) if !lowest.is_zero() => Err(format!(
                 "marks below {lowest} have no letter; add one that begins at 0, such as `F = 0`"
             )),
@@ -157,31 +170,37 @@ impl Scheme {
             );
         }
         let weights = regular.filter_map(|group| group.weight.clone());
-        let (count, sum) = (weights.clone().count(), weights.sum::<Exact>());
+        let count = weights.clone().count();
+        let sum = weights.sum::<Exact>();
         match count {
             0 => Ok(()),
             _ if count < regular_count => Err(
-                "only some groups have a `weight`; give every group a weight, or remove all weights to weight the groups equally"
+                "only some groups have a `weight`; give every group a weight, or remove all \
+                 weights to weight the groups equally"
                     .to_owned(),
             ),
             _ if sum != Exact::hundred() => Err(format!(
-                "the weights of the groups add up to {sum}, but they are percentages and must add up to 100; \
-                 mark an extra-credit group with `bonus = true`"
+                "the weights of the groups add up to {sum}, but they are percentages and must \
+                 add up to 100; mark an extra-credit group with `bonus = true`"
             )),
             _ => Ok(()),
         }
     }
 
     fn group(&self, written: &WrittenGroup, curriculum: &Curriculum<'_>) -> Result<Group, String> {
-        let only_item = written.items.first().filter(|_| written.items.len() == 1);
+        let only_item = match written.items.as_slice() {
+            [item] => Some(item),
+            _ => None,
+        };
         let name = written
             .name
             .as_ref()
             .or(written.plan.as_ref())
             .or(only_item);
         let name = name.ok_or("a group has no name; add one, such as `name = \"labs\"`")?;
-        let fault = |text: String| format!("the group `{name}` {text}");
-        let items = self.items(written, curriculum).map_err(fault)?;
+        let to_error = |text: String| format!("the group `{name}` {text}");
+        let items = self.items(written, curriculum).map_err(to_error)?;
+
         let count = items.len();
         let dropped = match (written.best, written.drop_lowest) {
             _ if count == 0 => Err("is empty; give it `items` or a `plan`".to_owned()),
@@ -190,48 +209,53 @@ impl Scheme {
                 "has `best = {best}`, but that must be from 1 to the number of its items, {count}"
             )),
             (_, Some(dropped)) if dropped >= count => Err(format!(
-                "has `drop-lowest = {dropped}`, but that must be less than the number of its items, {count}"
+                "has `drop-lowest = {dropped}`, but that must be less than the number of its \
+                 items, {count}"
             )),
             (Some(best), _) => Ok(count - best),
             (_, dropped) => Ok(dropped.unwrap_or_default()),
         };
+
         if written.bonus && written.weight.as_ref().is_none_or(Exact::is_zero) {
-            return Err(fault(
-                "is a bonus without a `weight`; set `weight` to the percentage that it can add to the mark"
+            return Err(to_error(
+                "is a bonus without a `weight`; set `weight` to the percentage that it can add \
+                 to the mark"
                     .to_owned(),
             ));
         }
         match &written.at_least {
             Some(_) if written.bonus => {
-                return Err(fault(
+                return Err(to_error(
                     "is a bonus, which cannot be required; remove `at-least`".to_owned(),
                 ));
             }
             Some(_) if self.letters.is_empty() => {
-                return Err(fault(
-                    "has `at-least`, which gives students below it the lowest letter, but no letters are \
-                     defined; add `letters` to [final]"
+                return Err(to_error(
+                    "has `at-least`, which gives students below it the lowest letter, but no \
+                     letters are defined; add `letters` to [final]"
                         .to_owned(),
                 ));
             }
             Some(least) if *least > Exact::hundred() => {
-                return Err(fault(format!(
+                return Err(to_error(format!(
                     "has `at-least = {least}`; write a percentage of at most 100"
                 )));
             }
             _ => {}
         }
+
         Ok(Group {
             name: name.clone(),
             weight: written.weight.clone().unwrap_or_else(|| 1.into()),
             items,
-            dropped: dropped.map_err(fault)?,
+            dropped: dropped.map_err(to_error)?,
             at_least: written.at_least.clone(),
             is_bonus: written.bonus,
         })
     }
 
-    /// A fault continues a sentence that begins with the group.
+    /// Lists a group's items with their weights. The caller prefixes an error with the group's
+    /// name.
     fn items(
         &self,
         written: &WrittenGroup,
@@ -250,6 +274,7 @@ impl Scheme {
             check_known(name, known, "an exercise or a table [final.columns.NAME]")?;
             items.push((name, 1));
         }
+
         for (name, weight) in &written.weights {
             check_known(
                 name,
@@ -262,6 +287,7 @@ impl Scheme {
                 ));
             }
         }
+
         let item = |(name, weeks): (&str, usize)| Item {
             name: name.to_owned(),
             weight: written
@@ -304,8 +330,9 @@ impl Weighting<'_> {
                 ));
             }
         }
+
         for (name, column) in &self.scheme.columns {
-            let fault = match name.as_str() {
+            let error = match name.as_str() {
                 name if curriculum.exercises.contains(&name) => {
                     "has the name of an exercise; rename it"
                 }
@@ -317,8 +344,9 @@ impl Weighting<'_> {
                 }
                 _ => continue,
             };
-            return Err(format!("the column `{name}` {fault}"));
+            return Err(format!("the column `{name}` {error}"));
         }
+
         for group in self
             .groups
             .iter()
@@ -331,10 +359,11 @@ impl Weighting<'_> {
                 ));
             }
         }
+
         for excuse in &self.scheme.excused {
             for name in &excuse.from {
                 check_known(name, names.iter().copied(), "a group or an item of one")
-                    .map_err(|fault| format!("the excuse for `{}` {fault}", excuse.student))?;
+                    .map_err(|error| format!("the excuse for `{}` {error}", excuse.student))?;
             }
         }
         Ok(())

@@ -4,9 +4,10 @@ use super::resolve::Curriculum;
 use super::{Exact, Mark, Score, Weighting};
 use crate::Rules;
 
-/// Resolves `text` in a course with the exercises `a` to `e`, whose plan has `a` for one week and `b` for two.
+/// Resolves `text` in a course with the exercises `a` to `e`, whose plan has `a` for one week and
+/// `b` for two.
 fn resolved<T>(text: &str, read: impl FnOnce(&Weighting<'_>) -> T) -> Result<T, String> {
-    let rules = Rules::parse(text, Path::new("class.toml")).map_err(|fault| fault.to_string())?;
+    let rules = Rules::parse(text, Path::new("class.toml")).map_err(|error| error.to_string())?;
     let curriculum = Curriculum {
         exercises: vec!["a", "b", "c", "d", "e"],
         plans: vec![("short", vec![("a", 1), ("b", 2)])],
@@ -14,8 +15,8 @@ fn resolved<T>(text: &str, read: impl FnOnce(&Weighting<'_>) -> T) -> Result<T, 
     Ok(read(&rules.scheme().unwrap().resolve_in(&curriculum)?))
 }
 
-/// `scores` are those in `a`, `b` and so on: a percentage, `-` for missing, `x` for excused, `?` for open, or
-/// `~` and a provisional percentage.
+/// `scores` are those in `a`, `b` and so on: a percentage, `-` for missing, `x` for excused, `?`
+/// for open, or `~` and a provisional percentage.
 fn mark(text: &str, scores: &str) -> Mark {
     let scores: Vec<&str> = scores.split(' ').collect();
     let score = |name: &str| match scores[usize::from(name.as_bytes()[0] - b'a')] {
@@ -94,7 +95,8 @@ fn no_other_choice_of_dropped_items_gives_a_better_mark() {
     const WEIGHTS: [usize; 4] = [1, 7, 2, 4];
     for kept in 1..=4 {
         let group = format!(
-            "name = 'labs', items = ['a', 'b', 'c', 'd'], weights = {{ b = 7, c = 2, d = 4 }}, best = {kept}"
+            "name = 'labs', items = ['a', 'b', 'c', 'd'], weights = {{ b = 7, c = 2, d = 4 }}, \
+             best = {kept}"
         );
         for case in 0..256 {
             let scores = [0, 2, 4, 6].map(|shift| [0, 50, 60, 100][case >> shift & 3]);
@@ -215,7 +217,7 @@ fn a_bonus_comes_on_top_and_never_lowers_a_mark() {
 }
 
 #[test]
-fn a_scheme_that_cannot_hold_is_refused_with_the_cause() {
+fn an_invalid_scheme_is_refused_with_the_cause() {
     let one = "items = ['a']";
     let exam = "columns.exam.maximum = 60";
     let cases: &[(&str, &[&str], &str)] = &[
@@ -288,8 +290,8 @@ fn a_scheme_that_cannot_hold_is_refused_with_the_cause() {
         ),
     ];
     for (settings, groups, expected) in cases {
-        let fault = resolved(&scheme(settings, groups), |_| ()).unwrap_err();
-        assert!(fault.contains(expected), "expected `{expected}`: {fault}");
+        let error = resolved(&scheme(settings, groups), |_| ()).unwrap_err();
+        assert!(error.contains(expected), "expected `{expected}`: {error}");
     }
 }
 
@@ -302,7 +304,7 @@ fn the_example_in_the_manual_holds_for_the_course_and_each_plan_has_weights() {
         assert_eq!(weighting.ineffective_settings(), []);
         let heavy = weighting.items().filter(|item| item.weight != 1.into());
         heavy
-            .map(|it| format!("{} {}", it.name, it.weight))
+            .map(|item| format!("{} {}", item.name, item.weight))
             .collect()
     };
     let plan = |name: &str| weights(&scheme("", &[&format!("plan = '{name}'")]));

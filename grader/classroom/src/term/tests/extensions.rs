@@ -1,7 +1,9 @@
-//! No mark is final while an extension, or a fact that an earlier format did not store, could change it.
+//! No mark is final while an extension, or a fact that an earlier format did not store, could
+//! change it.
 //!
-//! The tests edit the stored term of format 4. Its exercise was due on 5 October 2020. Ada submitted three days late, Bo
-//! within his extension, and Cy on time with 60 points. Di and Ed submitted nothing, and Di had an extension until the 12th.
+//! The tests edit the stored term of format 4. Its exercise was due on 5 October 2020. Ada
+//! submitted three days late, Bo within his extension, and Cy on time with 60 points. Di and Ed
+//! submitted nothing, and Di had an extension until the 12th.
 
 use gradebook::{Contradiction, Delivery};
 use jiff::Timestamp;
@@ -16,8 +18,8 @@ const GRADEBOOK: &str = include_str!("format-4/gradebook.sql");
 const WORKSHEET: &str = include_str!("format-4/worksheet.csv");
 const RULES: &str = "time-zone = 'UTC'\nlate-days = 1\nlate.per-day = 10\ndue = 2020-10-05\n\
                      final.groups = [{ items = ['quorum'] }]\n";
-const GRADED_IN_DECEMBER: &str = "DELETE FROM correction; UPDATE result SET graded_at = '2020-12-01T00:00:00Z'; \
-                                  UPDATE download SET saved_at = '2020-12-01T00:00:00Z';";
+const GRADED_IN_DECEMBER: &str = "DELETE FROM correction; UPDATE result SET graded_at = \
+     '2020-12-01T00:00:00Z'; UPDATE download SET saved_at = '2020-12-01T00:00:00Z';";
 const FORMAT_3: &str = "DROP TABLE download; DROP TABLE enrolment; PRAGMA user_version = 3;";
 const FORMAT_2: &str =
     "DROP TABLE upload; DROP TABLE overlay; DROP TABLE ungraded; PRAGMA user_version = 2;";
@@ -26,7 +28,8 @@ const NEXT_FILE: &str = "\n---\n";
 const LIST: &str =
     "email\nada@example.org\nbo@example.org\ncy@example.org\ndi@example.org\ned@example.org\n";
 
-/// Checks the five marks, in which `?` stands for an open mark, after the SQL `edits` and with more `rules`.
+/// Checks the five marks, in which `?` stands for an open mark, after the SQL `edits` and with more
+/// `rules`.
 #[track_caller]
 fn check(edits: &[&str], rules: &str, roster: Option<&str>, expected: &str, says: &str) {
     let folder = tempfile::tempdir().unwrap();
@@ -37,11 +40,15 @@ fn check(edits: &[&str], rules: &str, roster: Option<&str>, expected: &str, says
     let rules = write("class.toml", &format!("{RULES}{rules}"));
     let rosters = roster.into_iter().flat_map(|text| text.split(NEXT_FILE));
     let rosters = rosters.enumerate();
-    let rosters = Vec::from_iter(rosters.map(|(index, text)| write(&format!("{index}.csv"), text)));
+    let rosters: Vec<_> = rosters
+        .map(|(index, text)| write(&format!("{index}.csv"), text))
+        .collect();
     let sql = format!("{GRADEBOOK}{GRADED_IN_DECEMBER}{}", edits.concat());
     let (table, summary) = stored_term(&sql, &rules, &rosters);
     let marks = cells(&table, "mark").into_iter();
-    let marks = Vec::from_iter(marks.map(|it| if it.is_empty() { "?".into() } else { it }));
+    let marks: Vec<_> = marks
+        .map(|mark| if mark.is_empty() { "?".into() } else { mark })
+        .collect();
     assert_eq!(marks.join(" "), expected, "{summary}");
     assert!(summary.contains(says), "expected `{says}` in:\n{summary}");
 }
@@ -123,10 +130,11 @@ fn an_extension_that_only_the_roster_shows_keeps_the_mark_open() {
 
 #[test]
 fn a_recorded_extension_covers_earlier_attempts_and_the_whole_team() {
-    let late_grant = "INSERT INTO enrolment SELECT id, 'quorum', NULL, '2020-10-09T00:00:00Z' FROM student WHERE name = 'Ada';";
+    let late_grant = "INSERT INTO enrolment SELECT id, 'quorum', NULL, '2020-10-09T00:00:00Z' \
+                      FROM student WHERE name = 'Ada';";
     check(&[late_grant], "", None, "100 100 60 0 0", "5 of 5");
-    let team = "REPLACE INTO enrolment SELECT id, 'quorum', 'Owls', iif(name = 'Di', '2099-01-10T00:00:00Z', NULL) \
-                FROM student WHERE name IN ('Di', 'Ed');";
+    let team = "REPLACE INTO enrolment SELECT id, 'quorum', 'Owls', iif(name = 'Di', \
+                '2099-01-10T00:00:00Z', NULL) FROM student WHERE name IN ('Di', 'Ed');";
     let says = "Ed (ed@example.org), quorum: until 2099";
     check(&[team], "", None, "80 100 60 ? ?", says);
 }
@@ -152,7 +160,8 @@ fn the_latest_extension_in_several_worksheets_counts() {
     }
 }
 
-/// Grades Bo's submission again with this `roster`, and returns the group and the extension that `name` has afterwards.
+/// Grades Bo's submission again with this `roster`, and returns the group and the extension that
+/// `name` has afterwards.
 fn after_grading_again(
     edit: &str,
     roster: &str,
@@ -164,7 +173,7 @@ fn after_grading_again(
     let students = gradebook.students().unwrap();
     let key = students
         .iter()
-        .find(|it| it.person.name == name)
+        .find(|student| student.person.name == name)
         .unwrap()
         .key;
     let path = folder.path().join("roster.csv");
@@ -186,8 +195,8 @@ fn after_grading_again(
     let enrolment = gradebook.enrolments("quorum").unwrap().remove(&key);
     let mut attempts = gradebook.attempts_of("quorum", key).unwrap();
     crate::deadlines::share_extension(&mut attempts, enrolment.as_ref());
-    let extension = attempts.first().and_then(|it| it.extended_until);
-    (enrolment.and_then(|it| it.group), extension)
+    let extension = attempts.first().and_then(|attempt| attempt.extended_until);
+    (enrolment.and_then(|enrolment| enrolment.group), extension)
 }
 
 #[test]

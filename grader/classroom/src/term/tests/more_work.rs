@@ -15,7 +15,8 @@ use rand::{RngExt, SeedableRng};
 use super::cells;
 use crate::term::Term;
 
-/// One submission: the exercise's place in the course, the points from the tests, and the days that it is late.
+/// One submission: the exercise's place in the course, the points from the tests, and the days that
+/// it is late.
 type Submission = (usize, u32, i64);
 
 /// A class whose exercises are due a month apart, in the order of the course.
@@ -39,7 +40,8 @@ impl Class {
         }
     }
 
-    /// Returns the table of marks and the summary. In `rules`, `'0'` stands for the name of the first exercise, and so on.
+    /// Returns the table of marks and the summary. In `rules`, `'0'` stands for the name of the
+    /// first exercise, and so on.
     fn marks(&self, rules: &str, students: &[Vec<Submission>]) -> (String, String) {
         let names = &self.course.written()[..self.len];
         let start: Timestamp = "2015-01-01T12:00:00Z".parse().unwrap();
@@ -141,7 +143,8 @@ fn late_days_move_only_where_a_submission_would_lower_the_mark() {
         (best, &[(50, 2)], "90", "0 (left out, because"),
         (heavy, &[(40, 2)], "67.5", "0 (left out, because"),
         (heavy, &[(80, 0), (100, 2)], "87.5", "80 (attempt 1 counts"),
-        // Here the first submission is worth more than its late days, so they are spent in the order of the deadlines.
+        // Here the first submission is worth more than its late days, so they are spent in the
+        // order of the deadlines.
         (heavy, &[(100, 2)], "77.5", "70 (after a late penalty of 20"),
     ] {
         let first = first.iter().map(|&(points, days)| (0, points, days));
@@ -162,7 +165,8 @@ fn a_correction_does_not_refund_late_days() {
     let best = "{ name = 'labs', items = ['0', '1'], best = 1 }";
     for (groups, corrected, expected, says) in [
         (both, 90.0, "85", "90 (corrected)"),
-        // Without the first submission, the student would get 100 and 50, so these marks must not be lower.
+        // Without the first submission, the student would get 100 and 50, so these marks must not
+        // be lower.
         (best, 90.0, "100", "0 (corrected to 90, but its late days"),
         (both, 0.0, "50", "0 (corrected)"),
     ] {
@@ -199,9 +203,9 @@ fn an_explanation_names_no_penalty_that_took_nothing() {
     let explanations = cells(&table, "explanation");
     let ends = explanations
         .iter()
-        .map(|it| it.rsplit_once(": ").unwrap().1);
+        .map(|text| text.rsplit_once(": ").unwrap().1);
     assert_eq!(
-        Vec::from_iter(ends),
+        ends.collect::<Vec<_>>(),
         [
             "0 (the submission could not be tested).",
             "0 (after a late penalty of 4)."
@@ -209,33 +213,39 @@ fn an_explanation_names_no_penalty_that_took_nothing() {
     );
 }
 
-/// There are about 30 million ways to spread these late days, so this test does not finish unless the search is pruned.
+/// There are about 30 million ways to spread these late days, so this test does not finish unless
+/// the search is pruned.
 #[test]
 fn a_student_who_is_late_with_every_exercise_gets_the_best_mark() {
-    let items = Vec::from_iter((0..30).map(|place| format!("'{place}'"))).join(", ");
+    let items = (0..30)
+        .map(|place| format!("'{place}'"))
+        .collect::<Vec<_>>()
+        .join(", ");
     let rules = format!(
-        "late-days = 10\nlate.per-day = 50\nfinal.groups = [{{ name = 'labs', items = [{items}], drop-lowest = 2 }}]"
+        "late-days = 10\nlate.per-day = 50\nfinal.groups = [{{ name = 'labs', items = [{items}], \
+         drop-lowest = 2 }}]"
     );
     let student = (0..30).flat_map(|place| [(place, 90 - place as u32, 0), (place, 100, 1)]);
     let (table, _) = Class::new(30).marks(&rules, &[student.collect()]);
-    // The two worst exercises are dropped, the next ten get the late days, and the others count with 90 down to 73 points.
+    // The two worst exercises are dropped, the next ten get the late days, and the others count
+    // with 90 down to 73 points.
     assert_eq!(cells(&table, "mark"), ["88.1"]);
 }
 
 /// Returns random rules for six exercises, of which the last may be in no group.
 fn random_rules(random: &mut Xoshiro256PlusPlus, attempt: &str) -> String {
-    let mut places = Vec::from_iter(0..6);
+    let mut places: Vec<_> = (0..6).collect();
     places.sort_by_cached_key(|_| random.random::<u32>());
     let [a, b, c, d, e, f] = places[..] else {
         unreachable!("there are six places");
     };
     let mut pick = |options: &[&'static str]| options[random.random_range(0..options.len())];
     format!(
-        "attempt = '{attempt}'\nlate-days = {}\nlate = {{ per-day = {}{}{} }}\n\
-         final.letters = {{ A = 80, B = 50, F = 0 }}\nfinal.bonus-needs = {}\nfinal.groups = [\n\
-         {{ name = 'labs', weight = 60, items = ['{a}', '{b}', '{c}'], weights = {{ '{a}' = {} }}{}{} }},\n\
-         {{ name = 'more', weight = 40, items = ['{d}'{}]{} }},\n\
-         {{ name = 'extra', bonus = true, weight = {}, items = ['{e}'] }}]",
+        "attempt = '{attempt}'\nlate-days = {}\nlate = {{ per-day = {}{}{} }}\nfinal.letters = \
+         {{ A = 80, B = 50, F = 0 }}\nfinal.bonus-needs = {}\nfinal.groups = [\n{{ name = \
+         'labs', weight = 60, items = ['{a}', '{b}', '{c}'], weights = {{ '{a}' = {} }}{}{} }},\n\
+         {{ name = 'more', weight = 40, items = ['{d}'{}]{} }},\n{{ name = 'extra', bonus = \
+         true, weight = {}, items = ['{e}'] }}]",
         pick(&["1", "2", "3", "5"]),
         pick(&["5", "10", "40"]),
         pick(&["", ", of-earned = true"]),
@@ -256,15 +266,17 @@ fn more_or_better_work_never_lowers_a_mark() {
     for seed in 0..60 {
         println!("seed {seed}");
         let random = &mut Xoshiro256PlusPlus::seed_from_u64(seed);
-        // If the last attempt counts, a second attempt may lower the points, so these students submit each exercise once.
+        // If the last attempt counts, a second attempt may lower the points, so these students
+        // submit each exercise once.
         let attempt = if seed % 4 == 0 { "last" } else { "best" };
         let rules = random_rules(random, attempt);
-        // Each student has the work of the one before, and one submission that is new, better or earlier.
+        // Each student has the work of the one before, and one submission that is new, better or
+        // earlier.
         let mut students: Vec<Vec<Submission>> = vec![Vec::new()];
         while students.len() < 24 {
             let mut work = students[students.len() - 1].clone();
             let place = random.random_range(0..6);
-            match work.iter_mut().find(|it| it.0 == place) {
+            match work.iter_mut().find(|submission| submission.0 == place) {
                 Some((_, points, days)) if attempt == "last" || random.random_bool(0.4) => {
                     *points = (*points + random.random_range(0..40)).min(100);
                     *days = (*days - i64::from(random.random_bool(0.2))).max(0);
@@ -277,16 +289,17 @@ fn more_or_better_work_never_lowers_a_mark() {
             }
             students.push(work);
         }
-        students.push(Vec::from_iter((0..6).map(|place| (place, 100, 0))));
+        students.push((0..6).map(|place| (place, 100, 0)).collect::<Vec<_>>());
         let (table, _) = class.marks(&rules, &students);
         let numbers = |name| {
             cells(&table, name)
                 .into_iter()
-                .map(|it| it.parse().unwrap())
+                .map(|cell| cell.parse().unwrap())
         };
         let marks: Vec<(f64, f64)> = numbers("platform mark").zip(numbers("mark")).collect();
         for (index, pair) in marks.windows(2).enumerate() {
-            // The plain mark may fall only if that lifts the student over a hurdle, which raises the platform's mark.
+            // The plain mark may fall only if that lifts the student over a hurdle, which raises
+            // the platform's mark.
             assert!(
                 pair[0] <= pair[1],
                 "{:?} gets {:?}, but {:?} gets only {:?}, under:\n{rules}",

@@ -1,4 +1,4 @@
-//! A class as a gradebook would give it: the same at every call, with everything that can happen.
+//! A deterministic class for the page's tests, with a wide range of outcomes.
 
 use classroom::page::{
     Correction, Criterion, Exercise, HandIn, Overview, REPORT_HEADING, Scale, Student, Test,
@@ -7,7 +7,7 @@ use grader::report::html::fragment;
 use grader::score::{Outcome, Place, Points, Row, Status, TestResult, Times, Verdict};
 use grader::spec::Credit;
 
-/// Somebody who tries to write into the page.
+/// A name that attempts HTML injection.
 pub const HOSTILE: &str = "<script>alert(1)</script>";
 
 const FIRST: [&str; 10] = [
@@ -128,7 +128,7 @@ fn hand_in(at: usize, student: &Student, verdict: &Verdict) -> HandIn {
     }
 }
 
-/// A number below 100 that looks drawn.
+/// Returns a pseudo-random number below 100.
 fn draw(student: usize, number: usize, more: usize) -> usize {
     let mixed = (student * 2_654_435_761 + number * 40_503 + more * 69_069 + 12_345) % 1_000_003;
     mixed * 31 % 100
@@ -143,7 +143,7 @@ fn verdict(student: usize, number: usize) -> Verdict {
         6 => Outcome::ContractBroken,
         _ => Outcome::Graded,
     };
-    // How much of it somebody can do.
+    // Roughly the percentage of tests that this student passes.
     let skill = 45 + draw(student, 0, 7) * 6 / 10;
     let criteria: Vec<Row> = (0..CRITERIA.len())
         .map(|at| {
@@ -216,7 +216,7 @@ fn row(at: usize, outcome: Outcome, passes: impl Fn(usize) -> bool) -> Row {
         .collect();
     let passed = tests
         .iter()
-        .filter(|it| it.status == Status::Passed)
+        .filter(|test| test.status == Status::Passed)
         .count();
     Row {
         name: name.into(),

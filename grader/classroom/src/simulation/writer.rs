@@ -1,4 +1,4 @@
-//! Where the files of a download go: into a folder and, if asked for, into a zip too.
+//! Writes a download's files to a folder, and optionally to a zip.
 
 use std::fs::File;
 use std::io::{BufWriter, Write};
@@ -9,16 +9,16 @@ use zip::{CompressionMethod, ZipWriter};
 
 use super::archive;
 use super::error::SimulationError;
-use super::hand_in::Stored;
+use super::hand_in::RawFiles;
 
 /// A download that is being written.
-pub(super) struct Shelf {
+pub(super) struct DownloadWriter {
     pub(super) folder: PathBuf,
     zip: Option<(PathBuf, ZipWriter<BufWriter<File>>)>,
 }
 
-impl Shelf {
-    /// The folder `name` in `to`, and the zip of that name if `zip` asks for it.
+impl DownloadWriter {
+    /// Creates the folder `name` in `to`, and a zip of the same name if `zip` is set.
     pub(super) fn open(to: &Path, name: &str, zip: bool) -> Result<Self, SimulationError> {
         let folder = to.join(name);
         std::fs::create_dir(&folder).map_err(|error| SimulationError::write(&folder, &error))?;
@@ -33,13 +33,13 @@ impl Shelf {
         })
     }
 
-    /// Adds files that were handed in at `time`.
-    pub(super) fn put(&mut self, files: &Stored, time: DateTime) -> Result<(), SimulationError> {
+    /// Adds files that were submitted at `time`.
+    pub(super) fn put(&mut self, files: &RawFiles, time: DateTime) -> Result<(), SimulationError> {
         for (name, bytes) in files {
             let path = self.folder.join(name);
-            let fault = |error| SimulationError::write(&path, &error);
-            std::fs::create_dir_all(path.parent().unwrap_or(&self.folder)).map_err(fault)?;
-            std::fs::write(&path, bytes).map_err(fault)?;
+            let to_error = |error| SimulationError::write(&path, &error);
+            std::fs::create_dir_all(path.parent().unwrap_or(&self.folder)).map_err(to_error)?;
+            std::fs::write(&path, bytes).map_err(to_error)?;
             if let Some((path, writer)) = &mut self.zip {
                 archive::add(writer, name, bytes, time, CompressionMethod::Stored)
                     .map_err(|error| SimulationError::write(path, &error))?;
@@ -48,7 +48,7 @@ impl Shelf {
         Ok(())
     }
 
-    /// Completes the zip, and says where it is.
+    /// Finishes the zip, if there is one, and returns its path.
     pub(super) fn close(self) -> Result<Option<PathBuf>, SimulationError> {
         let Some((path, writer)) = self.zip else {
             return Ok(None);

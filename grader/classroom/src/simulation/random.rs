@@ -1,14 +1,14 @@
-//! Random choices that depend on a seed and on what they are about, and on nothing else.
+//! Named, reproducible streams of random choices.
 
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use sha2::{Digest, Sha256};
 
 /// A stream of random choices.
-pub(super) struct Chance(Xoshiro256PlusPlus);
+pub(super) struct Random(Xoshiro256PlusPlus);
 
-impl Chance {
-    /// The stream of `seed` for what the words of `about` name.
+impl Random {
+    /// Creates the stream that `seed` and the words in `about` identify.
     pub(super) fn new(seed: u64, about: &[&str]) -> Self {
         let mut hasher = Sha256::new();
         hasher.update(seed.to_le_bytes());
@@ -20,23 +20,22 @@ impl Chance {
         Self(Xoshiro256PlusPlus::from_seed(hasher.finalize().into()))
     }
 
-    /// A number below `end`.
+    /// Draws a number in `0..end`.
     pub(super) fn below(&mut self, end: usize) -> usize {
-        // Of a fixed width, so that every machine draws the same.
+        // Draw a `u64`, so that the result does not depend on the pointer width.
         usize::try_from(self.0.random_range(0..end as u64)).expect("it is below a usize")
     }
 
-    /// Whether something happens that happens in `percent` of all cases.
+    /// Returns `true` with a probability of `percent` per cent.
     pub(super) fn happens(&mut self, percent: usize) -> bool {
         self.below(100) < percent
     }
 
-    /// One of `choices`, which are not empty.
+    /// Picks one of `choices`, which must not be empty.
     pub(super) fn one_of<'a, T>(&mut self, choices: &'a [T]) -> &'a T {
         &choices[self.below(choices.len())]
     }
 
-    /// Puts `items` into a random order.
     pub(super) fn shuffle<T>(&mut self, items: &mut [T]) {
         for last in (1..items.len()).rev() {
             items.swap(last, self.below(last + 1));
@@ -46,11 +45,11 @@ impl Chance {
 
 #[cfg(test)]
 mod tests {
-    use super::Chance;
+    use super::Random;
 
     fn draws(seed: u64, about: &[&str]) -> Vec<usize> {
-        let mut chance = Chance::new(seed, about);
-        (0..8).map(|_| chance.below(1000)).collect()
+        let mut random = Random::new(seed, about);
+        (0..8).map(|_| random.below(1000)).collect()
     }
 
     #[test]
@@ -62,7 +61,7 @@ mod tests {
 
     #[test]
     fn the_draws_of_a_seed_never_change() {
-        // Whoever notes down a seed wants the same class next year.
+        // A seed must produce the same class in every release.
         assert_eq!(draws(7, &["a"]), [733, 374, 20, 89, 60, 342, 48, 931]);
     }
 }

@@ -1,0 +1,31 @@
+//! Items that Splitbrain no longer uses, kept for programs written against earlier releases.
+
+use std::path::Path;
+
+use gradebook::Rules;
+use platforms::grades::{self, Filled, Grade};
+
+use super::{GradesError, GradesFile};
+use crate::standings::Standings;
+
+/// Fills the grades into a platform's worksheet or gradebook, using the file's maximum unless the
+/// rules set one. Unlike [`Upload`](crate::Upload), this may overwrite grades that were entered on
+/// the platform.
+///
+/// # Errors
+///
+/// [`GradesError`], which says what to do.
+pub fn fill_grades(
+    file: &Path,
+    column: Option<&str>,
+    standings: &[Standings],
+    rules: &Rules,
+) -> Result<Filled, GradesError> {
+    let form = GradesFile::read(file, column, standings, rules)?;
+    let grades = form.grades().map(|(_, grade)| grade);
+    let grades: Vec<Grade> = grades.filter(|grade| grade.points.is_some()).collect();
+    let filled = grades::fill(form.table.clone(), form.column.as_ref(), &grades);
+    let mut filled = filled.map_err(|error| form.wrap_error(error))?;
+    filled.notes.extend(form.note_on_maximum());
+    Ok(filled)
+}
