@@ -13,6 +13,7 @@ use verdict::submission::needs_archives;
 use crate::args::{GradeArgs, ResultsArgs};
 use crate::edited_reference;
 use crate::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
+use crate::file_roles::FileRoles;
 use crate::host::{Feature, Host};
 use crate::output;
 use crate::sandboxing;
@@ -22,6 +23,13 @@ pub fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     if arguments.whole_class.class.is_some() || arguments.whole_class.final_marks.is_some() {
         return host.grade_class(arguments);
     }
+
+    let mut files = FileRoles::default();
+    files.reads("--submission", &arguments.submission);
+    files.reads("--tests", &arguments.tests);
+    files.writes("--output", arguments.output.as_ref());
+    files.check()?;
+
     match &arguments.tests {
         #[cfg(feature = "authoring")]
         Some(tests) => crate::grade_tests::run(arguments, tests, host),

@@ -19,7 +19,7 @@ use gradebook::{Gradebook, Rules};
 use grader::course::Exercise;
 use grader::grade::Options;
 
-use crate::outputs::{Outputs, Results};
+use crate::outputs::{Outputs, Results, refuse_overwriting};
 use crate::upload;
 
 /// The exit code of a program that Ctrl-C has ended, as shells have it.
@@ -58,7 +58,16 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         .as_deref()
         .ok_or_else(|| Failure::usage("name the class with `--class DIR|ZIP`"))?;
     let rules = rules(whole.rules.as_deref(), class)?;
-    // Before anybody works for files that have nowhere to go.
+    let book = whole.gradebook.clone();
+    let book = book.unwrap_or_else(|| beside(class, "gradebook.db"));
+
+    // Check the output files first, so that a bad path fails before the slow work starts.
+    refuse_overwriting(
+        whole,
+        &book,
+        &rules_path(whole.rules.as_deref(), class),
+        &rules,
+    )?;
     let outputs = Outputs::open(whole)?;
     let maximum = maximum_of_grades(whole)?;
     let session = Session::new(host)?.with_diagnosis(!arguments.no_diagnosis);
@@ -74,8 +83,6 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let intake = intake.map_err(failure)?;
     let parts = whole.results_of.iter().map(|path| open_part(path));
     let parts: Vec<Gradebook> = parts.collect::<Result<_, _>>()?;
-    let book = whole.gradebook.clone();
-    let book = book.unwrap_or_else(|| beside(class, "gradebook.db"));
     let mut gradebook = Gradebook::open(&book).map_err(Failure::usage)?;
     let overlays = Overlays::choose(session.course(), exercises, named, &gradebook, &parts);
     let mut overlays = overlays.map_err(overlay_failure)?;
@@ -224,14 +231,15 @@ fn exit_code(run: &Run) -> u8 {
 
 /// The rules in the file that is named, else those beside the class.
 pub fn rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
-    let path = match named {
-        Some(path) => path.to_owned(),
-        None => beside(class, "class.toml"),
-    };
+    let path = rules_path(named, class);
     if named.is_none() && !path.is_file() {
         return Ok(Rules::default());
     }
     Rules::read(&path).map_err(Failure::usage)
+}
+
+fn rules_path(named: Option<&Path>, class: &Path) -> PathBuf {
+    named.map_or_else(|| beside(class, "class.toml"), Path::to_owned)
 }
 
 pub fn failure(error: ClassError) -> Failure {

@@ -1,6 +1,6 @@
 //! `splitbrain grade --final`: the marks at the end of the term.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use classroom::Overlays;
 use classroom::term::{Term, TermError};
@@ -14,7 +14,7 @@ use grader::output_file::Outlet;
 use platforms::grades::Filled;
 
 use crate::class::{self, beside, overlay_failure};
-use crate::outputs::{flavour, graded, tell};
+use crate::outputs::{flavour, graded, refuse_overwriting, tell};
 use crate::{correct, upload};
 
 /// Writes the marks to the table `to`, and into the file of `--grades`.
@@ -32,18 +32,7 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
         true => Rules::read(&rules_path).map_err(Failure::usage)?,
         false => Rules::default(),
     };
-    let columns = rules
-        .scheme()
-        .into_iter()
-        .flat_map(|it| it.columns.values());
-    let columns =
-        columns.filter_map(|it| Some(rules_path.with_file_name("").join(it.file.as_ref()?)));
-    let named = arguments
-        .roster
-        .iter()
-        .chain(&arguments.grades)
-        .chain([&book, &rules_path]);
-    refuse_input(to, named.cloned().chain(columns))?;
+    refuse_overwriting(arguments, &book, &rules_path, &rules)?;
     let table = Outlet::open(to).map_err(Failure::usage)?;
 
     let session = Session::new(host)?;
@@ -120,19 +109,6 @@ fn fill(
         .keep_upload_records(Term::RECORDS, &records)
         .map_err(Failure::setup)?;
     Ok(filled)
-}
-
-/// `--final exam.csv` is an easy mistake, and would replace the exam's results.
-fn refuse_input(to: &Path, mut inputs: impl Iterator<Item = PathBuf>) -> Result<(), Failure> {
-    match to.canonicalize() {
-        Ok(same) if inputs.any(|input| input.canonicalize().is_ok_and(|it| it == same)) => {
-            Err(Failure::usage(format!(
-                "--final would replace {}, from which the marks are computed; name a new file, such as marks.csv",
-                to.display()
-            )))
-        }
-        _ => Ok(()),
-    }
 }
 
 fn failure(error: TermError) -> Failure {

@@ -8,6 +8,7 @@ use classroom::tables::GradesError;
 use classroom::{Reports, Run, Standings, Upload, tables};
 use commands::args::{ClassArgs, Decimal};
 use commands::exit::Failure;
+use commands::file_roles::FileRoles;
 use gradebook::{Gradebook, Rules};
 use grader::output_file::Outlet;
 use platforms::grades::{Flavour, Note};
@@ -123,6 +124,42 @@ impl<'a> Outputs<'a> {
         }
         Ok(said)
     }
+}
+
+/// Fails if an output would replace another output, an input, or the `gradebook`.
+pub fn refuse_overwriting(
+    arguments: &ClassArgs,
+    gradebook: &Path,
+    rules_path: &Path,
+    rules: &Rules,
+) -> Result<(), Failure> {
+    let mut files = FileRoles::default();
+    files.reads("--class", &arguments.class);
+    files.reads("--roster", &arguments.roster);
+    files.reads("--grades", &arguments.grades);
+    files.reads("--results-of", &arguments.results_of);
+    files.reads(
+        "--similar",
+        arguments.similar.as_ref().map(|it| it.join("pairs.json")),
+    );
+    files.reads("--gradebook", [gradebook]);
+    files.reads("--rules", [rules_path]);
+    if let Some(scheme) = rules.scheme() {
+        let folder = rules_path.with_file_name("");
+        let columns = scheme.columns.values().filter_map(|it| it.file.as_ref());
+        files.reads(
+            "a column of the final marks",
+            columns.map(|file| folder.join(file)),
+        );
+    }
+
+    files.writes("--grades", arguments.grades.as_deref().map(graded));
+    files.writes("--final", arguments.final_marks.as_ref());
+    files.writes("--html", arguments.html.as_ref());
+    files.writes("--csv", arguments.csv.as_ref());
+    files.writes("--junit", arguments.junit.as_ref());
+    files.writes("--feedback", arguments.feedback.as_ref());
+    files.check()
 }
 
 /// Whom the table is for, by `--excel`.

@@ -56,6 +56,42 @@ fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
 }
 
 #[test]
+fn no_output_may_replace_an_input_or_another_output() {
+    let school = School::new();
+    school.write("hw/ada/notes.txt", "");
+    let class = "grade quorum --class hw";
+    check(&school.run(Allowed, class), 0, "");
+    school.write("class.toml", SCHEME);
+    for (command, flags, expected) in [
+        (
+            "grade",
+            "--final a-graded.csv --grades a.csv",
+            "would both write",
+        ),
+        (
+            "grade",
+            "--submission a.rs --output a.rs",
+            "would replace a.rs",
+        ),
+        (class, "--csv out --html ./out", "would both write"),
+        (
+            class,
+            "--junit out.zip --feedback out.zip",
+            "would both write",
+        ),
+        (class, "--csv a.csv --roster a.csv", "would replace a.csv"),
+        (class, "--csv exam.csv", "would replace exam.csv"),
+        (class, "--html gradebook.db", "would replace gradebook.db"),
+    ] {
+        check(
+            &school.run(Allowed, &format!("{command} {flags}")),
+            2,
+            expected,
+        );
+    }
+}
+
+#[test]
 fn a_file_above_its_limit_is_refused_by_name() {
     let school = School::new();
     school.write("hw/ada/notes.txt", "");
