@@ -29,6 +29,11 @@ runs:
           target/*/deps/*.d
           target/*/deps/lib*
           target/grader/deps
+          target/oldest/*/.fingerprint
+          target/oldest/*/build
+          target/oldest/*/deps/*.d
+          target/oldest/*/deps/lib*
+          target/oldest/grader/deps
     # Ubuntu restricts user namespaces, which the sandbox's profile `full` needs.
     - shell: bash
       run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

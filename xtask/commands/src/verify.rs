@@ -1,6 +1,10 @@
 //! `cargo xtask verify`.
 
+use std::path::Path;
+
 use authoring::verify;
+use serde_json::{Value, json};
+use verdict::output_file::Outlet;
 
 use crate::args::VerifyArgs;
 use crate::exit::Failure;
@@ -25,5 +29,18 @@ pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
     if let Some(note) = verify::deprecation_note(session.course(), &report) {
         eprintln!("note: {note}");
     }
+    if let Some(path) = &arguments.counts {
+        write_counts(&report, path)?;
+    }
     Ok(report.exit_code())
+}
+
+fn write_counts(report: &verify::Report, path: &Path) -> Result<(), Failure> {
+    let counts: Value = report
+        .exercises
+        .iter()
+        .map(|it| (&it.exercise, json!({ "killed": it.counts.killed })))
+        .collect();
+    let file = Outlet::open(path).map_err(Failure::usage)?;
+    file.write(&counts.to_string()).map_err(Failure::setup)
 }
