@@ -86,7 +86,11 @@ impl Pool {
         for (narration, scripts) in variations.stories {
             let fit = mutants.get(&narration.name);
             let fit = fit.ok_or_else(|| {
-                format!("{} lacks the story `{}`", patches::MUTANTS, narration.name)
+                format!(
+                    "{} lacks the story `{}`",
+                    mutant::STORIES_FILE,
+                    narration.name
+                )
             })?;
             let with_correct = |wrong: Trace| {
                 (

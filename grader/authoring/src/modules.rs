@@ -10,11 +10,11 @@
 //!
 //! Calls of methods name no module, and so are not seen.
 
-mod arrows;
-mod circle;
+mod cycle;
+mod edges;
 mod map;
 
-pub use circle::Circle;
+pub use cycle::Circle;
 
 use map::Map;
 use rules::source::SourceTree;
@@ -24,17 +24,17 @@ use rules::source::SourceTree;
 #[must_use]
 pub fn circles(tree: &SourceTree, root: &str) -> Vec<Circle> {
     let map = Map::of(tree, root);
-    circle::find(&arrows::of(&map))
+    cycle::find(&edges::of(&map))
 }
 
 /// For each of the modules right below the crate's root those that it depends on, itself left out.
 #[must_use]
 pub fn dependencies(tree: &SourceTree, root: &str) -> Vec<(String, String)> {
     let map = Map::of(tree, root);
-    let arrows = arrows::of(&map);
-    let at_the_root = arrows.iter().filter(|arrow| arrow.parent.is_empty());
+    let edges = edges::of(&map);
+    let at_the_root = edges.iter().filter(|edge| edge.parent.is_empty());
     at_the_root
-        .map(|arrow| (arrow.from.clone(), arrow.to.clone()))
+        .map(|edge| (edge.from.clone(), edge.to.clone()))
         .collect()
 }
 

@@ -11,6 +11,7 @@
 
 mod bodies;
 mod changes;
+mod compat;
 mod convert;
 mod error;
 mod fit;
@@ -18,9 +19,8 @@ mod fold;
 mod folder;
 mod generated;
 mod header;
-mod items;
-mod letter;
 mod misfit;
+mod name;
 mod outline;
 mod outlined;
 mod patch;
@@ -28,6 +28,7 @@ mod read;
 mod reanchor;
 mod record;
 mod rewrite;
+mod stories;
 mod survivor;
 mod walk;
 
@@ -36,16 +37,19 @@ pub use convert::{ConvertError, Converted, convert};
 pub use error::MutantError;
 pub use fit::{fit, fit_all, splice};
 pub use fold::fold;
+pub(crate) use fold::number_at_line;
 pub use folder::load_folder;
 pub(crate) use generated::{Candidate, Generation, PROBE, RuleSet, generate_by};
 pub use generated::{GeneratedMutant, generate};
 pub use header::{Cost, DiesBy};
-pub(crate) use letter::is_name;
 pub use misfit::Misfit;
+pub(crate) use name::is_name;
 pub use read::Mutant;
 pub use reanchor::reanchor;
 pub use record::{RecordError, record};
 pub use rewrite::with_fields;
+pub(crate) use stories::{STORIES_FILE, story_mutants};
+pub(crate) use survivor::{SURVIVORS_FILE, Survivor, SurvivorKind};
 
 #[doc(hidden)]
 pub use ConvertError as ConvertFault;
@@ -53,4 +57,3 @@ pub use ConvertError as ConvertFault;
 pub use MutantError as MutantFault;
 #[doc(hidden)]
 pub use RecordError as RecordFault;
-pub(crate) use survivor::{SURVIVORS_FILE, Survivor, SurvivorKind};

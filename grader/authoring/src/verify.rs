@@ -7,64 +7,55 @@
 
 use std::time::Instant;
 
-mod agreement;
 mod at_home;
 mod chapters;
+mod compat;
 mod costs;
+mod course_files;
 mod deprecation;
 mod essential;
-mod first_build;
 mod generated;
+mod lost_points;
 mod matrix;
 mod messages;
 mod mutants;
 mod opening;
-mod options;
 mod outcome;
 mod outline;
 mod proposal;
 mod reference;
 mod render;
 mod repeat;
-mod report;
 mod rows;
 mod second_run;
 mod starter_scores_zero;
+mod starter_warnings;
 mod static_checks;
 mod stories;
 mod stub_values;
-mod student_result;
-mod student_tests;
 mod tasks;
-mod test_order;
-mod timed_tests;
-mod under_test;
 mod uses;
 mod variants;
-mod words;
 
+pub use crate::report::{Breach, Counts, ExerciseReport, Law, Report};
+pub use crate::under_test::Options;
 pub use at_home::{AtHome, at_home};
 pub use deprecation::deprecation_note;
 pub use generated::{Generated, try_generated, try_generated_keeping_survivors, write_record};
 pub use matrix::{matrix, matrix_for_headers, matrix_of};
 pub use messages::{Messages, messages};
-pub use options::Options;
 pub use proposal::write_proposals;
 pub use render::{render, render_matrix};
-pub use report::{Breach, Counts, ExerciseReport, Law, Report};
 pub use rows::{Matrix, MatrixRow};
-pub use student_result::{GradedTest, GradedTests, Section};
-pub use student_tests::{GradingError, TestsError, TestsGrader, grade_tests};
 
+use crate::under_test::ExerciseUnderTest;
 use opening::{chosen, open};
-use under_test::ExerciseUnderTest;
+use outcome::Observations;
 use verdict::course::{Course, CourseError};
 use verdict::parallel;
 
 #[doc(hidden)]
-pub use GradingError as GradingFault;
-#[doc(hidden)]
-pub use TestsError as TestsFault;
+pub use compat::*;
 
 /// Runs the static checks of each exercise and opens it, in the order of the names: on as many
 /// threads as there are jobs, since matching mutants keeps a processor busy.
@@ -95,20 +86,25 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
         exercises.extend(exercise.map(|exercise| (reports.len(), exercise)));
         reports.push(report);
     }
-    let mut seen_at_home = vec![Vec::new(); reports.len()];
-    for (index, mut outcome) in tasks::run(&exercises, options.grading.jobs) {
-        seen_at_home[index].append(&mut outcome.seen_at_home);
-        outcome.add_to(&mut reports[index]);
+
+    // Build and run the reference, the starter, the mutants and the variants in parallel.
+    let mut observations = vec![Observations::default(); reports.len()];
+    for (index, outcome) in tasks::run(&exercises, options.grading.jobs) {
+        outcome.add_to(&mut reports[index], &mut observations[index]);
     }
+
+    // The remaining checks look at all results of an exercise together.
     for (index, exercise) in &exercises {
-        mutants::no_idle_test(exercise, &mut reports[*index]);
-        let seen = &mut seen_at_home[*index];
-        let deciding = essential::deciding(exercise);
-        stories::add_rejected(exercise, deciding, seen, &mut reports[*index]);
-        essential::check(exercise, seen, &mut reports[*index]);
-        costs::check(exercise, &mut reports[*index]);
-        generated::record::check(exercise, &mut reports[*index]);
+        let report = &mut reports[*index];
+        let observed = &mut observations[*index];
+        mutants::no_idle_test(exercise, &observed.vacuous_tests, report);
+        let required = essential::must_be_caught(exercise);
+        stories::add_rejected(exercise, required, &mut observed.caught_publicly, report);
+        essential::check(exercise, observed, report);
+        costs::check(exercise, report);
+        generated::record::check(exercise, report);
     }
+
     for report in &mut reports {
         // Tasks end in any order.
         report.breaches.sort();
@@ -116,7 +112,7 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
     }
     Ok(Report {
         exercises: reports,
-        course: agreement::of_course(course),
+        course: course_files::check(course),
         elapsed: began.elapsed(),
     })
 }

@@ -2,13 +2,21 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
+
+use super::stored_text::names_a_seed;
 use verdict::score::TestResult;
 
 /// The [`symptom`] of each failed test, by the test's name.
-pub(super) type Symptoms = BTreeMap<String, String>;
+pub(super) type Symptoms = BTreeMap<String, Symptom>;
 
-/// Begins the symptom of a test that simulates a cluster.
-const SIMULATED: &str = "in a simulation: ";
+/// How a test failed, reduced to what two solutions with the same mistake have in common.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Symptom {
+    description: String,
+    /// Whether the test simulates a cluster.
+    is_simulated: bool,
+}
 
 /// The tests on which a submission and a mutant are compared.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -20,27 +28,30 @@ pub(super) enum Scope {
 }
 
 impl Scope {
-    pub(super) fn covers(self, symptom: &str) -> bool {
-        self == Self::AllTests || !symptom.starts_with(SIMULATED)
+    pub(super) fn covers(self, symptom: &Symptom) -> bool {
+        self == Self::AllTests || !symptom.is_simulated
     }
 }
 
 /// How a test failed: its message, which has the calls and the compared values. Of a simulation only the broken rule counts,
 /// because its steps depend on choices that the handout leaves open.
-pub(super) fn symptom(test: &TestResult) -> Option<String> {
+pub(super) fn symptom(test: &TestResult) -> Option<Symptom> {
     let record = test.failure()?;
     if test.picture.is_none() {
         // A simulation that stalls has no picture, but it names its seed.
         let message = test.message.clone()?;
-        if message.contains("brings this run back") {
-            return Some(format!("{SIMULATED}{message}"));
-        }
-        return Some(message);
+        return Some(Symptom {
+            is_simulated: names_a_seed(&message),
+            description: message,
+        });
     }
     let what = record.what.lines().next().unwrap_or_default();
     let values = [record.found, record.expected, record.rule];
     let calls = record.calls.len();
-    Some(format!("{SIMULATED}{calls} {what} {values:?}"))
+    Some(Symptom {
+        description: format!("{calls} {what} {values:?}"),
+        is_simulated: true,
+    })
 }
 
 /// Whether `whole` has each of the symptoms in `part`.
@@ -71,7 +82,7 @@ pub(super) fn choose<M: Copy>(submission: &Symptoms, alike: &[(M, Symptoms)]) ->
 
 #[cfg(test)]
 mod tests {
-    use super::Scope;
+    use super::{Scope, Symptom};
     use verdict::score::{Status, TestResult};
 
     /// Each letter is a failed test.
@@ -79,7 +90,7 @@ mod tests {
         let symptoms = |tests: &str| {
             tests
                 .chars()
-                .map(|test| (test.to_string(), String::new()))
+                .map(|test| (test.to_string(), Symptom::default()))
                 .collect()
         };
         let alike: Vec<_> = mutants.iter().map(|it| (*it, symptoms(it))).collect();

@@ -5,7 +5,7 @@ use std::collections::btree_map::Entry;
 use std::error::Error;
 use std::time::{Duration, Instant};
 
-use super::matching::{Scope, Symptoms, includes, symptom};
+use super::matching::{Scope, Symptom, Symptoms, includes, symptom};
 use crate::mutant::{self, DiesBy, Fit, Mutant};
 use rules::source::SourceTree;
 use verdict::cache::Cache;
@@ -114,7 +114,7 @@ impl MutantRuns {
         let cache = Cache::new(&self.kit.work_folder, "symptoms");
         let file = format!("{}.{}", self.kit.exercise.name, mutant.name);
         let fingerprint = digest_of(&mutant::splice(&self.reference, fit)) + &self.fingerprint;
-        let mut known: BTreeMap<String, Option<String>> =
+        let mut known: BTreeMap<String, Option<Symptom>> =
             cache.get(&file, &fingerprint).unwrap_or_default();
         let mut symptoms = Symptoms::new();
         for test in tests {

@@ -2,7 +2,8 @@
 
 use std::path::Path;
 
-use crate::mutant::Mutant;
+use super::stored_text;
+use crate::mutant::{Mutant, story_mutants};
 use verdict::score::{Finding, Verdict};
 
 /// `folder` is the exercise's.
@@ -23,25 +24,16 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
         remedy += &format!(" and the lesson, crates/{exercise}/LESSON.md");
     }
     remedy.push('.');
-    let stories = rules::text::read(&folder.join("mutants/stories.txt")).unwrap_or_default();
-    let mut stories = stories.lines().filter_map(|line| line.split_once(':'));
-    let story = stories.find(|(_, name)| name.trim() == mutant.name);
-    if let Some((story, _)) = story {
-        let (before, story) = (Finding::BEFORE_STORY, story.trim());
-        remedy += &format!("{before}cargo xtask why {exercise} {story}`");
+    let stories = story_mutants(folder);
+    if let Some((story, _)) = stories.iter().find(|(_, name)| *name == mutant.name) {
+        remedy += &stored_text::story_advice(exercise, story);
     }
+
     let explanation = format!(
         "What is wrong: {}\nWhy people write it: {}",
         mutant.wrong, mutant.reason
     );
     Finding::of_known_mistake(&mutant.title, &explanation, &remedy)
-}
-
-/// The command that tells the story of a diagnosed mistake. In a stored verdict it may name a section of the handout.
-#[must_use]
-pub fn story_command(finding: &Finding) -> Option<&str> {
-    let (_, command) = finding.remedy.as_ref()?.split_once(Finding::BEFORE_STORY)?;
-    command.strip_suffix('`')
 }
 
 /// The story of this very mistake, drawn as text, if the exercise in `folder` has one.
@@ -50,7 +42,7 @@ pub fn story_command(finding: &Finding) -> Option<&str> {
 pub fn story_figure(finding: &Finding, folder: &Path) -> Option<String> {
     use spacetime::story::{FOLDER, RECORDED, Recording};
 
-    let story = story_command(finding)?.rsplit(' ').next()?;
+    let story = stored_text::story_name(finding)?;
     let json = rules::text::read(&folder.join(format!("{FOLDER}/{RECORDED}/{story}.json"))).ok()?;
     Some(serde_json::from_str::<Recording>(&json).ok()?.figure())
 }

@@ -2,7 +2,7 @@ use super::{circles, dependencies};
 use rules::source::{Files, SourceTree};
 
 /// The circles of a crate of `files`, told as texts.
-fn told(files: &[(&str, &str)]) -> Vec<String> {
+fn cycles_in(files: &[(&str, &str)]) -> Vec<String> {
     let found = circles(&tree(files), "src/lib.rs");
     found.iter().map(ToString::to_string).collect()
 }
@@ -16,21 +16,21 @@ fn tree(files: &[(&str, &str)]) -> SourceTree {
 }
 
 #[track_caller]
-fn check_circle(files: &[(&str, &str)], arrows: &[&str]) {
-    let said = told(files);
+fn check_cycle(files: &[(&str, &str)], edges: &[&str]) {
+    let said = cycles_in(files);
     assert_eq!(said.len(), 1, "{said:?}");
     let lines: Vec<&str> = said[0].lines().collect();
-    assert_eq!(lines[1..lines.len() - 1], *arrows);
+    assert_eq!(lines[1..lines.len() - 1], *edges);
 }
 
 #[track_caller]
-fn check_no_circle(files: &[(&str, &str)]) {
-    assert_eq!(told(files), Vec::<String>::new());
+fn check_no_cycle(files: &[(&str, &str)]) {
+    assert_eq!(cycles_in(files), Vec::<String>::new());
 }
 
 #[test]
 fn two_modules_that_use_each_other_are_told_with_a_place_for_each_arrow() {
-    check_circle(
+    check_cycle(
         &[
             ("lib.rs", "mod clock;\nmod wire;"),
             ("clock.rs", "\nuse crate::wire::read;"),
@@ -48,7 +48,7 @@ fn two_modules_that_use_each_other_are_told_with_a_place_for_each_arrow() {
 
 #[test]
 fn a_circle_may_go_through_several_modules_and_stand_deep_in_the_tree() {
-    check_circle(
+    check_cycle(
         &[
             ("lib.rs", "mod node;"),
             ("node/mod.rs", "mod a; mod b; mod c;"),
@@ -67,7 +67,7 @@ fn a_circle_may_go_through_several_modules_and_stand_deep_in_the_tree() {
 
 #[test]
 fn a_parent_and_its_children_may_know_each_other() {
-    check_no_circle(&[
+    check_no_cycle(&[
         ("lib.rs", "mod node; pub use node::Node; pub struct Id;"),
         (
             "node.rs",
@@ -79,31 +79,31 @@ fn a_parent_and_its_children_may_know_each_other() {
 
 #[test]
 fn what_a_parent_passes_on_is_its_child_s() {
-    let circle = ["src/a.rs:1: `a` uses `b`", "src/b.rs:1: `b` uses `a`"];
+    let cycle = ["src/a.rs:1: `a` uses `b`", "src/b.rs:1: `b` uses `a`"];
     let (a, b) = (("a.rs", "use crate::B; pub struct A;"), "use super::A;");
     let by_name = "mod a; mod b; pub use a::A; pub use b::Inner as B;";
     let by_glob = "mod a; mod b; pub use a::*; pub use self::b::*;";
-    check_circle(
+    check_cycle(
         &[
             ("lib.rs", by_name),
             a,
             ("b.rs", &format!("{b} struct Inner;")),
         ],
-        &circle,
+        &cycle,
     );
-    check_circle(
+    check_cycle(
         &[
             ("lib.rs", by_glob),
             a,
             ("b.rs", &format!("{b} pub struct B;")),
         ],
-        &circle,
+        &cycle,
     );
 }
 
 #[test]
 fn paths_in_macros_count_and_other_crates_do_not() {
-    check_circle(
+    check_cycle(
         &[
             ("lib.rs", "mod a; mod b;"),
             (
@@ -117,7 +117,7 @@ fn paths_in_macros_count_and_other_crates_do_not() {
         ],
         &["src/a.rs:1: `a` uses `b`", "src/b.rs:1: `b` uses `a`"],
     );
-    check_no_circle(&[
+    check_no_cycle(&[
         ("lib.rs", "mod time; mod fmt;"),
         (
             "time.rs",
@@ -129,7 +129,7 @@ fn paths_in_macros_count_and_other_crates_do_not() {
 
 #[test]
 fn the_crate_s_own_tests_and_files_that_no_module_declares_do_not_count() {
-    check_no_circle(&[
+    check_no_cycle(&[
         ("lib.rs", "mod a; mod b;"),
         ("a.rs", "use crate::b;"),
         ("b.rs", "#[cfg(test)] mod tests; #[cfg(test)] use crate::a;"),
@@ -146,7 +146,7 @@ fn circles_that_share_no_arrow_are_told_one_by_one() {
         ("b.rs", "use crate::{a, c};"),
         ("c.rs", "use crate::b;"),
     ];
-    assert_eq!(told(&files).len(), 2);
+    assert_eq!(cycles_in(&files).len(), 2);
 }
 
 #[test]

@@ -11,13 +11,13 @@ use similar::{Algorithm, DiffOp, capture_diff_slices};
 use crate::lexed::Lexed;
 use rules::source::{Edit, SourceTree, apply};
 
+use super::compat::{CodeLine, code_lines, is_marker};
 use super::error::MutantError;
 use super::fit::{fit_all, splice};
 use super::folder::load_folder;
 use super::header::lines;
-use super::items::{CodeLine, code_lines, is_marker};
-use super::letter::letter_of;
 use super::misfit::Misfit;
+use super::name::letter_of;
 use super::patch;
 use super::read::{Mistake, Mutant};
 

@@ -4,7 +4,7 @@ use rules::source::{Edit, Files, SourceTree, apply};
 
 use super::bodies::bodies;
 use super::changes::{Change, Fit};
-use super::items::match_up;
+use super::compat::match_up;
 use super::misfit::Misfit;
 use super::outlined::Outlined;
 use super::patch;

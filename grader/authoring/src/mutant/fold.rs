@@ -47,7 +47,17 @@ pub fn fold(tree: &SourceTree, fits: &[(u32, &Fit)], selector: &str) -> Files {
     files
 }
 
-/// One function's bodies.
+/// Returns the number of the mutant whose body contains `line` of a file that [`fold`] wrote, or
+/// `None` if the line belongs to the reference. This attributes compiler errors to mutants.
+pub(crate) fn number_at_line(folded: &str, line: usize) -> Option<u32> {
+    // Every arm starts a new line, with the mutant's number or with `_` for the reference.
+    let lines = folded.lines().take(line);
+    let patterns = lines.filter_map(|line| line.split(" => ").next());
+    let arms = patterns.filter(|pattern| *pattern == "_" || pattern.parse::<u32>().is_ok());
+    arms.last()?.parse().ok()
+}
+
+/// The position of a function's body in the reference, and each mutant's replacement for it.
 struct Function<'a> {
     range: Range<usize>,
     arms: Vec<(u32, &'a str)>,

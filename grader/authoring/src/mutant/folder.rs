@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::error::MutantError;
-use super::letter::letter_of;
+use super::name::letter_of;
 use super::read::{Mistake, Mutant, is_patch};
 
 /// Reads every mutant of a folder, in the order of their names, and says what is wrong with the

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::error::MutantError;
 use super::header::{self, Cost, DiesBy, Removal};
-use super::letter::{is_name, letter_of};
+use super::name::{is_name, letter_of};
 use super::patch;
 
 /// One mutant, read and not yet matched to a reference.

@@ -8,15 +8,10 @@ use verdict::course::Exercise;
 
 use crate::mutant::{self, Fit, Mutant};
 
-/// Has a line `STORY: MUTANT` for each story. Students get the stories, but no name of a mutant.
-pub(crate) const MUTANTS: &str = "mutants/stories.txt";
-
 /// The names of the mutants, by story.
 pub(crate) fn mutant_names(exercise: &Exercise) -> BTreeMap<String, String> {
-    let text = rules::text::read(&exercise.folder.join(MUTANTS)).unwrap_or_default();
-    let pairs = text.lines().filter_map(|line| line.trim().split_once(':'));
-    pairs
-        .map(|(story, mutant)| (story.to_owned(), mutant.trim().to_owned()))
+    mutant::story_mutants(&exercise.folder)
+        .into_iter()
         .collect()
 }
 

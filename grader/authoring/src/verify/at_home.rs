@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use super::mutants::{PUBLIC_TEST, Unbuilt, built};
+use super::mutants::failed_public_test;
 use super::opening::{chosen, open};
-use super::options::Options;
-use super::report::{ExerciseReport, Law};
+use super::outcome::Observations;
 use super::stories;
-use super::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant};
 use super::{costs, essential};
 use crate::mutant::Cost;
+use crate::report::{ExerciseReport, Law};
+use crate::under_test::{ExerciseUnderTest, Options, PUBLIC, PreparedMutant, Unbuilt, built};
 use rules::source::Files;
 use verdict::course::{Course, CourseError};
 use verdict::grade::TestBinary;
@@ -62,7 +62,12 @@ pub fn at_home(
 }
 
 /// For each mutant that is rejected, by what.
-type Found = BTreeMap<String, String>;
+type Found = BTreeMap<String, CaughtBy>;
+
+enum CaughtBy {
+    Tests { first: String, others: usize },
+    Story,
+}
 
 fn find(
     exercise: &ExerciseUnderTest,
@@ -76,40 +81,53 @@ fn find(
         Some(number) => failures(exercise, &shared, number),
         None => failures(exercise, &build(&mutant.files)?, 0),
     };
+
+    // The reference and the correct variants must pass every public test.
+    let mut observed = Observations::default();
     for failed in failures(exercise, &shared, 0)? {
-        let (test, said) = (failed.name, failed.message.unwrap_or_default());
-        let message = format!("fails on the reference: {said}");
-        report.breach(Law::Reference, &format!("{PUBLIC_TEST} {test}"), message);
+        let failure = failed.message.unwrap_or_default();
+        report
+            .breaches
+            .push(failed_public_test(&failed.name, &failure));
+        observed.reference_fails_public_test = true;
     }
     for variant in &exercise.variants {
         for failed in failures_on(variant)? {
-            let (test, said) = (failed.name, failed.message.unwrap_or_default());
-            let message = format!("fails test `{test}`: {said}");
+            let failure = failed.message.unwrap_or_default();
+            let message = format!("fails test `{}`: {failure}", failed.name);
             report.breach(Law::Variants, &variant.file, message);
         }
     }
-    let (mut found, mut unseen) = (Found::new(), Vec::new());
+
+    // Run the public tests on each mutant.
+    let mut found = Found::new();
+    let mut unseen = Vec::new();
     let jobs = exercise.options.grading.jobs;
     for (mutant, failed) in parallel::map(jobs, &exercise.mutants, |it| (it, failures_on(it))) {
         match failed?.as_slice() {
             [] => unseen.push(mutant),
-            [only] => drop(found.insert(mutant.name.clone(), only.name.clone())),
             [first, others @ ..] => {
-                let tests = format!("{} and {} more", first.name, others.len());
+                let tests = CaughtBy::Tests {
+                    first: first.name.clone(),
+                    others: others.len(),
+                };
                 found.insert(mutant.name.clone(), tests);
             }
         }
     }
-    (report.counts.tried, report.counts.unseen_by_public) = (exercise.mutants.len(), unseen.len());
+    report.counts.tried = exercise.mutants.len();
+    report.counts.unseen_by_public = unseen.len();
+
+    // Play each story on its own mutant, and all stories on the fatal mutants that remain.
     unseen.retain(|mutant| mutant.costs == Some(Cost::Fails));
-    let mut outcome = stories::check(exercise, write);
-    let mut by_stories = std::mem::take(&mut outcome.seen_at_home);
-    outcome.add_to(report);
-    stories::add_rejected(exercise, unseen, &mut by_stories, report);
-    for name in by_stories {
-        found.entry(name).or_insert_with(|| "a story".to_owned());
+    stories::check(exercise, write).add_to(report, &mut observed);
+    stories::add_rejected(exercise, unseen, &mut observed.caught_publicly, report);
+    for name in &observed.caught_publicly {
+        found.entry(name.clone()).or_insert(CaughtBy::Story);
     }
-    essential::check(exercise, &Vec::from_iter(found.keys().cloned()), report);
+
+    observed.caught_publicly = found.keys().cloned().collect();
+    essential::check(exercise, &observed, report);
     Ok(found)
 }
 
@@ -140,7 +158,12 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
     };
     let mut text = String::new();
     for mutant in &exercise.mutants {
-        let by = found.get(&mutant.name).map_or("-", String::as_str);
+        let by = match found.get(&mutant.name) {
+            None => "-".to_owned(),
+            Some(CaughtBy::Story) => "a story".to_owned(),
+            Some(CaughtBy::Tests { first, others: 0 }) => first.clone(),
+            Some(CaughtBy::Tests { first, others }) => format!("{first} and {others} more"),
+        };
         let costs = mutant.costs.unwrap_or_default().word();
         text += &format!("  {costs:7} {}: {by}\n", mutant.name);
     }

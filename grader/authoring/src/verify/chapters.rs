@@ -2,10 +2,10 @@
 
 use std::io;
 
-use super::report::{Breach, Law};
 use crate::chapter::{self, GLOSSARY, QUIZZES};
 use crate::handout::{Handout, HandoutBreach};
 use crate::lesson;
+use crate::report::{Breach, Law};
 use rules::spec::Question;
 use verdict::course::Course;
 

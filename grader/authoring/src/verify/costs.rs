@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use super::report::{ExerciseReport, Law};
-use super::under_test::{ExerciseUnderTest, PreparedMutant};
 use crate::mutant::Cost;
+use crate::report::{ExerciseReport, Law};
+use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 use rules::spec::Spec;
 use verdict::score::{self, Points, Status, TestResult};
 

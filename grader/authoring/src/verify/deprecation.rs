@@ -2,7 +2,7 @@
 
 use verdict::course::Course;
 
-use super::report::Report;
+use crate::report::Report;
 
 /// One note for the whole run, if the exercises of `report` have mutants in the format of release 0.1.0.
 #[must_use]

@@ -3,16 +3,17 @@
 mod explanations;
 mod reach;
 pub(super) mod record;
+mod test_order;
+mod timed_tests;
 mod trial;
 
 use std::io;
 use std::path::PathBuf;
 
 use super::opening::{chosen, open};
-use super::options::Options;
-use super::report::ExerciseReport;
-use super::under_test::ExerciseUnderTest;
 use crate::mutant::{self, GeneratedMutant};
+use crate::report::ExerciseReport;
+use crate::under_test::{ExerciseUnderTest, Options};
 use explanations::{Explanations, Tally};
 use record::Record;
 use rules::source::SourceTree;

@@ -1,13 +1,12 @@
 //! The kill matrix: every mutant against every test, hidden and public.
 
-use super::mutants::{Unbuilt, built, dies};
+use super::mutants::dies;
 use super::opening::{chosen, open};
-use super::options::Options;
 use super::proposal::is_complete;
-use super::report::ExerciseReport;
 use super::rows::{Matrix, MatrixRow};
-use super::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant};
 use crate::mutant::DiesBy;
+use crate::report::ExerciseReport;
+use crate::under_test::{ExerciseUnderTest, Options, PUBLIC, PreparedMutant, Unbuilt, built};
 use verdict::course::{Course, CourseError};
 use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
 use verdict::score::{self, Status, TestResult};

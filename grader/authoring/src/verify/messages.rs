@@ -2,11 +2,9 @@
 
 use std::fmt::Write as _;
 
-use super::mutants::{Unbuilt, built};
 use super::opening::{chosen, open};
-use super::options::Options;
-use super::report::ExerciseReport;
-use super::under_test::{ExerciseUnderTest, PreparedMutant};
+use crate::report::ExerciseReport;
+use crate::under_test::{ExerciseUnderTest, Options, PreparedMutant, Unbuilt, built};
 use verdict::course::{Course, CourseError};
 use verdict::grade::{HIDDEN, TestBinary};
 use verdict::report::sanitize::{self, Limit};

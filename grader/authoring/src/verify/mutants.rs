@@ -3,17 +3,16 @@
 //! reference.
 
 use super::outcome::Outcome;
-use super::report::{Breach, ExerciseReport, Law};
 use super::second_run::{passes_in_time, run_once, run_to_the_end};
-use super::under_test::{ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant};
 use crate::mutant::DiesBy;
-use rules::source::{Files, Place};
-use verdict::grade::{BuildRequest, Built, HIDDEN, TestBinary, build};
+use crate::report::{Breach, ExerciseReport, Law};
+use crate::under_test::{
+    ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, Unbuilt, built, built_with,
+};
+use rules::source::Place;
+use verdict::grade::{HIDDEN, TestBinary};
 use verdict::score::{Status, TestResult};
-use verdict::stage::{Names, Suite};
-
-/// How a public test is told.
-pub(super) const PUBLIC_TEST: &str = "public test";
+use verdict::stage::Names;
 
 /// The binary that the reference and most mutants share.
 #[derive(Default)]
@@ -156,7 +155,11 @@ pub(super) fn spliced(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> 
 
 /// Law 4, once every mutant has been tried. A test that a mutant names kills it, or law 3 says why
 /// not.
-pub(super) fn no_idle_test(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
+pub(super) fn no_idle_test(
+    exercise: &ExerciseUnderTest,
+    vacuous_tests: &[String],
+    report: &mut ExerciseReport,
+) {
     for mutant in exercise.mutants.iter().filter(|it| it.killed_by.is_empty()) {
         let message = format!(
             "its header names no test in `Killed by:`; `cargo xtask mutants {} --write` proposes \
@@ -166,70 +169,12 @@ pub(super) fn no_idle_test(exercise: &ExerciseUnderTest, report: &mut ExerciseRe
         report.breach(Law::Mutants, &mutant.file, message);
     }
     for test in exercise.kit.hidden.names() {
-        let culprit = format!("test {test}");
-        // A test that passes where nothing is done cannot kill a mutant either.
-        let is_worthless = |it: &Breach| it.law == Law::Nothing && it.culprit == culprit;
-        if !exercise.named.contains(test) && !report.breaches.iter().any(is_worthless) {
+        // A vacuous test cannot kill a mutant, and check 2 has already reported it.
+        let is_vacuous = vacuous_tests.iter().any(|vacuous| vacuous == test);
+        if !exercise.named.contains(test) && !is_vacuous {
             let message = "no mutant names it in `Killed by:`; add a mutant that only this test would catch, or remove the test";
-            report.breach(Law::NoIdleTest, &culprit, message);
+            report.breach(Law::NoIdleTest, &format!("test {test}"), message);
         }
-    }
-}
-
-/// Why there is no binary.
-pub(super) enum Unbuilt {
-    /// The machine or the grader failed.
-    Fault(String),
-    /// The compiler rejects the sources: what it says first, and where in a suite, if it is there.
-    Rejected(String, Option<Place>),
-}
-
-impl Unbuilt {
-    pub(super) fn why(self) -> String {
-        let (Self::Fault(why) | Self::Rejected(why, _)) = self;
-        why
-    }
-}
-
-/// Builds sources with suites, without the contract's conformance probes: a mutant may break the
-/// contract.
-pub(super) fn built(
-    exercise: &ExerciseUnderTest,
-    files: &Files,
-    suites: &[(&str, &Suite)],
-    names: &Names,
-) -> Result<TestBinary, Unbuilt> {
-    built_with(exercise, files, suites, None, names)
-}
-
-fn built_with(
-    exercise: &ExerciseUnderTest,
-    files: &Files,
-    suites: &[(&str, &Suite)],
-    probes: Option<&str>,
-    names: &Names,
-) -> Result<TestBinary, Unbuilt> {
-    let own_name = exercise.kit.exercise.crate_name();
-    let request = BuildRequest {
-        files,
-        suites,
-        probes,
-        own_name: Some(&own_name),
-        names,
-    };
-    match build(&exercise.kit, &request, exercise.options.grading.profile) {
-        Ok(Built::Ready(ready)) => Ok(ready),
-        Ok(Built::Rejected(diagnostics)) => {
-            let first = diagnostics.into_iter().next();
-            let said = first.as_ref().map_or(String::new(), ToString::to_string);
-            Err(Unbuilt::Rejected(
-                said,
-                first.and_then(|first| first.hidden_place),
-            ))
-        }
-        // What is built here is ours, and compiles in seconds: the machine was too busy or too small.
-        Ok(Built::Stopped(why)) => Err(Unbuilt::Fault(why)),
-        Err(fault) => Err(Unbuilt::Fault(fault.to_string())),
     }
 }
 
@@ -253,12 +198,17 @@ fn on_the_reference(exercise: &ExerciseUnderTest, ready: &TestBinary, outcome: &
             let message = format!("the usage example fails: {said}");
             Breach::new(Law::Handout, place.unwrap_or_default(), message)
         } else {
-            let culprit = format!("{PUBLIC_TEST} {}", result.name);
-            let message = format!("fails on the reference: {said}");
-            Breach::new(Law::Reference, culprit, message)
+            outcome.observations.reference_fails_public_test = true;
+            failed_public_test(&result.name, &said)
         };
         outcome.breaches.push(breach);
     }
+}
+
+/// Describes a public test that fails on the reference.
+pub(super) fn failed_public_test(test: &str, failure: &str) -> Breach {
+    let message = format!("fails on the reference: {failure}");
+    Breach::new(Law::Reference, format!("public test {test}"), message)
 }
 
 /// Runs a mutant's own tests and the public ones.
@@ -287,9 +237,12 @@ fn check(
     outcome.counts.tried += 1;
     outcome.counts.killed += usize::from(results.is_empty());
     outcome.counts.unseen_by_public += usize::from(!seen);
-    outcome
-        .seen_at_home
-        .extend(seen.then(|| mutant.name.clone()));
+    if seen {
+        outcome
+            .observations
+            .caught_publicly
+            .push(mutant.name.clone());
+    }
 }
 
 /// Whether a test's result is a death of the kind that the mutant's header allows.

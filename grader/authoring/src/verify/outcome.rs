@@ -1,28 +1,41 @@
-//! What came of one task.
+//! The result of one of `verify`'s tasks.
 
 use std::time::Duration;
 
-use super::report::{Breach, Counts, ExerciseReport};
+use crate::report::{Breach, Counts, ExerciseReport};
 
-/// What came of one task.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Outcome {
     pub(super) breaches: Vec<Breach>,
-    /// What the task adds to the counts.
     pub(super) counts: Counts,
-    /// The mutants that a public test or a story has rejected.
-    pub(super) seen_at_home: Vec<String>,
+    pub(super) observations: Observations,
     /// A failure of the machine or the grader.
     pub(super) fault: Option<String>,
+    /// How long the task took.
     pub(super) work: Duration,
 }
 
+/// Facts that the tasks collect for the checks that run after all of them have finished.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Observations {
+    /// The mutants that a public test or a story rejected.
+    pub(super) caught_publicly: Vec<String>,
+    /// The hidden tests that passed on the starter or on the default-value stub.
+    pub(super) vacuous_tests: Vec<String>,
+    pub(super) reference_fails_public_test: bool,
+}
+
 impl Outcome {
-    /// Adds what a task found to its exercise's report.
-    pub(super) fn add_to(self, report: &mut ExerciseReport) {
+    /// Merges this outcome into the results of its exercise.
+    pub(super) fn add_to(self, report: &mut ExerciseReport, observations: &mut Observations) {
         report.breaches.extend(self.breaches);
         report.counts.add(&self.counts);
         report.work += self.work;
         report.fault = report.fault.take().or(self.fault);
+
+        let new = self.observations;
+        observations.caught_publicly.extend(new.caught_publicly);
+        observations.vacuous_tests.extend(new.vacuous_tests);
+        observations.reference_fails_public_test |= new.reference_fails_public_test;
     }
 }

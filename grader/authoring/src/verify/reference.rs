@@ -1,11 +1,11 @@
 //! Law 1: the reference, graded as a submission like any other, scores 100.
 
+use super::lost_points::{findings, lost};
 use super::outcome::Outcome;
 use super::repeat;
-use super::report::{Breach, Law};
 use super::second_run::run_late;
-use super::under_test::ExerciseUnderTest;
-use super::words::{findings, lost};
+use crate::report::{Breach, Law};
+use crate::under_test::ExerciseUnderTest;
 use verdict::grade::{HIDDEN, TestBinary, grade_ours};
 use verdict::score::{self, Status, Verdict};
 use verdict::stage::StagedTest;

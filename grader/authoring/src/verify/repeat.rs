@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::outcome::Outcome;
-use super::report::{Breach, Law};
-use super::under_test::ExerciseUnderTest;
+use crate::report::{Breach, Law};
+use crate::under_test::ExerciseUnderTest;
 use verdict::grade::{self, HIDDEN, TestBinary};
 use verdict::score::Status;
 

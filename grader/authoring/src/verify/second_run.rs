@@ -2,7 +2,7 @@
 //! run with a later deadline before its result counts. The public tests on a mutant are a special case, since it may hang in them.
 
 use super::outcome::Outcome;
-use super::under_test::ExerciseUnderTest;
+use crate::under_test::ExerciseUnderTest;
 use verdict::grade::{Case, TestBinary};
 use verdict::score::{Status, TestResult};
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use super::lost_points::findings;
 use super::outcome::Outcome;
-use super::report::{Breach, Law};
 use super::stub_values::called_by;
-use super::under_test::ExerciseUnderTest;
-use super::words::findings;
+use crate::report::{Breach, Law};
+use crate::under_test::ExerciseUnderTest;
 use rules::source::Files;
 use verdict::grade::{self, BuildRequest, Built, HIDDEN, TestBinary, build, grade_ours};
 use verdict::score::{self, Status};
@@ -25,15 +25,16 @@ pub(super) fn check(exercise: &ExerciseUnderTest) -> Outcome {
             return outcome;
         }
     };
-    for (culprit, names) in found.passed {
+    for (test, names) in found.passed {
         let message = format!(
             "passes on {}{}",
             names.join(" and on "),
-            remedy(exercise, &culprit, names.len())
+            remedy(exercise, &test, names.len())
         );
         outcome
             .breaches
-            .push(Breach::new(Law::Nothing, culprit, message));
+            .push(Breach::new(Law::Nothing, format!("test {test}"), message));
+        outcome.observations.vacuous_tests.push(test);
     }
     for (message, names) in found.unusable {
         let breach = Breach::new(Law::Nothing, names.join(" and "), message);
@@ -43,7 +44,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest) -> Outcome {
 }
 
 /// Why such a test passes, and what to add.
-fn remedy(exercise: &ExerciseUnderTest, culprit: &str, found_on: usize) -> String {
+fn remedy(exercise: &ExerciseUnderTest, test: &str, found_on: usize) -> String {
     if found_on > 1 {
         return ": it does not depend on the exercise's code; call a function, and assert its \
                 expected result"
@@ -54,7 +55,6 @@ fn remedy(exercise: &ExerciseUnderTest, culprit: &str, found_on: usize) -> Strin
         .each
         .last()
         .and_then(|(_, files)| files.as_ref().ok());
-    let test = culprit.trim_start_matches("test ");
     let values = stub.map(|stub| called_by(test, &exercise.kit.hidden.files, stub));
     match values.unwrap_or_default().first() {
         Some((name, value)) => {
@@ -80,8 +80,7 @@ struct Found {
 
 impl Found {
     fn passes(&mut self, name: &'static str, test: &str) {
-        let culprit = format!("test {test}");
-        self.passed.entry(culprit).or_default().push(name);
+        self.passed.entry(test.to_owned()).or_default().push(name);
     }
 }
 

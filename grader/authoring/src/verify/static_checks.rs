@@ -3,11 +3,11 @@
 
 use std::path::Path;
 
-use super::report::{ExerciseReport, Law};
 use super::uses;
 use crate::concepts::{self, Concepts};
 use crate::errata::{self, Errata};
 use crate::handout::{self, Handout, HandoutBreach, Passage};
+use crate::report::{ExerciseReport, Law};
 use crate::{lesson, public_tests, scaffold};
 use rules::contract::{self, Contract};
 use verdict::course::{Course, Exercise};

@@ -7,11 +7,12 @@ use std::error::Error;
 use spacetime::story::{FOLDER, Finding, Recording, main_finding};
 
 use super::outcome::Outcome;
-use super::report::{Breach, ExerciseReport, Law};
-use super::under_test::{ExerciseUnderTest, PreparedMutant};
 use crate::handout::Handout;
-use crate::simulation::patches::{MUTANTS, mutant_names};
+use crate::mutant::STORIES_FILE;
+use crate::report::{Breach, ExerciseReport, Law};
+use crate::simulation::patches::mutant_names;
 use crate::simulation::{Version, Workspace, write_if_changed};
+use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 use verdict::course::SIMULATION;
 
 /// With `write`, recordings and figures that are out of date are written instead of being reported.
@@ -106,7 +107,10 @@ fn check_all(
                 format!("on {}, {fault}", mutant.file),
             )),
             None => {
-                outcome.seen_at_home.push(mutant.name.clone());
+                outcome
+                    .observations
+                    .caught_publicly
+                    .push(mutant.name.clone());
                 if let Some(fault) = mistaken.failure_of("buttons", &[&recording.narration.name])? {
                     let message = format!("must show how its hunt is won by clicks. {fault}");
                     outcome
@@ -167,11 +171,11 @@ fn mutant_of<'a>(
         .remove(story)
         .ok_or_else(|| {
             format!(
-                "the story `{story}` has no mutant; add the line `{story}: MUTANT` to {MUTANTS}"
+                "the story `{story}` has no mutant; add the line `{story}: MUTANT` to {STORIES_FILE}"
             )
         })?;
     let mutant = exercise.mutants.iter().find(|mutant| mutant.name == name);
-    mutant.ok_or_else(|| format!("{MUTANTS} names the unknown mutant `{name}`; expected a file in mutants/, without its extension"))
+    mutant.ok_or_else(|| format!("{STORIES_FILE} names the unknown mutant `{name}`; expected a file in mutants/, without its extension"))
 }
 
 fn fault_on_mutant(recording: &Recording) -> Option<String> {

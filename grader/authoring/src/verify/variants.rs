@@ -1,11 +1,10 @@
 //! Law 11: what the handout leaves open, no test may ask for. Correct variants of the reference, which
 //! use this freedom, pass every test.
 
-use super::mutants::{Unbuilt, built};
 use super::outcome::Outcome;
-use super::report::{Breach, Law};
 use super::second_run::run_to_the_end;
-use super::under_test::{ExerciseUnderTest, HANDOUT, PreparedMutant};
+use crate::report::{Breach, Law};
+use crate::under_test::{ExerciseUnderTest, HANDOUT, PreparedMutant, Unbuilt, built};
 use verdict::grade::{Case, TestBinary};
 use verdict::score::Status;
 use verdict::stage::Names;

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use crate::mutant::PROBE;
-use crate::verify::under_test::ExerciseUnderTest;
+use crate::under_test::ExerciseUnderTest;
 use rules::source::{Files, ROOT_FILE};
 use sandbox::{Ask, Runner};
 use verdict::grade::{Options, TestBinary, runner_spec};

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::reach::{self, PROBED, Reach};
+use super::test_order::TestOrder;
+use super::timed_tests::{Ran, TimedTests};
 use crate::mutant::{self, Candidate, Fit, Generation};
-use crate::verify::test_order::TestOrder;
-use crate::verify::timed_tests::{Ran, TimedTests};
-use crate::verify::under_test::ExerciseUnderTest;
+use crate::under_test::ExerciseUnderTest;
 use rules::source::{Files, SourceTree};
 use verdict::compile::{Diagnostic, Side};
 use verdict::grade::{BuildRequest, Built, Case, HIDDEN, TestBinary, build};
@@ -98,11 +98,7 @@ fn number_at(files: &Files, error: &Diagnostic) -> Option<u32> {
     let Side::Student { place, .. } = &error.side else {
         return None;
     };
-    let lines = files.get(&place.file)?.lines().take(place.line as usize);
-    // Each body stands behind its number, at the start of a line; the reference's behind `_`.
-    let names = lines.filter_map(|line| line.split(" => ").next());
-    let arms = names.filter(|name| *name == "_" || name.parse::<u32>().is_ok());
-    arms.last()?.parse().ok()
+    mutant::number_at_line(files.get(&place.file)?, place.line as usize)
 }
 
 /// Each mutant meets the tests that reach it, in the order in which they promise to reject it.

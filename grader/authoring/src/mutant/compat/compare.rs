@@ -22,7 +22,13 @@ pub(super) struct Difference {
     pub(super) remedy: String,
 }
 
-/// What a comparison found.
+/// Where the reference defines the item that is being compared.
+#[derive(Clone, Copy)]
+pub(super) struct Origin<'a> {
+    pub(super) file: &'a str,
+    pub(super) line: usize,
+}
+
 #[derive(Debug)]
 pub(super) struct Comparison {
     /// Whether the mutant's code is other than the reference's.
@@ -35,7 +41,7 @@ pub(super) struct Comparison {
 pub(super) fn compare(
     reference: &[CodeLine],
     mutant: &[Element],
-    place: &str,
+    origin: Option<Origin<'_>>,
     end_line: usize,
 ) -> Comparison {
     let tokens: Vec<&CodeToken> = reference.iter().flat_map(|line| &line.tokens).collect();
@@ -44,7 +50,7 @@ pub(super) fn compare(
     let differences = if follows(&tokens, mutant) {
         superfluous_markers(&tokens, mutant)
     } else {
-        unmarked_changes(reference, mutant, place, end_line)
+        unmarked_changes(reference, mutant, origin, end_line)
     };
     Comparison {
         changed,
@@ -151,7 +157,7 @@ fn superfluous_markers(reference: &[&CodeToken], mutant: &[Element]) -> Vec<Diff
 fn unmarked_changes(
     reference: &[CodeLine],
     mutant: &[Element],
-    place: &str,
+    origin: Option<Origin<'_>>,
     end_line: usize,
 ) -> Vec<Difference> {
     let old: Vec<Vec<&str>> = reference.iter().map(CodeLine::code).collect();
@@ -163,7 +169,7 @@ fn unmarked_changes(
         if matches!(op, DiffOp::Equal { .. }) {
             continue;
         }
-        let theirs = shown(reference.get(removed.clone()).unwrap_or_default(), place);
+        let theirs = shown(reference.get(removed.clone()).unwrap_or_default(), origin);
         let from = positions.get(added.start).copied().unwrap_or(mutant.len());
         if added.is_empty() {
             let marked = neighbours(mutant, from).any(is_marker_or_marked);
@@ -195,6 +201,10 @@ fn unmarked_changes(
         }
     }
     if differences.is_empty() {
+        let place = match origin {
+            Some(Origin { file, line }) => format!("{file}:{line}"),
+            None => "not in the reference".to_owned(),
+        };
         differences.push(Difference {
             line: mutant.first().map_or(end_line, Element::number),
             message: format!("the unmarked lines do not follow the reference ({place})"),
@@ -221,12 +231,12 @@ fn is_marker_or_marked(element: &Element) -> bool {
     matches!(element, Element::Marker(_) | Element::Code(_, true))
 }
 
-fn shown(lines: &[CodeLine], place: &str) -> String {
-    let Some(first) = lines.first() else {
+fn shown(lines: &[CodeLine], origin: Option<Origin<'_>>) -> String {
+    let (Some(first), Some(origin)) = (lines.first(), origin) else {
         return String::new();
     };
     let texts: Vec<&str> = lines.iter().map(|line| line.shown.as_str()).collect();
-    let file = place.split(':').next().unwrap_or(place);
+    let file = origin.file;
     format!("`{}` ({file}:{})", texts.join(" "), first.number)
 }
 
@@ -240,14 +250,18 @@ fn code_positions(elements: &[Element]) -> Vec<usize> {
 #[cfg(test)]
 mod tests {
     use super::super::lines;
-    use super::compare;
+    use super::{Origin, compare};
     use crate::lexed::Lexed;
 
     fn check(reference: &str, mutant: &str, expect: &[(usize, &str)]) {
         let (old, new) = (Lexed::new(reference), Lexed::new(mutant));
         let elements = lines::elements(&new, &(0..mutant.len()), &(1..=new.line(mutant.len())));
         let reference = lines::code_lines(&old, &(0..reference.len()));
-        let comparison = compare(&reference, &elements, "src/lib.rs:1", 99);
+        let origin = Origin {
+            file: "src/lib.rs",
+            line: 1,
+        };
+        let comparison = compare(&reference, &elements, Some(origin), 99);
         let found: Vec<_> = comparison
             .differences
             .iter()

@@ -1,58 +1,65 @@
 //! What checking an exercise's tests and mutants needs: everything read, matched and spliced, as
 //! plain data that several threads can work on.
 
+mod build;
+mod options;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::options::Options;
-use super::report::{ExerciseReport, Law};
 use crate::derive::{self, DeriveError, Kept, PublicTests};
 use crate::handout::Handout;
 use crate::modules;
 use crate::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantError};
+use crate::report::{ExerciseReport, Law};
 use rules::source::{Files, ROOT_FILE, SourceTree};
 use rules::text::nearest;
+use verdict::course::Course;
 use verdict::grade::{
-    self, BuildContext, Case, HIDDEN, NegativeControls, Prepared, Stopped, TestBinary, admit,
+    self, BuildContext, Case, HIDDEN, NegativeControls, Prepared, PreparedError, Stopped,
+    TestBinary, admit,
 };
 use verdict::score::TestResult;
 use verdict::stage::{Names, StagedTest, Suite};
 
+pub(crate) use build::{Unbuilt, built, built_with};
+pub use options::Options;
+
 /// The name of the suite of public tests.
-pub(super) const PUBLIC: &str = "public";
+pub(crate) const PUBLIC: &str = "public";
 /// The name of the suite with the handout's example.
-pub(super) const HANDOUT: &str = "handout";
+pub(crate) const HANDOUT: &str = "handout";
 
 /// One exercise with its tests and mutants, ready to be built and run.
-pub(super) struct ExerciseUnderTest {
-    pub(super) kit: BuildContext,
-    pub(super) options: Options,
+pub(crate) struct ExerciseUnderTest {
+    pub(crate) kit: BuildContext,
+    pub(crate) options: Options,
     /// Whether the exercise belongs to the core of the course.
-    pub(super) is_core: bool,
+    pub(crate) is_core: bool,
     /// The reference as the compiler gets it.
-    pub(super) reference: Result<Files, Stopped>,
+    pub(crate) reference: Result<Files, Stopped>,
     /// The starter and the default-value stub.
-    pub(super) derived: Derived,
+    pub(crate) derived: Derived,
     /// The reference's sources without its tests, which the mutants fit.
-    pub(super) sources: Files,
+    pub(crate) sources: Files,
     /// The reference with every mutant in it that replaces bodies alone.
-    pub(super) folded: Files,
+    pub(crate) folded: Files,
     /// The names that [`ExerciseUnderTest::folded`] chooses a mutant by, and [`Derived::both`] which of the
     /// two it is.
-    pub(super) names: Names,
-    pub(super) public: Suite,
+    pub(crate) names: Names,
+    pub(crate) public: Suite,
     /// The handout's usage example, if it has a sound one.
-    pub(super) example: Option<Example>,
+    pub(crate) example: Option<Example>,
     /// The mutants that fit the reference.
-    pub(super) mutants: Vec<PreparedMutant>,
+    pub(crate) mutants: Vec<PreparedMutant>,
     /// The correct variants of the reference, which must pass every test.
-    pub(super) variants: Vec<PreparedMutant>,
+    pub(crate) variants: Vec<PreparedMutant>,
     /// The hidden tests that mutants name, whether they fit or not.
-    pub(super) named: BTreeSet<String>,
+    pub(crate) named: BTreeSet<String>,
 }
 
 /// The handout's usage example.
-pub(super) struct Example {
-    pub(super) suite: Suite,
+pub(crate) struct Example {
+    pub(crate) suite: Suite,
     /// The handout, as it is told.
     handout: String,
     /// The handout's line that its first line is.
@@ -61,39 +68,39 @@ pub(super) struct Example {
 
 impl Example {
     /// Where its line `line`, counted from 1, stands in the handout.
-    pub(super) fn place(&self, line: usize) -> String {
+    pub(crate) fn place(&self, line: usize) -> String {
         format!("{}:{}", self.handout, self.line + line - 1)
     }
 }
 
 /// What does nothing, and so must earn nothing.
-pub(super) struct Derived {
+pub(crate) struct Derived {
     /// The starter and the default-value stub as the compiler gets them, as far as they can be
     /// derived.
-    pub(super) each: Vec<(&'static str, Result<Files, Stopped>)>,
+    pub(crate) each: Vec<(&'static str, Result<Files, Stopped>)>,
     /// Both in one crate, if both can be derived and may be compiled: chosen by their places in
     /// `each`.
-    pub(super) both: Option<Files>,
+    pub(crate) both: Option<Files>,
     /// The starter's sources as students get them, if it can be derived.
-    pub(super) starter: Option<Files>,
+    pub(crate) starter: Option<Files>,
 }
 
 /// A mutant, ready to be tried.
-pub(super) struct PreparedMutant {
-    pub(super) name: String,
+pub(crate) struct PreparedMutant {
+    pub(crate) name: String,
     /// Its file, from the exercise's folder.
-    pub(super) file: String,
+    pub(crate) file: String,
     /// The tests that must fail on it.
-    pub(super) killed_by: Vec<String>,
-    pub(super) dies_by: DiesBy,
+    pub(crate) killed_by: Vec<String>,
+    pub(crate) dies_by: DiesBy,
     /// None if its header does not say.
-    pub(super) costs: Option<Cost>,
+    pub(crate) costs: Option<Cost>,
     /// The mutated sources.
-    pub(super) files: Files,
+    pub(crate) files: Files,
     /// What it changes in [`ExerciseUnderTest::sources`].
-    pub(super) fit: Fit,
+    pub(crate) fit: Fit,
     /// Its number in the folded sources, if it is in them.
-    pub(super) number: Option<u32>,
+    pub(crate) number: Option<u32>,
 }
 
 /// The file of a mutant, from the exercise's folder.
@@ -109,7 +116,7 @@ fn file_of(mutant: &Mutant) -> String {
 
 impl ExerciseUnderTest {
     /// A run of each of the `tests` on the mutant with this `number`; 0 is the reference.
-    pub(super) fn cases<'a>(
+    pub(crate) fn cases<'a>(
         &self,
         tests: impl IntoIterator<Item = &'a StagedTest>,
         number: u32,
@@ -119,7 +126,7 @@ impl ExerciseUnderTest {
     }
 
     /// Runs cases without negative controls: the code is the course's own. The error is the sandbox's.
-    pub(super) fn run(
+    pub(crate) fn run(
         &self,
         ready: &TestBinary,
         cases: &[Case],
@@ -129,8 +136,44 @@ impl ExerciseUnderTest {
             .map_err(|fault| fault.to_string())
     }
 
-    /// Reads tests and mutants; what is wrong with them goes into the report.
-    pub(super) fn open(
+    /// Loads the exercise called `name`, and adds the problems in its tests and mutants to
+    /// `report`. Returns `None` if they are so serious that nothing can be run.
+    pub(crate) fn open(
+        course: &Course,
+        name: &str,
+        options: &Options,
+        report: &mut ExerciseReport,
+    ) -> Option<Self> {
+        let exercise = match course.exercise(name) {
+            Ok(exercise) => exercise,
+            Err(fault) => {
+                report.breach(Law::Agreement, "its spec", fault.to_string());
+                return None;
+            }
+        };
+
+        options.grading.report_step(name, "preparing");
+        let mut prepared = match Prepared::of(course, &exercise) {
+            Ok(prepared) => prepared,
+            Err(PreparedError::Compile(fault)) => {
+                report.fault = Some(fault.to_string());
+                return None;
+            }
+            Err(fault) => {
+                report.breach(Law::Agreement, name, fault.to_string());
+                return None;
+            }
+        };
+        if options.grading.jobs == 1 {
+            prepared.kit.recipe = prepared.kit.recipe.on_one_processor();
+        }
+
+        let mut places = course.outline().exercises.iter();
+        let is_core = places.any(|place| place.package == name && place.core);
+        Self::from_prepared(prepared, is_core, options, report)
+    }
+
+    fn from_prepared(
         prepared: Prepared,
         is_core: bool,
         options: &Options,
@@ -178,22 +221,22 @@ impl ExerciseUnderTest {
     }
 
     /// The suites that run on mutants.
-    pub(super) fn suites(&self) -> [(&'static str, &Suite); 2] {
+    pub(crate) fn suites(&self) -> [(&'static str, &Suite); 2] {
         [(HIDDEN, &self.kit.hidden), (PUBLIC, &self.public)]
     }
 
-    pub(super) fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         &self.kit.exercise.name
     }
 
     /// [`ExerciseUnderTest::folded`] with only these mutants in it.
-    pub(super) fn fold<'a>(&self, mutants: impl Iterator<Item = &'a PreparedMutant>) -> Files {
+    pub(crate) fn fold<'a>(&self, mutants: impl Iterator<Item = &'a PreparedMutant>) -> Files {
         let tree = SourceTree::parse(&self.sources).expect("it was parsed before");
         fold(&tree, mutants, &self.names.mutant_selector())
     }
 
     /// [`ExerciseUnderTest::folded`], with another expression for the number of the mutant.
-    pub(super) fn fold_with_selector(&self, selector: &str) -> Files {
+    pub(crate) fn fold_with_selector(&self, selector: &str) -> Files {
         let tree = SourceTree::parse(&self.sources).expect("it was parsed before");
         fold(&tree, self.mutants.iter().chain(&self.variants), selector)
     }

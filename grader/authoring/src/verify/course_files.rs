@@ -3,15 +3,15 @@
 
 use std::path::Path;
 
-use super::report::{Breach, Law};
 use crate::concepts::Concepts;
 use crate::errata::Errata;
 use crate::generated;
+use crate::report::{Breach, Law};
 use rules::text::nearest;
 use verdict::course::Course;
 
 /// The breaches of the course as a whole.
-pub(super) fn of_course(course: &Course) -> Vec<Breach> {
+pub(super) fn check(course: &Course) -> Vec<Breach> {
     let mut breaches = errata(course, &course.errata_path(), None);
     for name in course.written() {
         breaches.extend(errata(course, &course.errata_path_of(name), Some(name)));

@@ -1,6 +1,6 @@
 //! Verdicts, in the words of breaches.
 
-use super::report::{Breach, Law};
+use crate::report::{Breach, Law};
 use verdict::score::{Outcome, Status, Verdict};
 
 /// A breach of law 1 for everything that cost the reference a point.

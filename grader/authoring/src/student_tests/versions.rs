@@ -1,7 +1,7 @@
 //! The versions of an exercise on which students' tests run, compiled once as libraries.
 
 use super::public_finds::{self, unusable};
-use crate::verify::under_test::{ExerciseUnderTest, PreparedMutant};
+use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 use rules::source::Files;
 use verdict::compile::{Binary, CompiledCrate, CrateCompiler};
 use verdict::parallel;

@@ -1,9 +1,9 @@
 //! Law 2, as the student meets it first: the starter builds without a warning.
 
 use super::outcome::Outcome;
-use super::report::{Breach, Law};
-use super::under_test::ExerciseUnderTest;
 use crate::derive::UNKEPT_LINTS;
+use crate::report::{Breach, Law};
+use crate::under_test::ExerciseUnderTest;
 use verdict::compile;
 
 /// Adds each warning about the starter to what was found.

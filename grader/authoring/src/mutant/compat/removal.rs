@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use super::super::outline::{Outline, Scope, Slot};
-use super::super::walk::scope_of;
+use crate::mutant::outline::{Outline, Scope, Slot};
+use crate::mutant::walk::scope_of;
 
 /// The file and the bytes of the item that `named` means in `reference`.
 ///

@@ -5,13 +5,13 @@ use std::ops::{Range, RangeInclusive};
 
 use crate::lexed::Lexed;
 
-use super::super::super::changes::Change;
-use super::super::super::misfit::Misfit;
-use super::super::super::outline::Outline;
-use super::super::super::outlined::Outlined;
-use super::super::super::read::{Items, Mutant};
 use super::super::compare::Difference;
 use super::super::lines::{Element, elements};
+use crate::mutant::changes::Change;
+use crate::mutant::misfit::Misfit;
+use crate::mutant::outline::Outline;
+use crate::mutant::outlined::Outlined;
+use crate::mutant::read::{Items, Mutant};
 
 /// A mutant and the reference, and what was found of the one in the other.
 pub(super) struct Matching<'a> {

@@ -6,11 +6,11 @@ use crate::lexed::{Lexed, Token, TokenKind};
 
 /// One line of code. A literal that runs over several lines makes one line of them.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in super::super) struct CodeLine {
+pub(in crate::mutant) struct CodeLine {
     /// Its number in its file, counted from 1.
-    pub(in super::super) number: usize,
+    pub(in crate::mutant) number: usize,
     /// The number of the line on which its last token ends.
-    pub(in super::super) last: usize,
+    pub(in crate::mutant) last: usize,
     /// Its tokens.
     pub(super) tokens: Vec<CodeToken>,
     /// Its text as the author wrote it, trimmed.
@@ -29,7 +29,7 @@ pub(super) struct CodeToken {
 
 impl CodeLine {
     /// Its tokens less the optional ones.
-    pub(in super::super) fn code(&self) -> Vec<&str> {
+    pub(in crate::mutant) fn code(&self) -> Vec<&str> {
         let tokens = self.tokens.iter().filter(|token| !token.optional);
         tokens.map(|token| token.text.as_str()).collect()
     }
@@ -90,14 +90,14 @@ pub(super) fn marker_lines(lexed: &Lexed<'_>) -> Vec<usize> {
 }
 
 /// Whether the text of a comment marks a mutant's change.
-pub(in super::super) fn is_marker(comment: &str) -> bool {
+pub(in crate::mutant) fn is_marker(comment: &str) -> bool {
     comment.strip_prefix("MUTANT").is_some_and(|rest| {
         rest.is_empty() || rest.starts_with(':') || rest.starts_with(char::is_whitespace)
     })
 }
 
 /// The lines of the code in `range`.
-pub(in super::super) fn code_lines(lexed: &Lexed<'_>, range: &Range<usize>) -> Vec<CodeLine> {
+pub(in crate::mutant) fn code_lines(lexed: &Lexed<'_>, range: &Range<usize>) -> Vec<CodeLine> {
     let mut lines: Vec<CodeLine> = Vec::new();
     let tokens: Vec<&Token> = lexed
         .tokens_in(range)

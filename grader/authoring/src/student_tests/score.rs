@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::result::{GradedTest, GradedTests, Section};
 use super::suite::Suite;
 use super::versions::Version;
 use crate::mutant::Cost;
-use crate::verify::student_result::{GradedTest, GradedTests, Section};
-use crate::verify::under_test::ExerciseUnderTest;
+use crate::under_test::ExerciseUnderTest;
 use verdict::report::sanitize;
 
 /// So many pieces that were left out are named.

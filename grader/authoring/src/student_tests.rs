@@ -14,7 +14,6 @@ use std::sync::OnceLock;
 
 mod confirmation;
 mod crates;
-mod hand_in;
 mod interface;
 mod libtest;
 mod module_files;
@@ -22,22 +21,23 @@ mod program;
 mod pruning;
 mod public_finds;
 mod refusals;
+mod result;
 mod score;
 mod search;
+mod submitted;
 mod suite;
 mod unit_tests;
 mod versions;
 
-pub use hand_in::TestsError;
+pub use result::{GradedTest, GradedTests, Section};
+pub use submitted::TestsError;
 
-use super::opening::open;
-use super::options::Options;
-use super::report::ExerciseReport;
-use super::student_result::{GradedTests, finding, not_graded};
-use super::under_test::ExerciseUnderTest;
+use crate::report::ExerciseReport;
+use crate::under_test::{ExerciseUnderTest, Options};
 use interface::Interface;
 use libtest::Libtest;
 use program::Builder;
+use result::{finding, not_graded};
 use rules::policy::Rules;
 use rules::source::{Files, SourceTree};
 use suite::Suite;
@@ -75,7 +75,7 @@ pub fn grade_tests(
     options: &Options,
 ) -> Result<GradedTests, GradingError> {
     let name = course.package_of(name)?;
-    let files = hand_in::files_at(path, course, name)?;
+    let files = submitted::files_at(path, course, name)?;
     let grade = || {
         TestsGrader::new(course, name, options)
             .map_err(GradingError::Ours)?
@@ -108,7 +108,7 @@ impl TestsGrader {
     /// A fault of the course or the machine.
     pub fn new(course: &Course, name: &str, options: &Options) -> Result<Self, String> {
         let mut report = ExerciseReport::new(name);
-        let Some(exercise) = open(course, name, options, &mut report) else {
+        let Some(exercise) = ExerciseUnderTest::open(course, name, options, &mut report) else {
             let breach = report.breaches.first().map(|breach| breach.message.clone());
             return Err(report.fault.or(breach).unwrap_or_default());
         };

@@ -5,15 +5,15 @@ use std::ops::Range;
 use crate::lexed::Lexed;
 use rules::source::Edit;
 
-use super::super::changes::Change;
-use super::super::misfit::Misfit;
-use super::super::outline::{Block, Outline, Slot};
-use super::super::outlined::Outlined;
-use super::super::read::{Items, Mutant};
-use super::super::walk::add_file;
-use super::compare::compare;
+use super::compare::{Origin, compare};
 use super::lines::{code_lines, marker_lines};
 use super::removal;
+use crate::mutant::changes::Change;
+use crate::mutant::misfit::Misfit;
+use crate::mutant::outline::{Block, Outline, Slot};
+use crate::mutant::outlined::Outlined;
+use crate::mutant::read::{Items, Mutant};
+use crate::mutant::walk::add_file;
 
 mod added;
 mod state;
@@ -25,7 +25,7 @@ use state::{Matching, encloses};
 /// # Errors
 ///
 /// Every [`Misfit`].
-pub(in super::super) fn match_up(
+pub(in crate::mutant) fn match_up(
     mutant: &Mutant,
     items: &Items,
     reference: &Outlined<'_>,
@@ -179,9 +179,12 @@ impl<'a> Matching<'a> {
         };
         let lexed = &self.reference.lexed[theirs.file.as_str()];
         let elements = self.elements(&own, &slot.whole);
-        let place = format!("{}:{}", theirs.file, lexed.line(old.start));
+        let origin = Origin {
+            file: &theirs.file,
+            line: lexed.line(old.start),
+        };
         let end = self.lexed.line(own.end - 1);
-        let comparison = compare(&code_lines(lexed, &old), &elements, &place, end);
+        let comparison = compare(&code_lines(lexed, &old), &elements, Some(origin), end);
         self.changed |= comparison.changed;
         self.tell(slot.key.to_string(), comparison.differences);
         let edit = Edit::replace(old, &self.items.text[own]);

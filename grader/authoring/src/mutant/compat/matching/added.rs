@@ -6,11 +6,11 @@ use similar::get_close_matches;
 
 use rules::source::Edit;
 
-use super::super::super::changes::Change;
-use super::super::super::outline::{Block, Import, Scope, Slot};
 use super::super::compare::compare;
 use super::super::lines::Element;
 use super::state::Matching;
+use crate::mutant::changes::Change;
+use crate::mutant::outline::{Block, Import, Scope, Slot};
 
 impl Matching<'_> {
     pub(super) fn add_block(&mut self, block: &Block) {
@@ -108,7 +108,7 @@ impl Matching<'_> {
     fn check_added(&mut self, elements: &[Element], item: String, range: &Range<usize>) {
         self.changed = true;
         let end = self.lexed.line(range.end - 1);
-        let comparison = compare(&[], elements, "not in the reference", end);
+        let comparison = compare(&[], elements, None, end);
         self.tell(item, comparison.differences);
     }
 

@@ -25,7 +25,7 @@ impl Options {
     }
 
     /// The same for one task among several that run at once.
-    pub(super) fn alone(&self) -> grade::Options {
+    pub(crate) fn alone(&self) -> grade::Options {
         grade::Options {
             jobs: 1,
             ..self.grading.clone()
@@ -33,7 +33,7 @@ impl Options {
     }
 
     /// The same for one task that tries mutants: that they fail is enough.
-    pub(super) fn for_mutants(&self) -> grade::Options {
+    pub(crate) fn for_mutants(&self) -> grade::Options {
         grade::Options {
             shrink: false,
             ..self.alone()

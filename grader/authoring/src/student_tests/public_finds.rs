@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::verify::mutants::{Unbuilt, built};
-use crate::verify::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant};
+use crate::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant, Unbuilt, built};
 use rules::source::Files;
 use verdict::cache::Cache;
 use verdict::grade::{Case, TestBinary};

@@ -9,7 +9,7 @@ use rules::source::imports;
 
 /// One dependency between two modules that stand side by side.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Arrow {
+pub(super) struct Edge {
     /// The module that both stand in.
     pub(super) parent: ModulePath,
     pub(super) from: String,
@@ -20,24 +20,24 @@ pub(super) struct Arrow {
 }
 
 /// All dependencies between siblings, each once.
-pub(super) fn of(map: &Map<'_>) -> Vec<Arrow> {
-    let mut arrows = Vec::new();
+pub(super) fn of(map: &Map<'_>) -> Vec<Edge> {
+    let mut edges = Vec::new();
     for (path, module) in &map.modules {
         let mut reader = Reader {
             map,
             path,
             module,
-            arrows: &mut arrows,
+            edges: &mut edges,
         };
         for item in module.items {
             reader.visit_item(item);
         }
     }
-    arrows.sort();
-    arrows.dedup_by(|next, first| {
+    edges.sort();
+    edges.dedup_by(|next, first| {
         (&next.parent, &next.from, &next.to) == (&first.parent, &first.from, &first.to)
     });
-    arrows
+    edges
 }
 
 /// Reads the paths in one module.
@@ -45,7 +45,7 @@ struct Reader<'a, 'm> {
     map: &'a Map<'m>,
     path: &'a [String],
     module: &'a Module<'m>,
-    arrows: &'a mut Vec<Arrow>,
+    edges: &'a mut Vec<Edge>,
 }
 
 impl Reader<'_, '_> {
@@ -59,7 +59,7 @@ impl Reader<'_, '_> {
         let shared = shared.take_while(|(own, other)| own == other).count();
         // If one of the two contains the other, they are no siblings.
         if let (Some(from), Some(to)) = (self.path.get(shared), target.get(shared)) {
-            self.arrows.push(Arrow {
+            self.edges.push(Edge {
                 parent: target[..shared].to_vec(),
                 from: from.clone(),
                 to: to.clone(),
