@@ -11,6 +11,9 @@ use verdict::course::Course;
 #[doc(hidden)]
 pub use ErrataError as ErrataFault;
 
+/// The generated page that shows the errata of all exercises.
+pub(crate) const PAGE: &str = "spec/ERRATA.md";
+
 /// The files that may hold errata of `exercise`, as far as they exist: its own, and the one that
 /// a course may keep for all exercises.
 pub(crate) fn files_of(course: &Course, exercise: &str) -> Vec<PathBuf> {
@@ -75,6 +78,15 @@ impl Errata {
         errata
             .first_fault()
             .map_or(Ok(errata), |found| Err(fault(found)))
+    }
+
+    /// Reads the errata of one exercise from all files that may contain some.
+    pub(crate) fn of_exercise(course: &Course, name: &str) -> Result<Vec<Erratum>, ErrataError> {
+        let mut entries = Vec::new();
+        for file in files_of(course, name) {
+            entries.extend(Self::load(&file)?.for_exercise(name).cloned());
+        }
+        Ok(entries)
     }
 
     /// The errata of one exercise, by its package name.

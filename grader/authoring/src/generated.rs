@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::derive::contract_text;
-use crate::errata::Errata;
+use crate::errata::{self, Errata};
 use crate::marked;
 use crate::scaffold::MARKER;
 use rules::spec::Spec;
@@ -15,12 +15,12 @@ mod handout;
 mod mutant_counts;
 mod overview;
 mod protobuf;
+mod syllabus;
 
 pub use crate::marked::is_generated;
 
 #[doc(hidden)]
 pub use GenerateError as GenerateFault;
-pub(crate) use mutant_counts::PAGE as MUTANT_COUNTS_PAGE;
 
 /// Why nothing was generated.
 #[derive(Debug, thiserror::Error)]
@@ -47,31 +47,40 @@ pub enum GenerateError {
 /// A generated file: its path from the checkout's root, and what it must hold.
 type Generated = (String, String);
 
-/// The generated files whose content is not what it must be. What belongs to an exercise whose spec
-/// cannot be read is left out: what it must say is unknown.
+/// Returns the paths of the generated files that are out of date. Files that depend on an
+/// unreadable spec are skipped, since their correct content is unknown.
 #[must_use]
 pub fn out_of_date(course: &Course) -> Vec<String> {
-    let exercises: Vec<_> = exercises(course).collect();
-    let is_whole = exercises.iter().all(Result::is_ok);
-    let readable: Vec<_> = exercises.into_iter().flatten().collect();
+    let readable: Vec<_> = exercises(course).flatten().collect();
+    let mut stale = Vec::new();
     let mut files = schemas();
-    files.extend(
-        readable
-            .iter()
-            .flat_map(|exercise| of_exercise(course, exercise)),
-    );
-    if is_whole {
-        files.extend(overview::files(course));
+    for exercise in &readable {
+        files.extend(of_exercise(course, exercise));
     }
+    if readable.len() == course.written().len() {
+        files.extend(overview::files(course));
+        match syllabus::files(course, &readable) {
+            Ok(pages) => files.extend(pages),
+            // This sends the author to `generate`, which shows the error.
+            Err(_) => stale.push(syllabus::TABLE_PAGE.to_owned()),
+        }
+    }
+
     files.retain(|file| !holds(course, file));
-    let modules = readable
-        .iter()
-        .filter_map(|exercise| protobuf::out_of_date(course, exercise));
-    files
-        .into_iter()
-        .map(|(path, _)| path)
-        .chain(modules)
-        .collect()
+    stale.extend(files.into_iter().map(|(path, _)| path));
+    for exercise in &readable {
+        stale.extend(protobuf::out_of_date(course, exercise));
+    }
+    stale
+}
+
+/// Like [`out_of_date`], but ignores the pages that only summarise the course. An exercise should
+/// not fail `verify` because its newest mutant or erratum has not been counted yet.
+pub(crate) fn out_of_date_for_verify(course: &Course) -> Vec<String> {
+    let summaries = [mutant_counts::PAGE, syllabus::TABLE_PAGE, errata::PAGE];
+    let mut stale = out_of_date(course);
+    stale.retain(|path| !summaries.contains(&path.as_str()));
+    stale
 }
 
 /// Writes those that are out of date, and returns their paths.
@@ -82,13 +91,15 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
 pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     let mut files = schemas();
     let mut modules = Vec::new();
-    for exercise in exercises(course) {
-        let exercise = exercise?;
-        files.extend(of_exercise(course, &exercise));
-        let path = protobuf::out_of_date(course, &exercise);
+    let exercises: Vec<_> = exercises(course).collect::<Result<_, _>>()?;
+    for exercise in &exercises {
+        files.extend(of_exercise(course, exercise));
+        let path = protobuf::out_of_date(course, exercise);
         modules.extend(path.map(|path| (path, exercise)));
     }
     files.extend(overview::files(course));
+    files.extend(syllabus::files(course, &exercises)?);
+
     files.retain(|file| !holds(course, file));
     for (path, text) in &files {
         let written = std::fs::write(course.root().join(path), text);
@@ -99,7 +110,7 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     }
     let mut written: Vec<String> = files.into_iter().map(|(path, _)| path).collect();
     for (path, exercise) in modules {
-        if let Err(error) = protobuf::write(course, &exercise) {
+        if let Err(error) = protobuf::write(course, exercise) {
             return Err(GenerateError::Write { path, error });
         }
         written.push(path);

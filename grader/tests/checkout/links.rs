@@ -7,7 +7,8 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use crate::{read, root};
 
 fn pages() -> Vec<PathBuf> {
-    let folders = ["", "docs", "docs/reference"].map(|folder| root().join(folder));
+    let folders =
+        ["", "crates", "docs", "docs/reference", "spec"].map(|folder| root().join(folder));
     let entries = folders.iter().flat_map(|it| it.read_dir().unwrap());
     let files = entries.map(|entry| entry.unwrap().path());
     files

@@ -6,7 +6,7 @@ use crate::mutant::{SURVIVORS_FILE, Survivor, SurvivorKind};
 use verdict::course::{Course, Exercise};
 
 /// The page that has the table.
-pub(crate) const PAGE: &str = "docs/reference/evidence.md";
+pub(super) const PAGE: &str = "docs/reference/evidence.md";
 
 /// The part of `mutants/generated.json` that is counted.
 #[derive(Deserialize)]
@@ -42,7 +42,7 @@ pub(super) fn table(course: &Course) -> String {
     )
 }
 
-fn count_written(exercise: &Exercise) -> usize {
+pub(super) fn count_written(exercise: &Exercise) -> usize {
     super::paths_in(&exercise.folder.join("mutants"))
         .iter()
         .filter(|path| path.extension().is_some_and(|ending| ending == "patch"))

@@ -40,7 +40,7 @@ pub(super) fn of_course(
     };
     let is_needed = |path: &str| {
         if is_within(path, "spec") {
-            return !exercise_of(path).is_some_and(is_left_out);
+            return path != crate::errata::PAGE && !exercise_of(path).is_some_and(is_left_out);
         }
         // A package in the exercise's own folder is part of its hidden tests.
         if is_within(path, &own_folder) || ROOT_FILES.contains(&path) {

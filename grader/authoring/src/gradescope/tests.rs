@@ -121,7 +121,9 @@ fn cargo_loads_the_zip_of_every_exercise() {
         extract(&archive, source);
         assert_cargo_succeeds(LOAD, source, name);
         let root = source.join("course");
-        assert!(!root.join("grader/classroom").exists(), "{name}");
+        for unneeded in ["grader/classroom", "crates/README.md", "spec/ERRATA.md"] {
+            assert!(!root.join(unneeded).exists(), "{name} has {unneeded}");
+        }
 
         let packed = Course::find(&root).unwrap().exercise(name).unwrap();
         assert!(packed.contract_path().is_file(), "{name}");

@@ -20,9 +20,7 @@ pub(super) fn check(course: &Course) -> Vec<Breach> {
     breaches.extend(super::chapters::breaches(course));
     let faults = super::outline::faults(course.outline()).into_iter();
     breaches.extend(faults.map(|fault| Breach::new(Law::Agreement, "spec/course.json", fault)));
-    let mut stale = generated::out_of_date(course);
-    // A new mutant breaks no law just because the manual has not counted it yet. `generate --check` reports that.
-    stale.retain(|path| path != generated::MUTANT_COUNTS_PAGE);
+    let stale = generated::out_of_date_for_verify(course);
     breaches.extend(stale.into_iter().map(|path| {
         let message = "is out of date; run `cargo xtask generate`";
         Breach::new(Law::Agreement, path, message)

@@ -112,15 +112,11 @@ fn tell(law: Law, breach: HandoutBreach, handout: &str, report: &mut ExerciseRep
 
 fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
     // A file at fault is told once, for the course.
-    let files = errata::files_of(course, &exercise.name);
-    let Ok(lists) = Result::<Vec<_>, _>::from_iter(files.iter().map(|file| Errata::load(file)))
-    else {
+    let Ok(entries) = Errata::of_exercise(course, &exercise.name) else {
         return;
     };
-    let entries = lists
-        .iter()
-        .flat_map(|list| list.for_exercise(&exercise.name));
-    let entries: Vec<_> = entries.collect();
+    let entries: Vec<_> = entries.iter().collect();
+
     // An exercise of one's own has no syllabus to differ from, and some come from a text without items.
     let names_items = entries.iter().any(|entry| !entry.items.is_empty());
     if !names_items && !exercise.syllabus_path().exists() {
@@ -138,6 +134,7 @@ fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
         return;
     };
     let differences = contract::differences(&syllabus, &contract);
+    let files = errata::files_of(course, &exercise.name);
     let own = course.errata_path_of(&exercise.name);
     let culprit = told(files.first().unwrap_or(&own), course);
     for message in errata::check(&differences, &syllabus.paths(), &contract.paths(), &entries) {

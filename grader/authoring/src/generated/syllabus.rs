@@ -1,0 +1,168 @@
+//! Generates the two pages that relate the course to its syllabus: a table of the exercises, and
+//! their errata in readable form.
+//!
+//! Both pages are optional. A course gets them by creating the files with the right markers.
+
+use serde::Deserialize;
+
+use super::mutant_counts::count_written;
+use crate::errata::{self, Errata, ErrataError, Erratum};
+use crate::marked;
+use verdict::course::{Course, CourseError, Exercise};
+
+pub(super) const TABLE_PAGE: &str = "crates/README.md";
+
+/// An entry of `spec/syllabus.json`, which lists the exercises in the order of the syllabus.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Listing {
+    #[serde(rename = "crate")]
+    package: String,
+    /// The exercise's heading in the syllabus, if it comes from there.
+    title: Option<String>,
+    /// What the student builds.
+    builds: String,
+}
+
+struct Row<'a> {
+    exercise: &'a Exercise,
+    listing: Option<&'a Listing>,
+    errata: Vec<Erratum>,
+}
+
+/// Returns the path and the up-to-date text of each page that the course has.
+pub(super) fn files(
+    course: &Course,
+    exercises: &[Exercise],
+) -> Result<Vec<(String, String)>, CourseError> {
+    type Render = fn(&[Row<'_>]) -> String;
+    let pages: [(&str, &str, Render); 2] = [
+        (TABLE_PAGE, "syllabus", table),
+        (errata::PAGE, "errata", corrections),
+    ];
+
+    let mut files = Vec::new();
+    for (path, marker, render) in pages {
+        let text = rules::text::read(&course.root().join(path)).unwrap_or_default();
+        if marked::is_generated(&text, marker) {
+            let listings = read_listings(course)?;
+            let rows = rows(course, exercises, &listings)?;
+            let filled = marked::fill(&text, |kind| (kind == marker).then(|| render(&rows)));
+            files.push((path.to_owned(), filled));
+        }
+    }
+    Ok(files)
+}
+
+fn read_listings(course: &Course) -> Result<Vec<Listing>, CourseError> {
+    let path = course.spec_folder().join("syllabus.json");
+    if !path.exists() {
+        return Ok(Vec::new());
+    }
+    let unreadable = |fault| CourseError::Unreadable {
+        path: path.clone(),
+        fault,
+    };
+    let text =
+        rules::text::read(&path).map_err(|error| unreadable(format!("cannot be read: {error}")))?;
+    serde_json::from_str(&text)
+        .map_err(|error| unreadable(format!("is not a valid list of exercises: {error}")))
+}
+
+/// Returns the listed exercises in the order of the syllabus, followed by all others.
+fn rows<'a>(
+    course: &Course,
+    exercises: &'a [Exercise],
+    listings: &'a [Listing],
+) -> Result<Vec<Row<'a>>, CourseError> {
+    let position = |exercise: &Exercise| listings.iter().position(|it| it.package == exercise.name);
+    let mut rows = Vec::new();
+    for exercise in exercises {
+        let errata = Errata::of_exercise(course, &exercise.name)
+            .map_err(|ErrataError { path, fault }| CourseError::Unreadable { path, fault })?;
+        let listing = position(exercise).map(|index| &listings[index]);
+        rows.push(Row {
+            exercise,
+            listing,
+            errata,
+        });
+    }
+    rows.sort_by_key(|row| position(row.exercise).unwrap_or(usize::MAX));
+    Ok(rows)
+}
+
+impl Row<'_> {
+    fn title(&self) -> Option<String> {
+        self.listing?.title.as_deref().map(escape)
+    }
+}
+
+fn table(rows: &[Row<'_>]) -> String {
+    let mut text = String::from(
+        "| No. | Title in the syllabus | Crate | What the student builds | Hidden tests | Mutants \
+         | Corrections |\n|---|---|---|---|--:|--:|--:|\n",
+    );
+    for row in rows {
+        let Exercise { name, spec, .. } = row.exercise;
+        let cells = [
+            spec.id.clone(),
+            row.title()
+                .unwrap_or_else(|| "(not in the syllabus)".to_owned()),
+            format!("[{name}]({name}/)"),
+            escape(row.listing.map_or(&spec.title, |it| &it.builds)),
+            spec.tests().len().to_string(),
+            count_written(row.exercise).to_string(),
+            match row.errata.len() {
+                0 => "none".to_owned(),
+                1 => format!("[1 correction](../{}#{name})", errata::PAGE),
+                count => format!("[{count} corrections](../{}#{name})", errata::PAGE),
+            },
+        ];
+        text += &format!("| {} |\n", cells.join(" | "));
+    }
+    text
+}
+
+fn corrections(rows: &[Row<'_>]) -> String {
+    let mut text = String::new();
+    for row in rows.iter().filter(|row| !row.errata.is_empty()) {
+        let Exercise { name, spec, .. } = row.exercise;
+        let title = row.title().unwrap_or_else(|| escape(&spec.title));
+        text += &format!(
+            "## {name}\n\n{} · {title} · [handout](../crates/{name}/README.md)\n\n\
+             | In the syllabus | The problem | In the course |\n|---|---|---|\n",
+            spec.id
+        );
+        for erratum in &row.errata {
+            let cells = [&erratum.syllabus, &erratum.why, &erratum.correction];
+            text += &format!("| {} |\n", cells.map(|cell| escape(cell)).join(" | "));
+        }
+        text.push('\n');
+    }
+    text
+}
+
+/// Prepares text for a cell of a Markdown table. Backticks still mark code, but everything else is
+/// shown literally, so that `Box<dyn Clock>` does not turn into an HTML tag.
+fn escape(text: &str) -> String {
+    let mut escaped = String::new();
+    let mut in_code = false;
+    for letter in text.chars() {
+        let is_markup = match letter {
+            '|' => true,
+            '\\' | '<' | '*' | '[' | '~' | '$' => !in_code,
+            // An underscore inside a word cannot start emphasis.
+            '_' => !in_code && !escaped.ends_with(char::is_alphanumeric),
+            _ => false,
+        };
+        if is_markup {
+            escaped.push('\\');
+        }
+        escaped.push(if letter == '\n' { ' ' } else { letter });
+        in_code ^= letter == '`';
+    }
+    escaped
+}
+
+#[cfg(test)]
+mod tests;

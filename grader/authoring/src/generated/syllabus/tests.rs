@@ -1,0 +1,120 @@
+use pulldown_cmark::{Event, Options, Parser, TagEnd};
+use serde_json::json;
+use tempfile::TempDir;
+
+use super::{TABLE_PAGE, read_listings};
+use crate::fixtures::{folder_with, real_course, write};
+use crate::{errata, generated, scaffold};
+use verdict::course::Course;
+
+/// Creates a course with the exercises `votes` and `leases`, but without the two pages.
+fn course() -> (TempDir, Course) {
+    let plan = r#"{"title": "T", "seed": "s", "exercises": []}"#;
+    let folder = folder_with(&[("spec/course.json", plan)]);
+    for name in ["votes", "leases"] {
+        scaffold::new(&Course::find(folder.path()).unwrap(), name).unwrap();
+    }
+    let course = Course::find(folder.path()).unwrap();
+    generated::write(&course).unwrap();
+    (folder, course)
+}
+
+/// Adds both pages, and gives `leases` a listing and an erratum that quotes `syllabus`.
+fn add_pages(course: &Course, syllabus: &str) {
+    for (page, kind) in [(TABLE_PAGE, "syllabus"), (errata::PAGE, "errata")] {
+        let markers = format!("<!-- generated: {kind} -->\n<!-- end generated -->\n");
+        write(course.root(), page, &markers);
+    }
+    let listings = json!([{"crate": "leases", "title": "Day 1", "builds": "a lease"}]);
+    write(course.root(), "spec/syllabus.json", &listings.to_string());
+    let errata = json!([{
+        "id": "leases-1", "exercise": "leases", "items": [],
+        "syllabus": syllabus, "why": "It is\nunsafe.", "correction": "It is gone.",
+    }]);
+    write(course.root(), "spec/errata.json", &errata.to_string());
+}
+
+fn read(course: &Course, page: &str) -> String {
+    rules::text::read(&course.root().join(page)).unwrap()
+}
+
+#[test]
+fn the_table_follows_the_syllabus_and_links_to_crates_and_corrections() {
+    let (_folder, course) = course();
+    add_pages(&course, "A lease never ends.");
+    assert_eq!(
+        generated::write(&course).unwrap(),
+        [TABLE_PAGE, errata::PAGE]
+    );
+
+    let rows = "| EX01 | Day 1 | [leases](leases/) | a lease | 1 | 1 \
+                | [1 correction](../spec/ERRATA.md#leases) |\n\
+                | EX00 | (not in the syllabus) | [votes](votes/) | Votes | 1 | 1 | none |\n";
+    let table = read(&course, TABLE_PAGE);
+    assert!(table.contains(rows), "{table}");
+    let corrections = read(&course, errata::PAGE);
+    assert!(corrections.contains("\n## leases\n") && !corrections.contains("votes"));
+}
+
+#[test]
+fn an_erratum_is_shown_literally() {
+    let (_folder, course) = course();
+    let syllabus = r"Box<dyn A>, |_| *a*, _b_, new_id, [c](d), \[ and `|e| Vec<_>`";
+    add_pages(&course, syllabus);
+    generated::write(&course).unwrap();
+
+    let mut shown = String::new();
+    for event in Parser::new_ext(&read(&course, errata::PAGE), Options::ENABLE_TABLES) {
+        match event {
+            Event::Text(text) => shown += &text,
+            Event::Code(code) => shown += &format!("`{code}`"),
+            Event::End(TagEnd::TableCell) => shown.push('\n'),
+            _ => {}
+        }
+    }
+    let cells = format!("\n{syllabus}\nIt is unsafe.\nIt is gone.\n");
+    assert!(shown.ends_with(&cells), "{shown}");
+}
+
+#[test]
+fn a_course_without_the_markers_is_left_alone() {
+    let (_folder, course) = course();
+    write(course.root(), TABLE_PAGE, "Our own page.");
+    write(course.root(), "spec/syllabus.json", "Our own format.");
+    assert_eq!(generated::write(&course).unwrap(), [""; 0]);
+    assert_eq!(generated::out_of_date(&course), [""; 0]);
+    assert!(!course.root().join(errata::PAGE).exists());
+}
+
+#[test]
+fn stale_pages_fail_generate_check_but_not_verify() {
+    let (_folder, course) = course();
+    add_pages(&course, "A lease never ends.");
+    assert_eq!(generated::out_of_date(&course), [TABLE_PAGE, errata::PAGE]);
+    assert_eq!(generated::out_of_date_for_verify(&course), [""; 0]);
+}
+
+#[test]
+fn a_broken_source_is_reported_by_name() {
+    for source in ["syllabus.json", "errata.json"] {
+        let (_folder, course) = course();
+        add_pages(&course, "A lease never ends.");
+        generated::write(&course).unwrap();
+        write(&course.spec_folder(), source, "[{}]");
+
+        assert_eq!(generated::out_of_date(&course), [TABLE_PAGE]);
+        let error = generated::write(&course).unwrap_err().to_string();
+        assert!(error.contains(source), "{error}");
+    }
+}
+
+#[test]
+fn every_listing_of_this_course_names_an_exercise() {
+    let course = real_course();
+    let listings = read_listings(&course).unwrap();
+    assert!(!listings.is_empty());
+    for listing in listings {
+        let name = listing.package.as_str();
+        assert!(course.written().contains(&name), "{name}");
+    }
+}
