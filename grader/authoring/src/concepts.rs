@@ -10,10 +10,10 @@ use verdict::course::{Course, CourseError};
 #[doc(hidden)]
 pub use ConceptsError as ConceptsFault;
 
-/// The columns of a terminal that the table keeps to.
+/// The width at which the table is wrapped.
 const WIDTH: usize = 80;
 
-/// Which codes the course's plan gives to which package.
+/// The concept codes that each exercise must cover.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Concepts {
     codes: BTreeMap<String, Vec<String>>,
@@ -23,7 +23,7 @@ pub struct Concepts {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{} {fault}", path.display())]
 pub struct ConceptsError {
-    /// The file.
+    /// The path of the file.
     pub path: PathBuf,
     /// What is wrong with it, and the remedy.
     pub fault: String,
@@ -34,7 +34,7 @@ impl Concepts {
     ///
     /// # Errors
     ///
-    /// [`ConceptsError`]: unreadable, not JSON of this shape, or a code twice in one package.
+    /// Fails if the file is unreadable or malformed, or lists a code twice for one package.
     pub fn load(path: &Path) -> Result<Self, ConceptsError> {
         let fault = |fault: String| ConceptsError {
             path: path.to_owned(),
@@ -73,12 +73,12 @@ impl Concepts {
     }
 }
 
-/// What is wrong with the codes that `spec` binds. `codes` are those that the plan gives to the
-/// exercise (an exercise without any may bind codes of its own), `known_exercises` the packages of
-/// the plan.
+/// Checks that `spec` covers exactly the `codes` assigned to it, and returns a message for each
+/// problem. An exercise with no assigned codes may use any. `known_exercises` are the packages that
+/// `covered_by` may name.
 #[must_use]
 pub fn check(spec: &Spec, codes: &[String], known_exercises: &[&str]) -> Vec<String> {
-    let mut said: Vec<String> = codes
+    let mut messages: Vec<String> = codes
         .iter()
         .filter(|code| binding(spec, code).is_empty() && covered_by(spec, code).is_none())
         .map(|code| {
@@ -89,60 +89,62 @@ pub fn check(spec: &Spec, codes: &[String], known_exercises: &[&str]) -> Vec<Str
             )
         })
         .collect();
-    said.extend(unknown_codes(spec, codes));
-    said.extend(wrong_covers(spec, codes, known_exercises));
-    said
+    messages.extend(unknown_codes(spec, codes));
+    messages.extend(wrong_covers(spec, codes, known_exercises));
+    messages
 }
 
 fn unknown_codes(spec: &Spec, codes: &[String]) -> Vec<String> {
-    let mut said = Vec::new();
+    let mut messages = Vec::new();
     for row in &spec.criteria {
         let mut seen = BTreeSet::new();
         for code in &row.concepts {
             if !codes.is_empty() && !codes.contains(code) {
-                said.push(format!(
-                    "criterion `{}` binds `{code}`, which is not one of the codes of `{}`; correct the code or remove it",
+                messages.push(format!(
+                    "criterion `{}` binds `{code}`, which is not one of the codes of `{}`; \
+                     correct the code or remove it",
                     row.name, spec.package
                 ));
             } else if !seen.insert(code) {
-                said.push(format!(
+                messages.push(format!(
                     "criterion `{}` binds `{code}` twice; remove one of the two",
                     row.name
                 ));
             }
         }
     }
-    said
+    messages
 }
 
 fn wrong_covers(spec: &Spec, codes: &[String], known_exercises: &[&str]) -> Vec<String> {
-    let mut said = Vec::new();
+    let mut messages = Vec::new();
     for cover in &spec.covered_by {
-        let (code, other) = (&cover.concept, &cover.exercise);
+        let code = &cover.concept;
+        let other = &cover.exercise;
         if !codes.contains(code) {
-            said.push(format!(
+            messages.push(format!(
                 "`covered_by` names `{code}`, which is not one of the codes of `{}`; remove it",
                 spec.package
             ));
         } else if !binding(spec, code).is_empty() {
-            said.push(format!(
+            messages.push(format!(
                 "`{code}` is both bound by a criterion and listed in `covered_by`; remove one of \
                  the two"
             ));
         }
         if *other == spec.package || !known_exercises.contains(&other.as_str()) {
-            said.push(format!(
+            messages.push(format!(
                 "`covered_by` says that `{other}` covers `{code}`; name another exercise of the \
                  course's plan"
             ));
         }
         if cover.reason.trim().is_empty() {
-            said.push(format!(
+            messages.push(format!(
                 "`covered_by` gives no reason for `{code}`; say why"
             ));
         }
     }
-    said
+    messages
 }
 
 /// The criteria of `spec` that bind `code`.
@@ -185,8 +187,8 @@ pub fn overview(course: &Course, names: &[String]) -> Result<String, CourseError
     Ok(table(&concepts, shown, &written))
 }
 
-/// Each exercise of `shown` with its codes and the criteria that bind them, and in the last line
-/// the counts over all of `concepts`, as far as the exercises of `written` go.
+/// Lists the codes of each exercise in `shown`, with the criteria that bind them. The last line
+/// counts how many of all codes the `written` exercises cover.
 #[must_use]
 pub fn table(concepts: &Concepts, shown: &[Spec], written: &[Spec]) -> String {
     let mut page = String::new();
@@ -209,23 +211,25 @@ fn exercise(page: &mut String, spec: &Spec, planned: &[String]) {
         .unwrap_or(0);
     for code in codes {
         let bound = binding(spec, code);
-        let said = match covered_by(spec, code) {
+        let status = match covered_by(spec, code) {
             _ if !bound.is_empty() => bound.join(", "),
             Some(other) => format!("covered by {other}"),
             None => "NOT BOUND".to_owned(),
         };
         let indent = " ".repeat(column + 4);
-        let lines = fill(said.split(' '), WIDTH - indent.len());
+        let lines = fill(status.split(' '), WIDTH - indent.len());
         let text = lines.join(&format!("\n{indent}"));
         *page += &format!("  {code:<column$}  {text}\n");
     }
     page.push('\n');
 }
 
-/// A code counts once, however many exercises share it; as bound if any of them binds it.
+/// Summarises the coverage. A shared code counts once, and is bound if any exercise binds it.
 fn counts(concepts: &Concepts, specs: &[Spec]) -> String {
     let all = concepts.all();
-    let (mut bound, mut covered, mut unbound) = (0, 0, 0);
+    let mut bound = 0;
+    let mut covered = 0;
+    let mut unbound = 0;
     for code in &all {
         let planned = |spec: &&Spec| concepts.of(&spec.package).iter().any(|it| it == code);
         let written: Vec<&Spec> = specs.iter().filter(planned).collect();

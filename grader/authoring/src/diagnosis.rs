@@ -1,8 +1,9 @@
 //! Names the mistake in a submission that fails exactly as one or more mutants do.
 //!
-//! A mutant is a candidate if the submission fails the tests that its header names. Candidates are run with the
-//! submission's seed, and `matching` decides by the messages of the failed tests. The submission does not run again.
-//! If no mutant fits, the comparison is repeated without the tests that simulate a cluster.
+//! A mutant is a candidate if the submission fails the tests that its header names. Candidates are
+//! run with the submission's seed, and `matching` decides by the messages of the failed tests. The
+//! submission does not run again. If no mutant fits, the comparison is repeated without the tests
+//! that simulate a cluster.
 
 mod matching;
 mod runs;
@@ -25,16 +26,17 @@ pub use stored_text::story_command;
 #[cfg(feature = "authors")]
 pub use wording::story_figure;
 
-/// Diagnoses verdict after verdict. It holds syntax, and so belongs to one thread with a [deep](rules::deep_stack) stack.
+/// Looks for known mistakes in any number of verdicts. It holds syntax trees, so it must stay on
+/// one thread, which needs a [deep stack](rules::deep_stack).
 pub struct Diagnoser<'a> {
     course: &'a Course,
     options: Options,
-    /// By exercise; `None` after a fault, which would only repeat itself.
+    /// The mutants of each exercise, or `None` after an error, which is not worth retrying.
     runs: BTreeMap<String, Option<MutantRuns>>,
 }
 
 impl<'a> Diagnoser<'a> {
-    /// `options` must be those that the submissions were graded with.
+    /// Creates a diagnoser. `options` must be those that the submissions were graded with.
     #[must_use]
     pub fn new(course: &'a Course, options: Options) -> Self {
         Self {
@@ -44,18 +46,22 @@ impl<'a> Diagnoser<'a> {
         }
     }
 
-    /// The findings to add to `verdict`: none unless known mistakes explain every failed test. A fault gives none either,
-    /// and a note on standard error.
+    /// Returns findings to add to `verdict` if known mistakes explain every failed test. On an
+    /// internal error, it prints a note to standard error and returns nothing.
     pub fn diagnose(&mut self, verdict: &Verdict) -> Vec<Finding> {
         if !self.course.has_diagnosis() || !verdict.is_diagnosable() {
             return Vec::new();
         }
         let found = catch_unwind(AssertUnwindSafe(|| self.compare(verdict)));
         let found = found.unwrap_or_else(|_| Err("the grader has a bug".into()));
-        found.unwrap_or_else(|fault| {
-            let (name, fault) = (&verdict.exercise, sanitize::line(&fault.to_string()));
+        found.unwrap_or_else(|error| {
+            let name = &verdict.exercise;
+            let error = sanitize::line(&error.to_string());
             self.runs.insert(name.clone(), None);
-            eprintln!("note: the grader cannot look for known mistakes in `{name}`: {fault}. This does not affect any grade");
+            eprintln!(
+                "note: the grader cannot look for known mistakes in `{name}`: {error}. This does \
+                 not affect any grade"
+            );
             Vec::new()
         })
     }

@@ -1,4 +1,5 @@
-//! Where the course departs from the syllabus that it was made from, and why: `spec/<exercise>/errata.json`.
+//! Where the course departs from the syllabus that it was made from, and why:
+//! `spec/<exercise>/errata.json`.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -14,8 +15,7 @@ pub use ErrataError as ErrataFault;
 /// The generated page that shows the errata of all exercises.
 pub(crate) const PAGE: &str = "spec/ERRATA.md";
 
-/// The files that may hold errata of `exercise`, as far as they exist: its own, and the one that
-/// a course may keep for all exercises.
+/// Returns the existing files that may contain errata of `exercise`: its own, and the shared one.
 pub(crate) fn files_of(course: &Course, exercise: &str) -> Vec<PathBuf> {
     let paths = [course.errata_path_of(exercise), course.errata_path()];
     paths.into_iter().filter(|path| path.exists()).collect()
@@ -53,7 +53,7 @@ pub struct Errata {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{} {fault}", path.display())]
 pub struct ErrataError {
-    /// The file.
+    /// The path of the file.
     pub path: PathBuf,
     /// What is wrong with it, and the remedy.
     pub fault: String,
@@ -64,8 +64,7 @@ impl Errata {
     ///
     /// # Errors
     ///
-    /// [`ErrataError`]: unreadable, not JSON of this shape, an id given twice, or a text left
-    /// empty.
+    /// Fails if the file is unreadable or malformed, repeats an ID, or has an empty field.
     pub fn load(path: &Path) -> Result<Self, ErrataError> {
         let fault = |fault: String| ErrataError {
             path: path.to_owned(),
@@ -76,7 +75,7 @@ impl Errata {
         let errata: Self = serde_json::from_str(&text)
             .map_err(|error| fault(format!("is not a valid list of errata: {error}")))?;
         errata
-            .first_fault()
+            .first_problem()
             .map_or(Ok(errata), |found| Err(fault(found)))
     }
 
@@ -103,7 +102,7 @@ impl Errata {
         serde_json::to_string_pretty(&schema).expect("a schema is JSON") + "\n"
     }
 
-    fn first_fault(&self) -> Option<String> {
+    fn first_problem(&self) -> Option<String> {
         let mut ids = BTreeSet::new();
         self.entries.iter().enumerate().find_map(|(index, entry)| {
             if !ids.insert(&entry.id) {
@@ -141,12 +140,11 @@ impl Erratum {
     }
 }
 
-/// What `entries`, the errata of one exercise, fail to say or say wrongly about `differences`, the
-/// items in which the contract differs from the syllabus's prototype. The items of the one are
-/// `of_contract`, those of the other `of_syllabus`.
+/// Checks that an exercise's errata (`entries`) name exactly the `differences` between its contract
+/// and the syllabus. `of_syllabus` and `of_contract` list all items of the two.
 ///
-/// Who names a type or trait that is new names its members with it. An item of the syllabus that
-/// the contract is silent about, such as a private field, may be named, but need not be.
+/// Naming a new type or trait covers its members too. It is optional to name an item that only the
+/// syllabus has, such as a private field.
 #[must_use]
 pub fn check(
     differences: &[String],
@@ -177,7 +175,8 @@ pub fn check(
         let alike = items.filter(move |item| !differences.contains(item) && !is_silent(item));
         alike.map(|item| {
             format!(
-                "erratum `{}` names `{item}`, which is the same in the contract and the syllabus; remove it from `items`",
+                "erratum `{}` names `{item}`, which is the same in the contract and the syllabus; \
+                 remove it from `items`",
                 entry.id
             )
         })
@@ -249,25 +248,25 @@ mod tests {
 
     #[test]
     fn a_difference_without_an_erratum_is_named() {
-        let said = check(
+        let messages = check(
             &["Clock::get".to_owned(), "Clock::set".to_owned()],
             &[],
             &[],
             &[&erratum()],
         );
-        assert_eq!(said.len(), 1);
-        assert!(said[0].contains("`Clock::set`"), "{said:?}");
+        assert_eq!(messages.len(), 1);
+        assert!(messages[0].contains("`Clock::set`"), "{messages:?}");
     }
 
     #[test]
     fn an_erratum_about_an_item_that_does_not_differ_is_named() {
         let get = ["Clock::get".to_owned()];
         for (of_syllabus, of_contract) in [([].as_slice(), [].as_slice()), (&get, &get)] {
-            let said = check(&[], of_syllabus, of_contract, &[&erratum()]);
-            assert_eq!(said.len(), 1);
+            let messages = check(&[], of_syllabus, of_contract, &[&erratum()]);
+            assert_eq!(messages.len(), 1);
             assert!(
-                said[0].contains("`clock-1`") && said[0].contains("`Clock::get`"),
-                "{said:?}"
+                messages[0].contains("`clock-1`") && messages[0].contains("`Clock::get`"),
+                "{messages:?}"
             );
         }
     }

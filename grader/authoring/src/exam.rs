@@ -23,11 +23,11 @@ pub use scope::Scope;
 #[derive(Default)]
 #[non_exhaustive]
 pub struct Pool {
-    /// How to read a run.
+    /// Explains the notation of the runs to students.
     pub legend: String,
-    /// One for each story that is examined.
+    /// A topic for each story that is examined.
     pub topics: Vec<Topic>,
-    /// From the lesson; a [`Scope`] says which of them a class can answer.
+    /// The lesson's open questions. A [`Scope`] says which of them a class can answer.
     pub open_questions: Vec<OpenQuestion>,
     landmarks: Vec<oral::Landmark>,
 }
@@ -40,7 +40,8 @@ pub struct Topic {
     pub narration: Narration,
     /// Runs in which the story's mutant takes a step that is not allowed.
     pub breaches: Vec<Case>,
-    /// Runs with a similar step in which the mistake does not show. Without them, "it refuses" would always be right.
+    /// Runs with a similar step in which the mistake does not show. Without them, "it refuses"
+    /// would always be right.
     pub near_misses: Vec<Case>,
 }
 
@@ -49,7 +50,7 @@ impl Pool {
     ///
     /// # Errors
     ///
-    /// The course or the machine is at fault.
+    /// Fails if a mutant does not apply, or the simulation cannot be built or run.
     pub fn build(course: &Course, exercise: &Exercise, seed: u64) -> Result<Self, Box<dyn Error>> {
         let complete = exercise.reference()?;
         let reference = complete.without_tests();
@@ -58,6 +59,8 @@ impl Pool {
         for (story, name) in patches::mutant_names(exercise) {
             mutants.insert(story, patches::fit_mutant(exercise, &name, &complete)?);
         }
+
+        // Build one simulation with all versions that can share a binary.
         let foldable = mutants
             .values()
             .chain(&variants)
@@ -73,12 +76,19 @@ impl Pool {
             workspace.version(number, &mutant::splice(&reference, fit))
         };
 
+        // Vary the stories, and trace every variation on the correct versions.
         let variations = workspace.reference().vary(seed)?;
-        let scripts = Vec::from_iter(variations.stories.iter().flat_map(|it| it.1.clone()));
+        let scripts: Vec<_> = variations
+            .stories
+            .iter()
+            .flat_map(|it| it.1.clone())
+            .collect();
         let mut correct = vec![workspace.reference().trace(&scripts)?.into_iter()];
         for variant in &variants {
             correct.push(version(variant)?.trace(&scripts)?.into_iter());
         }
+
+        // Trace each story's variations on its mutant, and keep those that make fair questions.
         let mut pool = Self {
             legend: variations.legend,
             ..Self::default()
@@ -118,7 +128,8 @@ impl Pool {
         Ok(pool)
     }
 
-    /// Up to three functions of a submission to ask about. It parses the code, so call it on a deep stack.
+    /// Up to three functions of a submission to ask about. It parses the code, so call it on a deep
+    /// stack.
     #[must_use]
     pub fn places_in(&self, submission: &rules::source::Files) -> Vec<Place> {
         oral::places(&self.landmarks, submission)

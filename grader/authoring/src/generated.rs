@@ -1,5 +1,5 @@
-//! What is generated and checked in: the schemas, the overviews of the course, the modules made
-//! from `.proto` files, and what of a handout or of a suite's `mod.rs` follows from something else.
+//! Implements `generate`, which updates the generated files that are checked in: schemas, overviews
+//! of the course, modules for `.proto` files, and parts of handouts and test suites.
 
 use std::path::{Path, PathBuf};
 
@@ -25,7 +25,7 @@ pub use GenerateError as GenerateFault;
 /// Why nothing was generated.
 #[derive(Debug, thiserror::Error)]
 pub enum GenerateError {
-    /// What is generated would be wrong.
+    /// A source of the generated files, such as a spec, is invalid.
     #[error("nothing was generated, because {0}")]
     Source(#[from] CourseError),
     /// The exercise has a contract that its author wrote.
@@ -39,7 +39,7 @@ pub enum GenerateError {
     Write {
         /// The file, from the checkout's root.
         path: String,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
 }
@@ -66,7 +66,7 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
         }
     }
 
-    files.retain(|file| !holds(course, file));
+    files.retain(|file| !is_up_to_date(course, file));
     stale.extend(files.into_iter().map(|(path, _)| path));
     for exercise in &readable {
         stale.extend(protobuf::out_of_date(course, exercise));
@@ -83,11 +83,11 @@ pub(crate) fn out_of_date_for_verify(course: &Course) -> Vec<String> {
     stale
 }
 
-/// Writes those that are out of date, and returns their paths.
+/// Rewrites the generated files that are out of date, and returns their paths.
 ///
 /// # Errors
 ///
-/// [`GenerateError`]: a spec is at fault, and nothing was written; or a file cannot be written.
+/// Fails if a file cannot be written, or if a source is invalid, in which case nothing is written.
 pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     let mut files = schemas();
     let mut modules = Vec::new();
@@ -100,7 +100,7 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     files.extend(overview::files(course));
     files.extend(syllabus::files(course, &exercises)?);
 
-    files.retain(|file| !holds(course, file));
+    files.retain(|file| !is_up_to_date(course, file));
     for (path, text) in &files {
         let written = std::fs::write(course.root().join(path), text);
         written.map_err(|error| GenerateError::Write {
@@ -122,7 +122,7 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
 ///
 /// # Errors
 ///
-/// [`GenerateError`]: there is a contract already, or the exercise cannot be read.
+/// Fails if the exercise already has a contract, or cannot be read.
 pub fn write_contract(course: &Course, name: &str) -> Result<String, GenerateError> {
     let exercise = course.exercise(name)?;
     let file = exercise.contract_path();
@@ -153,7 +153,7 @@ fn schemas() -> Vec<Generated> {
     texts.map(|(path, text)| (path.to_owned(), text)).into()
 }
 
-/// The handout and the suites' lists of modules, as far as they have marks for it.
+/// Fills the generated regions in an exercise's handout and in each suite's `mod.rs`.
 fn of_exercise(course: &Course, exercise: &Exercise) -> Vec<Generated> {
     let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
     let part = |kind: &str| match course.outline().placement(&exercise.name) {
@@ -182,7 +182,7 @@ fn of_exercise(course: &Course, exercise: &Exercise) -> Vec<Generated> {
     filled.collect()
 }
 
-/// A `mod` line for each file of a suite, but for those that others include.
+/// Returns a `mod` line for each file of a suite, except those that other files include.
 fn modules(folder: &Path) -> String {
     let files = paths_in(folder);
     let texts: Vec<String> = files
@@ -209,11 +209,11 @@ fn modules(folder: &Path) -> String {
     names.iter().map(|name| format!("mod {name};\n")).collect()
 }
 
-fn holds(course: &Course, (path, text): &Generated) -> bool {
+fn is_up_to_date(course: &Course, (path, text): &Generated) -> bool {
     rules::text::read(&course.root().join(path)).is_ok_and(|found| found == *text)
 }
 
-/// What lies in a folder; nothing if it cannot be read.
+/// Lists a folder, treating an unreadable one as empty.
 fn paths_in(folder: &Path) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     entries.map(|entry| entry.path()).collect()

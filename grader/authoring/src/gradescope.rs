@@ -1,7 +1,7 @@
-//! An autograder for Gradescope: a zip that its page "Configure Autograder" takes as it is.
+//! Builds the zip that an instructor uploads on Gradescope's "Configure Autograder" page.
 //!
-//! It holds a cargo workspace with the grader and, of the course, only what one exercise needs. Both are compiled when
-//! the platform builds its image, so that a submission waits for its own code alone.
+//! The zip contains a Cargo workspace with the grader and one exercise. Both are compiled when
+//! Gradescope builds its image, so that grading only has to compile the submission.
 
 mod contents;
 mod error;
@@ -39,21 +39,23 @@ pub struct Packed {
     pub left_out: Vec<String>,
 }
 
-/// Writes the autograder of the exercise called `name` to the zip `to`, with the default [`Settings`].
+/// Writes the autograder of the exercise called `name` to the zip `to`, with the default
+/// [`Settings`].
 ///
 /// # Errors
 ///
-/// [`GradescopeError`].
+/// Fails in the same cases as [`write_autograder`].
 pub fn autograder(course: &Course, name: &str, to: &Path) -> Result<(), GradescopeError> {
     write_autograder(course, name, to, &Settings::default()).map(drop)
 }
 
-/// Writes the autograder of the exercise called `name` to the zip `to`. It has the files as they are on disk, whether git
-/// knows them or not, and the exercise's part of the course's overlay.
+/// Writes the autograder of the exercise called `name` to the zip `to`. It has the files as they
+/// are on disk, whether git knows them or not, and the exercise's part of the course's overlay.
 ///
 /// # Errors
 ///
-/// [`GradescopeError`]. No zip is written that cargo cannot load.
+/// Fails if the exercise is unknown, a file cannot be read or written, or Cargo cannot load the
+/// packed workspace.
 pub fn write_autograder(
     course: &Course,
     name: &str,

@@ -1,4 +1,4 @@
-//! The handout of an exercise: what a student reads, and whether it keeps what it promises.
+//! Checks an exercise's handout against the course's template, the spec and the contract.
 //!
 //! A handout is Markdown in the order of the course's template: the facts, 1 context and task with
 //! the prototype, 2 did you know, 3 a usage example, 5 what it teaches, 6 pitfalls, 7 quiz, 8
@@ -32,9 +32,10 @@ pub fn check_length(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBre
     length::check(handout, max_words)
 }
 
-/// Everything in which `handout` falls short of the template, of `spec` or of the contract; what is
-/// wrong with its usage example, [`Handout::usage_example`] says. `folder` is the exercise's,
-/// `root` the checkout's: paths that the handout names are looked for in both.
+/// Returns every way in which `handout` departs from the template, `spec` or the contract.
+///
+/// Paths in the handout may be relative to the exercise's `folder` or to the checkout's `root`. The
+/// usage example is checked separately, by [`Handout::usage_example`].
 #[must_use]
 pub fn check(
     handout: &Handout,

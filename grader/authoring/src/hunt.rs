@@ -1,4 +1,5 @@
-//! Bug hunts: an exercise's simulation, built with the mutant of one story. The story proves that the hunt can be won.
+//! Bug hunts: an exercise's simulation, built with the mutant of one story. The story proves that
+//! the hunt can be won.
 
 use std::error::Error;
 use std::process::Command;
@@ -14,12 +15,15 @@ pub struct Hunt {
     mutant: String,
 }
 
-/// The hunts of an exercise, in a fixed order that matches no list which the learner sees.
+/// Returns an exercise's hunts. Their order is fixed but scrambled, so that a hunt's number does
+/// not give away its story.
 #[must_use]
 pub fn all(exercise: &Exercise) -> Vec<Hunt> {
     let pairs = patches::mutant_names(exercise).into_iter();
-    let mut hunts = Vec::from_iter(pairs.map(|(story, mutant)| Hunt { story, mutant }));
-    hunts.sort_by_cached_key(|it| String::from_iter(it.story.chars().rev()));
+    let mut hunts: Vec<_> = pairs
+        .map(|(story, mutant)| Hunt { story, mutant })
+        .collect();
+    hunts.sort_by_cached_key(|it| it.story.chars().rev().collect::<String>());
     hunts
 }
 
@@ -28,7 +32,7 @@ impl Hunt {
     ///
     /// # Errors
     ///
-    /// The course or the machine is at fault.
+    /// Fails if a mutant does not apply, or the simulation cannot be built or run.
     pub fn build(&self, course: &Course, exercise: &Exercise) -> Result<Command, Box<dyn Error>> {
         let reference = exercise.reference()?;
         let fit = patches::fit_mutant(exercise, &self.mutant, &reference)?;

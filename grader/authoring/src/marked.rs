@@ -1,14 +1,14 @@
-//! Places in a file that something else fills: `<!-- generated: quiz -->` to
-//! `<!-- end generated -->` in Markdown, `// generated: modules` to `// end generated` in Rust.
+//! Fills the generated regions of a file. A region runs from `<!-- generated: KIND -->` to
+//! `<!-- end generated -->` in Markdown, and from `// generated: KIND` to `// end generated` in
+//! Rust.
 
-/// How a mark looks in each language: what stands before and behind it, and whether blank lines
-/// keep it apart from what it holds.
+/// For each language, a marker's prefix and suffix, and the padding around the generated text.
 const FORMS: [(&str, &str, &str); 2] = [("<!-- ", " -->", "\n"), ("// ", "", "")];
 const BEGINS: &str = "generated: ";
 const ENDS: &str = "end generated";
 
-/// `text` with every marked place filled by what `part` gives for its kind. A place of another kind,
-/// or without an end, stays as it is.
+/// Fills each region with the text that `part` returns for its kind. A region stays unchanged if
+/// `part` returns `None`, or if its end marker is missing.
 pub(crate) fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String {
     let mut filled = String::new();
     let mut rest = text;
@@ -29,14 +29,14 @@ pub(crate) fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String 
     filled
 }
 
-/// Whether `text` has a place for `kind`, so that what stands there need not be checked by hand.
+/// Whether `text` has a generated region of this `kind`.
 #[must_use]
 pub fn is_generated(text: &str, kind: &str) -> bool {
     let mut lines = text.lines().filter_map(begins);
     lines.any(|(found, ..)| found == kind)
 }
 
-/// The kind of place that `line` begins, the line that ends it, and what keeps it apart.
+/// Parses an opening marker, and returns the region's kind, end marker and padding.
 fn begins(line: &str) -> Option<(&str, String, &'static str)> {
     FORMS.iter().find_map(|(before, behind, gap)| {
         let inner = line.trim_end().strip_prefix(before)?.strip_suffix(behind)?;

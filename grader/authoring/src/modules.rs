@@ -1,14 +1,11 @@
-//! Circles between the modules of a crate.
+//! Finds dependency cycles between the modules of a crate.
 //!
-//! A module depends on another if it names it, or anything in it: in a `use`, or in a path that
-//! stands anywhere else. The line is drawn between siblings: of the modules that stand side by side
-//! under one parent, none may depend on itself by way of the others, where each stands for all that
-//! is below it. A module and those below it may know each other, since Rust's module tree needs
-//! both: the parent declares its children and offers what is in them, and they use what the parent
-//! itself defines. What a parent only passes on is no part of it: a child that takes a sibling's
-//! item by way of `super` depends on the sibling.
+//! A module depends on another if it, or one of its descendants, mentions a path into the other.
+//! Only cycles among siblings are reported, since it is normal for a parent and its children to use
+//! each other. Re-exports are followed, so a child that imports a sibling's item through `super`
+//! depends on that sibling.
 //!
-//! Calls of methods name no module, and so are not seen.
+//! Method calls do not name a module, and are therefore not detected.
 
 mod cycle;
 mod edges;
@@ -19,15 +16,15 @@ pub use cycle::Circle;
 use map::Map;
 use rules::source::SourceTree;
 
-/// The circles between the modules of `tree`, whose own tests are taken out already. `root` is the
-/// file that the crate starts from. No two circles share a dependency.
+/// Returns the cycles in the crate whose root file is `root`. The caller should remove unit tests
+/// from `tree` first. No two cycles share a dependency.
 #[must_use]
 pub fn circles(tree: &SourceTree, root: &str) -> Vec<Circle> {
     let map = Map::of(tree, root);
     cycle::find(&edges::of(&map))
 }
 
-/// For each of the modules right below the crate's root those that it depends on, itself left out.
+/// Returns the dependencies between the crate's top-level modules, as `(from, to)` pairs.
 #[must_use]
 pub fn dependencies(tree: &SourceTree, root: &str) -> Vec<(String, String)> {
     let map = Map::of(tree, root);

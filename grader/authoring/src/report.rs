@@ -1,22 +1,22 @@
-//! What `verify` found.
+//! The problems found in a course, grouped by exercise and by check.
 
 use std::time::Duration;
 
-/// The laws, by their number in the design.
+/// The checks of `verify`, with the numbers that its output and the manual use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Law {
     /// The reference scores 100.
     Reference = 1,
-    /// Starter and default-value stub compile, the starter without a warning, and score 0.
+    /// The starter and the default-value stub compile and score 0. The starter has no warnings.
     Nothing = 2,
-    /// Every mutant fits, compiles, and dies by every test that it names.
+    /// Every mutant applies, compiles, and fails every test that it names.
     Mutants = 3,
     /// Each hidden test kills at least one mutant.
     NoIdleTest = 4,
     /// Spec, contract, tests and mutants agree; every concept code is bound.
     Agreement = 5,
-    /// The handout is whole, its example runs, and what it names exists; the reference's modules
-    /// depend on each other in no circle.
+    /// The handout is complete, its example runs, and the files that it names exist. The
+    /// reference's modules have no dependency cycle.
     Handout = 6,
     /// The errata name every difference between contract and syllabus.
     Errata = 7,
@@ -29,29 +29,31 @@ pub enum Law {
     Length = 10,
     /// The tests ask for nothing that the handout leaves open.
     Variants = 11,
-    /// The tests reject what the rules make of the reference, if the exercise has a record of it.
+    /// The tests reject enough generated mutants, if the exercise has a record of them.
     Generated = 12,
     /// Public tests name their section of the handout, and their assertions have messages.
     PublicTests = 13,
 }
 
 impl Law {
-    /// Its number.
+    /// Returns the number by which reports refer to this check.
     #[must_use]
     pub fn number(self) -> u8 {
         self as u8
     }
 
-    /// What it demands.
+    /// Describes what this check requires.
     #[must_use]
     pub fn demand(self) -> &'static str {
         match self {
             Self::Reference => "the reference scores 100",
             Self::Nothing => {
-                "the starter and the default-value stub compile and score 0, and the starter has no warnings"
+                "the starter and the default-value stub compile and score 0, and the starter has \
+                 no warnings"
             }
             Self::Mutants => {
-                "every mutant applies to the reference, compiles and is killed by each test that it names"
+                "every mutant applies to the reference, compiles and is killed by each test that \
+                 it names"
             }
             Self::NoIdleTest => "each hidden test kills a mutant",
             Self::Agreement => "spec, contract, tests and mutants agree",
@@ -72,14 +74,14 @@ impl Law {
     }
 }
 
-/// One breach of a law.
+/// A problem that one of the checks found.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Breach {
-    /// The law.
+    /// The check that failed.
     pub law: Law,
-    /// The file, test or mutant that breaks it.
+    /// The file, test or mutant that has the problem.
     pub culprit: String,
-    /// What is wrong and, where it is not plain, what to do.
+    /// A description of the problem, with a remedy unless that is obvious.
     pub message: String,
 }
 
@@ -97,26 +99,26 @@ impl Breach {
 /// What `verify` counted and measured in one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Hidden tests.
+    /// The number of hidden tests.
     pub hidden_tests: usize,
-    /// Public tests.
+    /// The number of public tests.
     pub public_tests: usize,
-    /// Mutants, also those that cannot be tried.
+    /// The number of mutants, including those that could not be run.
     pub mutants: usize,
-    /// Mutants that were tried.
+    /// The number of mutants that were run.
     pub tried: usize,
-    /// Mutants that died by every test that they name.
+    /// The number of mutants that failed every test that they name.
     pub killed: usize,
-    /// Mutants that shared one binary.
+    /// The number of mutants that shared one binary.
     pub folded: usize,
-    /// Mutants that survive every public test.
+    /// The number of mutants that pass every public test.
     pub unseen_by_public: usize,
     /// How often every hidden test ran on the reference.
     pub rounds: u32,
 }
 
 impl Counts {
-    /// Adds what another part of the work counted.
+    /// Adds the counts in `other` to these.
     pub fn add(&mut self, other: &Self) {
         self.hidden_tests += other.hidden_tests;
         self.public_tests += other.public_tests;
@@ -132,20 +134,20 @@ impl Counts {
 /// What `verify` found in one exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExerciseReport {
-    /// The exercise.
+    /// The exercise's name.
     pub exercise: String,
-    /// Its breaches, by law.
+    /// The problems found, ordered by check.
     pub breaches: Vec<Breach>,
-    /// What was counted.
+    /// The numbers of tests and mutants.
     pub counts: Counts,
-    /// The work it took, summed over threads.
+    /// The time spent on the exercise, summed over all threads.
     pub work: Duration,
     /// A failure of the machine or the grader, which says nothing about the exercise.
     pub fault: Option<String>,
 }
 
 impl ExerciseReport {
-    /// A report in which nothing was found yet.
+    /// Creates an empty report.
     #[must_use]
     pub fn new(exercise: &str) -> Self {
         Self {
@@ -157,7 +159,7 @@ impl ExerciseReport {
         }
     }
 
-    /// Tells every path below `root` as it is seen from there.
+    /// Makes the paths in all breaches relative to `root`.
     pub fn tell_from(&mut self, root: &std::path::Path) {
         let prefix = format!("{}/", root.display());
         for breach in &mut self.breaches {
@@ -172,19 +174,19 @@ impl ExerciseReport {
     }
 }
 
-/// What `verify` found.
+/// The result of verifying a course.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Report {
-    /// By exercise, in course order.
+    /// A report for each exercise, in course order.
     pub exercises: Vec<ExerciseReport>,
     /// Breaches that belong to no exercise, such as a schema that is out of date.
     pub course: Vec<Breach>,
-    /// How long it took.
+    /// The duration of the whole run.
     pub elapsed: Duration,
 }
 
 impl Report {
-    /// 0 if every law holds, 1 if one is broken, 3 if the machine kept a law from being checked.
+    /// Returns 0 if all checks passed, 1 if one failed, and 3 if one could not run.
     #[must_use]
     pub fn exit_code(&self) -> u8 {
         let has_fault = self.exercises.iter().any(|it| it.fault.is_some());

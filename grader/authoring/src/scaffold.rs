@@ -1,4 +1,4 @@
-//! A new exercise: a crate that compiles, with a mark at every place that is still to be written.
+//! Creates a new exercise: a crate that compiles, with placeholders for the author to fill in.
 
 use std::path::{Path, PathBuf};
 
@@ -20,21 +20,22 @@ pub use NameError as NameFault;
 #[doc(hidden)]
 pub use ScaffoldError as ScaffoldFault;
 
-/// What was made.
+/// A newly created exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Created {
     /// The exercise's package.
     pub name: String,
-    /// What was written, by its path inside the checkout.
+    /// The files that were written, relative to the checkout's root.
     pub files: Vec<PathBuf>,
 }
 
-/// Makes the exercise `name`: crate, handout, spec and contract, and a line in `spec/course.json`
-/// unless the plan has the name.
+/// Creates the crate, handout, spec and contract of the exercise `name`, and adds it to
+/// `spec/course.json` unless it is already listed.
 ///
 /// # Errors
 ///
-/// [`ScaffoldError`]. In every case the checkout is left as it was found.
+/// Fails if the name is invalid or taken, or a file cannot be read or written. The checkout is then
+/// left unchanged.
 pub fn new(course: &Course, name: &str) -> Result<Created, ScaffoldError> {
     name::check(course, name)?;
     let (entry, plan) = plan::entry(course, name)?;
@@ -58,14 +59,14 @@ pub fn new(course: &Course, name: &str) -> Result<Created, ScaffoldError> {
             plan.iter()
                 .try_for_each(|text| overwrite(&plan::path(course), text))
         });
-    if let Err(fault) = outcome {
+    if let Err(write_error) = outcome {
         for path in &written {
             drop(std::fs::remove_file(course.root().join(path)));
         }
         drop(std::fs::remove_dir_all(folder));
-        // Only if it is empty: the author may have put a syllabus there.
+        // Remove this folder only if it is empty, since the author may have put a syllabus there.
         drop(std::fs::remove_dir(course.spec_folder().join(name)));
-        return Err(fault);
+        return Err(write_error);
     }
     if plan.is_some() {
         written.push(PathBuf::from("spec/course.json"));
@@ -76,7 +77,7 @@ pub fn new(course: &Course, name: &str) -> Result<Created, ScaffoldError> {
     })
 }
 
-/// The course's codes; a course without the file has none.
+/// Loads the course's concept codes, which are optional.
 fn concepts(course: &Course) -> Result<Concepts, ConceptsError> {
     let path = course.concepts_path();
     if path.exists() {
@@ -94,14 +95,14 @@ fn write_new(
 ) -> Result<(), ScaffoldError> {
     let full = root.join(path);
     let parent = full.parent().expect("it lies in the checkout");
-    let fault = |error| ScaffoldError::Write {
+    let write_error = |error| ScaffoldError::Write {
         path: full.clone(),
         error,
     };
-    std::fs::create_dir_all(parent).map_err(fault)?;
-    let mut file = std::fs::File::create_new(&full).map_err(fault)?;
+    std::fs::create_dir_all(parent).map_err(write_error)?;
+    let mut file = std::fs::File::create_new(&full).map_err(write_error)?;
     written.push(PathBuf::from(path));
-    std::io::Write::write_all(&mut file, text.as_bytes()).map_err(fault)
+    std::io::Write::write_all(&mut file, text.as_bytes()).map_err(write_error)
 }
 
 fn overwrite(path: &Path, text: &str) -> Result<(), ScaffoldError> {

@@ -19,7 +19,7 @@ use verdict::course::{Exercise, SIMULATION};
 /// Selects one of the mutants in folded sources.
 const VARIABLE: &str = "SPLITBRAIN_MUTANT";
 
-/// They replace the flags in `.cargo/config.toml`, which says why nothing is stripped on macOS.
+/// These replace the flags in `.cargo/config.toml`, which says why nothing is stripped on macOS.
 const FLAGS: &str = if cfg!(target_os = "macos") {
     "--cap-lints=allow\x1f-Cstrip=none"
 } else {
@@ -76,7 +76,8 @@ impl<'a> Workspace<'a> {
         }
     }
 
-    /// A mutant that needs a program of its own replaces the last such program.
+    /// Returns the program for a mutant. Without a `number`, it is built from `sources`, and
+    /// overwrites the previous program of that kind.
     pub(crate) fn version(
         &self,
         number: Option<u32>,
@@ -156,7 +157,8 @@ impl<'a> Workspace<'a> {
             .root
             .join(name)
             .with_extension(std::env::consts::EXE_EXTENSION);
-        // A copy could not be started while a process that another thread has forked still holds it open for writing.
+        // A copy could not be started while a process that another thread has forked still holds it
+        // open for writing.
         if program.exists() {
             fs::remove_file(&program)?;
         }
@@ -165,13 +167,14 @@ impl<'a> Workspace<'a> {
     }
 }
 
-/// Folded sources that read the number of their mutant from the environment. `fold` gets the expression that selects it.
+/// Folded sources that read the number of their mutant from the environment. `fold` gets the
+/// expression that selects it.
 pub(crate) fn with_selector(fold: impl FnOnce(&str) -> Files) -> Files {
     let mut sources = fold("crate::selected_mutant()");
     *sources.entry(ROOT_FILE.to_owned()).or_default() += &format!(
-        "\nfn selected_mutant() -> u32 {{\n\
-         static NUMBER: ::std::sync::OnceLock<u32> = ::std::sync::OnceLock::new();\n\
-         *NUMBER.get_or_init(|| ::std::env::var({VARIABLE:?}).map_or(0, |it| it.parse().unwrap()))\n}}\n"
+        "\nfn selected_mutant() -> u32 {{\nstatic NUMBER: ::std::sync::OnceLock<u32> = \
+         ::std::sync::OnceLock::new();\n*NUMBER.get_or_init(|| \
+         ::std::env::var({VARIABLE:?}).map_or(0, |it| it.parse().unwrap()))\n}}\n"
     );
     sources
 }
@@ -213,9 +216,10 @@ impl Version {
         command: &mut Command,
     ) -> Result<T, Box<dyn Error>> {
         let output = command.output()?;
-        match output.status.success() {
-            true => Ok(serde_json::from_slice(&output.stdout)?),
-            false => Err(String::from_utf8_lossy(&output.stderr).trim().into()),
+        if output.status.success() {
+            Ok(serde_json::from_slice(&output.stdout)?)
+        } else {
+            Err(String::from_utf8_lossy(&output.stderr).trim().into())
         }
     }
 
@@ -232,7 +236,8 @@ impl Version {
     }
 }
 
-/// The course's manifest with other members. Its optimised dependencies would take longer to build than they save here.
+/// The course's manifest with other members. Its optimised dependencies would take longer to build
+/// than they save here.
 fn root_manifest(course: &Path) -> Result<String, Box<dyn Error>> {
     let mut manifest: DocumentMut = fs::read_to_string(course.join("Cargo.toml"))?.parse()?;
     manifest.remove("profile");

@@ -1,13 +1,15 @@
 //! Grades the tests that a student has written: how many of the mutants they reject.
 //!
-//! | step | module |
-//! |---|---|
-//! | make the crates that `cargo test` would, without the student's solution | `crates`, `unit_tests` |
-//! | take out what is refused or does not compile | `program`, `refusals`, `pruning` |
-//! | compile the reference, its variants, and the mutants that pass the public tests | `versions`, `public_finds` |
-//! | run each test on correct solutions, then on mutants | `search`, `suite`, `libtest` |
-//! | rule luck out | `confirmation` |
-//! | count the points | `score` |
+//! Start reading at [`TestsGrader`], which takes these steps:
+//!
+//! 1. Form the crates that `cargo test` would build, but without the student's solution (`crates`,
+//!    `unit_tests`).
+//! 2. Compile the reference, its variants, and the mutants that pass the public tests (`versions`,
+//!    `public_finds`).
+//! 3. Remove test code that is refused or does not compile (`program`, `refusals`, `pruning`).
+//! 4. Run each test on the correct solutions, then on the mutants (`search`, `suite`, `libtest`).
+//! 5. Repeat each rejection until luck is ruled out (`confirmation`).
+//! 6. Count the points (`score`, `result`).
 
 use std::path::Path;
 use std::sync::OnceLock;
@@ -29,11 +31,12 @@ mod suite;
 mod unit_tests;
 mod versions;
 
+pub use crate::under_test::Options;
 pub use result::{GradedTest, GradedTests, Section};
 pub use submitted::TestsError;
 
 use crate::report::ExerciseReport;
-use crate::under_test::{ExerciseUnderTest, Options};
+use crate::under_test::ExerciseUnderTest;
 use interface::Interface;
 use libtest::Libtest;
 use program::Builder;
@@ -46,8 +49,9 @@ use verdict::grade::digest_of;
 use verdict::score::Finding;
 use versions::Versions;
 
-/// The grader's own part in a score. Raise it with every change that can turn one: stored scores are then made again.
-const JUDGEMENT: u32 = 2;
+/// The version of the scoring rules. Increase it whenever a change can affect a score, so that
+/// stored scores are computed again.
+const SCORING_VERSION: u32 = 2;
 
 /// Why a student's tests have no result.
 #[derive(Debug, thiserror::Error)]
@@ -55,7 +59,7 @@ pub enum GradingError {
     /// The exercise is not known, or not usable.
     #[error(transparent)]
     Course(#[from] CourseError),
-    /// The student's to mend.
+    /// The student's tests are missing or unusable.
     #[error(transparent)]
     Tests(#[from] TestsError),
     /// The grader or the machine failed.
@@ -63,11 +67,12 @@ pub enum GradingError {
     Ours(String),
 }
 
-/// Runs the tests at `path` on the reference and its correct variants, and those that pass there on every mutant.
+/// Runs the tests at `path` on the reference and its correct variants, and those that pass there on
+/// every mutant.
 ///
 /// # Errors
 ///
-/// [`GradingError`].
+/// Fails if the exercise is unknown, no test can be graded, or the grader itself fails.
 pub fn grade_tests(
     course: &Course,
     name: &str,
@@ -82,7 +87,7 @@ pub fn grade_tests(
             .grade(&files)
     };
     let graded = rules::deep_stack::on_a_deep_stack(grade)
-        .map_err(|fault| GradingError::Ours(fault.to_string()))??;
+        .map_err(|error| GradingError::Ours(error.to_string()))??;
     graded.ok_or_else(|| {
         TestsError::Nothing {
             path: path.to_owned(),
@@ -91,7 +96,8 @@ pub fn grade_tests(
     })
 }
 
-/// Grades the tests of any number of students for one exercise. Its thread needs a [deep stack](rules::deep_stack).
+/// Grades the tests of any number of students for one exercise. Its thread needs a [deep
+/// stack](rules::deep_stack).
 pub struct TestsGrader {
     exercise: ExerciseUnderTest,
     rules: Rules,
@@ -105,7 +111,7 @@ impl TestsGrader {
     ///
     /// # Errors
     ///
-    /// A fault of the course or the machine.
+    /// Fails if the course is broken, or the machine cannot build or run it.
     pub fn new(course: &Course, name: &str, options: &Options) -> Result<Self, String> {
         let mut report = ExerciseReport::new(name);
         let Some(exercise) = ExerciseUnderTest::open(course, name, options, &mut report) else {
@@ -124,8 +130,8 @@ impl TestsGrader {
         })
     }
 
-    /// A digest of what the score depends on besides the student's files: the reference, its variants, its mutants and
-    /// its public tests.
+    /// A digest of what the score depends on besides the student's files: the reference, its
+    /// variants, its mutants and its public tests.
     #[must_use]
     pub fn fingerprint(&self) -> String {
         let versions = self.exercise.mutants.iter().chain(&self.exercise.variants);
@@ -136,7 +142,7 @@ impl TestsGrader {
             )
         });
         let public = digest_of(&self.exercise.public.files);
-        let others = [("public".to_owned(), format!("{JUDGEMENT} {public}"))];
+        let others = [("public".to_owned(), format!("{SCORING_VERSION} {public}"))];
         digest_of(
             &each
                 .chain(others)
@@ -145,11 +151,12 @@ impl TestsGrader {
         )
     }
 
-    /// The score of 100 for the tests in a submission's `files`, and where they fall short.
+    /// Scores the tests in a submission's `files` out of 100, with findings that explain lost
+    /// points.
     ///
     /// # Errors
     ///
-    /// A fault of the course or the machine.
+    /// Fails if the course is broken, or the machine cannot build or run it.
     pub fn score(&self, files: &Files) -> Result<(u32, Vec<Finding>), String> {
         match self.grade(files) {
             Ok(Some(graded)) => Ok((graded.points, graded.findings())),
@@ -160,11 +167,11 @@ impl TestsGrader {
             Err(GradingError::Tests(TestsError::Unfit { faults })) => {
                 Ok((0, faults.iter().map(|why| not_graded(why)).collect()))
             }
-            Err(fault) => Err(fault.to_string()),
+            Err(error) => Err(error.to_string()),
         }
     }
 
-    /// `None` if the files have no test.
+    /// Grades the tests in `files`, or returns `None` if there are none.
     fn grade(&self, files: &Files) -> Result<Option<GradedTests>, GradingError> {
         let mut left_out = Vec::new();
         let crates = crates::of(
@@ -173,6 +180,8 @@ impl TestsGrader {
             &self.rules.dependencies,
             &mut left_out,
         );
+
+        // Compile the tests, and run those that remain on the correct solutions and the mutants.
         if !crates.is_empty() {
             let libtest = Libtest::new(&self.exercise.kit, self.exercise.options.for_mutants());
             let builder = Builder {
@@ -193,6 +202,8 @@ impl TestsGrader {
             }
             left_out = suite.left_out;
         }
+
+        // No test could run. Say why, unless there simply were none.
         match score::for_the_report(&left_out) {
             faults if faults.is_empty() => Ok(None),
             faults => Err(TestsError::Unfit { faults }.into()),

@@ -1,5 +1,5 @@
-//! What checking an exercise's tests and mutants needs: everything read, matched and spliced, as
-//! plain data that several threads can work on.
+//! Loads an exercise with its tests, mutants and variants, for `verify` and for grading students'
+//! tests. The result contains no syntax trees, so threads can share it.
 
 mod build;
 mod options;
@@ -21,7 +21,7 @@ use verdict::grade::{
 use verdict::score::TestResult;
 use verdict::stage::{Names, StagedTest, Suite};
 
-pub(crate) use build::{Unbuilt, built, built_with};
+pub(crate) use build::{BuildError, build_tests, build_tests_with_probes};
 pub use options::Options;
 
 /// The name of the suite of public tests.
@@ -35,51 +35,48 @@ pub(crate) struct ExerciseUnderTest {
     pub(crate) options: Options,
     /// Whether the exercise belongs to the core of the course.
     pub(crate) is_core: bool,
-    /// The reference as the compiler gets it.
+    /// The reference after the policy and contract checks, or the reason why they refused it.
     pub(crate) reference: Result<Files, Stopped>,
     /// The starter and the default-value stub.
     pub(crate) derived: Derived,
-    /// The reference's sources without its tests, which the mutants fit.
+    /// The reference's sources without its unit tests. Mutants are applied to these.
     pub(crate) sources: Files,
-    /// The reference with every mutant in it that replaces bodies alone.
+    /// The reference combined with all mutants and variants that change only function bodies.
     pub(crate) folded: Files,
-    /// The names that [`ExerciseUnderTest::folded`] chooses a mutant by, and [`Derived::both`] which of the
-    /// two it is.
+    /// The generated identifiers, including the selector that picks a version at run time.
     pub(crate) names: Names,
     pub(crate) public: Suite,
-    /// The handout's usage example, if it has a sound one.
+    /// The handout's usage example, unless it is missing or invalid.
     pub(crate) example: Option<Example>,
-    /// The mutants that fit the reference.
+    /// The mutants that apply to the reference.
     pub(crate) mutants: Vec<PreparedMutant>,
     /// The correct variants of the reference, which must pass every test.
     pub(crate) variants: Vec<PreparedMutant>,
-    /// The hidden tests that mutants name, whether they fit or not.
+    /// The hidden tests in any `Killed by:` line, even of a mutant that does not apply.
     pub(crate) named: BTreeSet<String>,
 }
 
 /// The handout's usage example.
 pub(crate) struct Example {
     pub(crate) suite: Suite,
-    /// The handout, as it is told.
+    /// The handout's path, as reports show it.
     handout: String,
-    /// The handout's line that its first line is.
+    /// The line of the handout on which the example starts.
     line: usize,
 }
 
 impl Example {
-    /// Where its line `line`, counted from 1, stands in the handout.
+    /// Converts a line of the example, counted from 1, to `path:line` in the handout.
     pub(crate) fn place(&self, line: usize) -> String {
         format!("{}:{}", self.handout, self.line + line - 1)
     }
 }
 
-/// What does nothing, and so must earn nothing.
+/// The two empty solutions that are derived from the reference. Both must score 0.
 pub(crate) struct Derived {
-    /// The starter and the default-value stub as the compiler gets them, as far as they can be
-    /// derived.
+    /// The name and checked sources of the starter and of the stub, if they could be derived.
     pub(crate) each: Vec<(&'static str, Result<Files, Stopped>)>,
-    /// Both in one crate, if both can be derived and may be compiled: chosen by their places in
-    /// `each`.
+    /// One crate with both solutions, if both are valid. An index into `each` selects one.
     pub(crate) both: Option<Files>,
     /// The starter's sources as students get them, if it can be derived.
     pub(crate) starter: Option<Files>,
@@ -88,12 +85,12 @@ pub(crate) struct Derived {
 /// A mutant, ready to be tried.
 pub(crate) struct PreparedMutant {
     pub(crate) name: String,
-    /// Its file, from the exercise's folder.
+    /// The path of its file, relative to the exercise's folder.
     pub(crate) file: String,
     /// The tests that must fail on it.
     pub(crate) killed_by: Vec<String>,
     pub(crate) dies_by: DiesBy,
-    /// None if its header does not say.
+    /// The `Costs:` line of its header, if there is one.
     pub(crate) costs: Option<Cost>,
     /// The mutated sources.
     pub(crate) files: Files,
@@ -103,7 +100,7 @@ pub(crate) struct PreparedMutant {
     pub(crate) number: Option<u32>,
 }
 
-/// The file of a mutant, from the exercise's folder.
+/// Returns the path of a mutant's file, relative to the exercise's folder.
 fn file_of(mutant: &Mutant) -> String {
     let name = mutant.path.file_name().unwrap_or_default();
     let folder = if mutant.is_right() {
@@ -115,7 +112,7 @@ fn file_of(mutant: &Mutant) -> String {
 }
 
 impl ExerciseUnderTest {
-    /// A run of each of the `tests` on the mutant with this `number`; 0 is the reference.
+    /// Creates a case for each test on the mutant with this `number`. The reference is number 0.
     pub(crate) fn cases<'a>(
         &self,
         tests: impl IntoIterator<Item = &'a StagedTest>,
@@ -125,15 +122,16 @@ impl ExerciseUnderTest {
         tests.into_iter().map(case).collect()
     }
 
-    /// Runs cases without negative controls: the code is the course's own. The error is the sandbox's.
+    /// Runs test cases, and fails only if the sandbox does. The course's own code is trusted, so it
+    /// needs no negative controls.
     pub(crate) fn run(
         &self,
-        ready: &TestBinary,
+        binary: &TestBinary,
         cases: &[Case],
         options: &grade::Options,
     ) -> Result<Vec<TestResult>, String> {
-        grade::run(&self.kit, ready, cases, NegativeControls::None, options)
-            .map_err(|fault| fault.to_string())
+        grade::run(&self.kit, binary, cases, NegativeControls::None, options)
+            .map_err(|error| error.to_string())
     }
 
     /// Loads the exercise called `name`, and adds the problems in its tests and mutants to
@@ -146,8 +144,8 @@ impl ExerciseUnderTest {
     ) -> Option<Self> {
         let exercise = match course.exercise(name) {
             Ok(exercise) => exercise,
-            Err(fault) => {
-                report.breach(Law::Agreement, "its spec", fault.to_string());
+            Err(error) => {
+                report.breach(Law::Agreement, "its spec", error.to_string());
                 return None;
             }
         };
@@ -155,12 +153,12 @@ impl ExerciseUnderTest {
         options.grading.report_step(name, "preparing");
         let mut prepared = match Prepared::of(course, &exercise) {
             Ok(prepared) => prepared,
-            Err(PreparedError::Compile(fault)) => {
-                report.fault = Some(fault.to_string());
+            Err(PreparedError::Compile(error)) => {
+                report.fault = Some(error.to_string());
                 return None;
             }
-            Err(fault) => {
-                report.breach(Law::Agreement, name, fault.to_string());
+            Err(error) => {
+                report.breach(Law::Agreement, name, error.to_string());
                 return None;
             }
         };
@@ -181,8 +179,8 @@ impl ExerciseUnderTest {
     ) -> Option<Self> {
         let complete = match prepared.kit.exercise.reference() {
             Ok(reference) => reference,
-            Err(fault) => {
-                report.breach(Law::Reference, "src", fault.to_string());
+            Err(error) => {
+                report.breach(Law::Reference, "src", error.to_string());
                 return None;
             }
         };
@@ -190,11 +188,11 @@ impl ExerciseUnderTest {
         let public = public_suite(&prepared, report)?;
         let example = example(&prepared, report);
         let names = Names::fresh();
-        no_circles(&tree, report);
+        check_module_cycles(&tree, report);
         let mut named = BTreeSet::new();
-        let fitting = fitting(&prepared, &complete, &mut named, report);
+        let applicable = load_mutants(&prepared, &complete, &mut named, report);
         let mut numbers = 1..;
-        let mutants = prepared_mutants(&tree, fitting, &mut numbers);
+        let mutants = prepared_mutants(&tree, applicable, &mut numbers);
         let variants =
             prepared_mutants(&tree, variants(&prepared, &complete, report), &mut numbers);
         report.counts.hidden_tests = prepared.kit.hidden.tests.len();
@@ -229,13 +227,13 @@ impl ExerciseUnderTest {
         &self.kit.exercise.name
     }
 
-    /// [`ExerciseUnderTest::folded`] with only these mutants in it.
+    /// Combines the reference with just these mutants.
     pub(crate) fn fold<'a>(&self, mutants: impl Iterator<Item = &'a PreparedMutant>) -> Files {
         let tree = SourceTree::parse(&self.sources).expect("it was parsed before");
         fold(&tree, mutants, &self.names.mutant_selector())
     }
 
-    /// [`ExerciseUnderTest::folded`], with another expression for the number of the mutant.
+    /// Combines the reference with all mutants and variants, using a custom `selector` expression.
     pub(crate) fn fold_with_selector(&self, selector: &str) -> Files {
         let tree = SourceTree::parse(&self.sources).expect("it was parsed before");
         fold(&tree, self.mutants.iter().chain(&self.variants), selector)
@@ -253,9 +251,9 @@ fn fold<'a>(
     mutant::fold(tree, &fits, selector)
 }
 
-fn no_circles(tree: &SourceTree, report: &mut ExerciseReport) {
-    for circle in modules::circles(tree, ROOT_FILE) {
-        report.breach(Law::Handout, "the reference", circle.to_string());
+fn check_module_cycles(tree: &SourceTree, report: &mut ExerciseReport) {
+    for cycle in modules::circles(tree, ROOT_FILE) {
+        report.breach(Law::Handout, "the reference", cycle.to_string());
     }
 }
 
@@ -279,23 +277,23 @@ fn derived(
     ];
     let starter = derivations[0].1.clone().ok();
     let mut each = Vec::new();
-    let mut faults: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    let mut errors: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for (name, files) in derivations {
         match files {
             Ok(files) => each.push((name, admit(prepared, &files, &options.grading))),
             Err(found) => {
-                for fault in found {
-                    faults.entry(fault.to_string()).or_default().push(name);
+                for error in found {
+                    errors.entry(error.to_string()).or_default().push(name);
                 }
             }
         }
     }
-    for (fault, names) in faults {
-        let message = format!("cannot be derived: {fault}");
+    for (error, names) in errors {
+        let message = format!("cannot be derived: {error}");
         report.breach(Law::Nothing, &names.join(" and "), message);
     }
-    let sound = each.len() == 2 && each.iter().all(|(_, one)| one.is_ok());
-    let both = sound.then(|| derive::starter_and_stub(tree, &kept, &names.mutant_selector()));
+    let are_valid = each.len() == 2 && each.iter().all(|(_, one)| one.is_ok());
+    let both = are_valid.then(|| derive::starter_and_stub(tree, &kept, &names.mutant_selector()));
     Derived {
         each,
         both: both.and_then(Result::ok),
@@ -305,29 +303,33 @@ fn derived(
 
 fn public_suite(prepared: &Prepared, report: &mut ExerciseReport) -> Option<Suite> {
     let exercise = &prepared.kit.exercise;
-    let mut tell = |fault: &dyn ToString| report.breach(Law::Agreement, PUBLIC, fault.to_string());
-    let files = exercise.public_files().map_err(|fault| tell(&fault)).ok()?;
+    let mut report_error =
+        |error: &dyn ToString| report.breach(Law::Agreement, PUBLIC, error.to_string());
+    let files = exercise
+        .public_files()
+        .map_err(|error| report_error(&error))
+        .ok()?;
     let suite = Suite::read(&files, &exercise.folder.join(PUBLIC));
     suite
-        .map_err(|faults| faults.iter().for_each(|fault| tell(fault)))
+        .map_err(|errors| errors.iter().for_each(|error| report_error(error)))
         .ok()
 }
 
-/// The mutants that can be read, name tests that exist, and fit the `reference`. `named` gets the
-/// tests that any of them is meant for.
-fn fitting(
+/// Loads the mutants, reports faulty ones, and returns those that apply to the `reference`. The
+/// tests that they name are added to `named`.
+fn load_mutants(
     prepared: &Prepared,
     reference: &SourceTree,
     named: &mut BTreeSet<String>,
     report: &mut ExerciseReport,
 ) -> Vec<(Mutant, Fit)> {
     let hidden = &prepared.kit.hidden;
-    let (mutants, faults) = mutant::load_folder(&prepared.kit.exercise.folder.join("mutants"));
+    let (mutants, errors) = mutant::load_folder(&prepared.kit.exercise.folder.join("mutants"));
     report.counts.mutants = mutants.len();
-    for fault in &faults {
-        report.breach(Law::Mutants, "mutants", fault.to_string());
-        report.counts.mutants += usize::from(!matches!(fault, MutantError::Letter { .. }));
-        named.extend(named_in(fault, hidden));
+    for error in &errors {
+        report.breach(Law::Mutants, "mutants", error.to_string());
+        report.counts.mutants += usize::from(!matches!(error, MutantError::Letter { .. }));
+        named.extend(named_in(error, hidden));
     }
     for mutant in &mutants {
         let culprit = file_of(mutant);
@@ -339,14 +341,14 @@ fn fitting(
             report.breach(Law::Agreement, &culprit, unknown_test(test, meant));
         }
         if mutant.kills_by().is_empty() {
-            // It may be meant for any of them.
+            // The mutant could be meant for any test, so report none of them as idle.
             named.extend(hidden.names().map(str::to_owned));
         }
     }
     fit_all(mutants, reference, Law::Mutants, report)
 }
 
-/// Those that fit the reference. Each of the others is a breach of `law`.
+/// Returns the mutants that apply to the reference, and reports the others under `law`.
 fn fit_all(
     mutants: Vec<Mutant>,
     reference: &SourceTree,
@@ -354,10 +356,10 @@ fn fit_all(
     report: &mut ExerciseReport,
 ) -> Vec<(Mutant, Fit)> {
     let fits = mutant::fit_all(&mutants, reference);
-    let mut fitting = Vec::new();
+    let mut applicable = Vec::new();
     for (mutant, fit) in mutants.into_iter().zip(fits) {
         match fit {
-            Ok(fit) => fitting.push((mutant, fit)),
+            Ok(fit) => applicable.push((mutant, fit)),
             Err(misfits) => {
                 for misfit in misfits {
                     report.breach(
@@ -369,15 +371,19 @@ fn fit_all(
             }
         }
     }
-    fitting
+    applicable
 }
 
-/// The hidden tests that a file which is no mutant may be meant for: those whose names stand in it,
-/// or all if it cannot even be read.
-fn named_in(fault: &MutantError, hidden: &Suite) -> Vec<String> {
-    let text = std::fs::read_to_string(fault.path()).ok();
-    let stands = |name: &&str| text.as_ref().is_none_or(|text| text.contains(name));
-    hidden.names().filter(stands).map(str::to_owned).collect()
+/// Guesses which hidden tests a malformed mutant was meant for, so that they are not also reported
+/// as idle. An unreadable file could be meant for any of them.
+fn named_in(error: &MutantError, hidden: &Suite) -> Vec<String> {
+    let text = std::fs::read_to_string(error.path()).ok();
+    let is_mentioned = |name: &&str| text.as_ref().is_none_or(|text| text.contains(name));
+    hidden
+        .names()
+        .filter(is_mentioned)
+        .map(str::to_owned)
+        .collect()
 }
 
 fn unknown_test(test: &str, meant: Option<&str>) -> String {
@@ -388,7 +394,7 @@ fn unknown_test(test: &str, meant: Option<&str>) -> String {
     format!("`Killed by:` names `{test}`, which is not a hidden test; {remedy}")
 }
 
-/// The correct variants that can be read and fit the `reference`.
+/// Loads the correct variants, reports faulty ones, and returns those that apply.
 fn variants(
     prepared: &Prepared,
     reference: &SourceTree,
@@ -398,9 +404,9 @@ fn variants(
     if !folder.is_dir() {
         return Vec::new();
     }
-    let (variants, faults) = mutant::load_folder(&folder);
-    for fault in faults {
-        report.breach(Law::Variants, "honest", fault.to_string());
+    let (variants, errors) = mutant::load_folder(&folder);
+    for error in errors {
+        report.breach(Law::Variants, "honest", error.to_string());
     }
     for variant in variants.iter().filter(|it| !it.is_right()) {
         let message = "does not say `Why it is right: …` in its header";
@@ -409,13 +415,13 @@ fn variants(
     fit_all(variants, reference, Law::Variants, report)
 }
 
-/// Each mutant for itself, with a number if it can share a binary.
+/// Applies each mutant, and numbers those that can share a binary.
 fn prepared_mutants(
     tree: &SourceTree,
-    fitting: Vec<(Mutant, Fit)>,
+    applicable: Vec<(Mutant, Fit)>,
     numbers: &mut impl Iterator<Item = u32>,
 ) -> Vec<PreparedMutant> {
-    fitting
+    applicable
         .into_iter()
         .map(|(mutant, fit)| PreparedMutant {
             name: mutant.name.clone(),
@@ -442,9 +448,9 @@ fn example(prepared: &Prepared, report: &mut ExerciseReport) -> Option<Example> 
             handout,
             line: example.line,
         }),
-        Err(fault) => {
-            let line = example.line + fault.line - 1;
-            report.breach(Law::Handout, &format!("{handout}:{line}"), fault.fault);
+        Err(error) => {
+            let line = example.line + error.line - 1;
+            report.breach(Law::Handout, &format!("{handout}:{line}"), error.fault);
             None
         }
     }

@@ -1,4 +1,5 @@
-//! The author's gate: the laws that make a verdict defensible, checked for every exercise.
+//! Checks that the parts of an exercise agree, and that its tests grade fairly. Each numbered check
+//! is a [`Law`], and [`verify`] runs them all.
 //!
 //! Checking a mutant takes several steps. The module `mutant` reads its patch, and folds it into
 //! one shared binary if it changes only function bodies. `verify::mutants` then runs the public
@@ -49,7 +50,7 @@ pub use render::{render, render_matrix};
 pub use rows::{Matrix, MatrixRow};
 
 use crate::under_test::ExerciseUnderTest;
-use opening::{chosen, open};
+use opening::{open, resolve_names};
 use outcome::Observations;
 use verdict::course::{Course, CourseError};
 use verdict::parallel;
@@ -57,9 +58,9 @@ use verdict::parallel;
 #[doc(hidden)]
 pub use compat::*;
 
-/// Runs the static checks of each exercise and opens it, in the order of the names: on as many
-/// threads as there are jobs, since matching mutants keeps a processor busy.
-fn all_opened(
+/// Runs the static checks of each exercise and opens it. This happens in parallel, because applying
+/// the mutants takes a while, but the results are in the order of `names`.
+fn open_all(
     course: &Course,
     names: &[String],
     options: &Options,
@@ -72,17 +73,17 @@ fn all_opened(
     })
 }
 
-/// Checks every law for the exercises in `names`, or for all that there are.
+/// Runs every check on the exercises in `names`, or on all exercises if `names` is empty.
 ///
 /// # Errors
 ///
-/// A name that the course does not know. Everything else is in the report.
+/// Fails if a name is unknown. All other problems are in the report.
 pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Report, CourseError> {
     let began = Instant::now();
-    let names = chosen(course, names)?;
+    let names = resolve_names(course, names)?;
     let mut exercises = Vec::new();
     let mut reports = Vec::new();
-    for (report, exercise) in all_opened(course, &names, options) {
+    for (report, exercise) in open_all(course, &names, options) {
         exercises.extend(exercise.map(|exercise| (reports.len(), exercise)));
         reports.push(report);
     }
@@ -106,7 +107,7 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
     }
 
     for report in &mut reports {
-        // Tasks end in any order.
+        // The tasks finish in any order, so sort to make the report repeatable.
         report.breaches.sort();
         report.tell_from(course.root());
     }

@@ -1,7 +1,7 @@
 //! Tests that a student has written, graded against the mutants of the tiny course.
 
 use grader::deep_stack::on_a_deep_stack;
-use grader::verify::{GradedTests, GradingError, TestsGrader, grade_tests};
+use grader::student_tests::{GradedTests, GradingError, TestsGrader, grade_tests};
 use libtest_mimic::Trial;
 
 use super::tiny::Tiny;

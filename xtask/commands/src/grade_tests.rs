@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use authoring::verify::{self, GradingError};
+use authoring::student_tests::{self, GradingError};
 use rules::deep_stack::on_a_deep_stack;
 use verdict::course::Course;
 use verdict::grade;
@@ -37,11 +37,11 @@ pub fn run(arguments: &GradeArgs, tests: &Path, host: &dyn Host) -> Result<u8, F
     let (profile, _) = sandboxing::profile_and_exercises(session.course(), arguments)?;
     let graded = session.with_progress(arguments.jobs, |mut grading| {
         grading.profile = profile;
-        verify::grade_tests(
+        student_tests::grade_tests(
             session.course(),
             exercise,
             tests,
-            &verify::Options::once(grading),
+            &student_tests::Options::once(grading),
         )
     });
     let graded = graded.map_err(|error| match error {
@@ -79,10 +79,10 @@ pub fn add_to(verdict: Verdict, course: &Course, path: &Path, options: &grade::O
     let score = on_a_deep_stack(|| {
         let files =
             HandIn::open(path).and_then(|it| it.test_files(&exercise.name, course.entries()));
-        let grader = verify::TestsGrader::new(
+        let grader = student_tests::TestsGrader::new(
             course,
             &exercise.name,
-            &verify::Options::once(options.clone()),
+            &student_tests::Options::once(options.clone()),
         )?;
         grader.score(&files.map_err(|error| error.to_string())?)
     });

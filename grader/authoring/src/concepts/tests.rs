@@ -32,11 +32,11 @@ fn concepts(json: &str) -> Result<Concepts, String> {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("concepts.json");
     std::fs::write(&path, json).unwrap();
-    Concepts::load(&path).map_err(|fault| fault.to_string())
+    Concepts::load(&path).map_err(|error| error.to_string())
 }
 
 #[track_caller]
-fn check_said(spec: &Spec, codes: &[&str], expect: &[&str]) {
+fn check_messages(spec: &Spec, codes: &[&str], expect: &[&str]) {
     let codes: Vec<String> = codes.iter().map(|code| (*code).to_owned()).collect();
     assert_messages(&check(spec, &codes, &["clock", "raft"]), expect);
 }
@@ -44,12 +44,12 @@ fn check_said(spec: &Spec, codes: &[&str], expect: &[&str]) {
 #[test]
 fn codes_that_are_bound_or_covered_are_not_mentioned() {
     let clock = spec("clock", &[("ticks", &["1.a", "1.b"]), ("order", &["1.b"])]);
-    check_said(&covering(clock, "1.c", "raft"), &["1.a", "1.b", "1.c"], &[]);
+    check_messages(&covering(clock, "1.c", "raft"), &["1.a", "1.b", "1.c"], &[]);
 }
 
 #[test]
 fn a_code_that_nothing_binds_is_named() {
-    check_said(
+    check_messages(
         &spec("clock", &[("ticks", &["1.a"])]),
         &["1.a", "1.b"],
         &["binds `1.b`"],
@@ -59,8 +59,8 @@ fn a_code_that_nothing_binds_is_named() {
 #[test]
 fn a_criterion_binds_known_codes_once() {
     let clock = spec("clock", &[("ticks", &["1.a", "1.x"])]);
-    check_said(&clock, &["1.a"], &["`ticks` binds `1.x`"]);
-    check_said(
+    check_messages(&clock, &["1.a"], &["`ticks` binds `1.x`"]);
+    check_messages(
         &spec("clock", &[("ticks", &["1.a", "1.a"])]),
         &["1.a"],
         &["twice"],
@@ -69,7 +69,7 @@ fn a_criterion_binds_known_codes_once() {
 
 #[test]
 fn an_exercise_without_codes_in_the_plan_may_bind_its_own() {
-    check_said(&spec("clock", &[("ticks", &["5.2.11.a"])]), &[], &[]);
+    check_messages(&spec("clock", &[("ticks", &["5.2.11.a"])]), &[], &[]);
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn only_another_exercise_of_the_plan_covers_a_code() {
         ("9.z", "raft", &["1.a"], "not one of the codes"),
     ] {
         let clock = spec("clock", &[("ticks", &["1.a"])]);
-        check_said(&covering(clock, code, exercise), codes, &[expected]);
+        check_messages(&covering(clock, code, exercise), codes, &[expected]);
     }
 }
 

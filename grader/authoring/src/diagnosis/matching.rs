@@ -1,4 +1,5 @@
-//! When mutants explain a submission. A wrong diagnosis is worse than none, so every doubt ends in silence.
+//! Decides which mutants explain a submission's failures. A wrong diagnosis is worse than none, so
+//! in case of doubt it names nothing.
 
 use std::collections::BTreeMap;
 
@@ -33,8 +34,8 @@ impl Scope {
     }
 }
 
-/// How a test failed: its message, which has the calls and the compared values. Of a simulation only the broken rule counts,
-/// because its steps depend on choices that the handout leaves open.
+/// Returns the symptom of a failed test, which is usually its whole message. For a simulation only
+/// the broken rule counts, because the steps depend on choices that the handout leaves open.
 pub(super) fn symptom(test: &TestResult) -> Option<Symptom> {
     let record = test.failure()?;
     if test.picture.is_none() {
@@ -60,8 +61,8 @@ pub(super) fn includes(whole: &Symptoms, part: &Symptoms) -> bool {
         .all(|(test, symptom)| whole.get(test) == Some(symptom))
 }
 
-/// The mutants to name, of those whose symptoms the `submission` includes. A mutant is dropped if another one explains as
-/// much, and the rest must explain every failed test.
+/// Chooses which of the matching mutants to name. One is dropped if another explains at least the
+/// same failures, and the rest must together explain every failed test.
 pub(super) fn choose<M: Copy>(submission: &Symptoms, alike: &[(M, Symptoms)]) -> Vec<M> {
     let is_unique = |own: &Symptoms| {
         alike

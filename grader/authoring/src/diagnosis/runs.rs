@@ -27,12 +27,12 @@ pub(super) struct MutantRuns {
     mutants: Vec<(Mutant, Fit)>,
     /// A digest of all that symptoms depend on, except the mutant.
     fingerprint: String,
-    /// Under `None` the folded mutants; under its index a mutant that cannot be folded.
+    /// The binaries built so far. The key is a mutant's index, or `None` for the shared binary.
     binaries: BTreeMap<Option<usize>, TestBinary>,
 }
 
 impl MutantRuns {
-    /// Leaves out the mutants that cannot be read or do not fit: `verify` reports them.
+    /// Loads an exercise's mutants. Broken ones are skipped, since `verify` reports them.
     pub(super) fn open(
         course: &Course,
         name: &str,
@@ -63,7 +63,7 @@ impl MutantRuns {
         })
     }
 
-    /// The mutants that have no symptom which the `submission` lacks, each with its symptoms.
+    /// Returns the mutants whose symptoms are a subset of the submission's, with those symptoms.
     pub(super) fn failing_alike(
         &mut self,
         submission: &Symptoms,
@@ -95,7 +95,8 @@ impl MutantRuns {
             .collect())
     }
 
-    /// Runs the tests that the header names first, since they rule out most candidates.
+    /// Collects a mutant's symptoms until one differs from the submission's. The tests in its
+    /// header run first, since they rule out most candidates.
     fn symptoms_until_different(
         &mut self,
         index: usize,
@@ -124,7 +125,7 @@ impl MutantRuns {
             if !known.contains_key(&test) {
                 let result = self.run(index, &test)?;
                 known.insert(test.clone(), symptom(&result));
-                // A busy machine may cause the other endings. What is not stored only runs again.
+                // Do not cache results that a busy machine could have caused, such as timeouts.
                 if matches!(
                     result.status,
                     Status::Passed | Status::Failed | Status::Panicked

@@ -12,7 +12,8 @@ pub(super) fn story_advice(exercise: &str, story: &str) -> String {
     )
 }
 
-/// The command that tells the story of a diagnosed mistake. In a stored verdict it may name a section of the handout.
+/// The command that tells the story of a diagnosed mistake. In a stored verdict it may name a
+/// section of the handout.
 #[must_use]
 pub fn story_command(finding: &Finding) -> Option<&str> {
     let (_, command) = finding.remedy.as_ref()?.split_once(Finding::BEFORE_STORY)?;

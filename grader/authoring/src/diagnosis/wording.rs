@@ -1,4 +1,4 @@
-//! What a diagnosis says: the header of the mutant, never its diff, and where to read on.
+//! Describes a diagnosed mistake to the student. It quotes the mutant's header, but never its diff.
 
 use std::path::Path;
 
@@ -6,7 +6,7 @@ use super::stored_text;
 use crate::mutant::{Mutant, story_mutants};
 use verdict::score::{Finding, Verdict};
 
-/// `folder` is the exercise's.
+/// Builds the finding for a `mutant` of the exercise in `folder`.
 pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Finding {
     let exercise = &verdict.exercise;
     let mut rows = verdict.criteria.iter();
@@ -36,7 +36,7 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
     Finding::of_known_mistake(&mutant.title, &explanation, &remedy)
 }
 
-/// The story of this very mistake, drawn as text, if the exercise in `folder` has one.
+/// Draws the story of a diagnosed mistake as text, if the exercise in `folder` has one.
 #[cfg(feature = "authors")]
 #[must_use]
 pub fn story_figure(finding: &Finding, folder: &Path) -> Option<String> {

@@ -24,8 +24,9 @@ struct Survey {
     has_effect: bool,
 }
 
-/// The lines in which the function branches or compares. There are none if it only returns, converts or stores a value: a
-/// function without effects must compare at least twice, since a getter often checks one bound or matches on its state.
+/// The lines in which the function branches or compares. There are none if it only returns,
+/// converts or stores a value: a function without effects must compare at least twice, since a
+/// getter often checks one bound or matches on its state.
 pub(super) fn lines(signature: &syn::Signature, body: &syn::Block) -> Vec<usize> {
     let mut survey = Survey::default();
     survey.visit_signature(signature);

@@ -7,13 +7,13 @@ use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 /// Marks a question that refers to an example of the lesson, and so cannot stand alone on a sheet.
 const NOT_EXAMINED: &str = "<!-- exam: no -->";
 
-/// Plain text, with code between backticks.
+/// A question from the end of a lesson. Its texts are plain, except for code between backticks.
 #[derive(Debug, Clone, Default, PartialEq)]
 #[non_exhaustive]
 pub struct OpenQuestion {
-    /// For the sheet.
+    /// The question, for the exam sheet.
     pub question: String,
-    /// For the key.
+    /// The model answer, for the answer key.
     pub answer: String,
     /// Where the links of the question lead.
     pub links: Vec<String>,
@@ -39,14 +39,19 @@ pub(super) fn read(lesson: &str) -> Vec<OpenQuestion> {
 
 /// The text and the links of each item of a list.
 fn items(markdown: &str) -> Vec<(String, Vec<String>)> {
-    let (mut items, mut text, mut links, mut depth) = (Vec::new(), String::new(), Vec::new(), 0);
+    let mut items = Vec::new();
+    let mut text = String::new();
+    let mut links = Vec::new();
+    let mut depth = 0;
     for event in Parser::new(markdown) {
         match event {
             Event::Start(Tag::Item) => depth += 1,
             _ if depth == 0 => {}
             Event::End(TagEnd::Item) => {
                 depth -= 1;
-                items.extend((depth == 0).then(|| (take(&mut text), take(&mut links))));
+                if depth == 0 {
+                    items.push((take(&mut text), take(&mut links)));
+                }
             }
             Event::Start(Tag::Link { dest_url, .. }) => links.push(dest_url.into_string()),
             Event::Text(part) | Event::InlineHtml(part) | Event::Html(part) => text += &part,
@@ -64,10 +69,11 @@ mod tests {
     fn a_question_keeps_its_answer_behind_a_step_s_fold_and_a_question_that_is_left_out() {
         let read = super::read(
             "# L\n## 1. Step\n\n<details><summary>Answer</summary>\n\n1. Folded.\n\n</details>\n\n\
-             ## To think about\n\n1. See above? <!-- exam: no -->\n2. Is [Paxos](x.md)\n   `safe`?\n\n\
-             <details><summary>Answers</summary>\n\n1. No.\n2. *Yes*.\n\n</details>\n\n## Read next\n\n- A paper\n",
+             ## To think about\n\n1. See above? <!-- exam: no -->\n2. Is [Paxos](x.md)\n   \
+             `safe`?\n\n<details><summary>Answers</summary>\n\n1. No.\n2. *Yes*.\n\n</details>\n\n\
+             ## Read next\n\n- A paper\n",
         );
-        let texts = Vec::from_iter(read.iter().map(|it| (&*it.question, &*it.answer)));
+        let texts: Vec<_> = read.iter().map(|it| (&*it.question, &*it.answer)).collect();
         assert_eq!(texts, [("Is Paxos `safe`?", "Yes.")]);
     }
 }

@@ -1,8 +1,10 @@
-//! Finds the functions of a submission that most likely keep the stories' rules.
+//! Finds the functions of a submission that most likely implement the stories' rules, for an oral
+//! exam.
 //!
-//! A story's mutant shows which functions of the reference keep its rule. A student's counterparts may have other names,
-//! but they use the same fields and variants of the prototype, so functions are compared by their words. Only functions
-//! that decide something take part: a getter shares many words with a rule, and keeps none.
+//! A story's mutant shows which functions of the reference implement its rule. The student's
+//! functions may have other names, but they use the same fields and variants, so we compare the
+//! words in their code. Only functions that decide something are considered, since a getter can
+//! share many words with a rule without implementing it.
 //!
 //! A function counts as deciding something if it has two comparisons. If it changes state, one
 //! comparison or branch is enough.
@@ -16,10 +18,10 @@ use spacetime::story::Narration;
 use super::decisions;
 use crate::syntax::functions_of;
 
-const PLACES: usize = 3;
+const MAX_PLACES: usize = 3;
 const LINES_QUOTED: usize = 12;
-/// Below this, a function is not presented as the place of a rule.
-const LEAST_SIMILARITY: f64 = 0.2;
+/// The cosine similarity that a function needs to count as implementing a rule.
+const MIN_SIMILARITY: f64 = 0.2;
 
 type Words = BTreeSet<String>;
 
@@ -27,22 +29,23 @@ type Words = BTreeSet<String>;
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Place {
-    /// Such as `src/lib.rs`.
+    /// The function's file, such as `src/lib.rs`.
     pub path: String,
     /// The function's name.
     pub function: String,
     /// Some of its lines, with their numbers.
     pub lines: Vec<(usize, String)>,
-    /// The story whose rule it seems to keep; none if it was chosen for the number of its decisions.
+    /// The story whose rule it seems to implement, or `None` if it was chosen for its many
+    /// decisions.
     pub story: Option<Narration>,
 }
 
 /// The place of a rule in the reference.
 pub(super) struct Landmark {
     story: Narration,
-    /// Of each function that the mutant changes.
+    /// The words in each function that the mutant changes.
     functions: Vec<Words>,
-    /// Of the lines that it removes.
+    /// The words in the lines that the mutant removes.
     lines: Words,
 }
 
@@ -66,7 +69,7 @@ impl Landmark {
             place, words: all, ..
         } in functions(&changed)
         {
-            let lines = Vec::from_iter(place.lines.iter().map(|it| it.1.as_str()));
+            let lines: Vec<_> = place.lines.iter().map(|it| it.1.as_str()).collect();
             let mutated = mutant
                 .get(&place.path)
                 .map_or(String::new(), |it| it.replace('\r', ""));
@@ -92,7 +95,7 @@ fn words(code: &str) -> Words {
         .collect()
 }
 
-/// Without tests, unfinished functions, and files that do not parse.
+/// Lists the functions in `files`, skipping tests, stubs and files that do not parse.
 fn functions(files: &Files) -> Vec<Function> {
     let mut found = Vec::new();
     let each = files.clone().into_iter().map(|file| Files::from([file]));
@@ -105,7 +108,7 @@ fn functions(files: &Files) -> Vec<Function> {
     found
 }
 
-/// `None` for a function that is not written yet.
+/// Analyses a function, unless it still contains `todo!`.
 fn function(file: &SourceFile, signature: &syn::Signature, body: &syn::Block) -> Option<Function> {
     let first = signature.ident.span().start().line;
     let last = body.brace_token.span.close().end().line;
@@ -139,6 +142,8 @@ pub(super) fn places(landmarks: &[Landmark], submission: &Files) -> Vec<Place> {
         })
     };
     let shared = |one: &Words, other: &Words| one.intersection(other).map(weight).sum::<f64>();
+
+    // Find the most similar function for each rule.
     let mut matches = Vec::new();
     for landmark in landmarks {
         let pairs =
@@ -150,10 +155,12 @@ pub(super) fn places(landmarks: &[Landmark], submission: &Files) -> Vec<Place> {
         });
         matches.extend(
             scored
-                .filter(|it| it.0 >= LEAST_SIMILARITY)
+                .filter(|it| it.0 >= MIN_SIMILARITY)
                 .max_by(|one, other| one.0.total_cmp(&other.0)),
         );
     }
+
+    // Take the best matches first, and fill up with the functions that decide the most.
     matches.sort_by(|one, other| other.0.total_cmp(&one.0));
     matches.extend(deciding().map(|it| (0.0, it, None)));
     let mut seen = BTreeSet::new();
@@ -164,7 +171,7 @@ pub(super) fn places(landmarks: &[Landmark], submission: &Files) -> Vec<Place> {
             let found = lines.iter().flat_map(|it| words(&it.1)).collect();
             landmark.map_or(0.0, |it| shared(&found, &it.lines))
         };
-        // The best few lines that hold a decision, with some before and after them.
+        // Quote the lines with a decision that best match the mutant's change, with some context.
         let best = all
             .windows(4)
             .enumerate()
@@ -180,7 +187,7 @@ pub(super) fn places(landmarks: &[Landmark], submission: &Files) -> Vec<Place> {
             ..function.place.clone()
         }
     };
-    matches.into_iter().take(PLACES).map(quote).collect()
+    matches.into_iter().take(MAX_PLACES).map(quote).collect()
 }
 
 #[cfg(test)]
@@ -191,7 +198,8 @@ mod tests {
         Files::from([("src/lib.rs".to_owned(), text.to_owned())])
     }
 
-    /// The name and first quoted line of each place, and whether it is taken for the rule about votes.
+    /// The name and first quoted line of each place, and whether it is taken for the rule about
+    /// votes.
     fn found(own: &Files) -> Vec<(String, usize, bool)> {
         let reference =
             "fn append(log: Log) { log.push(entry) }\nfn may_vote() { voted_for == candidate }";
@@ -206,9 +214,9 @@ mod tests {
     #[test]
     fn a_rule_is_found_under_another_name_and_never_in_tests_or_stubs() {
         let mut own = files(
-            "#[test] fn may_vote() { if voted_for == candidate { a = b } }\nfn vote(candidate: Id) { todo!() }\n\
-             fn append(log: &mut Log) { if new { log.push(entry).and(much, more) } }\n\
-             fn grant() { candidate == voted || voted == None }",
+            "#[test] fn may_vote() { if voted_for == candidate { a = b } }\nfn vote(candidate: \
+             Id) { todo!() }\nfn append(log: &mut Log) { if new { log.push(entry).and(much, more) \
+             } }\nfn grant() { candidate == voted || voted == None }",
         );
         own.insert("src/draft.rs".to_owned(), "fn (".to_owned());
         assert_eq!(
@@ -223,7 +231,7 @@ mod tests {
             "impl Node {{
                 fn voted_for(&self) -> Id {{ self.voted_for.candidate }}
                 fn may_vote(&self) -> bool {{ self.voted_for == candidate }}
-                fn role(&self) -> Role {{ match self.vote {{ Some(_) => candidate, None => voted_for }} }}
+                fn role(&self) -> Role {{ match self.vote {{ 1 => candidate, _ => voted_for }} }}
                 fn set_vote(&mut self, candidate: Id) {{ self.voted_for = candidate }}
                 fn new(candidate: Id) -> Self {{ Self {{ voted_for: candidate }} }}
                 fn fmt(&self, f: &mut Formatter) {{ if voted_for == candidate {{ f.pad(vote) }} }}

@@ -1,8 +1,9 @@
 //! Decides which runs make a fair question.
 //!
-//! A step is not wrong merely because the reference takes another. It counts as wrong only if the mutant goes on to break
-//! a guarantee, all correct versions pass the same script, none of them takes that step, and it differs from the
-//! reference's in the same respects as in the story that an author has written.
+//! A step is not wrong merely because the reference takes another. It counts as wrong only if the
+//! mutant goes on to break a guarantee, all correct versions pass the same script, none of them
+//! takes that step, and it differs from the reference's in the same respects as in the story that
+//! an author has written.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +26,8 @@ pub struct Case {
 /// What a step changes and sends, in words.
 #[must_use]
 pub fn reaction(trace: &Trace, index: usize) -> String {
-    let (step, before) = (&trace.steps[index], trace.before(index));
+    let step = &trace.steps[index];
+    let before = trace.before(index);
     let mut parts = Vec::new();
     let names_nodes = step.changed.iter().any(|it| Some(it.0) != step.node());
     for (at, node) in &step.changed {
@@ -33,25 +35,47 @@ pub fn reaction(trace: &Trace, index: usize) -> String {
             .facts
             .iter()
             .filter(|it| !before[*at].facts.contains(it));
-        let facts = Vec::from_iter(new.map(|(name, value)| format!("{name} = {value}"))).join(", ");
-        match names_nodes {
-            _ if facts.is_empty() => {}
-            true => parts.push(format!("at {}: {facts}", node.name)),
-            false => parts.push(facts),
+        let facts = new
+            .map(|(name, value)| format!("{name} = {value}"))
+            .collect::<Vec<_>>()
+            .join(", ");
+        if facts.is_empty() {
+            continue;
+        }
+        if names_nodes {
+            parts.push(format!("at {}: {facts}", node.name));
+        } else {
+            parts.push(facts);
         }
     }
     for equal in step.sent.chunk_by(|one, other| one.1 == other.1) {
-        let receivers = Vec::from_iter(equal.iter().map(|it| before[it.0].name.as_str()));
+        let receivers: Vec<_> = equal.iter().map(|it| before[it.0].name.as_str()).collect();
         parts.push(format!("to {}: “{}”", receivers.join(", "), equal[0].1));
     }
-    match parts.is_empty() {
-        true => "–".to_owned(),
-        false => parts.join("; "),
+    if parts.is_empty() {
+        "–".to_owned()
+    } else {
+        parts.join("; ")
     }
 }
 
-/// In what the results of two steps differ: facts by node and name, and `None` for the messages.
-type Differences<'a> = BTreeSet<Option<(usize, &'a str)>>;
+/// The differences between the results of two steps.
+type Differences<'a> = BTreeSet<Difference<'a>>;
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Difference<'a> {
+    SentMessages,
+    Fact { node: usize, name: &'a str },
+}
+
+impl<'a> Difference<'a> {
+    fn fact_name(&self) -> Option<&'a str> {
+        match self {
+            Self::SentMessages => None,
+            Self::Fact { name, .. } => Some(name),
+        }
+    }
+}
 
 fn differences<'a>(
     one: &'a Trace,
@@ -67,12 +91,12 @@ fn differences<'a>(
         .enumerate()
     {
         let facts = own.facts.iter().filter(|it| !theirs.facts.contains(it));
-        found.extend(facts.map(|(name, _)| Some((index, name.as_str()))));
+        found.extend(facts.map(|(name, _)| Difference::Fact { node: index, name }));
     }
     if BTreeSet::from_iter(&one.steps[step].sent)
         != BTreeSet::from_iter(&other.steps[other_step].sent)
     {
-        found.insert(None);
+        found.insert(Difference::SentMessages);
     }
     found
 }
@@ -82,7 +106,7 @@ fn first_difference(wrong: &Trace, reference: &Trace) -> Option<usize> {
     pairs.position(|(one, other)| one != other)
 }
 
-/// Whether a message arrives, and the first word of the event.
+/// Classifies an event by whether it delivers a message, and by the first word of its description.
 fn kind(event: &Event) -> (bool, Option<&str>) {
     match event {
         Event::Delivered(.., text) => (true, text.split([' ', '(']).next()),
@@ -91,7 +115,7 @@ fn kind(event: &Event) -> (bool, Option<&str>) {
     }
 }
 
-/// The steps of `other` in which the same event meets a node that looks the same.
+/// Finds the steps of `other` in which the same event reaches a node in the same visible state.
 fn counterparts<'a>(
     trace: &'a Trace,
     step: usize,
@@ -110,7 +134,12 @@ fn case(wrong: &Trace, step: usize, correct: &[Trace]) -> Case {
     let mut allowed = vec![reaction(&correct[0], step)];
     // Only a variant that has had the same events is surely in the same situation.
     let events = |trace: &Trace| {
-        Vec::from_iter(trace.steps.iter().take(step + 1).map(|it| it.event.clone()))
+        trace
+            .steps
+            .iter()
+            .take(step + 1)
+            .map(|it| it.event.clone())
+            .collect::<Vec<_>>()
     };
     for variant in correct
         .iter()
@@ -130,16 +159,16 @@ fn case(wrong: &Trace, step: usize, correct: &[Trace]) -> Case {
     }
 }
 
-/// The wrong step of a run, and the names of what is wrong about its result.
+/// Returns the index of a run's provably wrong step, and the aspects in which its result is wrong.
 fn wrong_step<'a>(
     wrong: &'a Trace,
     correct: &[Trace],
 ) -> Option<(usize, BTreeSet<Option<&'a str>>)> {
     let step = first_difference(wrong, &correct[0])?;
-    let faults = differences(wrong, step, &correct[0], step);
+    let deviations = differences(wrong, step, &correct[0], step);
     let does_the_same = |variant: &Trace| {
         counterparts(wrong, step, variant)
-            .any(|index| differences(wrong, step, variant, index).is_disjoint(&faults))
+            .any(|index| differences(wrong, step, variant, index).is_disjoint(&deviations))
     };
     let is_proven = wrong
         .finding
@@ -149,18 +178,14 @@ fn wrong_step<'a>(
         && correct
             .iter()
             .all(|it| it.finding.is_none() && !does_the_same(it));
-    is_proven.then(|| {
-        (
-            step,
-            faults.iter().map(|it| it.map(|(_, name)| name)).collect(),
-        )
-    })
+    is_proven.then(|| (step, deviations.iter().map(Difference::fact_name).collect()))
 }
 
-/// The breaches and the near misses among `runs`. Each is the mutant's trace with those of the correct versions, the
-/// reference first. The first run is the story unchanged.
+/// The breaches and the near misses among `runs`. Each is the mutant's trace with those of the
+/// correct versions, the reference first. The first run is the story unchanged.
 pub(super) fn select(runs: Vec<(Trace, Vec<Trace>)>) -> (Vec<Case>, Vec<Case>) {
-    let (mut breaches, mut near_misses) = (Vec::new(), Vec::new());
+    let mut breaches = Vec::new();
+    let mut near_misses = Vec::new();
     let (story, correct) = &runs[0];
     let Some((decisive, expected)) = wrong_step(story, correct) else {
         return (breaches, near_misses);
@@ -171,8 +196,8 @@ pub(super) fn select(runs: Vec<(Trace, Vec<Trace>)>) -> (Vec<Case>, Vec<Case>) {
         if wrong.steps == correct[0].steps {
             let step = (decisive.saturating_sub(2).max(2)..wrong.steps.len()).find(is_alike);
             near_misses.extend(step.map(|step| case(wrong, step, correct)));
-        } else if let Some((step, faults)) = wrong_step(wrong, correct)
-            && faults == expected
+        } else if let Some((step, deviations)) = wrong_step(wrong, correct)
+            && deviations == expected
             && is_alike(&step)
             // Students know the story itself from the lesson.
             && wrong.steps[..=step] != story.steps[..=decisive]
@@ -189,7 +214,8 @@ mod tests {
 
     /// A voter is asked by each candidate in turn, and sends these replies.
     fn run(replies: &[(&str, &str)], is_broken: bool) -> Trace {
-        let (mut trace, mut node) = (Trace::default(), Node::default());
+        let mut trace = Trace::default();
+        let mut node = Node::default();
         node.name = "n".to_owned();
         trace.start.push(node);
         for (event, reply) in replies {

@@ -6,7 +6,8 @@ use rules::outline::{Chapter, Outline, Placement};
 
 use super::OpenQuestion;
 
-/// Tells the questions that a class can answer from those about a later or foreign subject.
+/// Separates the questions that a class can answer from those about subjects it has not been
+/// taught.
 #[derive(Debug, Clone)]
 pub struct Scope {
     /// The names and subjects of the exercises that were not taught, as [`spaced`] gives them.
@@ -14,13 +15,13 @@ pub struct Scope {
 }
 
 impl Scope {
-    /// The exercise and its prerequisites, direct or not.
+    /// Creates a scope with the exercise and its direct and indirect prerequisites.
     #[must_use]
     pub fn of_exercise(outline: &Outline, exercise: &str) -> Self {
         Self::of_taught(outline, vec![exercise])
     }
 
-    /// Also the exercises that come before it in the plan.
+    /// Like [`Self::of_exercise`], but includes the exercises that come earlier in `plan`.
     ///
     /// # Errors
     ///
@@ -31,7 +32,9 @@ impl Scope {
             format!("unknown plan `{plan}`; the course has: {known}")
         })?;
         let place = taught.iter().position(|it| *it == exercise).ok_or_else(|| {
-            format!("the plan `{plan}` does not have {exercise}; without `--plan`, the exam assumes only its prerequisites")
+            format!(
+                "the plan `{plan}` does not have {exercise}; without `--plan`, the exam assumes \
+                 only its prerequisites")
         })?;
         taught.truncate(place + 1);
         Ok(Self::of_taught(outline, taught))
@@ -40,9 +43,8 @@ impl Scope {
     fn of_taught<'a>(outline: &'a Outline, mut open: Vec<&'a str>) -> Self {
         let mut taught = BTreeSet::new();
         while let Some(package) = open.pop() {
-            if let Some(place) = outline
-                .placement(package)
-                .filter(|_| taught.insert(package))
+            if let Some(place) = outline.placement(package)
+                && taught.insert(package)
             {
                 open.extend(place.prerequisites.iter().map(String::as_str));
             }
@@ -51,15 +53,20 @@ impl Scope {
             let places = outline.exercises.iter();
             let places = places.filter(|it| taught.contains(&*it.package) == are_taught);
             let names = |it: &'a Placement| it.subjects.iter().chain([&it.package]);
-            BTreeSet::from_iter(places.flat_map(names).map(|it| spaced(it)))
+            places
+                .flat_map(names)
+                .map(|it| spaced(it))
+                .collect::<BTreeSet<_>>()
         };
         let mut foreign = &names(false) - &names(true);
-        // A class may have read a chapter before the exam or after it, so no question may link to one.
+        // A class may have read a chapter before the exam or after it, so no question may link to
+        // one.
         foreign.insert(spaced(Chapter::FOLDER));
         Self { foreign }
     }
 
-    /// Whether the question neither names nor links to anything that was not taught. Its answer may point ahead.
+    /// Whether the question neither names nor links to anything that was not taught. Its answer may
+    /// point ahead.
     #[must_use]
     pub fn allows(&self, question: &OpenQuestion) -> bool {
         let text = spaced(&format!(
@@ -71,7 +78,8 @@ impl Scope {
     }
 }
 
-/// The words in lower case and without a plural's s, each between spaces: `Vector clocks` is found as `vector-clock`.
+/// Normalises words to lower case and singular, with spaces around each, so that `Vector clocks`
+/// matches `vector-clock`.
 fn spaced(text: &str) -> String {
     let words = text.split(|it: char| !it.is_alphanumeric());
     words
@@ -91,7 +99,8 @@ mod tests {
     #[test]
     fn a_question_waits_until_its_subject_has_been_taught() {
         let course = real_course();
-        let (six, fourteen) = (Some("6-weeks"), Some("14-weeks"));
+        let six = Some("6-weeks");
+        let fourteen = Some("14-weeks");
         for (exercise, plan, question, expected) in [
             ("raft-core", None, "Is Raft like Paxos?", false),
             ("raft-core", six, "Is Raft like Multi-Paxos?", false),
@@ -142,7 +151,8 @@ mod tests {
 
     #[test]
     fn every_exercise_with_stories_has_a_question_that_needs_only_its_prerequisites() {
-        let (course, mut examined) = (real_course(), 0);
+        let course = real_course();
+        let mut examined = 0;
         for place in &course.outline().exercises {
             let folder = course.root().join("crates").join(&place.package);
             if folder.join(spacetime::story::FOLDER).is_dir() {

@@ -1,13 +1,13 @@
-//! What of a handout follows from the spec and the contract.
+//! Generates the parts of a handout that follow from the spec and the contract.
 
 use rules::outline::{Placement, working_time};
 use rules::spec::{Credit, Spec};
 use rules::text::fill;
 
-/// The longest line, so that a handout can be read as it is.
+/// The width at which text is wrapped, so that the Markdown source stays readable.
 const WIDTH: usize = 110;
 
-/// The part of a handout that is called `kind`; none if no part is.
+/// Returns the text for a generated region, or `None` if its `kind` is unknown.
 pub(super) fn part(kind: &str, spec: &Spec, contract: &str) -> Option<String> {
     match kind {
         "facts" => Some(facts(spec)),
@@ -23,7 +23,7 @@ pub(super) fn part(kind: &str, spec: &Spec, contract: &str) -> Option<String> {
 pub(super) fn facts_in_a_part(spec: &Spec, place: &Placement) -> String {
     let part = place.part.as_deref().unwrap_or_default();
     let kind = if place.core { "core" } else { "elective" };
-    // A row for each, since a table's line cannot be broken, and a handout's lines have a limit.
+    // Each prerequisite gets its own row, because a table row cannot be wrapped.
     let earlier = place
         .prerequisites
         .iter()
@@ -138,7 +138,7 @@ fn recap(spec: &Spec) -> String {
     rules.join("\n")
 }
 
-/// A list item, or a paragraph, in lines that are not too long.
+/// Wraps a list item that starts with `sign`, or a paragraph if `sign` is empty.
 fn item(sign: &str, text: &str) -> String {
     let indent = " ".repeat(sign.len());
     let lines = fill(text.split_whitespace(), WIDTH - sign.len());
@@ -157,11 +157,12 @@ mod tests {
 
     #[test]
     fn the_facts_of_a_placed_exercise_have_hours_and_links_and_no_codes() {
-        let place = r#"{"id": "", "crate": "", "title": "", "part": "Votes", "hours": [2, 4], "prerequisites": ["a"]}"#;
-        let expected = "| | |\n|---|---|\n| **Part** | Votes (elective) |\n| **Concept** | Majorities |\n\
-            | **Difficulty** | 1/10 |\n| **Time** | 2 to 4 hours (estimated) |\n\
-            | **Prerequisite** | [a](../a/README.md) |\n| **Background** | Integers |\n\
-            | **Complexity** | time O(1); memory O(1) |";
+        let place = r#"{"id": "", "crate": "", "title": "", "part": "Votes",
+            "hours": [2, 4], "prerequisites": ["a"]}"#;
+        let expected = "| | |\n|---|---|\n| **Part** | Votes (elective) |\n| **Concept** | \
+                        Majorities |\n| **Difficulty** | 1/10 |\n| **Time** | 2 to 4 hours \
+                        (estimated) |\n| **Prerequisite** | [a](../a/README.md) |\n| \
+                        **Background** | Integers |\n| **Complexity** | time O(1); memory O(1) |";
         assert_eq!(
             super::facts_in_a_part(&quorum_spec(), &serde_json::from_str(place).unwrap()),
             expected

@@ -1,4 +1,4 @@
-//! How many mutants the course has, and what the hidden tests make of them: a table for the manual.
+//! Generates the manual's table of rejected and surviving mutants.
 
 use serde::Deserialize;
 

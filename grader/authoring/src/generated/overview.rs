@@ -1,4 +1,4 @@
-//! The course as a whole in the README and the manual: its parts, its plans and its mutants.
+//! Generates the tables of parts, plans and mutants in the README and the manual.
 
 use super::mutant_counts;
 use crate::marked;
@@ -7,7 +7,7 @@ use verdict::course::{Course, Entry};
 
 const PAGES: [&str; 3] = ["README.md", "docs/reference/plans.md", mutant_counts::PAGE];
 
-/// The path of each file, and what it must hold.
+/// Returns the path and the up-to-date text of each page that the course has.
 pub(super) fn files(course: &Course) -> Vec<(String, String)> {
     let read = |path: &str| rules::text::read(&course.root().join(path)).ok();
     let block = |kind: &str| match kind {
@@ -20,7 +20,7 @@ pub(super) fn files(course: &Course) -> Vec<(String, String)> {
     PAGES.into_iter().filter_map(fill).collect()
 }
 
-/// `root` leads from the page to the checkout's root.
+/// Links to the handouts of `packages`. `root` is the path from the page to the checkout's root.
 fn links<'a>(root: &str, packages: impl Iterator<Item = &'a String>) -> String {
     let links = packages.map(|name| format!("[{name}]({root}crates/{name}/README.md)"));
     links.collect::<Vec<_>>().join(", ")
@@ -65,9 +65,10 @@ fn plan(outline: &Outline, name: &str) -> Option<String> {
         Some(Hours(least.div_ceil(count), most.div_ceil(count)))
     };
     let has_chapters = weeks.iter().any(|it| !it.chapters.is_empty());
-    let mut text = String::from(match has_chapters {
-        true => "| Week | Lecture | Exercises | Work | Chapters to read |\n|---|---|---|---|---|\n",
-        false => "| Week | Lecture | Exercises | Work |\n|---|---|---|---|\n",
+    let mut text = String::from(if has_chapters {
+        "| Week | Lecture | Exercises | Work | Chapters to read |\n|---|---|---|---|---|\n"
+    } else {
+        "| Week | Lecture | Exercises | Work |\n|---|---|---|---|\n"
     });
     for (number, week) in (1..).zip(weeks) {
         let hours: Hours = week.exercises.iter().filter_map(share).sum();
@@ -82,7 +83,7 @@ fn plan(outline: &Outline, name: &str) -> Option<String> {
                 .chapters
                 .iter()
                 .map(|name| format!("[{name}](../book/{name}.md)"));
-            text += &format!(" {} |", Vec::from_iter(links).join(", "));
+            text += &format!(" {} |", links.collect::<Vec<_>>().join(", "));
         }
         text.push('\n');
     }
@@ -91,7 +92,7 @@ fn plan(outline: &Outline, name: &str) -> Option<String> {
     Some(format!("{text}\nThese {all}."))
 }
 
-/// For a course without parts.
+/// Lists all exercises in one table, for a course that has no parts.
 fn table(course: &Course) -> String {
     let mut table =
         String::from("| | Exercise | Difficulty | Time | State |\n|---|---|---|---|---|\n");
@@ -121,9 +122,11 @@ mod tests {
         let outline = json!({
             "parts": [{"title": "Votes", "summary": "Agree."}],
             "plans": [{"name": "short", "weeks": [
-                {"topic": "One", "exercises": ["a", "b"], "slides": "01-one"}, {"topic": "Two", "exercises": ["b"]}]}],
+                {"topic": "One", "exercises": ["a", "b"], "slides": "01-one"},
+                {"topic": "Two", "exercises": ["b"]}]}],
             "exercises": [
-                {"id": "1", "crate": "a", "title": "", "part": "Votes", "hours": [1, 2], "core": true},
+                {"id": "1", "crate": "a", "title": "", "part": "Votes", "hours": [1, 2],
+                 "core": true},
                 {"id": "2", "crate": "b", "title": "", "part": "Votes", "hours": [4, 8]}],
         });
         let outline = serde_json::from_value(outline).unwrap();

@@ -1,5 +1,7 @@
-//! The given modules of an exercise with `.proto` files. The package `protobuf` writes them, which is too
-//! large to be part of this one; `proto/digest` says whether they and the `.proto` files still belong together.
+//! Keeps the modules generated from an exercise's `.proto` files up to date.
+//!
+//! The generator is a separate package, `protobuf`, because it is slow to build. The file
+//! `proto/digest` lets us check the modules without it.
 
 use std::io;
 use std::path::Path;
@@ -11,7 +13,7 @@ use verdict::grade::digest_of;
 
 const DIGEST: &str = "proto/digest";
 
-/// The file that `exercise` keeps the digest in, from the checkout's root, if it is not what it must be.
+/// Returns the path of the exercise's digest file if it is out of date.
 pub(super) fn out_of_date(course: &Course, exercise: &Exercise) -> Option<String> {
     let folder = &exercise.folder;
     let found = rules::text::read(&folder.join(DIGEST)).unwrap_or_default();
@@ -23,7 +25,7 @@ pub(super) fn out_of_date(course: &Course, exercise: &Exercise) -> Option<String
     Some(path.display().to_string())
 }
 
-/// Has the modules written, and their digest.
+/// Runs the generator, and stores the new digest.
 pub(super) fn write(course: &Course, exercise: &Exercise) -> io::Result<()> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let output = Command::new(cargo)

@@ -1,4 +1,5 @@
-//! Which files go into the zip. The disk decides, not git: grading at home reads untracked and ignored files too.
+//! Selects the files for the zip. Untracked and ignored files are included, because local grading
+//! reads them too.
 
 use std::path::Path;
 
@@ -8,7 +9,8 @@ use super::error::GradescopeError;
 use super::workspace::{Files, Workspace};
 use verdict::course::{Course, Exercise};
 
-/// The files in the root that a build reads, and the licence. Others there may be class lists or grades.
+/// The files in the root that a build reads, and the licence. Others there may be class lists or
+/// grades.
 const ROOT_FILES: [&str; 5] = [
     "Cargo.toml",
     "Cargo.lock",
@@ -23,7 +25,7 @@ const CACHE_TAG: &str = "CACHEDIR.TAG";
 #[derive(Default)]
 pub(super) struct Contents {
     pub(super) files: Files,
-    /// The topmost files and folders that are not.
+    /// The files and folders that were skipped, without the contents of those folders.
     pub(super) left_out: Vec<String>,
 }
 
@@ -72,7 +74,8 @@ fn is_within(path: &str, folder: &str) -> bool {
     Path::new(path).starts_with(folder)
 }
 
-/// Reads what `is_needed` below `root`, but no hidden files and no build results. Links are followed.
+/// Reads what `is_needed` below `root`, but no hidden files and no build results. Links are
+/// followed.
 fn collect(root: &Path, is_needed: impl Fn(&str) -> bool) -> Result<Contents, GradescopeError> {
     let relative = |path: &Path| {
         let inner = path.strip_prefix(root).unwrap_or(path);

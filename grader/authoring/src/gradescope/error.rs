@@ -13,9 +13,9 @@ pub enum GradescopeError {
     /// A file of the course cannot be read.
     #[error("{} cannot be read ({error}), but the autograder needs it", path.display())]
     Read {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
     /// The zip cannot be written.
@@ -23,7 +23,7 @@ pub enum GradescopeError {
     Write {
         /// The zip.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
 }

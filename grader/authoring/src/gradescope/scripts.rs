@@ -10,12 +10,12 @@ pub(super) const COURSE: &str = "course";
 pub(super) const OVERLAY: &str = "overlay";
 /// Gradescope runs this once, when it builds the image.
 const SETUP: &str = include_str!("setup.sh");
-/// And this for every submission.
+/// Gradescope runs this for every submission.
 const RUN: &str = include_str!("run_autograder");
 /// How much of the timeout is left for starting the container and uploading the result.
 const MARGIN_SECONDS: u32 = 30;
 
-/// Their names and texts.
+/// Returns the name and text of each script.
 pub(super) fn all(
     course: &Course,
     exercise: &Exercise,
@@ -41,7 +41,8 @@ pub(super) fn all(
     ]
 }
 
-/// Defaults are left out: the grader in a course of version 0.1.0 does not have these flags.
+/// Returns the flags for `grade`. Defaults are omitted, since a course of version 0.1.0 lacks these
+/// flags.
 fn grade_options(course: &Course, has_overlay: bool, presentation: Presentation) -> Vec<String> {
     let default = Presentation::default();
     let mut options = vec!["--format gradescope".to_owned()];
@@ -60,7 +61,8 @@ fn grade_options(course: &Course, has_overlay: bool, presentation: Presentation)
     options
 }
 
-/// The version of Rust that grades the course on this machine if it is a released one, else `stable`.
+/// The version of Rust that grades the course on this machine if it is a released one, else
+/// `stable`.
 fn rust_version(course: &Course) -> String {
     let line = first_line("rustc", &["--version"], course.root()).unwrap_or_default();
     let version = line.split(' ').nth(1).unwrap_or_default();

@@ -8,7 +8,8 @@ use verdict::report::gradescope::Presentation;
 pub struct Settings {
     /// The maximum score, and when students see their results.
     pub presentation: Presentation,
-    /// The assignment's timeout on Gradescope. The autograder stops shortly before it, so that it can say why.
+    /// The assignment's timeout on Gradescope. The autograder stops shortly before it, so that it
+    /// can say why.
     pub timeout_minutes: u16,
 }
 

@@ -1,4 +1,4 @@
-//! The zip as cargo and an instructor find it.
+//! Tests the zip's contents, and that Cargo accepts them.
 
 #[cfg(target_os = "linux")]
 mod image;
@@ -36,7 +36,8 @@ fn write_package(root: &Path, folder: &str, tables: &str) {
     write(root, &format!("{folder}/src/lib.rs"), "");
 }
 
-/// A course with flat specs and the exercises `quorum` and `other`, in a git repository that tracks only its manifest.
+/// A course with flat specs and the exercises `quorum` and `other`, in a git repository that tracks
+/// only its manifest.
 fn tiny_course(root: &Path) -> Course {
     let tiny = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/gate/course");
     copy_folder(&tiny, root);
@@ -69,7 +70,7 @@ fn tiny_course(root: &Path) -> Course {
     Course::find(root).unwrap()
 }
 
-/// Without compression, which is slow in a build for tests.
+/// Zips and unzips the archive. It skips compression, which is slow in a debug build.
 fn extract(archive: &Archive, to: &Path) {
     let zip = Cursor::new(archive.zip(CompressionMethod::Stored));
     ZipArchive::new(zip).unwrap().extract(to).unwrap();
@@ -84,7 +85,7 @@ fn unpack(course: &Course, exercise: &str, settings: &Settings, to: &Path) -> Pa
 
 /// Finds all members, their targets and their dependencies in the course.
 const LOAD: &[&str] = &["metadata", "--no-deps", "--format-version=1"];
-/// And resolves the dependencies in registries, which must not change the lock file.
+/// Also resolves the dependencies from registries, which must not change the lock file.
 const RESOLVE_LOCKED: &[&str] = &["tree", "--locked", "--package=xtask", "--depth=0"];
 
 #[track_caller]
@@ -154,7 +155,8 @@ fn the_lock_file_of_every_zip_fits_and_has_the_versions_of_the_course() {
 #[test]
 fn the_zip_has_what_is_on_disk_and_names_what_it_leaves_out() {
     let place = tempfile::tempdir().unwrap();
-    let (root, source) = (place.path().join("course"), place.path().join("source"));
+    let root = place.path().join("course");
+    let source = place.path().join("source");
     let course = tiny_course(&root);
     write(&root, ".gitignore", "private.rs");
     write(&root, "crates/quorum/hidden/private.rs", "");
@@ -202,12 +204,13 @@ fn the_zip_has_what_is_on_disk_and_names_what_it_leaves_out() {
 #[test]
 fn no_zip_is_written_that_could_not_be_built() {
     let place = tempfile::tempdir().unwrap();
-    let (root, zip) = (place.path().join("course"), place.path().join("a.zip"));
+    let root = place.path().join("course");
+    let zip = place.path().join("a.zip");
     let course = tiny_course(&root);
     let refusal = || {
-        let fault = autograder(&course, "quorum", &zip).unwrap_err();
-        assert!(!fault.is_usage() && !zip.exists());
-        fault.to_string()
+        let error = autograder(&course, "quorum", &zip).unwrap_err();
+        assert!(!error.is_usage() && !zip.exists());
+        error.to_string()
     };
     write_package(place.path(), "beside", "[workspace]");
     write_package(
@@ -225,8 +228,8 @@ fn an_unknown_exercise_and_a_missing_folder_are_usage_errors() {
     let place = tempfile::tempdir().unwrap();
     let course = tiny_course(&place.path().join("course"));
     let zip = place.path().join("autograder.zip");
-    let fault = autograder(&course, "quorums", &zip).unwrap_err();
-    assert!(fault.is_usage() && fault.to_string().contains("did you mean `quorum`?"));
-    let fault = autograder(&course, "quorum", &place.path().join("no/a.zip")).unwrap_err();
-    assert!(fault.is_usage() && fault.to_string().contains("a.zip cannot be written"));
+    let error = autograder(&course, "quorums", &zip).unwrap_err();
+    assert!(error.is_usage() && error.to_string().contains("did you mean `quorum`?"));
+    let error = autograder(&course, "quorum", &place.path().join("no/a.zip")).unwrap_err();
+    assert!(error.is_usage() && error.to_string().contains("a.zip cannot be written"));
 }

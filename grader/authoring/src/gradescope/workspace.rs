@@ -38,13 +38,13 @@ struct Dependency {
     path: Option<PathBuf>,
 }
 
-/// The part of the course's workspace that builds the grader and the tests of one exercise. Packages are named by their
-/// folders below the root.
+/// The part of the course's workspace that builds the grader and the tests of one exercise.
+/// Packages are named by their folders below the root.
 pub(super) struct Workspace {
     root: PathBuf,
     exercise: String,
     members: BTreeSet<String>,
-    /// Packages that are no members, such as those of `[patch]`.
+    /// Local packages that are not workspace members, such as those in `[patch]`.
     vendored: BTreeSet<String>,
 }
 
@@ -54,7 +54,7 @@ impl Workspace {
         exercise: &Exercise,
     ) -> Result<Self, GradescopeError> {
         let manifest = course.root().join(MANIFEST);
-        let unusable = |fault| GradescopeError::unusable(&manifest, fault);
+        let unusable = |error| GradescopeError::unusable(&manifest, error);
         let metadata = metadata(course.root(), &manifest).map_err(unusable)?;
         let root = &metadata.workspace_root;
         let folder_of = |name: &str| {
@@ -62,7 +62,8 @@ impl Workspace {
             let folder = package.and_then(|it| it.manifest_path.parent());
             folder.map(Path::to_owned).ok_or_else(|| {
                 unusable(format!(
-                    "has no member `{name}`, which an autograder is built from; export from a full checkout of the course"
+                    "has no member `{name}`, which an autograder is built from; export from a \
+                     full checkout of the course"
                 ))
             })
         };
@@ -71,7 +72,8 @@ impl Workspace {
             let inner = inner.map(|inner| inner.to_string_lossy().replace('\\', "/"));
             inner.filter(|it| !it.starts_with("../")).ok_or_else(|| {
                 unusable(format!(
-                    "needs the package in {}, which is outside the course and cannot be packed; move it into the course",
+                    "needs the package in {}, which is outside the course and cannot be packed; \
+                     move it into the course",
                     folder.display()
                 ))
             })
@@ -83,10 +85,13 @@ impl Workspace {
             members: BTreeSet::new(),
             vendored: BTreeSet::new(),
         };
+
+        // Follow the path dependencies of the grader, the exercise and the patches.
         let mut next = vec![folder_of(PROGRAM)?, exercise_folder];
         next.extend(patches(&manifest)?.iter().map(|path| root.join(path)));
         while let Some(folder) = next.pop() {
-            let (name, manifest) = (relative(&folder)?, folder.join(MANIFEST));
+            let name = relative(&folder)?;
+            let manifest = folder.join(MANIFEST);
             let mut packages = metadata.packages.iter();
             let Some(package) = packages.find(|it| it.manifest_path == manifest) else {
                 workspace.vendored.insert(name);
@@ -110,7 +115,7 @@ impl Workspace {
         self.packages().any(|package| package == folder)
     }
 
-    /// Makes the manifests among the course's `files` those of this workspace.
+    /// Rewrites the manifests in `files` so that they refer only to the packed packages.
     pub(super) fn rewrite_manifests(&self, files: &mut Files) -> Result<(), GradescopeError> {
         self.edit(files, MANIFEST, |manifest| {
             manifest["workspace"]["members"] = value(Array::from_iter(&self.members));
@@ -128,9 +133,9 @@ impl Workspace {
 
     /// Makes the lock file among `files` fit their manifests, for `cargo build --locked`.
     pub(super) fn reduce_lock_file(&self, files: &mut Files) -> Result<(), GradescopeError> {
-        let lock = self.lock_file(files).map_err(|fault| {
-            let fault = format!("cannot be reduced to what the autograder needs: {fault}");
-            GradescopeError::unusable(&self.root.join(LOCK), fault)
+        let lock = self.lock_file(files).map_err(|error| {
+            let error = format!("cannot be reduced to what the autograder needs: {error}");
+            GradescopeError::unusable(&self.root.join(LOCK), error)
         })?;
         files.insert(LOCK.to_owned(), lock);
         Ok(())
@@ -148,7 +153,8 @@ impl Workspace {
         Ok(())
     }
 
-    /// Has cargo load a copy of `files` and drop from their lock file what they do not need. No version changes.
+    /// Lets Cargo drop unused packages from the lock file, in a copy of `files`. No version
+    /// changes.
     fn lock_file(&self, files: &Files) -> Result<Vec<u8>, String> {
         let copy = copy_to_temporary_folder(files)
             .map_err(|error| format!("a temporary folder cannot be written: {error}"))?;
@@ -165,10 +171,11 @@ fn metadata(root: &Path, manifest: &Path) -> Result<Metadata, String> {
     let arguments = ["metadata", "--no-deps", "--offline", "--format-version=1"];
     cargo(root, manifest, &arguments)
         .and_then(|json| serde_json::from_slice(&json).map_err(|error| error.to_string()))
-        .map_err(|fault| format!("cannot be loaded: {fault}"))
+        .map_err(|error| format!("cannot be loaded: {error}"))
 }
 
-/// The standard output of cargo. It runs in the course's `root`, whose toolchain and registries apply.
+/// Runs Cargo and returns its output. It runs in `root`, to use the course's toolchain and
+/// registries.
 fn cargo(root: &Path, manifest: &Path, arguments: &[&str]) -> Result<Vec<u8>, String> {
     let output = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
         .args(arguments)

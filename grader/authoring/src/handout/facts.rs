@@ -17,7 +17,7 @@ const ROWS: [&str; 9] = [
     "Domains",
 ];
 
-/// Whether all facts are there, and whether the figures are those of the spec.
+/// Checks that the table has every row, and that its numbers match the spec.
 pub(super) fn check(handout: &Handout, spec: &Spec) -> Vec<HandoutBreach> {
     if is_generated(&handout.text, "facts") {
         return Vec::new();

@@ -3,7 +3,7 @@
 use starter::handout::{Handout, HandoutBreach};
 
 /// The longest line, in characters.
-const LINE: usize = 129;
+const MAX_LINE_LEN: usize = 129;
 
 pub(super) fn check(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBreach> {
     let words = words(&handout.text);
@@ -17,18 +17,18 @@ pub(super) fn check(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBre
         ));
     }
     let lines = handout.text.lines().zip(1..);
-    let long = lines.filter(|(line, _)| line.chars().count() > LINE);
+    let long = lines.filter(|(line, _)| line.chars().count() > MAX_LINE_LEN);
     breaches.extend(long.map(|(line, number)| {
         HandoutBreach::at(
             number,
             format!("this line has {} characters", line.chars().count()),
-            format!("wrap it at {LINE} characters"),
+            format!("wrap it at {MAX_LINE_LEN} characters"),
         )
     }));
     breaches
 }
 
-/// Words that a person reads: comments are none, nor are marks that stand alone.
+/// Counts words, ignoring HTML comments and punctuation that is not part of a word.
 fn words(text: &str) -> usize {
     let mut count = 0;
     for part in text.split("<!--") {
@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn a_handout_that_is_too_long_or_too_wide_is_told() {
+    fn a_handout_that_is_too_long_or_too_wide_is_reported() {
         let text = "word ".repeat(12) + "\n" + &"w".repeat(130) + "\n" + &"w".repeat(129);
         assert_eq!(
             messages(&text, Some(14)),

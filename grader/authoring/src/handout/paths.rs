@@ -4,13 +4,13 @@ use std::path::{Component, Path};
 
 use starter::handout::{Handout, HandoutBreach};
 
-/// What marks inline code as a path, besides a `/`.
+/// Inline code counts as a path if it contains a `/` and has one of these endings.
 const ENDINGS: [&str; 4] = [".rs", ".md", ".json", ".toml"];
 
-/// What students do not get.
+/// The folders that students do not get.
 pub(crate) const WITHHELD: [&str; 3] = ["hidden", "mutants", "spec"];
 
-/// Whether each file that the handout names exists, and reaches the student.
+/// Checks that each file that the handout names exists, and that students get it.
 pub(super) fn check(handout: &Handout, folder: &Path, root: &Path) -> Vec<HandoutBreach> {
     let mut breaches = Vec::new();
     for passage in &handout.passages {
@@ -34,7 +34,7 @@ pub(crate) fn is_path(text: &str) -> bool {
         && ENDINGS.iter().any(|ending| text.ends_with(ending))
 }
 
-/// The file that a link leads to, if it leads to one beside the handout.
+/// Returns the path of a link to a local file.
 fn relative(target: &str) -> Option<&str> {
     let path = target.split('#').next()?;
     let elsewhere = path.is_empty() || path.contains("://") || path.starts_with("mailto:");

@@ -1,12 +1,12 @@
-//! The prototype in section 1, which is the contract to the letter.
+//! Checks that the prototype in section 1 is an exact copy of the contract.
 
 use starter::handout::{Block, Handout, HandoutBreach};
 
-/// Whether the prototype equals the contract, white space at the ends of lines aside.
+/// Reports the first line that differs, ignoring trailing white space.
 pub(super) fn check(handout: &Handout, contract_text: &str) -> Option<HandoutBreach> {
     let section = handout.section(1);
     if section.is_empty() {
-        return None; // Said already: there is no section 1.
+        return None; // The missing section has already been reported.
     }
     let under_prototype = section
         .iter()

@@ -1,15 +1,14 @@
-//! The quiz of section 7: the spec's questions, without the spec's answers.
+//! Checks that a handwritten quiz matches the spec, and does not reveal the answers.
 
 use super::words::plain;
 use crate::marked::is_generated;
 use rules::spec::Question;
 use starter::handout::{Handout, HandoutBreach};
 
-/// Whether each question stands there with its choices in the spec's order, and no answer.
 pub(super) fn check(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {
     let section = handout.section(7);
     let Some(first) = section.first() else {
-        return Vec::new(); // Said already: there is no section 7.
+        return Vec::new(); // The missing section has already been reported.
     };
     if is_generated(&handout.text, "quiz") {
         return Vec::new();
@@ -24,7 +23,7 @@ pub(super) fn check(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> 
     breaches
 }
 
-/// `shown` has a line for each paragraph, item and cell of the section.
+/// Checks that every question appears. `shown` has a line for each paragraph, list item and cell.
 fn questions(shown: &[String], quiz: &[Question], line: usize) -> Vec<HandoutBreach> {
     if quiz.is_empty() {
         return vec![HandoutBreach::at(
@@ -62,7 +61,7 @@ fn questions(shown: &[String], quiz: &[Question], line: usize) -> Vec<HandoutBre
     breaches
 }
 
-/// Whether `shown`, the lines between a question and the next one, has the choices in their order.
+/// Checks that the choices appear in order in `shown`, the lines below the question.
 fn choices(mut shown: &[String], question: &Question, line: usize) -> Option<HandoutBreach> {
     for choice in &question.choices {
         let Some(at) = shown.iter().position(|line| is_choice(line, choice)) else {
@@ -80,7 +79,7 @@ fn choices(mut shown: &[String], question: &Question, line: usize) -> Option<Han
     None
 }
 
-/// Whether `shown` is `choice`, with a label such as `A)` ahead of it or without.
+/// Whether `shown` is `choice`, with or without a label such as `A)`.
 fn is_choice(shown: &str, choice: &str) -> bool {
     let choice = plain(choice);
     let unlabelled = shown
@@ -108,13 +107,13 @@ fn answers(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {
                 breaches.push(HandoutBreach::at(bold.line, message, REMEDY));
             }
         }
-        let tells = |line: &str| {
+        let reveals_answer = |line: &str| {
             let line = plain(line).to_lowercase();
             ["answer:", "answers:", "solution:", "correct:"]
                 .iter()
                 .any(|word| line.contains(word))
         };
-        if passage.prose.lines().any(tells) {
+        if passage.prose.lines().any(reveals_answer) {
             let message = "section 7 reveals an answer";
             breaches.push(HandoutBreach::at(passage.line(), message, REMEDY));
         }

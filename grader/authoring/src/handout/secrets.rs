@@ -1,4 +1,4 @@
-//! What a handout must not tell: the names of hidden tests and mutants.
+//! Checks that a handout does not reveal the names of hidden tests or mutants.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -7,7 +7,6 @@ use super::words::line_of_word;
 use rules::spec::Spec;
 use starter::handout::{Handout, HandoutBreach};
 
-/// Whether the handout names a hidden test or a mutant.
 pub(super) fn check(
     handout: &Handout,
     spec: &Spec,
@@ -25,8 +24,8 @@ pub(super) fn check(
     found.into_iter().map(breach).collect()
 }
 
-/// The hidden tests and mutants that `text` names, each with its line. A name that stands in
-/// `public` is no secret.
+/// Lists the hidden tests and mutants that `text` names, with line numbers. A function name that
+/// also appears in `public` is not secret.
 pub(crate) fn named(text: &str, spec: &Spec, public: &str, folder: &Path) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     for test in spec.tests() {
@@ -45,7 +44,7 @@ pub(crate) fn named(text: &str, spec: &Spec, public: &str, folder: &Path) -> Vec
     found
 }
 
-/// Whether a test's name alone cannot be anything else: two words may name a rule or an item.
+/// Whether a name is distinctive enough to be the test's. Two words could also name a rule or item.
 fn is_sentence(name: &str, contract_text: &str) -> bool {
     name.matches('_').count() >= 2 && !contract_text.contains(name)
 }

@@ -7,7 +7,7 @@ use starter::handout::{Block, Handout, HandoutBreach, Passage, SECTIONS, section
 /// The section that stays with the instructor.
 const CORRECTION: u8 = 4;
 
-/// Whether all sections are there, in order, with something in them.
+/// Checks that all sections are present, in order and not empty.
 pub(super) fn check(handout: &Handout) -> Vec<HandoutBreach> {
     let mut breaches = order(handout);
     for (number, title) in SECTIONS {
@@ -87,12 +87,11 @@ fn order(handout: &Handout) -> Vec<HandoutBreach> {
     breaches
 }
 
-/// Whether the passage that each criterion points to is a heading of section 1 with a text under
-/// it.
+/// Checks that each criterion points to a non-empty passage in section 1.
 pub(super) fn check_passages(handout: &Handout, spec: &Spec) -> Vec<HandoutBreach> {
     let section = handout.section(1);
     if section.is_empty() {
-        return Vec::new(); // Said already: there is no section 1.
+        return Vec::new(); // The missing section has already been reported.
     }
     spec.criteria
         .iter()
@@ -103,7 +102,8 @@ pub(super) fn check_passages(handout: &Handout, spec: &Spec) -> Vec<HandoutBreac
             match section.iter().find(named) {
                 None => Some(HandoutBreach::missing(
                     format!(
-                        "criterion `{}` points to the passage \"{}\", but section 1 has no such heading",
+                        "criterion `{}` points to the passage \"{}\", but section 1 has no such \
+                         heading",
                         row.name, row.passage
                     ),
                     "copy the exact text of a heading in section 1",

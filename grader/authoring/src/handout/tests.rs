@@ -232,10 +232,10 @@ fn sections_may_be_numbered_without_a_gap() {
         text.replacen(from, to, 1)
     });
     assert_eq!(messages(&gapless), Vec::<String>::new());
-    let said = messages(&gapless.replace("|---|---|---|", ""));
+    let found = messages(&gapless.replace("|---|---|---|", ""));
     assert!(
-        said.iter().any(|it| it.contains("section 5 has no table")),
-        "{said:?}"
+        found.iter().any(|it| it.contains("section 5 has no table")),
+        "{found:?}"
     );
 }
 
@@ -302,7 +302,7 @@ fn a_path_that_does_not_exist_or_does_not_reach_the_student_is_a_breach() {
 }
 
 #[test]
-fn what_only_looks_like_a_path_is_let_be() {
+fn what_only_looks_like_a_path_is_ignored() {
     for text in [
         "`crates/quorum/Cargo.toml`",
         "`a / b.rs`",
@@ -337,8 +337,8 @@ fn neither_a_hidden_test_nor_a_mutant_is_named() {
 
 #[test]
 fn a_handout_that_is_not_there_says_where_it_should_be() {
-    let fault = Handout::read(Path::new("nowhere/README.md"))
+    let error = Handout::read(Path::new("nowhere/README.md"))
         .unwrap_err()
         .to_string();
-    assert!(fault.contains("nowhere/README.md"), "{fault}");
+    assert!(error.contains("nowhere/README.md"), "{error}");
 }

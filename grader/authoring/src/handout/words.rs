@@ -1,19 +1,18 @@
 //! How texts of a handout are compared.
 
-/// `text` in one line, with single spaces, and without the characters that only mark type faces in
-/// Markdown: what is left of a sentence however it was set.
+/// Normalises text for comparison, by removing Markdown's emphasis and collapsing white space.
 pub(super) fn plain(text: &str) -> String {
     let unmarked = text.replace(['`', '*', '\\'], "");
     unmarked.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// The line, counted from 1, on which `word` first stands as a whole word.
+/// Returns the first line, counted from 1, that contains `word` as a whole word.
 pub(super) fn line_of_word(text: &str, word: &str) -> Option<usize> {
     let at = places_of_word(text, word).next()?;
     Some(text[..at].matches('\n').count() + 1)
 }
 
-/// Where `word` stands in `text` with neither a letter, a digit, `_` nor `-` beside it.
+/// Returns the offsets at which `word` is not adjacent to a letter, a digit, `_` or `-`.
 fn places_of_word(text: &str, word: &str) -> impl Iterator<Item = usize> {
     let joins = |other: char| other.is_alphanumeric() || other == '_' || other == '-';
     let found = text.match_indices(word);

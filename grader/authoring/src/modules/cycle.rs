@@ -1,11 +1,11 @@
-//! Circles in the dependencies between siblings.
+//! Finds cycles in the dependency graph of sibling modules.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 
 use super::edges::Edge;
 
-/// Modules side by side, each of which depends on the next, and the last on the first.
+/// A cycle of sibling modules: each depends on the next, and the last on the first.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Circle {
     edges: Vec<Edge>,
@@ -27,15 +27,16 @@ impl fmt::Display for Circle {
         };
         f.write_str("modules depend on each other in a cycle:")?;
         for edge in &self.edges {
-            let (from, to) = (full(edge, &edge.from), full(edge, &edge.to));
+            let from = full(edge, &edge.from);
+            let to = full(edge, &edge.to);
             write!(f, "\n{}:{}: `{from}` uses `{to}`", edge.file, edge.line)?;
         }
         f.write_str("\nmove what they share into a module that uses neither")
     }
 }
 
-/// Below each parent the shortest circle, then the shortest of what is left without its arrows, and
-/// so on. `edges` are sorted.
+/// Finds the shortest cycle among each group of siblings, removes its edges, and repeats. The
+/// `edges` must be sorted.
 pub(super) fn find(edges: &[Edge]) -> Vec<Circle> {
     let mut cycles = Vec::new();
     for siblings in edges.chunk_by(|one, other| one.parent == other.parent) {
@@ -59,7 +60,8 @@ fn shortest<'a>(edges: &[&'a Edge]) -> Option<Vec<&'a Edge>> {
     cycles.min_by_key(Vec::len)
 }
 
-/// The shortest circle that starts with `first`. `from` has the arrows by where they start.
+/// Finds the shortest cycle through `first` by breadth-first search. `from` holds each module's
+/// outgoing edges.
 fn cycle_through<'a>(
     first: &'a Edge,
     from: &BTreeMap<&str, Vec<&'a Edge>>,

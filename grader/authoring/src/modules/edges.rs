@@ -1,4 +1,4 @@
-//! Which module depends on which, and where it says so.
+//! Collects the dependencies between modules from the paths in their code.
 
 use syn::ext::IdentExt as _;
 use syn::parse::{ParseStream, Parser as _};
@@ -7,14 +7,13 @@ use syn::visit::{self, Visit};
 use super::map::{Map, Module, ModulePath, plain};
 use rules::source::imports;
 
-/// One dependency between two modules that stand side by side.
+/// A dependency between two sibling modules.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Edge {
-    /// The module that both stand in.
     pub(super) parent: ModulePath,
     pub(super) from: String,
     pub(super) to: String,
-    /// The first place that says so.
+    /// The file with the first path that causes the dependency.
     pub(super) file: String,
     pub(super) line: usize,
 }
@@ -57,7 +56,7 @@ impl Reader<'_, '_> {
         };
         let shared = self.path.iter().zip(&target);
         let shared = shared.take_while(|(own, other)| own == other).count();
-        // If one of the two contains the other, they are no siblings.
+        // A module and its ancestor are not siblings.
         if let (Some(from), Some(to)) = (self.path.get(shared), target.get(shared)) {
             self.edges.push(Edge {
                 parent: target[..shared].to_vec(),
@@ -69,7 +68,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// What a macro is given need not be Rust, but a path in it is one.
+    /// Scans a macro's input for paths, since it may not parse as Rust.
     fn macro_input(&mut self, tokens: proc_macro2::TokenStream) {
         let read = |input: ParseStream<'_>| self.tokens(input);
         read.parse2(tokens).expect("any tokens will do");
@@ -97,7 +96,7 @@ impl Reader<'_, '_> {
 
 impl<'ast> Visit<'ast> for Reader<'_, '_> {
     fn visit_item_mod(&mut self, _: &'ast syn::ItemMod) {
-        // Has its own turn.
+        // Child modules are visited separately.
     }
 
     fn visit_item_use(&mut self, item: &'ast syn::ItemUse) {

@@ -1,7 +1,7 @@
 use super::{circles, dependencies};
 use rules::source::{Files, SourceTree};
 
-/// The circles of a crate of `files`, told as texts.
+/// Describes each cycle in a crate with these `files`.
 fn cycles_in(files: &[(&str, &str)]) -> Vec<String> {
     let found = circles(&tree(files), "src/lib.rs");
     found.iter().map(ToString::to_string).collect()
@@ -17,9 +17,9 @@ fn tree(files: &[(&str, &str)]) -> SourceTree {
 
 #[track_caller]
 fn check_cycle(files: &[(&str, &str)], edges: &[&str]) {
-    let said = cycles_in(files);
-    assert_eq!(said.len(), 1, "{said:?}");
-    let lines: Vec<&str> = said[0].lines().collect();
+    let messages = cycles_in(files);
+    assert_eq!(messages.len(), 1, "{messages:?}");
+    let lines: Vec<&str> = messages[0].lines().collect();
     assert_eq!(lines[1..lines.len() - 1], *edges);
 }
 
@@ -29,7 +29,7 @@ fn check_no_cycle(files: &[(&str, &str)]) {
 }
 
 #[test]
-fn two_modules_that_use_each_other_are_told_with_a_place_for_each_arrow() {
+fn two_modules_that_use_each_other_are_reported_with_a_place_for_each_edge() {
     check_cycle(
         &[
             ("lib.rs", "mod clock;\nmod wire;"),
@@ -47,7 +47,7 @@ fn two_modules_that_use_each_other_are_told_with_a_place_for_each_arrow() {
 }
 
 #[test]
-fn a_circle_may_go_through_several_modules_and_stand_deep_in_the_tree() {
+fn a_cycle_may_go_through_several_modules_and_stand_deep_in_the_tree() {
     check_cycle(
         &[
             ("lib.rs", "mod node;"),
@@ -78,9 +78,10 @@ fn a_parent_and_its_children_may_know_each_other() {
 }
 
 #[test]
-fn what_a_parent_passes_on_is_its_child_s() {
+fn a_reexport_counts_for_the_module_that_defines_the_item() {
     let cycle = ["src/a.rs:1: `a` uses `b`", "src/b.rs:1: `b` uses `a`"];
-    let (a, b) = (("a.rs", "use crate::B; pub struct A;"), "use super::A;");
+    let a = ("a.rs", "use crate::B; pub struct A;");
+    let b = "use super::A;";
     let by_name = "mod a; mod b; pub use a::A; pub use b::Inner as B;";
     let by_glob = "mod a; mod b; pub use a::*; pub use self::b::*;";
     check_cycle(
@@ -139,7 +140,7 @@ fn the_crate_s_own_tests_and_files_that_no_module_declares_do_not_count() {
 }
 
 #[test]
-fn circles_that_share_no_arrow_are_told_one_by_one() {
+fn cycles_that_share_no_edge_are_reported_one_by_one() {
     let files = [
         ("lib.rs", "mod a; mod b; mod c;"),
         ("a.rs", "use crate::b;"),
@@ -150,7 +151,7 @@ fn circles_that_share_no_arrow_are_told_one_by_one() {
 }
 
 #[test]
-fn dependencies_at_the_root_are_told_for_whole_subtrees() {
+fn dependencies_at_the_root_are_reported_for_whole_subtrees() {
     let files = [
         ("lib.rs", "mod a; mod b;"),
         ("a.rs", "mod inner;"),

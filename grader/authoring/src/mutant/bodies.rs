@@ -1,5 +1,5 @@
-//! Which function bodies a mutant exchanges, if it exchanges nothing else: then many mutants can be
-//! compiled together.
+//! Expresses a mutant as a set of replaced function bodies, if possible, so that it can be compiled
+//! together with other mutants.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -12,14 +12,15 @@ use super::outline::{Function, Import, Key, Outline, Scope, Slot};
 use super::outlined::Outlined;
 use super::walk::add_file;
 
-/// The bodies that `changes` exchange in the reference.
+/// Returns the function bodies that `changes` replace in the reference.
 ///
 /// # Errors
 ///
-/// What else they change.
+/// Explains why replacing bodies is not enough.
 pub(super) fn bodies(reference: &Outlined<'_>, changes: &[Change]) -> Result<Vec<Body>, String> {
     let paths: BTreeSet<&str> = changes.iter().map(|change| change.path.as_str()).collect();
-    let (mut bodies, mut added) = (Vec::new(), Vec::new());
+    let mut bodies = Vec::new();
+    let mut added = Vec::new();
     for path in paths {
         let edits = changes.iter().filter(|change| change.path == path);
         let edits: Vec<Edit> = edits.map(|change| change.edit.clone()).collect();
@@ -54,7 +55,7 @@ fn needs_item(body: &str, name: &str, has_a_copy: bool) -> bool {
     })
 }
 
-/// The new bodies, if every edit lies inside a body that can be exchanged: no file is parsed then.
+/// Handles the common case in which every edit is inside a foldable body, without parsing the file.
 fn inside_bodies(reference: &Outlined<'_>, path: &str, edits: &[Edit]) -> Option<Vec<Body>> {
     let text = reference.lexed[path].text();
     let mut bodies: Vec<Body> = Vec::new();
@@ -67,7 +68,7 @@ fn inside_bodies(reference: &Outlined<'_>, path: &str, edits: &[Edit]) -> Option
             .find(|function| lies_in(&first.range, &function.body))
             .filter(|function| function.obstacle.is_none())?;
         let range = function.body.clone();
-        let (own, others) = waiting
+        let (own, others): (Vec<&Edit>, _) = waiting
             .into_iter()
             .partition(|edit| lies_in(&edit.range, &range));
         waiting = others;
@@ -77,7 +78,6 @@ fn inside_bodies(reference: &Outlined<'_>, path: &str, edits: &[Edit]) -> Option
                 edit.text.as_str(),
             )
         };
-        let own: Vec<&Edit> = own;
         let text = apply(&text[range.clone()], own.into_iter().map(shifted).collect());
         // An edit may close the body, and begin another function.
         syn::parse_str::<syn::Block>(&text).ok()?;
@@ -95,8 +95,8 @@ fn lies_in(edit: &Range<usize>, body: &Range<usize>) -> bool {
     body.start < edit.start && edit.end < body.end
 }
 
-/// The bodies that differ between a file and its mutated version, with the items that the mutant
-/// adds inside. `added_names` gets the file and the name of each of these items.
+/// Compares a file with its mutated version, and returns the changed bodies. Items that the mutant
+/// adds are copied into those bodies, and listed with their file in `added_names`.
 fn between_versions(
     reference: &Outlined<'_>,
     path: &str,
@@ -112,39 +112,44 @@ fn between_versions(
     let mut outline = Outline::default();
     add_file(&mut outline, &file.ast, &new, path, &file.module);
 
+    // Apart from free items and imports, the versions may differ only inside function bodies.
     let old = Side::new(old, &reference.outline, path);
     let new = Side::new(&new, &outline, path);
-    let (old_only, new_only) = (old.lacking_in(&new), new.lacking_in(&old));
+    let old_only = old.lacking_in(&new);
+    let new_only = new.lacking_in(&old);
     if let Some(differs) = first_difference(&old, &old_only, &new, &new_only) {
         return Err(format!("it changes more than function bodies: {differs}"));
     }
-    let mut exchanged = Vec::new();
-    for (mine, theirs) in old.functions(&old_only).zip(new.functions(&new_only)) {
-        let (before, after) = (&mine.1.body, &theirs.1.body);
+    let mut replaced = Vec::new();
+    for ((key, original), (_, mutated)) in old.functions(&old_only).zip(new.functions(&new_only)) {
+        let before = &original.body;
+        let after = &mutated.body;
         if old.code(before) == new.code(after) {
             continue;
         }
-        if let Some(why) = mine.1.obstacle.or(theirs.1.obstacle) {
-            return Err(format!("`{}` {why}", mine.0));
+        if let Some(why) = original.obstacle.or(mutated.obstacle) {
+            return Err(format!("`{key}` {why}"));
         }
-        exchanged.push((&mine.0.module, before.clone(), after.clone()));
+        replaced.push((&key.module, before.clone(), after.clone()));
     }
+
+    // The added items must mean the same after they are moved into the changed bodies.
     let added = new.added(&new_only, &old)?;
     let names = new_only.iter().map(|slot| slot.key.name.clone());
     added_names.extend(names.map(|name| (path.to_owned(), name)));
-    if exchanged.is_empty()
+    if replaced.is_empty()
         || added
             .iter()
-            .any(|(module, ..)| exchanged.iter().any(|(home, ..)| home != module))
+            .any(|item| replaced.iter().any(|(home, ..)| *home != item.module))
     {
         return Err("it adds items outside the module of the functions that it changes".to_owned());
     }
-    if exchanged.len() > 1 && added.iter().any(|(_, _, copies_agree)| !copies_agree) {
+    if replaced.len() > 1 && added.iter().any(|item| !item.can_be_copied) {
         return Err("it adds a type or a static for several functions".to_owned());
     }
     let items: String = added
         .iter()
-        .map(|(_, text, _)| format!("\n{text}\n"))
+        .map(|item| format!("\n{}\n", item.text))
         .collect();
     let body = |(_, before, after): (&Vec<String>, Range<usize>, Range<usize>)| {
         let mut text = new.lexed.text()[after].to_owned();
@@ -155,12 +160,15 @@ fn between_versions(
             text,
         }
     };
-    Ok(exchanged.into_iter().map(body).collect())
+    Ok(replaced.into_iter().map(body).collect())
 }
 
-/// An item that only the mutant has: its module, its text, and whether several copies of it would be
-/// one and the same.
-type AddedItem<'a> = (&'a Vec<String>, String, bool);
+/// An item or import that only the mutant has.
+struct AddedItem<'a> {
+    module: &'a [String],
+    text: String,
+    can_be_copied: bool,
+}
 
 /// One of two versions of a file.
 struct Side<'a> {
@@ -191,7 +199,7 @@ impl<'a> Side<'a> {
         }
     }
 
-    /// The free items that the other side has not: what a mutant adds, or no longer needs.
+    /// Returns the free items that `other` lacks.
     fn lacking_in(&self, other: &Self) -> Vec<&'a Slot> {
         let free = self
             .slots
@@ -203,7 +211,10 @@ impl<'a> Side<'a> {
     }
 
     fn functions(&self, without: &[&Slot]) -> impl Iterator<Item = (&'a Key, &'a Function)> {
-        let kept = self.slots.iter().filter(|slot| !holds(without, slot));
+        let kept = self
+            .slots
+            .iter()
+            .filter(|slot| !contains_slot(without, slot));
         let functions: Vec<_> = kept
             .filter_map(|slot| Some((&slot.key, slot.function.as_ref()?)))
             .collect();
@@ -239,11 +250,15 @@ impl<'a> Side<'a> {
         frame
     }
 
-    /// The items and imports that the other side has not.
+    /// Returns `items`, together with the imports that `other` lacks.
     fn added(&self, items: &[&'a Slot], other: &Self) -> Result<Vec<AddedItem<'a>>, String> {
         let item = |slot: &&'a Slot| {
             let text = self.lexed.text()[slot.whole.clone()].to_owned();
-            (&slot.key.module, text, slot.copies_agree)
+            AddedItem {
+                module: &slot.key.module,
+                text,
+                can_be_copied: slot.can_be_copied,
+            }
         };
         let mut added: Vec<_> = items.iter().map(item).collect();
         for import in &self.imports {
@@ -257,18 +272,23 @@ impl<'a> Side<'a> {
                 {
                     return Err(format!("it gives `{name}` another meaning"));
                 }
-                let text = match path.rsplit("::").next() == Some(name) {
-                    true => format!("use {path};"),
-                    false => format!("use {path} as {name};"),
+                let text = if path.rsplit("::").next() == Some(name) {
+                    format!("use {path};")
+                } else {
+                    format!("use {path} as {name};")
                 };
-                added.push((&import.module, text, true));
+                added.push(AddedItem {
+                    module: &import.module,
+                    text,
+                    can_be_copied: true,
+                });
             }
         }
         Ok(added)
     }
 }
 
-fn holds(slots: &[&Slot], slot: &Slot) -> bool {
+fn contains_slot(slots: &[&Slot], slot: &Slot) -> bool {
     slots.iter().any(|known| known.whole == slot.whole)
 }
 
@@ -279,7 +299,8 @@ fn first_difference(
     new: &Side<'_>,
     new_only: &[&Slot],
 ) -> Option<String> {
-    let (old, new) = (old.frame(old_only), new.frame(new_only));
+    let old = old.frame(old_only);
+    let new = new.frame(new_only);
     if old == new {
         return None;
     }

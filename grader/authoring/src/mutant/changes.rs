@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use rules::source::Edit;
 
-/// A mutant matched to a reference: what to change where. It holds for the tree that it was made
-/// from, with or without the author's tests, and for no other.
+/// The edits that a mutant makes to a reference. They are valid only for the source tree that they
+/// were computed from, with or without its unit tests.
 #[derive(Debug, Clone)]
 pub struct Fit {
     pub(super) name: String,
@@ -20,19 +20,20 @@ impl Fit {
         &self.name
     }
 
-    /// Whether nothing but function bodies is exchanged, so that [`super::fold`] takes it.
+    /// Whether only function bodies change, as [`super::fold()`] requires.
     #[must_use]
     pub fn is_body_only(&self) -> bool {
         self.bodies.is_ok()
     }
 
-    /// The file and the offset of each function body that is exchanged; none if more than bodies changes.
+    /// Returns the file and offset of each replaced body, or nothing if the mutant cannot be
+    /// folded.
     pub(crate) fn functions(&self) -> impl Iterator<Item = (&str, usize)> {
         let bodies = self.bodies.iter().flatten();
         bodies.map(|body| (body.path.as_str(), body.range.start))
     }
 
-    /// Why [`super::fold`] does not take it, if it does not.
+    /// Returns the reason why [`super::fold()`] cannot use this mutant, if there is one.
     #[must_use]
     pub fn obstacle(&self) -> Option<&str> {
         self.bodies.as_ref().err().map(String::as_str)
@@ -46,7 +47,7 @@ pub(super) struct Change {
     pub(super) edit: Edit,
 }
 
-/// A function whose body is exchanged.
+/// A replacement for one function body.
 #[derive(Debug, Clone)]
 pub(super) struct Body {
     pub(super) path: String,

@@ -1,5 +1,5 @@
-//! The released form of a mutant: the replaced items of the reference as a whole, each changed line
-//! marked `// MUTANT`.
+//! Applies mutants in the `.rs` format of release 0.1.0. Such a file repeats whole items of the
+//! reference, and marks each changed line with `// MUTANT`.
 
 mod compare;
 mod lines;

@@ -1,4 +1,4 @@
-//! Patches made of mutants in the released form.
+//! Converts mutants from the `.rs` format of release 0.1.0 to patches.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -21,26 +21,30 @@ use super::name::letter_of;
 use super::patch;
 use super::read::{Mistake, Mutant};
 
-/// A mutant that is a patch now.
+/// A mutant that was converted to a patch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Converted {
-    /// The file that it was.
+    /// The old file, which has been removed.
     pub from: PathBuf,
-    /// The file that it is.
+    /// The new patch.
     pub to: PathBuf,
 }
 
-/// Why a mutant could not be converted. Those before it are.
+/// An error that stopped the conversion. Earlier mutants stay converted.
 #[derive(Debug, thiserror::Error)]
 pub enum ConvertError {
-    /// It cannot be read.
+    /// The mutant cannot be read.
     #[error(transparent)]
     Unreadable(#[from] MutantError),
-    /// It does not match the reference.
+    /// The mutant does not match the reference.
     #[error("{0}; correct it first")]
     Misfit(Misfit),
     /// There is no rustfmt, or it refuses the mutated source.
-    #[error("{}: rustfmt could not format the diff: {error}; if it is missing, install it with `rustup component add rustfmt`", path.display())]
+    #[error(
+        "{}: rustfmt could not format the diff: {error}; if it is missing, install it with \
+         `rustup component add rustfmt`",
+        path.display()
+    )]
     Format {
         /// The mutant.
         path: PathBuf,
@@ -50,24 +54,23 @@ pub enum ConvertError {
     /// A file cannot be written.
     #[error("{} cannot be written: {error}", path.display())]
     Write {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// What the system says.
+        /// The underlying error.
         error: std::io::Error,
     },
 }
 
-/// Makes a patch of every mutant in `folder` that has the released form. The patch is called as the
-/// mutant is, without the letter in front.
+/// Replaces every `.rs` mutant in `folder` with a patch of the same name, minus the letter prefix.
 ///
 /// # Errors
 ///
-/// The first [`ConvertError`].
+/// Stops at the first mutant that cannot be read, applied, formatted or written.
 pub fn convert(folder: &Path, reference: &SourceTree) -> Result<Vec<Converted>, ConvertError> {
-    let (mutants, faults) = load_folder(folder);
-    let is_about_items = |fault: &MutantError| !matches!(fault, MutantError::Letter { .. });
-    if let Some(fault) = faults.into_iter().find(is_about_items) {
-        return Err(fault.into());
+    let (mutants, errors) = load_folder(folder);
+    let is_about_items = |error: &MutantError| !matches!(error, MutantError::Letter { .. });
+    if let Some(error) = errors.into_iter().find(is_about_items) {
+        return Err(error.into());
     }
     let mut converted = Vec::new();
     let fits = fit_all(&mutants, reference);
@@ -109,13 +112,14 @@ pub fn convert(folder: &Path, reference: &SourceTree) -> Result<Vec<Converted>, 
 fn free_path(folder: &Path, mutant: &Mutant) -> PathBuf {
     let letter = letter_of(&mutant.name).map_or(0, |letter| letter.len() + 1);
     let short = folder.join(format!("{}.patch", &mutant.name[letter..]));
-    match short.exists() {
-        true => folder.join(format!("{}.patch", mutant.name)),
-        false => short,
+    if short.exists() {
+        folder.join(format!("{}.patch", mutant.name))
+    } else {
+        short
     }
 }
 
-/// The header as a patch has it. What an item was removed by, the diff shows.
+/// Converts the header, dropping `Removes:` lines because the diff shows removals.
 fn header(text: &str) -> String {
     let mut out = String::new();
     let mut is_dropped = false;
@@ -131,8 +135,8 @@ fn header(text: &str) -> String {
     out
 }
 
-/// `new` as an author would have changed `old`: formatted, without markers, and with the comments
-/// that the released form leaves out.
+/// Makes `new` look like a direct edit of `old`: formats it, removes the markers, and restores the
+/// comments that the `.rs` format omits.
 fn tidied(old: &str, new: &str, folder: &Path) -> Result<String, String> {
     let formatted = rustfmt(&without_markers(new), folder)?;
     let merged = rustfmt(&with_comments_of(old, &formatted), folder)?;
@@ -145,11 +149,12 @@ fn without_markers(text: &str) -> String {
     let mut edits = Vec::new();
     let mut explained = 0;
     for comment in lexed.comments() {
-        let (line, start) = (lexed.line(comment.start), lexed.line_start(comment.start));
+        let line = lexed.line(comment.start);
+        let start = lexed.line_start(comment.start);
         let is_alone = text[start..comment.start].trim().is_empty();
-        let said = lexed.comment_text(comment);
-        // The lines below a marker go on with its explanation.
-        if said.is_some_and(is_marker) || (is_alone && line == explained + 1) {
+        let content = lexed.comment_text(comment);
+        // Comment lines right below a marker continue its explanation.
+        if content.is_some_and(is_marker) || (is_alone && line == explained + 1) {
             let from = start + text[start..comment.start].trim_end().len();
             let whole = start..(comment.end + 1).min(text.len());
             if is_alone {
@@ -164,13 +169,16 @@ fn without_markers(text: &str) -> String {
     apply(text, edits)
 }
 
-/// `new` with the comments and empty lines of `old` at the code that both have.
+/// Copies the comments and blank lines of `old` to the matching code in `new`.
 fn with_comments_of(old: &str, new: &str) -> String {
-    let (old, new) = (Text::new(old), Text::new(new));
-    let (before, after) = (old.code(), new.code());
+    let old = Text::new(old);
+    let new = Text::new(new);
+    let before = old.code();
+    let after = new.code();
     let mut out = String::new();
     for op in capture_diff_slices(Algorithm::Myers, &before, &after) {
-        let (theirs, own) = (op.old_range(), op.new_range());
+        let theirs = op.old_range();
+        let own = op.new_range();
         match op {
             DiffOp::Equal { .. } => theirs.for_each(|line| out.push_str(&old.with_lead(line))),
             DiffOp::Replace { .. } => {
@@ -186,7 +194,7 @@ fn with_comments_of(old: &str, new: &str) -> String {
     out
 }
 
-/// A text by its lines of code; all other lines lead to the next one.
+/// A text split into lines of code. Comments and blank lines belong to the code below them.
 struct Text<'a> {
     lines: Vec<&'a str>,
     code_lines: Vec<CodeLine>,
@@ -230,7 +238,7 @@ impl<'a> Text<'a> {
     }
 }
 
-/// Formats `text` by the settings that hold in `folder`.
+/// Formats `text` with the rustfmt settings of `folder`.
 fn rustfmt(text: &str, folder: &Path) -> Result<String, String> {
     let mut child = Command::new("rustfmt")
         .args(["--edition", "2024", "--quiet"])
@@ -241,7 +249,8 @@ fn rustfmt(text: &str, folder: &Path) -> Result<String, String> {
         .spawn()
         .map_err(|error| error.to_string())?;
     let mut input = child.stdin.take().expect("it is piped");
-    // It reads all before it writes anything; if it ends early, its output says why.
+    // rustfmt reads all its input before writing, so this cannot deadlock. If it exits early, its
+    // output says why.
     let _ = input.write_all(text.as_bytes());
     drop(input);
     let output = child
@@ -269,7 +278,7 @@ pub fn is_decided(votes: usize, nodes: usize) -> bool {
 }
 ";
 
-    /// As it was written for release 0.1.0.
+    /// A mutant in the format of release 0.1.0.
     const RELEASED: &str = "\
 //! # Half will do
 //!
@@ -286,7 +295,7 @@ pub fn is_decided(votes: usize, nodes: usize) -> bool {
 ";
 
     #[test]
-    fn a_mutant_of_the_released_form_becomes_a_short_patch() {
+    fn a_mutant_in_the_rs_format_becomes_a_short_patch() {
         let folder = tempfile::tempdir().unwrap();
         std::fs::write(folder.path().join("a-half-will-do.rs"), RELEASED).unwrap();
 

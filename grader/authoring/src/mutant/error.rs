@@ -1,8 +1,8 @@
-//! Why a file is no mutant.
+//! The errors of reading a mutant.
 
 use std::path::{Path, PathBuf};
 
-/// A mutant's file that cannot be read as one. The author's mistake, never a student's.
+/// An invalid mutant file, which the exercise's author must fix.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum MutantError {
     /// The file or folder cannot be read.
@@ -10,21 +10,24 @@ pub enum MutantError {
     Unreadable {
         /// The file or folder.
         path: PathBuf,
-        /// What the system says.
+        /// The underlying error.
         error: String,
     },
     /// The file's name does not say what is wrong.
     #[error(
-        "{}: the file name of a mutant must say what is wrong, in lower-case words joined by hyphens, such as \
-         `vote-not-persisted.patch` (rename the file)",
+        "{}: the file name of a mutant must say what is wrong, in lower-case words joined by \
+         hyphens, such as `vote-not-persisted.patch` (rename the file)",
         path.display()
     )]
     Name {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
     },
-    /// Two mutants of the released form start with the same letter.
-    #[error("{}: starts with the same letter as `{other}` (use the next free letter)", path.display())]
+    /// Two mutants in the `.rs` format start with the same letter.
+    #[error(
+        "{}: starts with the same letter as `{other}` (use the next free letter)",
+        path.display()
+    )]
     Letter {
         /// The later file.
         path: PathBuf,
@@ -34,7 +37,7 @@ pub enum MutantError {
     /// The file is not Rust.
     #[error("{}:{line}: not valid Rust: {message} (correct the syntax)", path.display())]
     Syntax {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
         /// The line, counted from 1.
         line: usize,
@@ -44,13 +47,13 @@ pub enum MutantError {
     /// The header lacks a field, or a field's value makes no sense.
     #[error("{}:{line}: {message} ({remedy})", path.display())]
     Header {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
         /// The line, counted from 1.
         line: usize,
         /// What is wrong.
         message: String,
-        /// What to do.
+        /// How to fix the problem.
         remedy: String,
     },
     /// The file has a header, and nothing below it.
@@ -60,13 +63,13 @@ pub enum MutantError {
         path.display()
     )]
     Empty {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
     },
 }
 
 impl MutantError {
-    /// The file or folder that it is about.
+    /// Returns the file or folder that caused the error.
     #[must_use]
     pub fn path(&self) -> &Path {
         match self {

@@ -10,18 +10,18 @@ use super::outlined::Outlined;
 use super::patch;
 use super::read::{Mistake, Mutant};
 
-/// Matches `mutant` to the `reference`, which should be complete: a diff may touch the lines beside
-/// the author's tests.
+/// Matches `mutant` to the `reference`, which should still contain its unit tests, since a diff may
+/// use them as context.
 ///
 /// # Errors
 ///
-/// Every [`Misfit`]: a hunk that has no place, or changes nothing; in the released form items that
-/// the reference does not have, text that differs without a marker, markers where nothing differs.
+/// Returns a [`Misfit`] for each hunk that does not apply. In the `.rs` format, unknown items,
+/// unmarked changes and unnecessary markers are errors too.
 pub fn fit(mutant: &Mutant, reference: &SourceTree) -> Result<Fit, Vec<Misfit>> {
     fit_one(mutant, reference, &Outlined::of_tree(reference))
 }
 
-/// Matches every mutant to the `reference`, as [`fit`] does, which is taken apart only once.
+/// Like [`fit`] for several mutants, but analyses the `reference` only once.
 pub fn fit_all(mutants: &[Mutant], reference: &SourceTree) -> Vec<Result<Fit, Vec<Misfit>>> {
     let outlined = Outlined::of_tree(reference);
     mutants
@@ -51,21 +51,21 @@ fn patched(
     text: &str,
     reference: &SourceTree,
 ) -> Result<Vec<Change>, Vec<Misfit>> {
-    let rejected = |rejected: patch::Rejected| Misfit {
+    let rejected = |rejected: patch::HunkError| Misfit {
         mutant: mutant.path.display().to_string(),
         line: rejected.line,
         item: rejected.hunk,
         message: rejected.message,
         remedy: format!(
-            "make the mistake in the reference as it is now, then run `cargo xtask mutants EXERCISE \
-             --record {}`",
+            "make the mistake in the reference as it is now, then run `cargo xtask mutants \
+             EXERCISE --record {}`",
             mutant.name
         ),
     };
     patch::changes(text, reference).map_err(|hunks| hunks.into_iter().map(rejected).collect())
 }
 
-/// The mutated crate: the changes of `fit` made in `tree`, all other text identical.
+/// Returns the files of `tree` with the changes of `fit` applied.
 ///
 /// # Panics
 ///

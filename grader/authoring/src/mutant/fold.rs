@@ -1,4 +1,4 @@
-//! Many mutants in one crate, chosen at run time.
+//! Combines many mutants into one crate, so that they need only a single build.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -8,12 +8,12 @@ use rules::source::{Edit, Files, SourceTree, apply};
 
 use super::changes::{Body, Fit};
 
-/// One source that holds the reference and every mutant of `fits`: each mutated body becomes a
-/// `match` on `selector`, an expression of type `u32` that is 0 (or any number not given here) for
-/// the reference. All other text is identical.
+/// Combines the reference with every mutant in `fits`. Each mutated body becomes a `match` on
+/// `selector`, a `u32` expression that gives the mutant's number. Any other value, such as 0,
+/// selects the reference.
 ///
-/// Every arm is a block of its own, as the body was: its tail expression meets the function's
-/// return type, its temporaries end with it, and its `return` and `?` leave the function.
+/// Each arm is a complete body, so its tail expression, temporaries, `return` and `?` all behave as
+/// they did before.
 ///
 /// # Panics
 ///
@@ -50,7 +50,8 @@ pub fn fold(tree: &SourceTree, fits: &[(u32, &Fit)], selector: &str) -> Files {
 /// Returns the number of the mutant whose body contains `line` of a file that [`fold`] wrote, or
 /// `None` if the line belongs to the reference. This attributes compiler errors to mutants.
 pub(crate) fn number_at_line(folded: &str, line: usize) -> Option<u32> {
-    // Every arm starts a new line, with the mutant's number or with `_` for the reference.
+    // Each arm is a complete body, so its tail expression, temporaries, `return` and `?` all behave
+    // as they did before.
     let lines = folded.lines().take(line);
     let patterns = lines.filter_map(|line| line.split(" => ").next());
     let arms = patterns.filter(|pattern| *pattern == "_" || pattern.parse::<u32>().is_ok());
@@ -91,7 +92,8 @@ mod tests {
 
     fn fitted(items: &str, tree: &SourceTree) -> Fit {
         let text = format!(
-            "//! # T\n//! What is wrong: w\n//! Why people write it: y\n//! Killed by: a::b\n\n{items}"
+            "//! # T\n//! What is wrong: w\n//! Why people write it: y\n//! Killed by: a::b\n\n\
+             {items}"
         );
         let mutant = Mutant::parse(Path::new("a-b.rs"), &text).unwrap();
         fit(&mutant, tree).unwrap_or_else(|misfits| panic!("{misfits:#?}"))
@@ -112,14 +114,14 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "a-b cannot be folded: `f` is a const fn")]
-    fn what_is_no_mere_body_is_not_folded() {
+    fn a_const_fn_is_not_folded() {
         let tree = library("pub const fn f() -> u64 {\n    1\n}\n");
         let fit = fitted("pub const fn f() -> u64 {\n    2 // MUTANT\n}\n", &tree);
         let _ = fold(&tree, &[(1, &fit)], "0");
     }
 
-    /// Bodies whose arms are typed by the signature alone, that leave early, that diverge, that
-    /// hold items or borrow temporaries in their tails.
+    /// Bodies that are hard to fold, because they rely on coercion to the return type, return
+    /// early, diverge, contain items, or borrow temporaries in their tail expression.
     const HARD: &str = r#"
 use std::cell::RefCell;
 use std::error::Error;

@@ -6,14 +6,14 @@ use super::error::MutantError;
 use super::name::letter_of;
 use super::read::{Mistake, Mutant, is_patch};
 
-/// Reads every mutant of a folder, in the order of their names, and says what is wrong with the
-/// files that are none. Files that are neither patches nor Rust are left alone. Those of the released
-/// form come last, in the order of their letters (`z` before `aa`).
+/// Reads the `.patch` and `.rs` files in `folder`, and returns the valid mutants and the errors.
+///
+/// Patches are sorted by name. Mutants in `.rs` files follow, sorted by letter (`z` before `aa`).
 pub fn load_folder(folder: &Path) -> (Vec<Mutant>, Vec<MutantError>) {
     let mut mutants: Vec<Mutant> = Vec::new();
-    let mut faults = Vec::new();
+    let mut errors = Vec::new();
     let paths = paths_in(folder).unwrap_or_else(|error| {
-        faults.push(MutantError::Unreadable {
+        errors.push(MutantError::Unreadable {
             path: folder.to_owned(),
             error: error.to_string(),
         });
@@ -26,19 +26,19 @@ pub fn load_folder(folder: &Path) -> (Vec<Mutant>, Vec<MutantError>) {
                 if letter(&mutant).is_some()
                     && let Some(other) = mutants.iter().find(same_letter)
                 {
-                    faults.push(MutantError::Letter {
+                    errors.push(MutantError::Letter {
                         path,
                         other: other.name.clone(),
                     });
                 }
                 mutants.push(mutant);
             }
-            Err(fault) => faults.push(fault),
+            Err(error) => errors.push(error),
         }
     }
     let place = |mutant: &Mutant| letter(mutant).map_or(0, str::len);
     mutants.sort_by(|a, b| (place(a), &a.name).cmp(&(place(b), &b.name)));
-    (mutants, faults)
+    (mutants, errors)
 }
 
 fn paths_in(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
@@ -53,7 +53,7 @@ fn paths_in(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-/// The letter of a mutant of the released form.
+/// Returns the letter prefix of a mutant in the `.rs` format.
 fn letter(mutant: &Mutant) -> Option<&str> {
     matches!(mutant.mistake, Mistake::Items(_))
         .then(|| letter_of(&mutant.name))
@@ -68,31 +68,31 @@ mod tests {
                           //! Killed by: a::b\n";
 
     #[test]
-    fn a_folder_is_read_in_the_order_of_letters_and_every_fault_is_told() {
+    fn a_folder_is_read_in_the_order_of_letters_and_every_fault_is_reported() {
         let folder = tempfile::tempdir().unwrap();
         let write = |name: &str, text: &str| std::fs::write(folder.path().join(name), text);
         let good = format!("{HEADER}\nfn f() {{}}\n");
         for name in ["aa-last.rs", "b-second.rs", "a-first.rs", "notes.md"] {
             write(name, &good).unwrap();
         }
-        let (mutants, faults) = load_folder(folder.path());
+        let (mutants, errors) = load_folder(folder.path());
         let names: Vec<_> = mutants.iter().map(|mutant| mutant.name.as_str()).collect();
         assert_eq!(names, ["a-first", "b-second", "aa-last"]);
-        assert!(faults.is_empty(), "{faults:?}");
+        assert!(errors.is_empty(), "{errors:?}");
 
         let patch = format!(
             "{}\n--- a/src/lib.rs\n+++ b/src/lib.rs\n@@ -1 +1 @@\n-a\n+b\n",
             HEADER.replace("//! ", "").replace("//!", "")
         );
         write("a-patch.patch", &patch).unwrap();
-        let (mutants, faults) = load_folder(folder.path());
-        assert_eq!((mutants[0].name.as_str(), faults.len()), ("a-patch", 0));
+        let (mutants, errors) = load_folder(folder.path());
+        assert_eq!((mutants[0].name.as_str(), errors.len()), ("a-patch", 0));
         std::fs::remove_file(folder.path().join("a-patch.patch")).unwrap();
 
         write("a-again.rs", &good).unwrap();
         write("c-empty.rs", HEADER).unwrap();
         write("wrong.rs", &good).unwrap();
-        let (mutants, faults) = load_folder(folder.path());
-        assert_eq!((mutants.len(), faults.len()), (4, 3));
+        let (mutants, errors) = load_folder(folder.path());
+        assert_eq!((mutants.len(), errors.len()), (4, 3));
     }
 }

@@ -1,35 +1,32 @@
-//! The header of a mutant: the lines above the diff of a patch, or the `//!` lines of the released
-//! form.
+//! Parses a mutant's header: the lines above a patch's diff, or the `//!` lines of a `.rs` file.
 
 use similar::get_close_matches;
 
-/// What a header says.
 pub(super) struct Header {
     pub(super) title: String,
-    /// Whether it is a correct variant of the reference, and no mutant.
+    /// Whether the file describes a correct variant instead of a mistake.
     pub(super) is_right: bool,
     pub(super) wrong: String,
     pub(super) reason: String,
     pub(super) killed_by: Vec<String>,
     pub(super) dies_by: DiesBy,
-    /// None if it does not say.
     pub(super) costs: Option<Cost>,
     pub(super) removes: Vec<Removal>,
 }
 
-/// What counts as the death of a mutant.
+/// The kinds of test failure that count as killing a mutant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum DiesBy {
     /// A failed assertion of a hidden test.
     #[default]
     Assertion,
-    /// A panic inside the crate as well: the panic is the bug.
+    /// A failed assertion or a panic inside the crate, for mutants whose bug is the panic.
     Panic,
-    /// A test that does not end as well: the hang is the bug.
+    /// A failed assertion or a timeout, for mutants whose bug is the hang.
     Timeout,
 }
 
-/// What a mistake must cost whoever makes it, as it would in production.
+/// How much a mistake must lower the grade, which reflects the harm it would do in production.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Cost {
     /// Some points.
@@ -42,10 +39,10 @@ pub enum Cost {
 }
 
 impl Cost {
-    /// All of them, the cheapest first.
+    /// All costs, from lowest to highest.
     pub const ALL: [Self; 3] = [Self::Slight, Self::Serious, Self::Fails];
 
-    /// The word for it in a header.
+    /// Returns the word that a header uses for this cost.
     #[must_use]
     pub fn word(self) -> &'static str {
         match self {
@@ -65,7 +62,7 @@ pub(super) struct Removal {
 
 /// What is wrong with a header, and where.
 #[derive(Debug)]
-pub(super) struct Fault {
+pub(super) struct ParseError {
     pub(super) line: usize,
     pub(super) message: String,
     pub(super) remedy: String,
@@ -73,7 +70,7 @@ pub(super) struct Fault {
 
 const WRONG: &str = "What is wrong";
 const REASON: &str = "Why people write it";
-/// In place of both in a correct variant of the reference.
+/// A correct variant has this field instead of the previous two.
 const RIGHT: &str = "Why it is right";
 pub(super) const KILLED_BY: &str = "Killed by";
 pub(super) const DIES_BY: &str = "Dies by";
@@ -88,11 +85,12 @@ struct Field {
     value: String,
 }
 
-pub(super) fn read(text: &str) -> Result<Header, Fault> {
+pub(super) fn read(text: &str) -> Result<Header, ParseError> {
     let mut title = None;
     let mut fields: Vec<Field> = Vec::new();
     for (index, line) in lines(text).enumerate() {
-        let (number, line) = (index + 1, line.trim());
+        let number = index + 1;
+        let line = line.trim();
         if let Some(heading) = line.strip_prefix("# ") {
             title.get_or_insert_with(|| heading.trim().to_owned());
         } else if let Some((key, value)) = known_key(line) {
@@ -103,11 +101,15 @@ pub(super) fn read(text: &str) -> Result<Header, Fault> {
             });
         } else if let Some(key) = misspelt_key(line) {
             let remedy = format!("write `{key}: …`");
-            return Err(fault(number, format!("`{line}` names no field"), remedy));
+            return Err(parse_error(
+                number,
+                format!("`{line}` names no field"),
+                remedy,
+            ));
         } else if !line.is_empty() {
             let Some(field) = fields.last_mut() else {
                 let remedy = format!("move the text below one of {}", KEYS.join(", "));
-                return Err(fault(
+                return Err(parse_error(
                     number,
                     format!("`{line}` belongs to no field"),
                     remedy,
@@ -119,21 +121,24 @@ pub(super) fn read(text: &str) -> Result<Header, Fault> {
             field.value.push_str(line);
         }
     }
+
+    // Check that the required fields are present, and parse their values.
     let title = title.ok_or_else(|| missing("a title", "# What it does wrong, in a few words"))?;
     let is_right = fields.iter().any(|field| field.key == RIGHT);
-    let (wrong, reason) = match is_right {
-        true => (String::new(), required(&fields, RIGHT)?.value.clone()),
-        false => (
+    let (wrong, reason) = if is_right {
+        (String::new(), required(&fields, RIGHT)?.value.clone())
+    } else {
+        (
             required(&fields, WRONG)?.value.clone(),
             required(&fields, REASON)?.value.clone(),
-        ),
+        )
     };
     Ok(Header {
         title,
         is_right,
         wrong,
         reason,
-        // Who leaves it out is told by `verify`, which can propose it.
+        // `verify` reports a missing `Killed by`, and `mutants --write` can fill it in.
         killed_by: optional(&fields, KILLED_BY)?.map_or(Ok(Vec::new()), killed_by)?,
         dies_by: optional(&fields, DIES_BY)?.map_or(Ok(DiesBy::Assertion), dies_by)?,
         costs: optional(&fields, COSTS)?.map(costs).transpose()?,
@@ -144,9 +149,12 @@ pub(super) fn read(text: &str) -> Result<Header, Fault> {
 /// The lines of the header at the start of `text`, without the marks of a comment.
 pub(super) fn lines(text: &str) -> impl Iterator<Item = &str> {
     let is_comment = text.starts_with("//!");
-    text.lines().map_while(move |line| match is_comment {
-        true => line.strip_prefix("//!"),
-        false => (!starts_diff(line)).then_some(line),
+    text.lines().map_while(move |line| {
+        if is_comment {
+            line.strip_prefix("//!")
+        } else {
+            (!starts_diff(line)).then_some(line)
+        }
     })
 }
 
@@ -163,7 +171,7 @@ pub(super) fn above_diff(text: &str) -> String {
     header.flat_map(|line| [line, "\n"]).collect()
 }
 
-/// The key that a line of a header begins with, and what stands behind it.
+/// Splits a line into a known key and its value.
 pub(super) fn known_key(line: &str) -> Option<(&'static str, &str)> {
     let (name, value) = line.split_once(':')?;
     let key = KEYS.into_iter().find(|key| *key == name.trim_end())?;
@@ -180,14 +188,14 @@ fn misspelt_key(line: &str) -> Option<&'static str> {
     KEYS.into_iter().find(|known| *known == close)
 }
 
-fn required<'a>(fields: &'a [Field], key: &'static str) -> Result<&'a Field, Fault> {
+fn required<'a>(fields: &'a [Field], key: &'static str) -> Result<&'a Field, ParseError> {
     let mut found = fields.iter().filter(|field| field.key == key);
     let field = found
         .next()
         .filter(|field| !field.value.is_empty())
         .ok_or_else(|| missing(&format!("`{key}`"), &format!("{key}: …")))?;
     match found.next() {
-        Some(second) => Err(fault(
+        Some(second) => Err(parse_error(
             second.line,
             format!("`{key}` appears twice"),
             "join the two",
@@ -196,12 +204,12 @@ fn required<'a>(fields: &'a [Field], key: &'static str) -> Result<&'a Field, Fau
     }
 }
 
-fn optional<'a>(fields: &'a [Field], key: &'static str) -> Result<Option<&'a Field>, Fault> {
+fn optional<'a>(fields: &'a [Field], key: &'static str) -> Result<Option<&'a Field>, ParseError> {
     let is_there = fields.iter().any(|field| field.key == key);
     is_there.then(|| required(fields, key)).transpose()
 }
 
-fn killed_by(field: &Field) -> Result<Vec<String>, Fault> {
+fn killed_by(field: &Field) -> Result<Vec<String>, ParseError> {
     let mut tests: Vec<String> = Vec::new();
     for test in field.value.trim_end_matches(['.', ',']).split(',') {
         let test = test.trim().trim_matches('`');
@@ -209,22 +217,22 @@ fn killed_by(field: &Field) -> Result<Vec<String>, Fault> {
         if !test.contains("::") || !test.split("::").all(is_name) {
             let message = format!("`{test}` is not the name of a test");
             let remedy = "write `file::test`, separated by commas";
-            return Err(fault(field.line, message, remedy));
+            return Err(parse_error(field.line, message, remedy));
         }
         if tests.iter().any(|known| known == test) {
             let message = format!("`{test}` is named twice");
-            return Err(fault(field.line, message, "name each test once"));
+            return Err(parse_error(field.line, message, "name each test once"));
         }
         tests.push(test.to_owned());
     }
     Ok(tests)
 }
 
-fn dies_by(field: &Field) -> Result<DiesBy, Fault> {
+fn dies_by(field: &Field) -> Result<DiesBy, ParseError> {
     match field.value.trim_end_matches('.') {
         "panic" => Ok(DiesBy::Panic),
         "timeout" => Ok(DiesBy::Timeout),
-        other => Err(fault(
+        other => Err(parse_error(
             field.line,
             format!("unknown cause `{other}`"),
             "write `panic` or `timeout`, or leave the line out if an assertion fails",
@@ -232,21 +240,21 @@ fn dies_by(field: &Field) -> Result<DiesBy, Fault> {
     }
 }
 
-fn costs(field: &Field) -> Result<Cost, Fault> {
+fn costs(field: &Field) -> Result<Cost, ParseError> {
     let word = field.value.trim_end_matches('.');
     let cost = Cost::ALL.into_iter().find(|cost| cost.word() == word);
     let remedy = "write `fails`, `serious` or `slight`";
-    cost.ok_or_else(|| fault(field.line, format!("unknown cost `{word}`"), remedy))
+    cost.ok_or_else(|| parse_error(field.line, format!("unknown cost `{word}`"), remedy))
 }
 
-fn removes(fields: &[Field]) -> Result<Vec<Removal>, Fault> {
+fn removes(fields: &[Field]) -> Result<Vec<Removal>, ParseError> {
     let lines = fields.iter().filter(|field| field.key == REMOVES);
     lines
         .map(|field| {
             let item = field.value.trim_matches('`').to_owned();
             if item.is_empty() {
                 let remedy = "name one, such as `impl Drop for Lock`, on the same line";
-                return Err(fault(field.line, "`Removes` names no item", remedy));
+                return Err(parse_error(field.line, "`Removes` names no item", remedy));
             }
             Ok(Removal {
                 line: field.line,
@@ -256,16 +264,16 @@ fn removes(fields: &[Field]) -> Result<Vec<Removal>, Fault> {
         .collect()
 }
 
-fn missing(what: &str, example: &str) -> Fault {
-    fault(
+fn missing(what: &str, example: &str) -> ParseError {
+    parse_error(
         1,
         format!("the header lacks {what}"),
         format!("add `{example}`"),
     )
 }
 
-fn fault(line: usize, message: impl Into<String>, remedy: impl Into<String>) -> Fault {
-    Fault {
+fn parse_error(line: usize, message: impl Into<String>, remedy: impl Into<String>) -> ParseError {
+    ParseError {
         line,
         message: message.into(),
         remedy: remedy.into(),
@@ -282,8 +290,11 @@ mod tests {
         //! Removes: impl Drop for X\n//! Removes: X::f\n\nfn f() {}\n";
 
     fn check_refused(header: &str, line: usize, message: &str) {
-        let fault = read(header).err().expect("the header is wrong");
-        assert_eq!((fault.line, fault.message.as_str()), (line, message));
+        let parse_error = read(header).err().expect("the header is wrong");
+        assert_eq!(
+            (parse_error.line, parse_error.message.as_str()),
+            (line, message)
+        );
     }
 
     #[test]

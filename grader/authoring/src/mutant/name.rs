@@ -1,6 +1,6 @@
-//! The names of mutants, and the letters by which those of the released form are told apart.
+//! Validates the names of mutants.
 
-/// The letter (or letters, after `z`) that a mutant's name starts with, if it is a mutant's name.
+/// Returns the prefix of one or two letters that numbers a mutant in the `.rs` format.
 pub(super) fn letter_of(name: &str) -> Option<&str> {
     let (letter, _) = name.split_once('-')?;
     let is_lower = letter.chars().all(|c| c.is_ascii_lowercase());

@@ -1,10 +1,9 @@
-//! The items of a source by the key under which a mutant and the reference meet: module path,
-//! trait, self type and name.
+//! An index of a crate's items, which matches a mutant's items with those of the reference.
 
 use std::fmt;
 use std::ops::Range;
 
-/// What replaces what.
+/// Identifies an item across two versions of a crate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Key {
     pub(super) module: Vec<String>,
@@ -13,7 +12,7 @@ pub(super) struct Key {
     pub(super) name: String,
 }
 
-/// What an item stands in, below its module.
+/// The `impl` block or trait that contains an item, if any.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Scope {
     Free,
@@ -37,22 +36,23 @@ pub(super) enum Kind {
 pub(super) struct Slot {
     pub(super) key: Key,
     pub(super) file: String,
-    /// With attributes and documentation.
+    /// The item's bytes, including its attributes and documentation.
     pub(super) whole: Range<usize>,
-    /// With attributes, without the documentation above them.
+    /// The item's bytes from its first attribute that is not documentation.
     pub(super) attributed: Range<usize>,
-    /// Without either.
+    /// The item's bytes after all attributes and documentation.
     pub(super) code: Range<usize>,
     /// Whether it has attributes other than documentation.
     pub(super) attributes: bool,
-    /// Whether its attributes are part of what it is (types with their derives).
+    /// Whether its attributes must be compared too, as with the derives of a type.
     pub(super) attributes_count: bool,
     pub(super) function: Option<Function>,
-    /// Whether several copies of it would be one and the same (no type of its own, no state).
-    pub(super) copies_agree: bool,
+    /// Whether the item can be copied into several function bodies without changing its meaning.
+    /// That is not true of a new type or a static.
+    pub(super) can_be_copied: bool,
 }
 
-/// What decides whether a function's body can be exchanged alone.
+/// The position of a function's body, and whether it can be folded.
 #[derive(Debug, Clone)]
 pub(super) struct Function {
     pub(super) body: Range<usize>,
@@ -69,7 +69,7 @@ pub(super) struct Block {
     pub(super) whole: Range<usize>,
     /// From `impl` or `trait` to the brace.
     pub(super) header: Range<usize>,
-    /// The closing brace.
+    /// The offset of the closing brace.
     pub(super) close: usize,
 }
 
@@ -90,7 +90,7 @@ pub(super) struct Import {
     pub(super) leaves: Vec<(String, String)>,
 }
 
-/// All of it.
+/// All items, blocks, modules and imports of a crate.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Outline {
     pub(super) slots: Vec<Slot>,

@@ -8,7 +8,7 @@ use rules::source::SourceTree;
 use super::outline::Outline;
 use super::walk::add_file;
 
-/// A source with its outline.
+/// The tokens of each file, and the outline of the whole crate.
 pub(super) struct Outlined<'a> {
     pub(super) lexed: BTreeMap<&'a str, Lexed<'a>>,
     pub(super) outline: Outline,

@@ -10,19 +10,19 @@ use similar::{Algorithm, DiffOp, capture_diff_slices};
 use rules::source::{Edit, SourceTree};
 
 use super::changes::Change;
-use super::header::{Fault, starts_diff};
+use super::header::{ParseError, starts_diff};
 
 /// A hunk that does not fit the reference.
 #[derive(Debug)]
-pub(super) struct Rejected {
+pub(super) struct HunkError {
     /// The line of the patch, counted from 1.
     pub(super) line: usize,
-    /// Which hunk of which file.
+    /// Identifies the hunk, as in `hunk 1 of src/lib.rs`.
     pub(super) hunk: String,
     pub(super) message: String,
 }
 
-/// What one file of a patch asks for.
+/// The hunks for one file.
 struct FilePatch<'a> {
     path: String,
     patch: Patch<'a, str>,
@@ -32,16 +32,15 @@ struct FilePatch<'a> {
 ///
 /// # Errors
 ///
-/// What is wrong with it.
-pub(super) fn check(text: &str) -> Result<(), Fault> {
+/// Fails if the diff is missing, empty or malformed.
+pub(super) fn check(text: &str) -> Result<(), ParseError> {
     let start = text.lines().position(starts_diff);
-    let refused = |message: String| {
-        Fault {
+    let refused = |message: String| ParseError {
         line: start.unwrap_or(0) + 1,
         message,
-        remedy: "make the mistake in the reference, then run `cargo xtask mutants EXERCISE --record NAME` to write the patch"
+        remedy: "make the mistake in the reference, then run `cargo xtask mutants EXERCISE \
+                 --record NAME` to write the patch"
             .to_owned(),
-    }
     };
     if start.is_none() {
         return Err(refused("the patch has no diff".to_owned()));
@@ -66,7 +65,8 @@ fn parse(text: &str) -> Result<Vec<FilePatch<'_>>, String> {
             | FileOperation::Rename { from: path, .. }
             | FileOperation::Copy { from: path, .. } => {
                 return Err(format!(
-                    "the diff adds, removes or renames `{path}`, but a mutant may only change existing files of the reference"
+                    "the diff adds, removes or renames `{path}`, but a mutant may only change \
+                     existing files of the reference"
                 ));
             }
         };
@@ -78,14 +78,15 @@ fn parse(text: &str) -> Result<Vec<FilePatch<'_>>, String> {
     Ok(files)
 }
 
-/// The text without the header, in which anything may stand.
+/// Skips the header, whose free text could confuse the diff parser.
 fn diff_of(text: &str) -> &str {
     let lines = text.split_inclusive('\n');
     let header = lines.take_while(|line| !starts_diff(line));
     &text[header.map(str::len).sum()..]
 }
 
-/// The path below the exercise's folder: also of a diff that was made at the checkout's root.
+/// Makes a path relative to the exercise's folder, even if the diff was made at the checkout's
+/// root.
 fn path_in_crate(path: &str) -> String {
     match path.rfind("/src/") {
         Some(at) => path[at + 1..].to_owned(),
@@ -93,12 +94,12 @@ fn path_in_crate(path: &str) -> String {
     }
 }
 
-/// The changes that a patch makes in `reference`, wherever the lines stand now.
+/// Converts a patch to edits of the `reference`, following lines that have moved.
 ///
 /// # Errors
 ///
-/// Every hunk that has no place, or more than one.
-pub(super) fn changes(text: &str, reference: &SourceTree) -> Result<Vec<Change>, Vec<Rejected>> {
+/// Returns every hunk that matches nowhere, or in several places.
+pub(super) fn changes(text: &str, reference: &SourceTree) -> Result<Vec<Change>, Vec<HunkError>> {
     let files = parse(text).expect("it was checked when it was read");
     let mut changes = Vec::new();
     let mut rejected = Vec::new();
@@ -107,25 +108,27 @@ pub(super) fn changes(text: &str, reference: &SourceTree) -> Result<Vec<Change>,
             .or_else(|why| changes_with_less_context(file, reference).ok_or(why));
         match made {
             Ok(made) => changes.extend(made),
-            Err(why) => rejected.extend(why.into_iter().map(|(hunk, message)| Rejected {
+            Err(why) => rejected.extend(why.into_iter().map(|(hunk, message)| HunkError {
                 line: line_of_hunk(text, file, hunk),
                 hunk: format!("hunk {} of {}", hunk + 1, file.path),
                 message,
             })),
         }
     }
-    match rejected.is_empty() {
-        true => Ok(changes),
-        false => Err(rejected),
+    if rejected.is_empty() {
+        Ok(changes)
+    } else {
+        Err(rejected)
     }
 }
 
-/// The changes that the patch of one file makes, or why some of its hunks make none.
+/// Converts one file's hunks to edits. An error gives the index of each failed hunk, and the
+/// reason.
 fn changes_of_file(
     file: &FilePatch<'_>,
     reference: &SourceTree,
 ) -> Result<Vec<Change>, Vec<(usize, String)>> {
-    let (path, before) = home(file, reference)?;
+    let (path, before) = target_file(file, reference)?;
     // Each hunk has a place of its own, so only an overlap can be wrong.
     let after = diffy::apply(before, &file.patch).map_err(|error| vec![(0, error.to_string())])?;
     let change = |edit| Change {
@@ -135,15 +138,15 @@ fn changes_of_file(
     Ok(edits(before, &after).map(change).collect())
 }
 
-/// As [`changes_of_file`], where lines beside the changed ones are no longer the same.
+/// Like [`changes_of_file`], but tolerates changes in the context lines.
 fn changes_with_less_context(file: &FilePatch<'_>, reference: &SourceTree) -> Option<Vec<Change>> {
     let text = without_lost_context(file, reference)?;
     let files = parse(&text).ok()?;
     changes_of_file(files.first()?, reference).ok()
 }
 
-/// The patch without the context at the edges of its hunks that the reference no longer has: most often
-/// a comment that was reworded. None if it has lost other lines.
+/// Trims each hunk's context to the lines that the reference still has, so that rewording a nearby
+/// comment does not break the patch.
 fn without_lost_context(file: &FilePatch<'_>, reference: &SourceTree) -> Option<String> {
     let text = &reference.file(&file.path)?.text;
     let has = |line: &Line<'_, str>| match line {
@@ -157,9 +160,9 @@ fn without_lost_context(file: &FilePatch<'_>, reference: &SourceTree) -> Option<
         let first = lines.iter().position(is_change)?;
         let last = lines.iter().rposition(is_change)?;
         let from = lines[..first].iter().rposition(|line| !has(line));
-        let from = from.map_or(0, |lost| lost + 1);
+        let from = from.map_or(0, |missing| missing + 1);
         let to = lines[last..].iter().position(|line| !has(line));
-        let to = to.map_or(lines.len(), |lost| last + lost);
+        let to = to.map_or(lines.len(), |missing| last + missing);
         let kept = &lines[from..to];
         let count =
             |skipped: fn(&Line<'_, str>) -> bool| kept.iter().filter(|line| !skipped(line)).count();
@@ -181,9 +184,9 @@ fn without_lost_context(file: &FilePatch<'_>, reference: &SourceTree) -> Option<
     Some(patch)
 }
 
-/// The file of the reference that the patch fits: the one that it names, or the only other one, if
-/// the lines have moved there. Otherwise why each hunk fits none.
-fn home<'t>(
+/// Returns the path and text of the file to patch. That is the file which the patch names, unless
+/// the code has moved to exactly one other file.
+fn target_file<'t>(
     file: &FilePatch<'_>,
     reference: &'t SourceTree,
 ) -> Result<(&'t str, &'t str), Vec<(usize, String)>> {
@@ -192,7 +195,9 @@ fn home<'t>(
         Some(named) => misplaced(&file.patch, &named.text),
         None => vec![(0, format!("the reference has no file `{}`", file.path))],
     };
-    if let Some(named) = named.filter(|_| why.is_empty()) {
+    if let Some(named) = named
+        && why.is_empty()
+    {
         return Ok((&named.path, &named.text));
     }
     let mut others = reference
@@ -218,7 +223,7 @@ fn misplaced(patch: &Patch<'_, str>, text: &str) -> Vec<(usize, String)> {
         let places: Vec<usize> = (0..lines.len()).filter(|at| is_at(*at)).collect();
         match places[..] {
             [_] => {}
-            [] => found.push((index, lost(&before, &lines))),
+            [] => found.push((index, explain_missing(&before, &lines))),
             _ => {
                 let places: Vec<String> = places.iter().map(|at| (at + 1).to_string()).collect();
                 let places = places.join(" and ");
@@ -240,8 +245,8 @@ fn before<'a>(line: &Line<'a, str>) -> Option<&'a str> {
     }
 }
 
-/// Why lines that stood together in the reference are not found there.
-fn lost(before: &[&str], lines: &[&str]) -> String {
+/// Explains why the lines of a hunk were not found.
+fn explain_missing(before: &[&str], lines: &[&str]) -> String {
     match before.iter().find(|line| !lines.contains(line)) {
         Some(line) => format!("the reference no longer has the line `{}`", line.trim()),
         None => "its lines no longer follow each other in the reference".to_owned(),
@@ -259,7 +264,7 @@ fn line_of_hunk(text: &str, file: &FilePatch<'_>, hunk: usize) -> usize {
     hunks.nth(hunk).map_or(1, |(index, _)| index + 1)
 }
 
-/// The edits that make `after` of `before`, line by line.
+/// Returns the line edits that turn `before` into `after`.
 fn edits<'t>(before: &'t str, after: &'t str) -> impl Iterator<Item = Edit> + 't {
     let old: Vec<&str> = before.split_inclusive('\n').collect();
     let new: Vec<&str> = after.split_inclusive('\n').collect();
@@ -281,8 +286,8 @@ fn edits<'t>(before: &'t str, after: &'t str) -> impl Iterator<Item = Edit> + 't
         })
 }
 
-/// The diff between two versions of some files, each hunk with the function that it stands in, as
-/// `git diff` writes it.
+/// Writes a unified diff of each file's old and new text. As in `git diff`, every hunk names its
+/// enclosing item.
 pub(super) fn between(versions: &BTreeMap<String, (String, String)>) -> String {
     let mut out = String::new();
     for (path, (old, new)) in versions.iter().filter(|(_, (old, new))| old != new) {
@@ -307,7 +312,7 @@ pub(super) fn between(versions: &BTreeMap<String, (String, String)>) -> String {
     out
 }
 
-/// The head of the function, or other item, that the line `number` stands in.
+/// Returns the nearest line above line `number` that starts a function or another item.
 fn function_above(text: &str, number: usize) -> Option<&str> {
     let words = [
         "fn ", "impl ", "impl<", "struct ", "enum ", "trait ", "mod ",
@@ -333,7 +338,7 @@ mod tests {
     const OLD: &str =
         "fn a() {\n    one();\n    two();\n    three();\n}\n\nfn b() {\n    four();\n}\n";
 
-    /// The diff that makes `to` of `from` in [`OLD`].
+    /// Returns the diff that replaces `from` with `to` in [`OLD`].
     fn diff(from: &str, to: &str) -> String {
         let new = OLD.replace(from, to);
         assert_ne!(new, OLD);
@@ -341,7 +346,7 @@ mod tests {
         between(&BTreeMap::from([versions]))
     }
 
-    /// What the only file that a patch changes becomes.
+    /// Applies a patch of a single file, and returns that file's path and new text.
     fn applied(patch: &str, reference: &SourceTree) -> (String, String) {
         let changes = changes(patch, reference).unwrap_or_else(|why| panic!("{why:?}"));
         let path = changes[0].path.clone();

@@ -1,4 +1,4 @@
-//! One mutant, read.
+//! Parses a mutant's file.
 
 use std::path::{Path, PathBuf};
 
@@ -7,7 +7,7 @@ use super::header::{self, Cost, DiesBy, Removal};
 use super::name::{is_name, letter_of};
 use super::patch;
 
-/// One mutant, read and not yet matched to a reference.
+/// A parsed mutant that has not been applied to a reference yet.
 #[derive(Debug, Clone)]
 pub struct Mutant {
     /// Its file's name without the extension, such as `commits-by-count`.
@@ -24,9 +24,9 @@ pub struct Mutant {
     pub(super) killed_by: Vec<String>,
     /// How those tests may fail.
     pub dies_by: DiesBy,
-    /// What it must cost, if it says so; `slight` if not.
+    /// The cost that its header claims. `None` counts as `slight`.
     pub costs: Option<Cost>,
-    /// Whether it is a correct variant of the reference: the folder `honest` has these.
+    /// Whether it is a correct variant from the folder `honest`.
     pub(super) is_right: bool,
     pub(super) mistake: Mistake,
 }
@@ -36,11 +36,11 @@ pub struct Mutant {
 pub(super) enum Mistake {
     /// A unified diff, with the header above it, so that its lines keep their numbers.
     Patch(String),
-    /// The released form.
+    /// The `.rs` format of release 0.1.0.
     Items(Items),
 }
 
-/// Whole items that stand in place of the reference's.
+/// Whole items that replace those of the reference.
 #[derive(Debug, Clone)]
 pub(super) struct Items {
     /// What the mutant leaves out of the reference.
@@ -54,7 +54,7 @@ impl Mutant {
     ///
     /// # Errors
     ///
-    /// The first [`MutantError`] of the file.
+    /// Fails if the file cannot be read, or is not a valid mutant.
     pub fn load(path: &Path) -> Result<Self, MutantError> {
         let text = rules::text::read(path).map_err(|error| MutantError::Unreadable {
             path: path.to_owned(),
@@ -67,7 +67,7 @@ impl Mutant {
     ///
     /// # Errors
     ///
-    /// The first [`MutantError`] of the text.
+    /// Fails if the file name, the header or the change is invalid.
     pub fn parse(path: &Path, text: &str) -> Result<Self, MutantError> {
         let is_patch = is_patch(path);
         let name = path
@@ -77,11 +77,11 @@ impl Mutant {
             .ok_or_else(|| MutantError::Name {
                 path: path.to_owned(),
             })?;
-        let refused = |fault: header::Fault| MutantError::Header {
+        let refused = |error: header::ParseError| MutantError::Header {
             path: path.to_owned(),
-            line: fault.line,
-            message: fault.message,
-            remedy: fault.remedy,
+            line: error.line,
+            message: error.message,
+            remedy: error.remedy,
         };
         let (header, mistake) = if is_patch {
             patch::check(text).map_err(refused)?;
@@ -125,7 +125,7 @@ impl Mutant {
         }
     }
 
-    /// Whether it is no mutant but a correct variant of the reference, which must pass every test.
+    /// Whether this is a correct variant of the reference, which must pass every test.
     #[must_use]
     pub fn is_right(&self) -> bool {
         self.is_right
@@ -152,7 +152,7 @@ mod tests {
     const FIELDS: &str = "# T\n\nWhat is wrong: w\nWhy people write it: y\n\nKilled by: a::b\n";
     const DIFF: &str = "--- a/src/lib.rs\n+++ b/src/lib.rs\n@@ -1 +1 @@\n-a\n+b\n";
 
-    /// The fields as the released form has them.
+    /// Returns the header in the `.rs` format.
     fn as_comments() -> String {
         FIELDS.lines().map(|line| format!("//! {line}\n")).collect()
     }
@@ -169,37 +169,37 @@ mod tests {
 
     #[test]
     fn a_patch_without_a_diff_or_with_a_broken_one_is_refused() {
-        let fault = Mutant::parse(Path::new("no-diff.patch"), FIELDS).unwrap_err();
-        assert!(fault.to_string().contains("has no diff"), "{fault}");
+        let error = Mutant::parse(Path::new("no-diff.patch"), FIELDS).unwrap_err();
+        assert!(error.to_string().contains("has no diff"), "{error}");
         let broken = format!("{FIELDS}\n{}", DIFF.replace("-1 +1", "-1,3 +1"));
-        let fault = Mutant::parse(Path::new("broken-diff.patch"), &broken).unwrap_err();
-        assert!(fault.to_string().contains("--record"), "{fault}");
+        let error = Mutant::parse(Path::new("broken-diff.patch"), &broken).unwrap_err();
+        assert!(error.to_string().contains("--record"), "{error}");
     }
 
     #[test]
     fn a_name_is_words_joined_by_hyphens() {
         let text = format!("{FIELDS}\n{DIFF}");
         for wrong in ["Half-is-enough", "half_is_enough", "half--is", "-half"] {
-            let fault = Mutant::parse(Path::new(&format!("{wrong}.patch")), &text).unwrap_err();
-            assert!(matches!(fault, MutantError::Name { .. }), "{wrong}");
+            let error = Mutant::parse(Path::new(&format!("{wrong}.patch")), &text).unwrap_err();
+            assert!(matches!(error, MutantError::Name { .. }), "{wrong}");
         }
     }
 
     #[test]
-    fn a_syntax_fault_of_the_released_form_names_file_and_line() {
+    fn a_syntax_fault_in_the_rs_format_names_file_and_line() {
         let text = format!("{}\nfn f( {{}}\n", as_comments());
-        let fault = Mutant::parse(Path::new("mutants/a-b.rs"), &text).unwrap_err();
+        let error = Mutant::parse(Path::new("mutants/a-b.rs"), &text).unwrap_err();
         assert!(
-            fault
+            error
                 .to_string()
                 .starts_with("mutants/a-b.rs:8: not valid Rust"),
-            "{fault}"
+            "{error}"
         );
     }
 
     #[test]
-    fn a_mutant_of_the_released_form_that_changes_nothing_is_refused() {
-        let fault = Mutant::parse(Path::new("a-b.rs"), &as_comments()).unwrap_err();
-        assert!(matches!(fault, MutantError::Empty { .. }));
+    fn a_mutant_in_the_rs_format_that_changes_nothing_is_refused() {
+        let error = Mutant::parse(Path::new("a-b.rs"), &as_comments()).unwrap_err();
+        assert!(matches!(error, MutantError::Empty { .. }));
     }
 }

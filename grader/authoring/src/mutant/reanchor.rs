@@ -1,4 +1,4 @@
-//! Patches brought up to date with a reference whose lines have moved.
+//! Updates patches after lines of the reference have moved.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,9 +10,8 @@ use super::header::above_diff;
 use super::patch;
 use super::read::Mutant;
 
-/// Writes the diff of each mutant in `folder` anew where the lines that it changes have moved in the
-/// `reference`, and returns the files that it wrote. A patch that no longer fits stays as it is:
-/// [`super::fit`] says why.
+/// Rewrites each patch in `folder` whose lines have moved in the `reference`, and returns the
+/// changed paths. A patch that no longer applies is left alone; [`super::fit()`] explains why.
 ///
 /// # Errors
 ///
@@ -29,7 +28,7 @@ pub fn reanchor(folder: &Path, reference: &SourceTree) -> std::io::Result<Vec<Pa
     Ok(written)
 }
 
-/// The text of a patch with its lines as they stand in the reference now, if they have moved.
+/// Returns the patch with current line numbers and context, if that differs from its text.
 fn anchored(mutant: &Mutant, reference: &SourceTree) -> Option<String> {
     let text = mutant.patch()?;
     let changes = patch::changes(text, reference).ok()?;

@@ -1,4 +1,4 @@
-//! A mutant's header with other answers to what kills it and what it costs.
+//! Updates the `Killed by`, `Dies by` and `Costs` fields in a mutant's header.
 
 use super::header::{COSTS, Cost, DIES_BY, DiesBy, KILLED_BY, known_key, lines};
 use rules::text::fill;
@@ -6,11 +6,13 @@ use rules::text::fill;
 /// The longest line of a header.
 const WIDTH: usize = 100;
 
-/// `text`, a mutant's file, with these fields in its header and all others as they were. The new
-/// ones stand where `Killed by` stood, or at the header's end.
+/// Returns the `text` of a mutant's file with these fields replaced. They go where `Killed by` was,
+/// or else at the end of the header.
 #[must_use]
 pub fn with_fields(text: &str, killed_by: &[String], dies_by: DiesBy, costs: Cost) -> String {
     let mark = if text.starts_with("//!") { "//! " } else { "" };
+
+    // Copy the header without the old fields and their continuation lines.
     let mut header: Vec<&str> = Vec::new();
     let mut place = None;
     let mut is_dropped = false;
@@ -29,7 +31,7 @@ pub fn with_fields(text: &str, killed_by: &[String], dies_by: DiesBy, costs: Cos
             header.push(line);
         }
     }
-    // An empty line ends the header of a patch, and is no part of the last field.
+    // Insert the new fields before the blank line that ends a patch's header.
     let end = header.iter().rposition(|line| !line.trim().is_empty());
     let end = end.map_or(0, |last| last + 1);
     let fields = fields(mark, killed_by, dies_by, costs);
@@ -88,7 +90,8 @@ mod tests {
         let tests = ["a::d".to_owned()];
         assert_eq!(
             with_fields(text, &tests, DiesBy::Assertion, Cost::Slight),
-            "//! # T\n//! What is wrong: w\n//!\n//! Killed by: a::d\n//! Costs: slight\n\nfn f() {}\n"
+            "//! # T\n//! What is wrong: w\n//!\n//! Killed by: a::d\n//! Costs: slight\n\nfn f() \
+             {}\n"
         );
     }
 

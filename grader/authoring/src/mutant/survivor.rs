@@ -19,7 +19,8 @@ pub(crate) struct Survivor<'a> {
 }
 
 impl<'a> Survivor<'a> {
-    /// Reads `MUTANT: KIND: REASON`. The first kind in the line counts, since the reason may mention another.
+    /// Reads `MUTANT: KIND: REASON`. The first kind in the line counts, since the reason may
+    /// mention another.
     pub(crate) fn parse(line: &'a str) -> Option<Self> {
         let kinds = [
             (": equivalent: ", SurvivorKind::Equivalent),

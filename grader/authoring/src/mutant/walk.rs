@@ -1,4 +1,4 @@
-//! The walk over a file that makes its outline.
+//! Builds the outline of a file from its syntax tree.
 
 use quote::ToTokens;
 use syn::spanned::Spanned;
@@ -58,7 +58,7 @@ impl Walk<'_, '_> {
             }
             Item::Static(i) => {
                 self.slot(i, &i.attrs, free(Kind::Value, &i.ident))
-                    .copies_agree = false;
+                    .can_be_copied = false;
             }
             Item::Type(i) => {
                 self.slot(i, &i.attrs, free(Kind::Type, &i.ident));
@@ -76,7 +76,7 @@ impl Walk<'_, '_> {
                 ..
             }) => {
                 self.slot(item, attrs, free(Kind::Macro, ident))
-                    .copies_agree = false;
+                    .can_be_copied = false;
             }
             _ => self.outline.nameless.push(item.span().byte_range()),
         }
@@ -85,7 +85,7 @@ impl Walk<'_, '_> {
     fn data(&mut self, item: &impl ToTokens, attributes: &[syn::Attribute], key: Key) {
         let slot = self.slot(item, attributes, key);
         slot.attributes_count = true;
-        slot.copies_agree = false;
+        slot.can_be_copied = false;
     }
 
     fn module(&mut self, item: &syn::ItemMod, module: &[String]) {
@@ -202,7 +202,7 @@ impl Walk<'_, '_> {
             attributes: first.is_some(),
             attributes_count: false,
             function: None,
-            copies_agree: true,
+            can_be_copied: true,
         });
         self.outline
             .slots
@@ -210,7 +210,7 @@ impl Walk<'_, '_> {
             .expect("it was pushed just now")
     }
 
-    /// Where an item starts below its attributes.
+    /// Returns the offset of an item's first token after its attributes.
     fn code_start(&self, item: &impl ToTokens, attributes: &[syn::Attribute]) -> usize {
         let start = item.span().byte_range().start;
         attributes
@@ -248,9 +248,10 @@ fn key_of(module: &[String], scope: &Scope, kind: Kind, name: &syn::Ident) -> Ke
     }
 }
 
-/// The path and the name of what a `use` brings.
+/// Returns the full path of an import, and the name that it introduces.
 fn leaf(import: &source::Import) -> (String, String) {
-    let (mut path, name) = (import.segments(), import.label());
+    let mut path = import.segments();
+    let name = import.label();
     if import.name.is_none() {
         path.push(name.clone());
     }
@@ -265,7 +266,7 @@ pub(super) fn scope_of(item: &syn::ItemImpl) -> Scope {
     }
 }
 
-/// A path by its last segment, so that `fmt::Display` and `std::fmt::Display` meet.
+/// Returns a path's last segment, so that `fmt::Display` matches `std::fmt::Display`.
 fn short_path(path: &syn::Path) -> String {
     let text = path
         .segments
@@ -274,7 +275,7 @@ fn short_path(path: &syn::Path) -> String {
     text.unwrap_or_default().replace(' ', "")
 }
 
-/// A type by its last segment where it is a path.
+/// Formats a type, shortening it to its last segment if it is a path.
 fn short_type(of: &syn::Type) -> String {
     match of {
         syn::Type::Path(path) if path.qself.is_none() => short_path(&path.path),

@@ -1,26 +1,29 @@
-//! Why no exercise is made.
+//! The errors of creating an exercise.
 
 use std::path::PathBuf;
 
 use super::name::NameError;
 use crate::concepts::ConceptsError;
 
-/// Why no exercise was made.
+/// An error that prevented an exercise from being created.
 #[derive(Debug, thiserror::Error)]
 pub enum ScaffoldError {
-    /// The name cannot be an exercise's.
+    /// The name is not valid for an exercise.
     #[error(transparent)]
     Name(#[from] NameError),
-    /// There is something already.
-    #[error("{} exists already, and nothing is overwritten; choose another name, or remove it", path.display())]
+    /// One of the exercise's files or folders already exists.
+    #[error(
+        "{} exists already, and nothing is overwritten; choose another name, or remove it",
+        path.display()
+    )]
     Taken {
-        /// What is in the way.
+        /// The existing path.
         path: PathBuf,
     },
     /// A file of the course cannot be used.
     #[error("{} {fault}", path.display())]
     Unreadable {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
         /// What is wrong with it.
         fault: String,
@@ -33,13 +36,13 @@ pub enum ScaffoldError {
     Write {
         /// The file or folder.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
 }
 
 impl ScaffoldError {
-    /// Whether the caller asked for what cannot be, rather than the course being at fault.
+    /// Whether the error is in the caller's request, and not in the course.
     #[must_use]
     pub fn is_usage(&self) -> bool {
         matches!(self, Self::Name(_) | Self::Taken { .. })

@@ -10,9 +10,9 @@ use verdict::course::Course;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{name}` cannot be the name of an exercise: {reason}")]
 pub struct NameError {
-    /// The name.
+    /// The rejected name.
     pub name: String,
-    /// Why, and what would do.
+    /// Explains why the name was rejected, and gives an example of a valid one.
     pub reason: String,
 }
 
@@ -36,7 +36,7 @@ const RESERVED: [&str; 16] = [
     "xtask",
 ];
 
-/// Whether `name` can be a new exercise's.
+/// Checks that `name` is valid for a new exercise.
 pub(super) fn check(course: &Course, name: &str) -> Result<(), NameError> {
     let refuse = |reason: &str| {
         Err(NameError {

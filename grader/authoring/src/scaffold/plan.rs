@@ -1,4 +1,4 @@
-//! The exercise's line in the course's plan.
+//! Adds a new exercise to `spec/course.json` without reformatting the file.
 
 use std::path::PathBuf;
 
@@ -9,7 +9,7 @@ pub(super) fn path(course: &Course) -> PathBuf {
     course.spec_folder().join("course.json")
 }
 
-/// The plan's entry for `name`; if it has none yet, a new one, and the plan's text with it.
+/// Returns the entry for `name`. If it had to be created, the file's new text is returned too.
 pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String>), ScaffoldError> {
     if let Some(entry) = course.entries().iter().find(|entry| entry.package == name) {
         return Ok((entry.clone(), None));
@@ -34,7 +34,7 @@ pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String
     Ok((entry, Some(text)))
 }
 
-/// The number after the greatest one.
+/// Returns the ID that follows the highest `EX` number.
 fn next_id(entries: &[Entry]) -> String {
     let number = |entry: &Entry| entry.id.strip_prefix("EX")?.parse::<u32>().ok();
     let next = entries
@@ -52,7 +52,7 @@ fn title(name: &str) -> String {
     first.to_uppercase() + rest
 }
 
-/// The plan's text with one more line, all other lines as they were.
+/// Appends `entry` to the list of exercises, or returns `None` if the file's layout prevents it.
 fn with_entry(text: &str, entry: &Entry) -> Option<String> {
     let before: CourseFile = serde_json::from_str(text).ok()?;
     let end = text.rfind(']')?;
@@ -68,7 +68,7 @@ fn with_entry(text: &str, entry: &Entry) -> Option<String> {
         tail.to_owned()
     };
     let text = format!("{head}{comma}\n    {line}{tail}");
-    // Whatever the file looks like, it must still say the same, and one thing more.
+    // Parse the result to make sure that the entry went into the right list.
     let after: CourseFile = serde_json::from_str(&text).ok()?;
     let (last, others) = after.exercises.split_last()?;
     (last == entry && others == before.exercises).then_some(text)

@@ -22,8 +22,7 @@ const TEMPLATES: [(&str, &str); 10] = templates! {
     "spec/{{name}}/contract.rs": "contract.rs.in",
 };
 
-/// The files, by their path inside the checkout. `concepts` are the codes that the course's plan
-/// gives to the exercise.
+/// Returns the path and text of each new file. `concepts` are the exercise's concept codes.
 pub(super) fn files(entry: &Entry, concepts: &[String]) -> Vec<(String, String)> {
     let name = &entry.package;
     let files = TEMPLATES.map(|(path, text)| {
@@ -43,7 +42,7 @@ pub(super) fn files(entry: &Entry, concepts: &[String]) -> Vec<(String, String)>
     files.into()
 }
 
-/// The text as it stands between the quotation marks of JSON.
+/// Escapes `text` for use inside a JSON string.
 fn in_json(text: &str) -> String {
     let quoted = serde_json::to_string(text).expect("a text is JSON");
     quoted[1..quoted.len() - 1].to_owned()

@@ -94,7 +94,7 @@ fn a_new_name_gets_the_next_number_and_a_line_in_the_plan() {
 }
 
 #[test]
-fn the_papers_of_a_new_exercise_agree_and_only_wait_to_be_filled_in() {
+fn the_files_of_a_new_exercise_agree_and_only_wait_to_be_filled_in() {
     let (_folder, course) = course();
     new(&course, "vote-count").unwrap();
     generated::write(&course).unwrap();
@@ -145,7 +145,8 @@ fn every_place_to_fill_in_is_named_with_file_and_line() {
             "nothing in {file}"
         );
     }
-    let (first, last) = (&places[0].path, &places[places.len() - 1].path);
+    let first = &places[0].path;
+    let last = &places[places.len() - 1].path;
     assert!(first.ends_with("lib.rs"), "the reference comes first");
     assert!(last.ends_with("README.md"), "the handout comes last");
     for place in &places {
@@ -169,14 +170,14 @@ fn a_new_exercise_builds_and_passes_its_own_tests() {
         .env("RUSTFLAGS", "-D warnings"));
 }
 
-/// `name` is refused for the reason `expect`, and nothing is written.
+/// Asserts that `name` is refused for the reason `expect`, and that nothing is written.
 #[track_caller]
 fn check_refused(name: &str, expect: &str) {
     let (_folder, course) = course();
-    let fault = new(&course, name).unwrap_err();
+    let error = new(&course, name).unwrap_err();
     assert!(
-        fault.to_string().contains(expect) && fault.is_usage(),
-        "{name}: {fault}"
+        error.to_string().contains(expect) && error.is_usage(),
+        "{name}: {error}"
     );
     assert_eq!(plan(&course), PLAN);
     assert_eq!(
@@ -213,14 +214,14 @@ fn a_name_is_kebab_case_and_means_nothing_else() {
 fn nothing_is_overwritten() {
     let (_folder, course) = course();
     write(course.root(), "spec/vote-count.contract.rs", "mine");
-    let fault = new(&course, "vote-count").unwrap_err();
+    let error = new(&course, "vote-count").unwrap_err();
     assert!(
-        matches!(&fault, ScaffoldError::Taken { path } if path.ends_with("vote-count.contract.rs"))
+        matches!(&error, ScaffoldError::Taken { path } if path.ends_with("vote-count.contract.rs"))
     );
     assert!(!course.folder_of("vote-count").exists());
     write(course.root(), "crates/leader-lease/notes.md", "mine");
-    let fault = new(&course, "leader-lease").unwrap_err();
-    assert!(fault.is_usage(), "{fault}");
+    let error = new(&course, "leader-lease").unwrap_err();
+    assert!(error.is_usage(), "{error}");
     assert_eq!(
         std::fs::read_dir(course.folder_of("leader-lease"))
             .unwrap()
@@ -232,13 +233,13 @@ fn nothing_is_overwritten() {
 #[test]
 fn a_write_that_fails_leaves_the_checkout_as_it_was() {
     let (_folder, course) = course();
-    // A file where the plan's folder of crates must be.
+    // Put a file where the `crates` folder should be.
     std::fs::remove_dir_all(course.root().join("crates")).unwrap();
     write(course.root(), "crates", "a file");
-    let fault = new(&course, "leader-lease").unwrap_err();
+    let error = new(&course, "leader-lease").unwrap_err();
     assert!(
-        matches!(fault, ScaffoldError::Write { .. }) && !fault.is_usage(),
-        "{fault}"
+        matches!(error, ScaffoldError::Write { .. }) && !error.is_usage(),
+        "{error}"
     );
     assert_eq!(plan(&course), PLAN);
     assert_eq!(std::fs::read_dir(course.spec_folder()).unwrap().count(), 2);

@@ -1,16 +1,16 @@
-//! What is still to be written in an exercise.
+//! Finds the placeholders that remain in a new exercise.
 
 use std::path::{Path, PathBuf};
 
 use verdict::course::Course;
 
-/// What stands at every place that is still to be written.
+/// The text that marks a placeholder.
 pub const MARKER: &str = "FILL IN";
 
-/// A place that is still to be written.
+/// A placeholder that the author has yet to fill in.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Unfilled {
-    /// The file.
+    /// The path of the file.
     pub path: PathBuf,
     /// The line, counted from 1.
     pub line: usize,
@@ -18,8 +18,8 @@ pub struct Unfilled {
     pub text: String,
 }
 
-/// The places that are still to be written in the exercise called `name`, in the order in which one
-/// writes them. A file that is not text has none; an exercise that does not exist neither.
+/// Lists the placeholders in the exercise `name`, in the best order for filling them in. Files that
+/// are missing or not text are skipped.
 #[must_use]
 pub fn unfilled(course: &Course, name: &str) -> Vec<Unfilled> {
     let in_crate = walkdir::WalkDir::new(course.folder_of(name))
@@ -35,12 +35,12 @@ pub fn unfilled(course: &Course, name: &str) -> Vec<Unfilled> {
         course.syllabus_path_of(name),
     ];
     let mut files: Vec<PathBuf> = in_crate.chain(in_spec).collect();
-    files.sort_by_key(|path| turn(path));
+    files.sort_by_key(|path| writing_order(path));
     files.iter().flat_map(|path| places(path)).collect()
 }
 
-/// When a file's turn comes: what follows from others comes after them.
-fn turn(path: &Path) -> usize {
+/// Ranks a file so that it comes after the files that it depends on.
+fn writing_order(path: &Path) -> usize {
     const ORDER: [&str; 7] = [
         "/src/",
         "contract.rs",
@@ -63,7 +63,7 @@ fn places(path: &Path) -> Vec<Unfilled> {
     text.lines()
         .enumerate()
         .filter(|(_, line)| {
-            // What is generated is filled in where it comes from.
+            // Placeholders in generated text must be filled in at their source.
             is_generated =
                 (is_generated || line.contains("generated: ")) && !line.contains("end generated");
             !is_generated && line.contains(MARKER)

@@ -9,7 +9,7 @@ use rules::source::Files;
 /// Unlike `wasm32-unknown-unknown`, it has the clock that tokio reads.
 const TARGET: &str = "wasm32-wasip1";
 
-/// Small, and with the checks of a build for the terminal, so that a story has the same outcome in both.
+/// Optimises for size, but keeps the native build's assertions so that stories behave the same.
 const PROFILE: [&str; 10] = [
     "opt-level='s'",
     "codegen-units=1",

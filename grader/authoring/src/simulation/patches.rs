@@ -30,9 +30,9 @@ pub(crate) fn fit_variants(
     reference: &SourceTree,
 ) -> Result<Vec<Fit>, Box<dyn Error>> {
     let folder = exercise.folder.join("honest");
-    let (variants, faults) = mutant::load_folder(&folder);
-    match faults.into_iter().next() {
-        Some(fault) if folder.is_dir() => Err(fault.into()),
+    let (variants, errors) = mutant::load_folder(&folder);
+    match errors.into_iter().next() {
+        Some(error) if folder.is_dir() => Err(error.into()),
         _ => variants.iter().map(|it| fit(it, reference)).collect(),
     }
 }
@@ -42,5 +42,9 @@ fn fit(mutant: &Mutant, reference: &SourceTree) -> Result<Fit, Box<dyn Error>> {
 }
 
 fn unusable(name: &str) -> Box<dyn Error> {
-    format!("the patch `{name}` is missing or does not apply to the reference; run `cargo xtask verify` in the course to see why").into()
+    format!(
+        "the patch `{name}` is missing or does not apply to the reference; run `cargo xtask \
+         verify` in the course to see why"
+    )
+    .into()
 }

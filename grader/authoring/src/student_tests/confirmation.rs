@@ -1,23 +1,25 @@
 //! Confirms that a test fails because of a mutant, and not by luck or by the clock.
 //!
-//! Each run is drawn by lot: a suspect has one ticket, and the correct solutions together have `n`. A failure on a
-//! correct solution ends the test. So a test that cannot tell them apart, whenever it chooses to fail, hits a given
-//! suspect first with a chance of 1 in `n + 1`. A suspect is confirmed once these chances multiply to 2^-24.
+//! Each run draws its subject in a lottery. A suspected mutant has one ticket, and the correct
+//! solutions share `n`. Failing on a correct solution disqualifies the test, so a test that fails
+//! blindly hits a given suspect first with a probability of 1 in `n + 1`. A suspect is confirmed
+//! once the product of these probabilities falls to 2^-24.
 
 use std::time::Duration;
 
 const BITS_NEEDED: f64 = 24.0;
-/// A test of a race finds its mistake only sometimes. After so many passes in a row, it is taken not to find it.
-const MOST_PASSES_IN_A_ROW: u32 = 16;
-/// With so many tickets for the correct solutions, three failures confirm a mutant on which the test hangs.
-const MOST_TICKETS: usize = 256;
-/// The least number of runs in a round, which run side by side.
-const SHORTEST_ROUND: usize = 4;
+/// A test for a race fails only sometimes, so we give up only after this many passes in a row.
+const MAX_PASSES_IN_A_ROW: u32 = 16;
+/// With this many tickets for the correct solutions, three failures confirm a mutant. That matters
+/// if the test hangs on it.
+const MAX_TICKETS: usize = 256;
+/// The minimum number of runs in a round. They are executed in parallel.
+const MIN_ROUND_LEN: usize = 4;
 
 /// What a test runs on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Subject {
-    /// A mutant, by its place among the suspects.
+    /// A mutant, by its index among the suspects.
     Suspect(usize),
     Correct,
 }
@@ -32,12 +34,12 @@ struct Suspect {
 pub(super) struct Confirmation {
     suspects: Vec<Suspect>,
     time_when_correct: Duration,
-    /// What a failure in the current round is worth.
+    /// The bits of evidence that one failure adds in the current round.
     bits_each: f64,
 }
 
 impl Confirmation {
-    /// For one test, and the mutants on which it has failed after these `times`.
+    /// Starts confirming one test. `times` says how long it took to fail on each suspect.
     pub(super) fn new(
         times: impl IntoIterator<Item = Duration>,
         time_when_correct: Duration,
@@ -54,27 +56,28 @@ impl Confirmation {
         }
     }
 
-    /// The next runs; none if all suspects are settled. `draw(n)` is a number below `n` that the test cannot foresee.
+    /// Draws the next runs, or none once all suspects are settled. `draw(n)` must return a number
+    /// below `n` that the test cannot predict.
     pub(super) fn next_round(&mut self, mut draw: impl FnMut(usize) -> usize) -> Vec<Subject> {
         let is_open =
-            |it: &Suspect| it.bits < BITS_NEEDED && it.passes_in_a_row < MOST_PASSES_IN_A_ROW;
+            |it: &Suspect| it.bits < BITS_NEEDED && it.passes_in_a_row < MAX_PASSES_IN_A_ROW;
         let open: Vec<usize> = (0..self.suspects.len())
             .filter(|at| is_open(&self.suspects[*at]))
             .collect();
         if open.is_empty() {
             return Vec::new();
         }
-        // As many runs on correct solutions as on mutants, and more where these are far cheaper.
+        // Run correct solutions as often as mutants, or more often if they are much faster.
         let time: Duration = open.iter().map(|at| self.suspects[*at].time).sum();
         let affordable = (time.div_duration_f64(self.time_when_correct) / 4.0) as usize;
-        let tickets = affordable.min(MOST_TICKETS).max(open.len());
+        let tickets = affordable.min(MAX_TICKETS).max(open.len());
         self.bits_each = (tickets as f64 + 1.0).log2();
         let all = open.len() + tickets;
         let subject = |_| {
             open.get(draw(all))
                 .map_or(Subject::Correct, |at| Subject::Suspect(*at))
         };
-        (0..all.max(SHORTEST_ROUND)).map(subject).collect()
+        (0..all.max(MIN_ROUND_LEN)).map(subject).collect()
     }
 
     /// Notes a run of the current round on a suspect.
@@ -95,7 +98,7 @@ impl Confirmation {
 
 /// A number below `bound`, from the operating system's randomness.
 pub(super) fn secret_draw(bound: usize) -> usize {
-    // The low 62 bits of such an id are random.
+    // The low 62 bits of a version 4 UUID are random.
     let (_, low) = uuid::Uuid::new_v4().as_u64_pair();
     ((low << 2 >> 2) % bound as u64) as usize
 }
@@ -108,8 +111,8 @@ mod tests {
 
     const QUICK: Duration = Duration::from_millis(5);
 
-    /// `SplitMix64`.
-    fn lots(mut state: u64) -> impl FnMut(usize) -> usize {
+    /// Returns a seeded `SplitMix64` generator of numbers below a bound.
+    fn seeded_draw(mut state: u64) -> impl FnMut(usize) -> usize {
         move |bound| {
             state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
             let mixed = (state ^ (state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -124,7 +127,8 @@ mod tests {
         times: &[Duration],
         mut fails: impl FnMut(Subject) -> bool,
     ) -> (usize, usize) {
-        let (mut confirmation, mut draw) = (Confirmation::new(times.to_vec(), QUICK), lots(seed));
+        let mut confirmation = Confirmation::new(times.to_vec(), QUICK);
+        let mut draw = seeded_draw(seed);
         let mut runs = 0;
         loop {
             let round = confirmation.next_round(&mut draw);
@@ -150,7 +154,7 @@ mod tests {
         for (seed, suspects) in (0..600).zip([1, 2, 30].into_iter().cycle()) {
             for one_in in [1, 2, 3, 10, 50] {
                 let times = vec![QUICK; suspects];
-                let mut coin = lots(!seed);
+                let mut coin = seeded_draw(!seed);
                 let (found, _) = confirmed(seed, &times, |_| coin(one_in) == 0);
                 assert_eq!(found, 0, "seed {seed}, one run in {one_in} fails at random");
                 let mut clock = (0..one_in).cycle();
@@ -163,7 +167,7 @@ mod tests {
     #[test]
     fn a_test_that_finds_a_mistake_in_most_runs_confirms_it() {
         for seed in 0..200 {
-            let mut coin = lots(!seed);
+            let mut coin = seeded_draw(!seed);
             let fails = |subject| match subject {
                 Subject::Suspect(0) => true,
                 Subject::Suspect(1) => coin(4) > 0,

@@ -1,4 +1,5 @@
-//! The crates that `cargo test` makes of a student's files: one of `src/`, and one of each file in `tests/`.
+//! The crates that `cargo test` makes of a student's files: one of `src/`, and one of each file in
+//! `tests/`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +9,14 @@ use super::unit_tests::without_solution;
 use rules::source::{Files, ROOT_FILE};
 
 /// A bound on the work that one student can cause.
-const MOST_CRATES: usize = 50;
+const MAX_CRATES: usize = 50;
 
 #[derive(Clone)]
 pub(super) struct TestCrate {
     pub(super) root: String,
-    /// Each line has the number that it has in the student's file.
+    /// The sources, with the same line numbers as the student's files.
     pub(super) files: Files,
-    /// The files in which tests stand beside what is left of the solution.
+    /// The files that contain both tests and remains of the solution.
     pub(super) mixed_files: BTreeSet<String>,
     /// The module of each file.
     modules: BTreeMap<String, Vec<String>>,
@@ -46,7 +47,7 @@ impl TestCrate {
         self.files.values().any(|text| may_have_tests(text))
     }
 
-    /// How a test is called in reports, as `file::test`. `test` is libtest's name for it.
+    /// Converts libtest's name for a test to the `file::test` form of reports.
     pub(super) fn name_of(&self, test: &str) -> String {
         let (file, inner) = self.file_of(test, |file| self.mixed_files.contains(file));
         let file = file.strip_prefix("tests/").unwrap_or(file);
@@ -58,7 +59,7 @@ impl TestCrate {
         }
     }
 
-    /// The file and the line in which the name of a test stands.
+    /// Returns the file and line where a test is declared.
     pub(super) fn place_of(&self, test: &str) -> (&str, usize) {
         let (file, inner) = self.file_of(test, |_| true);
         let text = &self.files[file];
@@ -77,7 +78,8 @@ impl TestCrate {
         (file, text[..offset].matches('\n').count() + 1)
     }
 
-    /// The innermost of the files around a test that `counts`, or else the root; and the test's path in it.
+    /// Finds the innermost file around a test for which `counts` is true, or else the crate root.
+    /// Returns it with the test's path inside that file.
     fn file_of<'t>(&self, test: &'t str, counts: impl Fn(&str) -> bool) -> (&str, Vec<&'t str>) {
         let path: Vec<&str> = test.split("::").collect();
         let around = self.modules.iter().filter(|(file, module)| {
@@ -90,9 +92,9 @@ impl TestCrate {
     }
 }
 
-/// The crates of `handed_in` that may have tests. `left_out` gets the files that cannot be used.
+/// Returns the crates that may contain tests, and adds unusable files to `left_out`.
 pub(super) fn of(
-    handed_in: &Files,
+    submitted: &Files,
     interface: &Interface,
     dependencies: &BTreeSet<String>,
     left_out: &mut Vec<String>,
@@ -106,7 +108,9 @@ pub(super) fn of(
             )
         }));
     };
-    let (walk, undeclared) = walk_sources(handed_in);
+
+    // All unit tests in `src/` form one crate.
+    let (walk, undeclared) = walk_sources(submitted);
     report(&walk);
     let files = without_solution(&walk.files, interface, dependencies);
     let mut unit_tests = TestCrate::new(ROOT_FILE, &walk.files, files);
@@ -115,11 +119,12 @@ pub(super) fn of(
         interface.crate_name
     ));
 
-    let mut roots: Vec<&String> = handed_in.keys().filter(|it| is_a_root(it)).collect();
-    let beyond = roots.split_off(roots.len().min(MOST_CRATES));
+    // Each top-level file in `tests/` is the root of another.
+    let mut roots: Vec<&String> = submitted.keys().filter(|it| is_a_root(it)).collect();
+    let beyond = roots.split_off(roots.len().min(MAX_CRATES));
     let mut integration_tests = Vec::new();
     for root in roots {
-        let mut walk = Walk::new(handed_in);
+        let mut walk = Walk::new(submitted);
         walk.enter(root, Vec::new(), true);
         report(&walk);
         let sources = walk.files.iter().map(|it| &it.source);
@@ -130,7 +135,7 @@ pub(super) fn of(
     }
     left_out.extend(beyond.iter().map(|root| {
         format!(
-            "{root}:1: only {MOST_CRATES} files in tests/ are compiled; put more tests into each"
+            "{root}:1: only {MAX_CRATES} files in tests/ are compiled; put more tests into each"
         )
     }));
     // The tests of a file that is also a module of another one run there.
@@ -154,12 +159,13 @@ fn is_a_root(path: &str) -> bool {
     })
 }
 
-/// The files of the library, and those of `src/` with tests that no `mod` leads to, with declarations for the latter.
-fn walk_sources(handed_in: &Files) -> (Walk<'_>, String) {
-    let mut walk = Walk::new(handed_in);
+/// Reads the library's files, and any others in `src/` that have tests but no `mod` declaration.
+/// The returned string declares the latter.
+fn walk_sources(submitted: &Files) -> (Walk<'_>, String) {
+    let mut walk = Walk::new(submitted);
     walk.enter(ROOT_FILE, Vec::new(), false);
     let mut declarations = String::new();
-    for (number, (path, text)) in handed_in.iter().enumerate() {
+    for (number, (path, text)) in submitted.iter().enumerate() {
         if let Some(inner) = path.strip_prefix("src/")
             && !walk.reached.contains(path)
             && may_have_tests(text)
@@ -171,15 +177,17 @@ fn walk_sources(handed_in: &Files) -> (Walk<'_>, String) {
     (walk, declarations)
 }
 
-/// Imports with which files in `tests/` may call the exercise `crate`, as the public tests do. A glob import of
-/// everything could change what the tests' other names mean.
+/// Imports with which files in `tests/` may call the exercise `crate`, as the public tests do. A
+/// glob import of everything could change what the tests' other names mean.
 fn imports_for_crate_paths(files: &[ModuleFile], interface: &Interface) -> String {
     let mut names = BTreeSet::new();
     for source in files.iter().map(|file| &file.source) {
         let is_beside_the_root = source.path.matches('/').count() == 1;
         for rest in source.text.split("crate::").skip(1) {
             match rest.chars().next() {
-                Some('*') if is_beside_the_root => drop(names.insert("*")),
+                Some('*') if is_beside_the_root => {
+                    names.insert("*");
+                }
                 Some('{') => names.extend(rest.split(';').take(1).flat_map(words)),
                 _ => names.extend(words(rest).next()),
             }
@@ -189,6 +197,6 @@ fn imports_for_crate_paths(files: &[ModuleFile], interface: &Interface) -> Strin
     format!(
         "mod of_the_exercise {{ pub use ::{}::{{{}}}; }} use self::of_the_exercise::*;\n",
         interface.crate_name,
-        Vec::from_iter(names).join(", ")
+        names.into_iter().collect::<Vec<_>>().join(", ")
     )
 }

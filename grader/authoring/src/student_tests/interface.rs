@@ -8,7 +8,7 @@ use crate::syntax::{Modules, is_public, modules_of, name_of, resolve};
 use rules::source::{SourceTree, imports};
 
 /// Re-exports of re-exports are followed this far.
-const DEEPEST: usize = 8;
+const MAX_REEXPORT_DEPTH: usize = 8;
 
 type ModulePath = Vec<String>;
 
@@ -16,7 +16,8 @@ pub(super) struct Interface {
     pub(super) crate_name: String,
     /// The names in each public module, by the path that callers use.
     modules: BTreeMap<ModulePath, BTreeSet<String>>,
-    /// The public types as empty declarations, from which the policy learns that they hide no lifetime.
+    /// The public types as empty declarations, from which the policy learns that they hide no
+    /// lifetime.
     pub(super) declarations: String,
 }
 
@@ -33,7 +34,8 @@ impl Interface {
         interface
     }
 
-    /// The full path of the public item `name`; of several, the one that is nearest to the module `near`.
+    /// Returns the full path of the public item `name`. If there are several, it picks the one
+    /// closest to the module `near`.
     pub(super) fn path_of(&self, name: &str, near: &[String]) -> Option<String> {
         let homes = self.modules.iter().filter(|(_, it)| it.contains(name));
         let homes = homes.map(|(path, _)| path);
@@ -47,9 +49,12 @@ impl Interface {
         root.is_some_and(|names| names.contains(name))
     }
 
-    /// Notes the public items of `module` as those of the path `public`.
+    /// Records the public items of `module` under `public`, the path by which callers reach it.
     fn export(&mut self, items: &Modules<'_>, module: &[String], public: &[String], depth: usize) {
-        let Some(own) = items.get(module).filter(|_| depth < DEEPEST) else {
+        if depth >= MAX_REEXPORT_DEPTH {
+            return;
+        }
+        let Some(own) = items.get(module) else {
             return;
         };
         let mut exports = Vec::new();

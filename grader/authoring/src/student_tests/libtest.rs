@@ -1,6 +1,7 @@
 //! Runs programs with libtest's harness in the sandbox, and reads what they print.
 //!
-//! The exit code decides. There is no proof to forge: a test's author may let it pass or fail at will.
+//! Unlike with hidden tests, the exit code is trusted. Students gain nothing by forging it, since
+//! they decide anyway when their own tests pass.
 
 use std::collections::VecDeque;
 use std::path::PathBuf;
@@ -19,13 +20,14 @@ const PROPTEST: [(&str, &str); 3] = [
     ("PROPTEST_DISABLE_FAILURE_PERSISTENCE", "1"),
 ];
 /// Each open sandbox holds a copy of its program in memory.
-const MOST_IDLE: usize = 16;
+const MAX_IDLE: usize = 16;
 
 /// Whether a run may use the sandbox of an earlier one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Sandbox {
     Shared,
-    /// A sandbox serves one program, so its past, such as the ports that were used, could tell programs apart.
+    /// Each sandbox runs a single program, so traces of earlier runs, such as used ports, could
+    /// tell a test which program it is in.
     Fresh,
 }
 
@@ -52,13 +54,13 @@ impl<'a> Libtest<'a> {
     ) -> Result<Option<Vec<String>>, String> {
         let mut arguments = vec!["--list", "--format=terse"];
         arguments.extend(only_ignored.then_some("--ignored"));
-        let seen = self.run(program, 0, &arguments, Sandbox::Shared)?;
-        let names = seen
+        let observation = self.run(program, 0, &arguments, Sandbox::Shared)?;
+        let names = observation
             .stdout
             .text
             .lines()
             .filter_map(|line| line.strip_suffix(": test"));
-        Ok(has_passed(&seen).then(|| names.map(str::to_owned).collect()))
+        Ok(has_passed(&observation).then(|| names.map(str::to_owned).collect()))
     }
 
     pub(super) fn run_test(
@@ -80,8 +82,8 @@ impl<'a> Libtest<'a> {
         tests: &[&str],
     ) -> Result<Vec<String>, String> {
         let arguments = [&["--test-threads=1", "--exact"], tests].concat();
-        let seen = self.run(program, mutant, &arguments, Sandbox::Shared)?;
-        let failed = seen
+        let observation = self.run(program, mutant, &arguments, Sandbox::Shared)?;
+        let failed = observation
             .stdout
             .text
             .lines()
@@ -92,7 +94,7 @@ impl<'a> Libtest<'a> {
             .collect())
     }
 
-    /// If the sandbox fails, a new one gets one more try: the machine may have killed it for want of memory.
+    /// Runs `program`. If the sandbox fails, perhaps for lack of memory, this retries in a new one.
     fn run(
         &self,
         program: &Binary,
@@ -108,21 +110,21 @@ impl<'a> Libtest<'a> {
         let idle = || self.idle.lock().unwrap_or_else(PoisonError::into_inner);
         let run_in = |runner: Option<Runner>| {
             let mut runner = runner.map_or_else(|| self.open(program), Ok)?;
-            let seen = runner.run_with_arguments(&ask, arguments)?;
+            let observation = runner.run_with_arguments(&ask, arguments)?;
             if sandbox == Sandbox::Shared {
                 let mut idle = idle();
                 idle.push_front((program.path().to_owned(), runner));
-                idle.truncate(MOST_IDLE.max(self.options.jobs));
+                idle.truncate(MAX_IDLE.max(self.options.jobs));
             }
-            Ok(seen)
+            Ok(observation)
         };
         let used = (sandbox == Sandbox::Shared).then(|| {
             let mut idle = idle();
             let place = idle.iter().position(|(path, _)| path == program.path())?;
             idle.remove(place).map(|(_, runner)| runner)
         });
-        let seen = run_in(used.flatten()).or_else(|_| run_in(None));
-        seen.map_err(|fault: sandbox::SandboxError| fault.to_string())
+        let observation = run_in(used.flatten()).or_else(|_| run_in(None));
+        observation.map_err(|error: sandbox::SandboxError| error.to_string())
     }
 
     fn open(&self, program: &Binary) -> Result<Runner, sandbox::SandboxError> {
@@ -133,17 +135,19 @@ impl<'a> Libtest<'a> {
     }
 }
 
-pub(super) fn has_passed(seen: &Observation) -> bool {
-    seen.ending == Ending::Exited(0)
+pub(super) fn has_passed(observation: &Observation) -> bool {
+    observation.ending == Ending::Exited(0)
 }
 
-/// Why a test has failed, with the place: that of the failed assertion if `is_own` file holds it, else `place_of_test`.
+/// Explains why a test failed. The location is that of the panic if it is in one of the student's
+/// files (`is_own`), and `place_of_test` otherwise.
 pub(super) fn explain(
-    seen: &Observation,
+    observation: &Observation,
     is_own: impl Fn(&str) -> bool,
     place_of_test: &str,
 ) -> String {
-    let (stdout, stderr) = (&seen.stdout.text, &seen.stderr.text);
+    let stdout = &observation.stdout.text;
+    let stderr = &observation.stderr.text;
     let panics: Vec<(&str, &str)> = stderr.split("\nthread '").filter_map(panic_in).collect();
     let own = panics
         .iter()
@@ -153,7 +157,7 @@ pub(super) fn explain(
             .find(|it| it.starts_with(start))
             .map(str::to_owned)
     };
-    let (place, why) = match (seen.ending, own, panics.first()) {
+    let (place, why) = match (observation.ending, own, panics.first()) {
         (Ending::TimedOut | Ending::CpuExhausted, ..) => {
             (place_of_test, "it does not finish in time".to_owned())
         }
@@ -169,12 +173,12 @@ pub(super) fn explain(
             format!("it crashes with signal {signal}, most often because the stack overflows"),
         ),
         (Ending::Exited(_), ..) => {
-            let said = line_with(stdout, "note: test did not panic")
+            let reason = line_with(stdout, "note: test did not panic")
                 .map(|_| "it does not panic".to_owned());
-            let said = said.or_else(|| line_with(stderr, "Error: "));
+            let reason = reason.or_else(|| line_with(stderr, "Error: "));
             (
                 place_of_test,
-                said.unwrap_or_else(|| "it reports a failure".to_owned()),
+                reason.unwrap_or_else(|| "it reports a failure".to_owned()),
             )
         }
     };

@@ -7,14 +7,14 @@ use rules::source::{Files, SourceFile, SourceTree, SyntaxError, is_for_tests, re
 /// A file of a crate.
 pub(super) struct ModuleFile {
     pub(super) source: SourceFile,
-    /// Its path from the crate's root.
+    /// The module's path from the crate root.
     pub(super) module: Vec<String>,
     /// Whether it is compiled only for tests, and so holds nothing of the solution.
     pub(super) is_for_tests: bool,
 }
 
 pub(super) struct Walk<'a> {
-    handed_in: &'a Files,
+    submitted: &'a Files,
     pub(super) reached: BTreeSet<String>,
     pub(super) files: Vec<ModuleFile>,
     /// The files that may hold tests, but do not parse. They count as empty.
@@ -22,16 +22,17 @@ pub(super) struct Walk<'a> {
 }
 
 impl<'a> Walk<'a> {
-    pub(super) fn new(handed_in: &'a Files) -> Self {
+    pub(super) fn new(submitted: &'a Files) -> Self {
         Self {
-            handed_in,
+            submitted,
             reached: BTreeSet::new(),
             files: Vec::new(),
             broken: Vec::new(),
         }
     }
 
-    /// Reads a crate's root or a file named by `#[path]`, whose modules lie beside it, and all files that it leads to.
+    /// Reads a crate's root or a file named by `#[path]`, whose modules lie beside it, and all
+    /// files that it leads to.
     pub(super) fn enter(&mut self, path: &str, module: Vec<String>, for_tests: bool) {
         self.read(path, folder_of(path), module, for_tests);
     }
@@ -40,7 +41,7 @@ impl<'a> Walk<'a> {
         if !self.reached.insert(path.to_owned()) {
             return;
         }
-        let text = self.handed_in.get(path).map_or("", String::as_str);
+        let text = self.submitted.get(path).map_or("", String::as_str);
         let source = parse(path, text).unwrap_or_else(|error| {
             if for_tests || may_have_tests(text) {
                 self.broken.push(error);
@@ -58,7 +59,8 @@ impl<'a> Walk<'a> {
         });
     }
 
-    /// `top_of` is the item's file, unless the item stands in an inline module.
+    /// Reads the files that a `mod` item declares. `top_of` is the file containing the item, or
+    /// `None` inside an inline module.
     fn follow(
         &mut self,
         item: &syn::Item,
@@ -80,12 +82,12 @@ impl<'a> Walk<'a> {
             }
         } else if let Some(attribute) = item.attrs.iter().find(|it| it.path().is_ident("path")) {
             let target = top_of.and_then(|file| target_of(attribute, file));
-            if let Some(path) = target.filter(|path| self.handed_in.contains_key(path)) {
+            if let Some(path) = target.filter(|path| self.submitted.contains_key(path)) {
                 self.enter(&path, module, for_tests);
             }
         } else {
             for path in [format!("{stem}.rs"), format!("{stem}/mod.rs")] {
-                if self.handed_in.contains_key(&path) {
+                if self.submitted.contains_key(&path) {
                     self.read(&path, &stem, module.clone(), for_tests);
                 }
             }
@@ -120,7 +122,7 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
         .filter(|word| !word.is_empty())
 }
 
-/// Whether the word `test` stands outside comment lines and `cfg(test)`. Only the compiler knows for sure.
+/// Guesses whether a file has tests, by looking for `test` outside comments and `cfg(test)`.
 pub(super) fn may_have_tests(text: &str) -> bool {
     let mut code = text.lines().filter(|it| !it.trim_start().starts_with("//"));
     code.any(|line| words(&line.replace("cfg(test)", "")).any(|word| word == "test"))

@@ -1,22 +1,23 @@
-//! Builds one crate of a student's tests against one library, without the pieces that are refused or do not compile.
+//! Builds one crate of a student's tests against one library, without the pieces that are refused
+//! or do not compile.
 
 use std::time::Instant;
 
 use super::crates::TestCrate;
 use super::interface::Interface;
 use super::libtest::Libtest;
-use super::pruning::{Fault, prune};
+use super::pruning::{CodeError, prune};
 use super::refusals;
 use rules::policy::Rules;
 use rules::source::Files;
 use verdict::compile::{Binary, CompiledCrate, CrateCompiler};
 
 /// The compiler reports errors phase by phase, and a piece that is taken out can break others.
-const MOST_ROUNDS: usize = 16;
+const MAX_ROUNDS: usize = 16;
 
 pub(super) struct Program {
     pub(super) binary: Binary,
-    /// By libtest's names.
+    /// The tests' names in libtest.
     pub(super) tests: Vec<String>,
 }
 
@@ -28,8 +29,9 @@ pub(super) struct Builder<'a> {
 }
 
 impl Builder<'_> {
-    /// `None` if nothing of the crate is left. `left_out` gets what was taken out of `tests`. No further round is
-    /// begun after `end`. The error is the machine's.
+    /// Compiles `tests`, removing faulty pieces until the rest builds, and lists them in
+    /// `left_out`. Returns `None` if no test remains or the time `end` has passed. An error means
+    /// that the machine failed.
     pub(super) fn build(
         &self,
         library: &Binary,
@@ -38,12 +40,12 @@ impl Builder<'_> {
         end: Instant,
     ) -> Result<Option<Program>, String> {
         let mut why = String::new();
-        for _ in 0..MOST_ROUNDS {
+        for _ in 0..MAX_ROUNDS {
             // Each round inspects all files again: one refusal can hide another.
-            let mut faults = refusals::inspect(tests, self.interface, self.rules);
-            if faults.is_empty() {
+            let mut errors = refusals::inspect(tests, self.interface, self.rules);
+            if errors.is_empty() {
                 let compiled = self.compiler.tests(library, &tests.root, &tests.files);
-                match compiled.map_err(|fault| fault.to_string())? {
+                match compiled.map_err(|error| error.to_string())? {
                     CompiledCrate::Binary(binary) => match self.libtest.list(&binary, false)? {
                         Some(tests) => return Ok(Some(Program { binary, tests })),
                         None => {
@@ -53,24 +55,26 @@ impl Builder<'_> {
                         }
                     },
                     CompiledCrate::Stopped(stopped) => why = stopped,
-                    CompiledCrate::Rejected(errors) => {
-                        faults.extend(errors.into_iter().map(|error| Fault {
+                    CompiledCrate::Rejected(diagnostics) => {
+                        errors.extend(diagnostics.into_iter().map(|error| CodeError {
                             places: error.places,
                             why: error.message,
                         }))
                     }
                 }
             }
-            if let Some(first) = faults.first() {
+            if let Some(first) = errors.first() {
                 why = format!("{}: {}", first.places[0], first.why);
             }
-            if Instant::now() > end || !prune(tests, &faults, left_out) {
+            if Instant::now() > end || !prune(tests, &errors, left_out) {
                 break;
             }
             if !tests.may_have_tests() {
                 return Ok(None);
             }
         }
+
+        // Pruning did not help, so give up on the whole crate.
         let scope = if tests.mixed_files.is_empty() {
             "of this file"
         } else {
@@ -85,7 +89,7 @@ impl Builder<'_> {
 
     fn check_that_programs_start(&self, library: &Binary) -> Result<(), String> {
         let empty = self.compiler.tests(library, "control.rs", &Files::new());
-        match empty.map_err(|fault| fault.to_string())? {
+        match empty.map_err(|error| error.to_string())? {
             CompiledCrate::Binary(empty) if self.libtest.list(&empty, false)?.is_some() => Ok(()),
             _ => Err(
                 "compiled tests do not start in the sandbox; run `cargo xtask doctor`".to_owned(),

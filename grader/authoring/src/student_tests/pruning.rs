@@ -1,4 +1,4 @@
-//! Takes the smallest piece of code that has a fault out of a crate, so that the fault costs no other test.
+//! Removes the smallest piece of code around each error, so that the other tests still compile.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -12,12 +12,12 @@ use super::unit_tests::{is_a_test, is_test_code};
 use crate::syntax::name_of;
 use rules::source::{Place, blank};
 
-/// The faults beyond this number wait for the next round.
-pub(super) const MOST_FAULTS: usize = 500;
+/// Any further errors are handled in the next round.
+pub(super) const MAX_ERRORS: usize = 500;
 
 /// A refusal of the policy, or an error of the compiler.
-pub(super) struct Fault {
-    /// Where it stands, followed by the calls of the macros that it came from.
+pub(super) struct CodeError {
+    /// The error's location, followed by the macro calls that it was expanded from.
     pub(super) places: Vec<Place>,
     pub(super) why: String,
 }
@@ -26,15 +26,20 @@ pub(super) struct Fault {
 struct Piece {
     range: Range<usize>,
     description: String,
-    /// What is left of the student's solution is taken out without a word.
+    /// Only the removal of test code is reported. Remains of the solution are removed silently.
     is_test_code: bool,
 }
 
-/// Blanks the pieces with these faults, and names them in `left_out`. Returns whether there was one.
-pub(super) fn prune(tests: &mut TestCrate, faults: &[Fault], left_out: &mut Vec<String>) -> bool {
+/// Blanks out the pieces with these errors, and lists them in `left_out`. Returns whether anything
+/// was removed.
+pub(super) fn prune(
+    tests: &mut TestCrate,
+    errors: &[CodeError],
+    left_out: &mut Vec<String>,
+) -> bool {
     let mut pieces: BTreeMap<&str, Vec<Piece>> = BTreeMap::new();
     let mut cuts: Vec<(&str, Range<usize>)> = Vec::new();
-    for Fault { places, why } in faults.iter().take(MOST_FAULTS) {
+    for CodeError { places, why } in errors.iter().take(MAX_ERRORS) {
         let Some((call, text)) = places
             .last()
             .and_then(|it| Some((it, tests.files.get(&it.file)?)))
@@ -49,14 +54,15 @@ pub(super) fn prune(tests: &mut TestCrate, faults: &[Fault], left_out: &mut Vec<
         let Some(piece) = smallest_around(pieces, offset(text, call)) else {
             continue;
         };
-        // An argument of the call may be at fault, and not the whole call.
+        // If the error is in one argument of a macro call, remove only that entry.
         let is_inside = |it: &&Place| it.file == file && piece.range.contains(&offset(text, it));
         let place = places.iter().find(is_inside).unwrap_or(call);
         let piece = smallest_around(pieces, offset(text, place)).unwrap_or(piece);
         if !cuts.contains(&(file, piece.range.clone())) {
             cuts.push((file, piece.range.clone()));
             if piece.is_test_code {
-                let (line, what) = (place.line, &piece.description);
+                let line = place.line;
+                let what = &piece.description;
                 left_out.push(format!("{file}:{line}: {why} ({what} is left out)"));
             }
         }
@@ -166,7 +172,8 @@ fn add_imports(parts: &mut Vec<Part>, tree: &syn::UseTree) {
     }
 }
 
-/// The entries of a call in braces, such as the functions in `proptest! { … }` or the rows of a table of cases.
+/// The entries of a call in braces, such as the functions in `proptest! { … }` or the rows of a
+/// table of cases.
 fn entries(call: &syn::Macro) -> Vec<Part> {
     if !matches!(call.delimiter, syn::MacroDelimiter::Brace(_)) {
         return Vec::new();
@@ -189,7 +196,8 @@ fn entries(call: &syn::Macro) -> Vec<Part> {
         ),
     };
     let part = |entry: &[TokenTree]| {
-        let (first, last) = (&entry[0], &entry[entry.len() - 1]);
+        let first = &entry[0];
+        let last = &entry[entry.len() - 1];
         let description = match entry.iter().skip_while(|it| !is_fn(it)).nth(1) {
             Some(name) => format!("the test `{name}`"),
             None => format!("the case `{first}`"),

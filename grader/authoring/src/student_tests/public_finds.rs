@@ -1,20 +1,23 @@
-//! The mutants that the public tests reject. Students get these tests, so finding such a mutant earns nothing.
+//! The mutants that the public tests reject. Students get these tests, so finding such a mutant
+//! earns nothing.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant, Unbuilt, built};
+use crate::under_test::{BuildError, ExerciseUnderTest, PUBLIC, PreparedMutant, build_tests};
 use rules::source::Files;
 use verdict::cache::Cache;
 use verdict::grade::{Case, TestBinary};
 use verdict::parallel;
 use verdict::score::{Status, TestResult};
 
-/// The public tests find some mistakes only in some runs. They get more runs than a student's tests do, within this time.
-const MOST_REPEATS: u64 = 24;
+/// The public tests find some mistakes only in some runs. They get more runs than a student's tests
+/// do, within this time.
+const MAX_REPEATS: u64 = 24;
 const TIME_FOR_REPEATS_MS: u64 = 2_000;
 
-/// The names of these mutants. `fingerprint` is a digest of the reference, the mutants and the public tests.
+/// Returns the names of the mutants that the public tests reject. They are cached under
+/// `fingerprint`, a digest of the reference, the mutants and the public tests.
 pub(super) fn of(
     exercise: &ExerciseUnderTest,
     fingerprint: &str,
@@ -25,7 +28,7 @@ pub(super) fn of(
         return Ok(names);
     }
     let names = find(exercise)?;
-    // Without the cache, the next grade finds them again.
+    // If the cache cannot be written, the next grade just repeats the search.
     let _ = cache.put(exercise.name(), &fingerprint, &names);
     Ok(names)
 }
@@ -50,7 +53,8 @@ fn find(exercise: &ExerciseUnderTest) -> Result<BTreeSet<String>, String> {
     found.into_iter().filter_map(Result::transpose).collect()
 }
 
-/// One timeout may be the machine's doing; a second one counts.
+/// Whether the public tests reject a mutant. A single timeout does not count, since the machine may
+/// have been busy.
 fn rejects(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
@@ -61,13 +65,13 @@ fn rejects(
     let has_failed = |it: &TestResult| !it.passed() && !is_late(it);
     let mut results = run(exercise, binary, mutant, deadline, 1)?;
     if !has_failed(&results[0]) {
-        let repeats = (TIME_FOR_REPEATS_MS / results[0].elapsed_ms.max(1)).clamp(1, MOST_REPEATS);
+        let repeats = (TIME_FOR_REPEATS_MS / results[0].elapsed_ms.max(1)).clamp(1, MAX_REPEATS);
         results.extend(run(exercise, binary, mutant, deadline, repeats as usize)?);
     }
     Ok(results.iter().any(has_failed) || results.iter().filter(|it| is_late(it)).count() > 1)
 }
 
-/// Runs all public tests in one process, so many `times`.
+/// Runs the whole public suite several `times`, each time in a single process.
 fn run(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
@@ -84,16 +88,16 @@ fn run(
 
 fn build(exercise: &ExerciseUnderTest, files: &Files) -> Result<TestBinary, String> {
     let suites = [(PUBLIC, &exercise.public)];
-    built(exercise, files, &suites, &exercise.names).map_err(|unbuilt| match unbuilt {
-        Unbuilt::Fault(fault) => fault,
-        Unbuilt::Rejected(said, _) => unusable(
+    build_tests(exercise, files, &suites, &exercise.names).map_err(|error| match error {
+        BuildError::Internal(error) => error,
+        BuildError::Rejected(error, _) => unusable(
             exercise,
-            &format!("a mutant or a public test does not compile: {said}"),
+            &format!("a mutant or a public test does not compile: {error}"),
         ),
     })
 }
 
-/// A fault of the course, with the command that shows more.
+/// Formats an error in the course, with the command that shows its details.
 pub(super) fn unusable(exercise: &ExerciseUnderTest, why: &str) -> String {
     let name = exercise.name();
     format!("students' tests for `{name}` cannot be graded: {why}; run `cargo xtask verify {name}`")

@@ -1,4 +1,5 @@
-//! The policy for tests: that for solutions, less what only tests need, and with a rule against measuring types.
+//! Applies the source policy to tests. Compared with solutions, tests may use a few more features,
+//! but must not measure types.
 
 use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
@@ -6,7 +7,7 @@ use syn::spanned::Spanned;
 use super::crates::TestCrate;
 use super::interface::Interface;
 use super::module_files::target_of;
-use super::pruning::{Fault, MOST_FAULTS};
+use super::pruning::{CodeError, MAX_ERRORS};
 use crate::lexed::Lexed;
 use rules::policy::{self, Refusal, Rules};
 use rules::source::{Place, SourceFile, SourceTree, attributes_of};
@@ -15,7 +16,7 @@ use rules::source::{Place, SourceFile, SourceTree, attributes_of};
 const LIFTED_RULES: [&str; 4] = ["cfg-test", "main", "module-file", "thread-name"];
 /// `Location` stays refused: it would tell from which line of which version a helper is called.
 const HARMLESS: [&str; 2] = ["#[track_caller]", "#![cfg]"];
-/// What tells versions apart by their private fields.
+/// These functions could tell versions apart by their private fields.
 const MEASURES: [&str; 6] = [
     "align_of",
     "align_of_val",
@@ -28,14 +29,19 @@ const NUMBERS: [&str; 14] = [
     "f32", "f64", "i8", "i16", "i32", "i64", "i128", "isize", "u8", "u16", "u32", "u64", "u128",
     "usize",
 ];
-/// Where the policy reads [`Interface::declarations`]. No student's file has this path.
+/// The path under which the policy sees [`Interface::declarations`]. No student's file has it.
 const DECLARATIONS: &str = "prototype.rs";
 
-/// All that is refused in the crate. If nothing is, its lint levels are blanked, and it may be compiled.
-pub(super) fn inspect(tests: &mut TestCrate, interface: &Interface, rules: &Rules) -> Vec<Fault> {
+/// Returns everything that the policy refuses in the crate. If there is nothing, this also removes
+/// the crate's lint attributes, which makes it ready to compile.
+pub(super) fn inspect(
+    tests: &mut TestCrate,
+    interface: &Interface,
+    rules: &Rules,
+) -> Vec<CodeError> {
     let mut files = tests.files.clone();
     files.insert(DECLARATIONS.to_owned(), interface.declarations.clone());
-    let fault = |file: &str, line, column, why| Fault {
+    let error = |file: &str, line, column, why| CodeError {
         places: vec![Place::new(file, line, column)],
         why,
     };
@@ -44,19 +50,23 @@ pub(super) fn inspect(tests: &mut TestCrate, interface: &Interface, rules: &Rule
         Err(errors) => {
             let errors = errors.into_iter();
             return errors
-                .map(|it| fault(&it.path, it.line, it.column, it.message))
+                .map(|it| error(&it.path, it.line, it.column, it.message))
                 .collect();
         }
     };
-    let mut faults = Vec::new();
+
+    // Collect the exceptions and the extra refusals that apply to tests.
+    let mut errors = Vec::new();
     let mut permitted = Vec::new();
     for file in tree.files() {
         let is_linked =
             |name: &str| name == interface.crate_name || rules.dependencies.contains(name);
         permitted.extend(mounted_files(file, tests));
         add_permitted(&mut permitted, file, &file.ast.items, &is_linked);
-        faults.extend(measures(file));
+        errors.extend(measures(file));
     }
+
+    // Then apply the policy for solutions, without those exceptions.
     let counts = |it: &Refusal| {
         it.path != DECLARATIONS
             && !LIFTED_RULES.contains(&it.rule)
@@ -68,13 +78,13 @@ pub(super) fn inspect(tests: &mut TestCrate, interface: &Interface, rules: &Rule
             "`{}` is refused ({}): {}; {}",
             it.found, it.rule, it.reason, it.instead
         );
-        faults.push(fault(&it.path, it.line, it.column, why));
+        errors.push(error(&it.path, it.line, it.column, why));
     }
-    if faults.is_empty() {
+    if errors.is_empty() {
         tests.files = policy::neutralise(&tree);
         tests.files.remove(DECLARATIONS);
     }
-    faults
+    errors
 }
 
 /// A rule, and a place at which it does not apply.
@@ -99,7 +109,7 @@ fn mounted_files(file: &SourceFile, tests: &TestCrate) -> Vec<Permitted> {
         .collect()
 }
 
-/// `extern crate` for a crate that is linked anyway, and `#[cfg_attr(…, ignore)]`.
+/// Permits `#[cfg_attr(…, ignore)]`, and `extern crate` for crates that are linked anyway.
 fn add_permitted(
     permitted: &mut Vec<Permitted>,
     file: &SourceFile,
@@ -137,8 +147,8 @@ fn only_marks_a_test(attribute: &syn::Attribute) -> bool {
     arguments.is_ok_and(|arguments| arguments.iter().skip(1).all(is_a_mark))
 }
 
-/// The uses of `size_of` and the like, but for `size_of::<u64>()`.
-fn measures(file: &SourceFile) -> Vec<Fault> {
+/// Finds uses of `size_of` and similar functions, except on primitive numbers.
+fn measures(file: &SourceFile) -> Vec<CodeError> {
     let lexed = Lexed::new(&file.text);
     let tokens = lexed.tokens().iter();
     let words: Vec<&str> = tokens
@@ -148,24 +158,25 @@ fn measures(file: &SourceFile) -> Vec<Fault> {
         [_, ":", ":", "<", of, ">", ..] if NUMBERS.contains(of) => false,
         rest => MEASURES.contains(&rest[0]),
     };
-    let fault = |at: usize| {
+    let error = |at: usize| {
         let before = &file.text[..lexed.tokens()[at].range.start];
         let column = before.chars().rev().take_while(|it| *it != '\n').count();
-        Fault {
+        CodeError {
             places: vec![Place::new(
                 &file.path,
                 before.matches('\n').count() + 1,
                 column + 1,
             )],
             why: format!(
-                "`{}` is refused: the size of a type depends on its private fields; test what the handout promises",
+                "`{}` is refused: the size of a type depends on its private fields; test what the \
+                 handout promises",
                 words[at]
             ),
         }
     };
     (0..words.len())
         .filter(is_refused)
-        .take(MOST_FAULTS)
-        .map(fault)
+        .take(MAX_ERRORS)
+        .map(error)
         .collect()
 }

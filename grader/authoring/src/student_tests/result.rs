@@ -1,16 +1,17 @@
-//! What came of the tests that a student has written, and how it is told.
+//! The result of grading a student's tests, and its reports.
 
 use serde::Serialize;
 
 use verdict::score::Finding;
 
-/// What came of a student's tests.
+/// The result of grading a student's tests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct GradedTests {
-    /// The exercise.
+    /// The exercise's name.
     pub exercise: String,
-    /// Of 100, rounded down: the share of the mistakes that the right tests found, weighted by what each costs in a solution
-    /// (1 slight, 2 serious, 4 fails). Mistakes that the public tests find are left out.
+    /// The percentage of mistakes that the valid tests found, rounded down. A slight mistake has
+    /// weight 1, a serious one 2, and one that fails the exercise 4. Mistakes that the public tests
+    /// find do not count.
     pub points: u32,
     /// Each test, in the order of files and lines.
     pub tests: Vec<GradedTest>,
@@ -27,7 +28,7 @@ pub struct GradedTest {
     pub name: String,
     /// How many mistakes it was the first to find.
     pub found: usize,
-    /// Why it counts for nothing, if it does.
+    /// The reason why the test was disqualified, if it was.
     pub wrong: Option<String>,
 }
 
@@ -36,9 +37,9 @@ pub struct GradedTest {
 pub struct Section {
     /// Its heading.
     pub heading: String,
-    /// The mistakes that were found.
+    /// How many of this section's mistakes the tests found.
     pub found: usize,
-    /// All that were tried.
+    /// How many mistakes were tried for this section.
     pub mistakes: usize,
 }
 
@@ -60,8 +61,8 @@ impl GradedTests {
         let missed = (!missed.is_empty()).then(|| {
             finding(
                 format!("they pass on wrong solutions: {}", missed.join(", ")),
-                "add tests for the rules in these sections of the handout; mistakes that the public tests \
-                 already find earn no points",
+                "add tests for the rules in these sections of the handout; mistakes that the \
+                 public tests already find earn no points",
             )
         });
         let wrong = self.tests.iter().filter_map(|test| {
@@ -79,13 +80,13 @@ impl GradedTests {
         missed.into_iter().chain(left_out).chain(wrong).collect()
     }
 
-    /// The result for a machine.
+    /// Formats the result as JSON.
     #[must_use]
     pub fn json(&self) -> String {
         serde_json::to_string_pretty(self).expect("it has texts and numbers only") + "\n"
     }
 
-    /// The result for a terminal.
+    /// Formats the result for a terminal.
     #[must_use]
     pub fn render(&self) -> String {
         let mistakes: usize = self.sections.iter().map(|section| section.mistakes).sum();
@@ -112,8 +113,9 @@ impl GradedTests {
             text.push_str(&format!("  ✗ not graded: {why}\n"));
         }
         text.push_str(
-            "\nFor the points, a serious mistake counts twice, and one that fails the exercise four \
-             times.\nMistakes that the public tests find are not counted.\n\nMistakes by section of the handout:\n",
+            "\nFor the points, a serious mistake counts twice, and one that fails the exercise \
+             four times.\nMistakes that the public tests find are not counted.\n\nMistakes by \
+             section of the handout:\n",
         );
         for section in &self.sections {
             text.push_str(&format!(
@@ -132,6 +134,7 @@ pub(super) fn finding(message: String, remedy: &str) -> Finding {
 pub(super) fn not_graded(why: &str) -> Finding {
     finding(
         format!("not graded: {why}"),
-        "your tests run on solutions other than yours, so they can use only the items in the handout's prototype",
+        "your tests run on solutions other than yours, so they can use only the items in the \
+         handout's prototype",
     )
 }

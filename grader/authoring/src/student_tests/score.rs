@@ -9,18 +9,19 @@ use crate::mutant::Cost;
 use crate::under_test::ExerciseUnderTest;
 use verdict::report::sanitize;
 
-/// So many pieces that were left out are named.
-const MOST_NAMED: usize = 50;
-const LONGEST_REASON: usize = 600;
+/// The maximum number of removed pieces that a report lists.
+const MAX_NAMED: usize = 50;
+const MAX_REASON_LEN: usize = 600;
 
-/// `found` has the place of the test that found each mutant.
+/// Computes the result. `found` maps each rejected mutant to the index of the test that found it.
 pub(super) fn of(
     exercise: &ExerciseUnderTest,
     suite: &Suite<'_>,
     found: &BTreeMap<Version, usize>,
 ) -> GradedTests {
     let spec = exercise.kit.spec();
-    let (mut got, mut all) = (0, 0);
+    let mut found_weight = 0;
+    let mut all = 0;
     let mut sections: Vec<Section> = Vec::new();
     for row in &spec.criteria {
         if sections
@@ -34,12 +35,14 @@ pub(super) fn of(
             });
         }
     }
-    for (version, place) in &suite.versions.mutants {
-        let mutant = &exercise.mutants[*place];
+
+    // Add up the weights, and count each mutant under the handout section that it breaks.
+    for (version, index) in &suite.versions.mutants {
+        let mutant = &exercise.mutants[*index];
         let weight = weight(mutant.costs.unwrap_or_default());
         let is_found = found.contains_key(version);
         all += weight;
-        got += if is_found { weight } else { 0 };
+        found_weight += if is_found { weight } else { 0 };
         let about = mutant
             .killed_by
             .iter()
@@ -56,33 +59,34 @@ pub(super) fn of(
         .tests
         .iter()
         .enumerate()
-        .map(|(place, test)| GradedTest {
+        .map(|(index, test)| GradedTest {
             name: test.name.clone(),
-            found: found.values().filter(|by| **by == place).count(),
+            found: found.values().filter(|by| **by == index).count(),
             wrong: test.wrong.clone(),
         });
     GradedTests {
         exercise: exercise.name().to_owned(),
-        points: 100 * got / all.max(1),
+        points: 100 * found_weight / all.max(1),
         tests: tests.collect(),
         sections,
         left_out: for_the_report(&suite.left_out),
     }
 }
 
-/// Each reason once, on one line. Crates that share a file report its faults alike.
+/// Formats the reasons for a report, one per line. Duplicates are dropped, because crates that
+/// share a file report the same errors in it.
 pub(super) fn for_the_report(left_out: &[String]) -> Vec<String> {
     let mut seen = BTreeSet::new();
     let distinct: Vec<&String> = left_out.iter().filter(|why| seen.insert(*why)).collect();
     let limit = sanitize::Limit {
         lines: 4,
-        chars: LONGEST_REASON,
+        chars: MAX_REASON_LEN,
     };
     let named = distinct
         .iter()
-        .take(MOST_NAMED)
+        .take(MAX_NAMED)
         .map(|why| sanitize::lines(why, limit).join(" "));
-    let more = distinct.len().saturating_sub(MOST_NAMED);
+    let more = distinct.len().saturating_sub(MAX_NAMED);
     named
         .chain((more > 0).then(|| format!("{more} more pieces are left out")))
         .collect()

@@ -9,13 +9,14 @@ use super::suite::{Suite, time_limit};
 use super::versions::{FOLDED, REFERENCE, Version};
 use sandbox::Ending;
 
-/// Some mistakes show only in some runs, such as the order of a hash map. So quick tests run again on the mutants that
-/// are left, this often and for this long at the most.
-const MOST_REPEATS: usize = 15;
+/// Some mistakes show only in some runs, for example if they depend on the order of a hash map.
+/// Quick tests are therefore repeated on the remaining mutants, within these limits.
+const MAX_REPEATS: usize = 15;
 const TIME_FOR_REPEATS: Duration = Duration::from_secs(30);
-const QUICK: Duration = Duration::from_millis(500);
+const MAX_QUICK_TEST_TIME: Duration = Duration::from_millis(500);
 
-/// Marks the tests of `suite` that are wrong, and returns the first right test that rejects each mutant.
+/// Marks the tests of `suite` that are wrong, and returns the first right test that rejects each
+/// mutant.
 pub(super) fn search(suite: &mut Suite<'_>) -> Result<BTreeMap<Version, usize>, String> {
     let mut search = Search {
         mutants: suite.versions.mutants.iter().map(|(it, _)| *it).collect(),
@@ -47,7 +48,7 @@ struct Search<'s, 'a> {
     suite: &'s mut Suite<'a>,
     mutants: Vec<Version>,
     found: BTreeMap<Version, usize>,
-    /// The rejections that have been through a confirmation.
+    /// The pairs of a test and a mutant that we have already tried to confirm.
     tried: BTreeSet<(usize, Version)>,
 }
 
@@ -76,6 +77,8 @@ impl Search<'_, '_> {
             _ if is_rebuilt => "gives different results for the same code",
             _ => "requires behaviour that the handout leaves open",
         };
+
+        // Every test must compile with this version.
         let out_of_time = format!("was not run within {}", time_limit());
         let tests = self.right_tests();
         let crates: Vec<usize> = tests
@@ -88,39 +91,52 @@ impl Search<'_, '_> {
             .iter()
             .partition(|it| self.suite.can_run(**it, version));
         for test in unbuilt {
-            let why = match self.suite.is_cut_short {
-                true => out_of_time.clone(),
-                false => "does not compile with another correct solution".to_owned(),
+            let why = if self.suite.is_cut_short {
+                out_of_time.clone()
+            } else {
+                "does not compile with another correct solution".to_owned()
             };
             self.disqualify(test, why);
         }
+
+        // It must also pass on it.
         let runs: Vec<(usize, Version)> = tests.into_iter().map(|test| (test, version)).collect();
-        for (run, mut seen) in runs.iter().zip(self.suite.run(&runs, Sandbox::Shared)?) {
-            // The machine may have been busy.
-            if seen
+        for (run, mut observation) in runs.iter().zip(self.suite.run(&runs, Sandbox::Shared)?) {
+            // Retry once after a timeout, since the machine may have been busy.
+            if observation
                 .as_ref()
                 .is_some_and(|it| it.ending == Ending::TimedOut)
             {
-                seen = self.suite.run(&[*run], Sandbox::Shared)?.remove(0).or(seen);
+                observation = self
+                    .suite
+                    .run(&[*run], Sandbox::Shared)?
+                    .remove(0)
+                    .or(observation);
             }
             let (test, _) = *run;
-            match seen {
+            match observation {
                 None => self.disqualify(test, out_of_time.clone()),
-                Some(seen) if !has_passed(&seen) => {
+                Some(observation) if !has_passed(&observation) => {
                     if is_rebuilt {
-                        self.check_for_recognition(test, version, seen.elapsed)?;
+                        self.check_for_recognition(test, version, observation.elapsed)?;
                     }
-                    self.disqualify(test, format!("{why}: {}", self.suite.explain(test, &seen)));
+                    self.disqualify(
+                        test,
+                        format!("{why}: {}", self.suite.explain(test, &observation)),
+                    );
                 }
-                Some(seen) if version == REFERENCE => self.suite.tests[test].time = seen.elapsed,
+                Some(observation) if version == REFERENCE => {
+                    self.suite.tests[test].time = observation.elapsed
+                }
                 Some(_) => {}
             }
         }
         Ok(())
     }
 
-    /// A test that reliably tells two builds of the reference apart recognises binaries, by an address for example.
-    /// Other tests of its author may do the same and have been lucky, so no mutant with a binary of its own counts.
+    /// A test that reliably tells two builds of the reference apart recognises binaries, by an
+    /// address for example. Other tests of its author may do the same and have been lucky, so no
+    /// mutant with a binary of its own counts.
     fn check_for_recognition(
         &mut self,
         test: usize,
@@ -135,7 +151,8 @@ impl Search<'_, '_> {
         {
             self.mutants.retain(|it| it.library == FOLDED);
             self.suite.left_out.push(format!(
-                "`{}` tells two builds of the same solution apart, so wrong solutions that need a build of their own are not tried",
+                "`{}` tells two builds of the same solution apart, so wrong solutions that need a \
+                 build of their own are not tried",
                 self.suite.tests[test].name
             ));
         }
@@ -150,20 +167,20 @@ impl Search<'_, '_> {
             .build(mutants.iter().map(|it| (crate_index, it.library)))?;
         mutants.retain(|it| self.suite.can_run(test, *it));
         let runs: Vec<_> = mutants.iter().map(|mutant| (test, *mutant)).collect();
-        let seen = mutants
+        let observation = mutants
             .into_iter()
             .zip(self.suite.run(&runs, Sandbox::Shared)?);
-        let failed = seen.filter_map(|(mutant, seen)| {
-            Some((mutant, seen.filter(|it| !has_passed(it))?.elapsed))
+        let failed = observation.filter_map(|(mutant, observation)| {
+            Some((mutant, observation.filter(|it| !has_passed(it))?.elapsed))
         });
         self.credit(test, &failed.collect::<Vec<_>>())
     }
 
     fn repeat(&mut self) -> Result<(), String> {
         let mut time_left = TIME_FOR_REPEATS;
-        for _ in 0..MOST_REPEATS {
+        for _ in 0..MAX_REPEATS {
             let mut tests = self.right_tests();
-            tests.retain(|it| self.suite.tests[*it].time <= QUICK);
+            tests.retain(|it| self.suite.tests[*it].time <= MAX_QUICK_TEST_TIME);
             let began = Instant::now();
             let failing = self
                 .suite
@@ -180,7 +197,8 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// Credits a test with those of the `suspects` whose rejection is confirmed. All are folded, or none is.
+    /// Credits a test with the `suspects` whose rejection is confirmed. Either all of them must be
+    /// in the folded library, or none.
     fn credit(&mut self, test: usize, suspects: &[(Version, Duration)]) -> Result<(), String> {
         self.tried
             .extend(suspects.iter().map(|(mutant, _)| (test, *mutant)));
@@ -196,16 +214,18 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// The `suspects` on which the test fails beyond luck. A failure on a `correct` version disqualifies it.
+    /// Returns the `suspects` that the test rejects too reliably for luck. If it fails on a
+    /// `correct` version meanwhile, it is disqualified.
     fn confirmed(
         &mut self,
         test: usize,
         suspects: &[(Version, Duration)],
         correct: &[Version],
     ) -> Result<Vec<Version>, String> {
-        let sandbox = match suspects.iter().all(|(it, _)| it.library == FOLDED) {
-            true => Sandbox::Shared,
-            false => Sandbox::Fresh,
+        let sandbox = if suspects.iter().all(|(it, _)| it.library == FOLDED) {
+            Sandbox::Shared
+        } else {
+            Sandbox::Fresh
         };
         let times = suspects.iter().map(|(_, time)| *time);
         let mut confirmation = Confirmation::new(times, self.suite.tests[test].time);
@@ -218,17 +238,17 @@ impl Search<'_, '_> {
                 Subject::Suspect(at) => (test, suspects[*at].0),
                 Subject::Correct => (test, correct[secret_draw(correct.len())]),
             });
-            let seen = self.suite.run(&runs.collect::<Vec<_>>(), sandbox)?;
-            for (subject, seen) in round.into_iter().zip(seen) {
-                match (subject, seen) {
-                    (Subject::Suspect(at), Some(seen)) => {
-                        confirmation.record(at, !has_passed(&seen))
+            let observation = self.suite.run(&runs.collect::<Vec<_>>(), sandbox)?;
+            for (subject, observation) in round.into_iter().zip(observation) {
+                match (subject, observation) {
+                    (Subject::Suspect(at), Some(observation)) => {
+                        confirmation.record(at, !has_passed(&observation))
                     }
-                    (Subject::Correct, Some(seen)) if !has_passed(&seen) => {
-                        let said = self.suite.explain(test, &seen);
+                    (Subject::Correct, Some(observation)) if !has_passed(&observation) => {
+                        let failure = self.suite.explain(test, &observation);
                         self.disqualify(
                             test,
-                            format!("gives different results for the same code: {said}"),
+                            format!("gives different results for the same code: {failure}"),
                         );
                         return Ok(Vec::new());
                     }

@@ -11,28 +11,33 @@ use verdict::submission::{HandIn, SubmissionError};
 #[derive(Debug, thiserror::Error)]
 pub enum TestsError {
     /// There is nothing to grade.
-    #[error("{} has no Rust file with tests; name a .rs file, or a folder or an archive that contains such files", path.display())]
+    #[error(
+        "{} has no Rust file with tests; name a .rs file, or a folder or an archive that contains \
+         such files",
+        path.display()
+    )]
     Nothing {
-        /// What was named.
+        /// The path that was given.
         path: PathBuf,
     },
     /// A file cannot be read.
     #[error("{} cannot be read: {error}", path.display())]
     Unreadable {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: io::Error,
     },
     /// The grader cannot run them as they are. Each line names a place and the remedy.
     #[error("the tests cannot be graded:\n{}", faults.join("\n"))]
     Unfit {
-        /// What is wrong.
+        /// One message for each problem.
         faults: Vec<String>,
     },
 }
 
-/// The files at `path` by their path in a crate. A single file counts as one in `tests/`, unless it is `lib.rs`.
+/// The files at `path` by their path in a crate. A single file counts as one in `tests/`, unless it
+/// is `lib.rs`.
 pub(super) fn files_at(path: &Path, course: &Course, exercise: &str) -> Result<Files, TestsError> {
     let unreadable = |error| TestsError::Unreadable {
         path: path.to_owned(),
@@ -50,8 +55,8 @@ pub(super) fn files_at(path: &Path, course: &Course, exercise: &str) -> Result<F
         )]));
     }
     let files = HandIn::open(path).and_then(|it| it.test_files_alone(exercise, course.entries()));
-    files.map_err(|fault| match fault {
+    files.map_err(|error| match error {
         SubmissionError::NoSuchPath(_) => unreadable(io::ErrorKind::NotFound.into()),
-        fault => unreadable(io::Error::other(fault.to_string())),
+        error => unreadable(io::Error::other(error.to_string())),
     })
 }

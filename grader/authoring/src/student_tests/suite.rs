@@ -1,4 +1,4 @@
-//! One student's tests, compiled against the libraries that they have run on so far.
+//! One student's tests, which are compiled against each library when they first need it.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -13,17 +13,16 @@ use sandbox::Observation;
 use verdict::parallel;
 
 /// Bounds on the work that one student can cause.
-const MOST_TESTS: usize = 200;
+const MAX_TESTS: usize = 200;
 const TIME_LIMIT: Duration = Duration::from_secs(600);
 
 pub(super) struct Test {
-    /// Its place among the suite's crates.
     pub(super) crate_index: usize,
-    /// As libtest knows it.
+    /// The test's name in libtest.
     pub(super) path: String,
-    /// As reports call it.
+    /// The test's name in reports.
     pub(super) name: String,
-    /// Why it counts for nothing, if it does.
+    /// The reason why the test was disqualified, if it was.
     pub(super) wrong: Option<String>,
     /// How long it takes on the reference.
     pub(super) time: Duration,
@@ -34,14 +33,14 @@ pub(super) struct Suite<'a> {
     pub(super) versions: &'a Versions,
     jobs: usize,
     crates: Vec<TestCrate>,
-    /// By crate and library; `None` if nothing compiles with that library.
+    /// The test programs by crate and library index. `None` means that nothing compiled.
     programs: BTreeMap<(usize, usize), Option<Program>>,
     /// In the order of files and lines.
     pub(super) tests: Vec<Test>,
     pub(super) left_out: Vec<String>,
-    /// No build and no test is begun after this time.
+    /// No build or test starts after this time.
     end: Instant,
-    /// Whether something was not begun for that reason.
+    /// Whether the time limit caused any build or test to be skipped.
     pub(super) is_cut_short: bool,
 }
 
@@ -69,8 +68,8 @@ impl<'a> Suite<'a> {
             suite.add_tests(index)?;
         }
         let running = suite.tests.iter_mut().filter(|test| test.wrong.is_none());
-        for test in running.skip(MOST_TESTS) {
-            test.wrong = Some(format!("comes after the first {MOST_TESTS} tests"));
+        for test in running.skip(MAX_TESTS) {
+            test.wrong = Some(format!("comes after the first {MAX_TESTS} tests"));
         }
         Ok(suite)
     }
@@ -112,7 +111,8 @@ impl<'a> Suite<'a> {
         pairs.sort_unstable();
         pairs.dedup();
         let built = self.in_time(&pairs, |suite, &(index, library)| {
-            let (mut sources, mut left_out) = (suite.crates[index].clone(), Vec::new());
+            let mut sources = suite.crates[index].clone();
+            let mut left_out = Vec::new();
             let library = &suite.versions.libraries[library];
             let program = on_a_deep_stack(|| {
                 suite
@@ -120,7 +120,7 @@ impl<'a> Suite<'a> {
                     .build(library, &mut sources, &mut left_out, suite.end)
             });
             Ok((
-                program.map_err(|fault| fault.to_string())??,
+                program.map_err(|error| error.to_string())??,
                 sources,
                 left_out,
             ))
@@ -130,7 +130,7 @@ impl<'a> Suite<'a> {
                 continue;
             };
             self.programs.insert(pair, program);
-            // What the compiler says about another version would describe that version.
+            // Report only the errors against the reference. Others could reveal a mutant's code.
             if pair.1 == FOLDED {
                 self.crates[pair.0] = sources;
                 self.left_out.extend(left_out);
@@ -150,7 +150,8 @@ impl<'a> Suite<'a> {
         program.is_some_and(|program| program.tests.contains(&test.path))
     }
 
-    /// Runs tests that [can run](Self::can_run), each in a process of its own; `None` for those that the time does not allow.
+    /// Runs each test in its own process, with `None` as the result once time is up. All of them
+    /// must be [able to run](Self::can_run).
     pub(super) fn run(
         &mut self,
         runs: &[(usize, Version)],
@@ -168,8 +169,8 @@ impl<'a> Suite<'a> {
         })
     }
 
-    /// Runs `tests` on each of the `versions`, a process for each crate, and returns the pairs that fail. No process is
-    /// begun after `end`.
+    /// Runs `tests` on each of the `versions`, a process for each crate, and returns the pairs that
+    /// fail. No process is begun after `end`.
     pub(super) fn failing(
         &self,
         tests: &[usize],
@@ -181,7 +182,10 @@ impl<'a> Suite<'a> {
         let runs = crates.flat_map(|tests| versions.iter().map(move |version| (tests, *version)));
         let failing = parallel::map(self.jobs, runs, |(tests, version)| {
             let program = self.program(self.tests[tests[0]].crate_index, version.library);
-            let Some(program) = program.filter(|_| Instant::now() < end.min(self.end)) else {
+            if Instant::now() >= end.min(self.end) {
+                return Ok(Vec::new());
+            }
+            let Some(program) = program else {
                 return Ok(Vec::new());
             };
             let paths: Vec<&str> = tests
@@ -232,7 +236,7 @@ impl<'a> Suite<'a> {
     }
 }
 
-/// How messages name the limit.
+/// Describes the time limit, for use in messages.
 pub(super) fn time_limit() -> String {
     format!(
         "the {} minutes allowed for all tests together",

@@ -1,4 +1,5 @@
-//! What is made of a student's files before the compiler sees them. `grader/tests/gate/students.rs` runs the rest.
+//! Tests how a student's files are prepared for the compiler. The later steps are tested in
+//! `grader/tests/gate/students.rs`.
 
 use super::crates::{self, TestCrate};
 use super::interface::Interface;
@@ -12,7 +13,7 @@ pub mod wire { pub fn encode() {} }
 pub use clock::{Clock, View};
 ";
 
-/// The crates of `files` once nothing is refused in them, and what was left out.
+/// Prunes `files` until the policy accepts them, and returns the crates and what was removed.
 fn admitted(files: &[(&str, &str)]) -> (Vec<TestCrate>, Vec<String>) {
     let rules = Rules::new(&quorum_spec(), []);
     let interface = Interface::of(&tree(&[("src/lib.rs", REFERENCE)]), "quorum");
@@ -25,11 +26,11 @@ fn admitted(files: &[(&str, &str)]) -> (Vec<TestCrate>, Vec<String>) {
         &mut left_out,
     );
     for tests in &mut crates {
-        while let faults @ [_, ..] = &refusals::inspect(tests, &interface, &rules)[..] {
+        while let errors @ [_, ..] = &refusals::inspect(tests, &interface, &rules)[..] {
             assert!(
-                pruning::prune(tests, faults, &mut left_out),
+                pruning::prune(tests, errors, &mut left_out),
                 "{}",
-                faults[0].why
+                errors[0].why
             );
         }
     }
@@ -100,15 +101,17 @@ fn what_could_tell_versions_apart_or_read_other_files_is_refused() {
 
 #[test]
 fn the_idioms_of_tests_are_accepted() {
-    let text = "#![cfg(test)]\n#![deny(warnings)]\nextern crate quorum;\n#[path = \"support/all.rs\"] mod support;\n\
-                #[track_caller] fn check(_: fn(&quorum::Clock) -> bool) { size_of::<u64>(); }\n\
-                #[test] #[cfg_attr(miri, ignore)] #[should_panic(expected = \"waiting for\")] fn a() {}";
+    let text = "#![cfg(test)]\n#![deny(warnings)]\nextern crate quorum;\n#[path = \
+                \"support/all.rs\"] mod support;\n#[track_caller] fn check(_: fn(&quorum::Clock) \
+                -> bool) { size_of::<u64>(); }\n#[test] #[cfg_attr(miri, ignore)] \
+                #[should_panic(expected = \"waiting for\")] fn a() {}";
     check_left_out(&[("tests/a.rs", text), ("tests/support/all.rs", "")], &[]);
 }
 
 #[test]
 fn a_refusal_costs_only_the_import_or_the_case_in_which_it_stands() {
-    let text = "use std::{fs, sync::Arc};\ncases! {\n    first: \"é\",\n    second: env!(\"HOME\"),\n}\n#[test] fn a() {}";
+    let text = "use std::{fs, sync::Arc};\ncases! {\n    first: \"é\",\n    second: \
+                env!(\"HOME\"),\n}\n#[test] fn a() {}";
     let (crates, left_out) = admitted(&[("tests/a.rs", text)]);
     let left: Vec<&str> = crates[0].files["tests/a.rs"]
         .split_whitespace()
@@ -130,8 +133,9 @@ fn a_refusal_costs_only_the_import_or_the_case_in_which_it_stands() {
 
 #[test]
 fn the_solution_gives_way_to_the_version_under_test_and_no_line_moves() {
-    let clock = "use std::fmt::Write;\nuse crate::wire::{encode, header};\npub struct Clock {\n    ticks: u8,\n}\n\
-                 impl Clock { fn secret() {} }\nconst LIMIT: u8 = 3;\nfn unused() {}\n#[test] fn ticks() { LIMIT; }";
+    let clock = "use std::fmt::Write;\nuse crate::wire::{encode, header};\npub struct Clock \
+                 {\n    ticks: u8,\n}\nimpl Clock { fn secret() {} }\nconst LIMIT: u8 = 3;\nfn \
+                 unused() {}\n#[test] fn ticks() { LIMIT; }";
     let (crates, left_out) = admitted(&[
         (
             "src/lib.rs",
@@ -144,7 +148,12 @@ fn the_solution_gives_way_to_the_version_under_test_and_no_line_moves() {
         ),
     ]);
     assert_eq!(left_out, [""; 0]);
-    let lines = |file: &str| Vec::from_iter(crates[0].files[file].lines().map(str::trim));
+    let lines = |file: &str| {
+        crates[0].files[file]
+            .lines()
+            .map(str::trim)
+            .collect::<Vec<_>>()
+    };
     let expected = [
         "use std::fmt::Write;",
         "use crate::wire::encode;",

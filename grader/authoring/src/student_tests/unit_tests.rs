@@ -1,7 +1,9 @@
-//! Takes the student's solution out of `src/`, so that the tests in there run on the version under test.
+//! Takes the student's solution out of `src/`, so that the tests in there run on the version under
+//! test.
 //!
-//! Each public item of the prototype becomes an import from that version, in the same module and on the same line.
-//! So `super::` and `crate::` paths mean what they mean at the student's desk. Private items stay if tests name them.
+//! Each public item of the prototype is replaced by an import from that version, in the same module
+//! and on the same line, so that `super::` and `crate::` paths keep working. Private items stay if
+//! the tests use them.
 
 use std::collections::BTreeSet;
 
@@ -13,11 +15,11 @@ use super::module_files::{ModuleFile, target_of, words};
 use crate::syntax::{is_public, name_of};
 use rules::source::{Edit, Files, Import, apply, attributes_of, imports, is_for_tests};
 
-/// Helpers that need helpers are followed this far, which bounds the work.
-const MOST_STEPS: usize = 32;
+/// The longest chain of helpers that is followed, which bounds the work for one student.
+const MAX_STEPS: usize = 32;
 
 /// An item of a file that holds a part of the solution.
-struct Placed<'a> {
+struct SourceItem<'a> {
     file: &'a str,
     module: Vec<String>,
     item: &'a syn::Item,
@@ -25,7 +27,7 @@ struct Placed<'a> {
     stays: bool,
 }
 
-/// The texts of `files` without the solution. `crates` are those that tests may import.
+/// Returns the texts of `files` without the solution. Tests may import the given `crates`.
 pub(super) fn without_solution(
     files: &[ModuleFile],
     interface: &Interface,
@@ -34,11 +36,14 @@ pub(super) fn without_solution(
     let mut items = Vec::new();
     let mut needed = BTreeSet::new();
     for file in files {
-        match file.is_for_tests {
-            true => needed.extend(words_in(&file.source.ast)),
-            false => collect(file, &file.source.ast.items, &file.module, &mut items),
+        if file.is_for_tests {
+            needed.extend(words_in(&file.source.ast));
+        } else {
+            collect(file, &file.source.ast.items, &file.module, &mut items);
         }
     }
+
+    // Decide which items and imports the tests need.
     keep_calls_of_test_macros(&mut items);
     keep_needed_items(&mut items, &mut needed, interface);
     let is_needed = |import: &Import| {
@@ -51,12 +56,14 @@ pub(super) fn without_solution(
                 .is_some_and(|it| interface.path_of(it, &[]).is_some());
         may_be_a_trait || import.name.is_none() || needed.contains(&import.label())
     };
+
+    // Replace all other items, without changing any line numbers.
     let text_of = |file: &ModuleFile| {
         let source = &file.source;
-        let going = items
+        let removed = items
             .iter()
             .filter(|it| it.file == source.path && !it.stays);
-        let edits = going.map(|placed| {
+        let edits = removed.map(|placed| {
             let range = placed.item.span().byte_range();
             let stand_in = match placed.item {
                 syn::Item::Use(item) => kept_imports(item, is_needed),
@@ -87,7 +94,7 @@ fn collect<'a>(
     file: &'a ModuleFile,
     items: &'a [syn::Item],
     module: &[String],
-    all: &mut Vec<Placed<'a>>,
+    all: &mut Vec<SourceItem<'a>>,
 ) {
     let path = file.source.path.as_str();
     for item in items {
@@ -102,7 +109,7 @@ fn collect<'a>(
                 let items = inner.content.as_ref().map_or(&[][..], |(_, items)| items);
                 collect(file, items, &module, all);
             }
-            _ => all.push(Placed {
+            _ => all.push(SourceItem {
                 file: path,
                 module: module.to_vec(),
                 item,
@@ -118,10 +125,11 @@ fn words_in(code: &impl ToTokens) -> BTreeSet<String> {
     words(&text).map(str::to_owned).collect()
 }
 
-/// A call may make tests if `test` stands in it, or in a macro that it leads to.
-fn keep_calls_of_test_macros(items: &mut [Placed<'_>]) {
+/// Keeps macro calls that may expand to tests, because they or a macro that they use contain the
+/// word `test`.
+fn keep_calls_of_test_macros(items: &mut [SourceItem<'_>]) {
     let mut makers = BTreeSet::from(["test".to_owned()]);
-    for _ in 0..MOST_STEPS {
+    for _ in 0..MAX_STEPS {
         for placed in items.iter_mut() {
             if let syn::Item::Macro(item) = placed.item
                 && !placed.words.is_disjoint(&makers)
@@ -133,16 +141,17 @@ fn keep_calls_of_test_macros(items: &mut [Placed<'_>]) {
     }
 }
 
-/// Keeps the student's own items that tests name, directly or through each other, with their `impl` blocks.
+/// Keeps the student's own items that tests name, directly or through each other, with their `impl`
+/// blocks.
 fn keep_needed_items(
-    items: &mut [Placed<'_>],
+    items: &mut [SourceItem<'_>],
     needed: &mut BTreeSet<String>,
     interface: &Interface,
 ) {
     let staying = items.iter().filter(|it| it.stays);
     needed.extend(staying.flat_map(|it| it.words.iter().cloned()));
     let mut kept = BTreeSet::new();
-    for _ in 0..MOST_STEPS {
+    for _ in 0..MAX_STEPS {
         let known = (needed.len(), kept.len());
         for placed in items.iter_mut().filter(|it| !it.stays) {
             let name = match placed.item {
@@ -178,13 +187,13 @@ fn keep_needed_items(
     }
 }
 
-/// Where the version under test has this item, if it is one of the prototype.
-fn public_path(placed: &Placed<'_>, interface: &Interface) -> Option<String> {
+/// Returns the item's path in the version under test, if it is part of the prototype.
+fn public_path(placed: &SourceItem<'_>, interface: &Interface) -> Option<String> {
     let (name, _) = name_of(placed.item).filter(|(_, vis)| is_public(vis))?;
     interface.path_of(&name, &placed.module)
 }
 
-/// The imports of `item` that are needed, on one line.
+/// Rewrites `item` on a single line, keeping only the needed imports.
 fn kept_imports(item: &syn::ItemUse, is_needed: impl Fn(&Import) -> bool) -> String {
     let visibility = item.vis.to_token_stream();
     let root = if item.leading_colon.is_some() {

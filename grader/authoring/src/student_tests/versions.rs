@@ -6,7 +6,8 @@ use rules::source::Files;
 use verdict::compile::{Binary, CompiledCrate, CrateCompiler};
 use verdict::parallel;
 
-/// The library with the reference, and with all mutants and variants that change only function bodies.
+/// The library with the reference, and with all mutants and variants that change only function
+/// bodies.
 pub(super) const FOLDED: usize = 0;
 pub(super) const REFERENCE: Version = Version {
     library: FOLDED,
@@ -15,18 +16,19 @@ pub(super) const REFERENCE: Version = Version {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Version {
-    /// Its place in [`Versions::libraries`].
+    /// An index into [`Versions::libraries`].
     pub(super) library: usize,
-    /// What that library is told to be.
+    /// The number that selects this version within its library.
     pub(super) number: u32,
 }
 
 pub(super) struct Versions {
     pub(super) libraries: Vec<Binary>,
     pub(super) variants: Vec<Version>,
-    /// The mutants that earn points, each with its place among the exercise's.
+    /// The mutants that earn points, each with its index among the exercise's mutants.
     pub(super) mutants: Vec<(Version, usize)>,
-    /// The reference in a library of its own, if some mutants have one: it exposes tests that recognise a binary.
+    /// A separate build of the reference, which exposes tests that recognise a binary instead of a
+    /// bug. It is needed only if some mutants have their own library.
     pub(super) rebuilt_reference: Option<Version>,
 }
 
@@ -44,7 +46,7 @@ impl Versions {
             ));
         }
         let folded_mutants = || mutants.iter().map(|(_, mutant)| *mutant);
-        // `verify` lets a variant pass that compiles only by itself.
+        // A variant may compile only on its own, so try again without the variants if necessary.
         let with_variants = compile(
             exercise,
             &exercise.fold(folded_mutants().chain(&exercise.variants)),
@@ -53,36 +55,39 @@ impl Versions {
         let folded =
             with_variants.or_else(|_| compile(exercise, &exercise.fold(folded_mutants())))?;
 
-        let mut apart: Vec<Files> = Vec::new();
+        // Every version that is not in the folded library gets a library of its own.
+        let mut separate: Vec<Files> = Vec::new();
         let mut version = |files: &Files, number: Option<u32>| match number {
             Some(number) => Version {
                 number,
                 ..REFERENCE
             },
             None => {
-                apart.push(files.clone());
+                separate.push(files.clone());
                 Version {
-                    library: apart.len(),
+                    library: separate.len(),
                     number: 0,
                 }
             }
         };
-        let variant =
-            |it: &PreparedMutant| version(&it.files, it.number.filter(|_| are_variants_folded));
+        let variant = |it: &PreparedMutant| {
+            let number = if are_variants_folded { it.number } else { None };
+            version(&it.files, number)
+        };
         let variants = exercise.variants.iter().map(variant).collect();
         let mutants = mutants
             .iter()
-            .map(|(place, it)| (version(&it.files, it.number), *place));
+            .map(|(index, it)| (version(&it.files, it.number), *index));
         let mutants: Vec<(Version, usize)> = mutants.collect();
         let are_some_apart = mutants.iter().any(|(version, _)| version.library != FOLDED);
         let rebuilt_reference = are_some_apart.then(|| version(&exercise.sources, None));
 
         let jobs = exercise.options.grading.jobs;
-        let apart = parallel::map(jobs, &apart, |files| compile(exercise, files));
+        let separate = parallel::map(jobs, &separate, |files| compile(exercise, files));
         Ok(Self {
             libraries: [Ok(folded)]
                 .into_iter()
-                .chain(apart)
+                .chain(separate)
                 .collect::<Result<_, _>>()?,
             variants,
             mutants,
@@ -90,7 +95,7 @@ impl Versions {
         })
     }
 
-    /// The reference first.
+    /// Returns all correct versions, starting with the reference.
     pub(super) fn correct(&self) -> impl Iterator<Item = Version> {
         let references = [REFERENCE].into_iter().chain(self.rebuilt_reference);
         references.chain(self.variants.iter().copied())
@@ -107,7 +112,7 @@ pub(super) fn compiler(exercise: &ExerciseUnderTest) -> CrateCompiler<'_> {
 
 fn compile(exercise: &ExerciseUnderTest, files: &Files) -> Result<Binary, String> {
     let compiled = compiler(exercise).library(files, &exercise.names);
-    match compiled.map_err(|fault| fault.to_string())? {
+    match compiled.map_err(|error| error.to_string())? {
         CompiledCrate::Binary(library) => Ok(library),
         CompiledCrate::Stopped(why) => Err(why),
         CompiledCrate::Rejected(errors) => {

@@ -5,39 +5,39 @@ use rules::source::{Files, Place};
 use verdict::grade::{BuildRequest, Built, TestBinary, build};
 use verdict::stage::{Names, Suite};
 
-/// Why there is no binary.
-pub(crate) enum Unbuilt {
+/// An error that prevented a test binary from being built.
+pub(crate) enum BuildError {
     /// The machine or the grader failed.
-    Fault(String),
-    /// The compiler rejects the sources: what it says first, and where in a suite, if it is there.
+    Internal(String),
+    /// The compiler's first error, with its location if that is in a test suite.
     Rejected(String, Option<Place>),
 }
 
-impl Unbuilt {
-    pub(crate) fn why(self) -> String {
-        let (Self::Fault(why) | Self::Rejected(why, _)) = self;
+impl BuildError {
+    pub(crate) fn into_message(self) -> String {
+        let (Self::Internal(why) | Self::Rejected(why, _)) = self;
         why
     }
 }
 
 /// Builds sources with suites, without the contract's conformance probes: a mutant may break the
 /// contract.
-pub(crate) fn built(
+pub(crate) fn build_tests(
     exercise: &ExerciseUnderTest,
     files: &Files,
     suites: &[(&str, &Suite)],
     names: &Names,
-) -> Result<TestBinary, Unbuilt> {
-    built_with(exercise, files, suites, None, names)
+) -> Result<TestBinary, BuildError> {
+    build_tests_with_probes(exercise, files, suites, None, names)
 }
 
-pub(crate) fn built_with(
+pub(crate) fn build_tests_with_probes(
     exercise: &ExerciseUnderTest,
     files: &Files,
     suites: &[(&str, &Suite)],
     probes: Option<&str>,
     names: &Names,
-) -> Result<TestBinary, Unbuilt> {
+) -> Result<TestBinary, BuildError> {
     let own_name = exercise.kit.exercise.crate_name();
     let request = BuildRequest {
         files,
@@ -47,17 +47,17 @@ pub(crate) fn built_with(
         names,
     };
     match build(&exercise.kit, &request, exercise.options.grading.profile) {
-        Ok(Built::Ready(ready)) => Ok(ready),
+        Ok(Built::Ready(binary)) => Ok(binary),
         Ok(Built::Rejected(diagnostics)) => {
             let first = diagnostics.into_iter().next();
-            let said = first.as_ref().map_or(String::new(), ToString::to_string);
-            Err(Unbuilt::Rejected(
-                said,
+            let message = first.as_ref().map_or(String::new(), ToString::to_string);
+            Err(BuildError::Rejected(
+                message,
                 first.and_then(|first| first.hidden_place),
             ))
         }
-        // What is built here is ours, and compiles in seconds: the machine was too busy or too small.
-        Ok(Built::Stopped(why)) => Err(Unbuilt::Fault(why)),
-        Err(fault) => Err(Unbuilt::Fault(fault.to_string())),
+        // The course's code compiles in seconds, so reaching a limit is the machine's fault.
+        Ok(Built::Stopped(why)) => Err(BuildError::Internal(why)),
+        Err(error) => Err(BuildError::Internal(error.to_string())),
     }
 }

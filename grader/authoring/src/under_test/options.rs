@@ -1,15 +1,15 @@
-//! How to verify.
+//! The settings for running an exercise's reference, mutants and variants.
 
 use verdict::grade;
 
-/// How to verify.
+/// Settings for verifying an exercise, or for grading a student's tests.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// How the code is graded; its `jobs` are spread over exercises and mutants.
+    /// The grading options. Their `jobs` are shared among all exercises and mutants.
     pub grading: grade::Options,
-    /// How often every hidden test runs; from the second time on with fresh seeds.
+    /// How many times each hidden test runs. Every run after the first uses a new seed.
     pub repeat: u32,
-    /// How many correct variants of each exercise run at the most.
+    /// The maximum number of correct variants to run for each exercise.
     pub variants: usize,
 }
 
@@ -24,19 +24,20 @@ impl Options {
         }
     }
 
-    /// The same for one task among several that run at once.
-    pub(crate) fn alone(&self) -> grade::Options {
+    /// Returns the grading options for a task that runs in parallel with others.
+    pub(crate) fn single_job(&self) -> grade::Options {
         grade::Options {
             jobs: 1,
             ..self.grading.clone()
         }
     }
 
-    /// The same for one task that tries mutants: that they fail is enough.
+    /// Like [`Self::single_job`], but without shrinking, since it only matters whether a mutant
+    /// fails.
     pub(crate) fn for_mutants(&self) -> grade::Options {
         grade::Options {
             shrink: false,
-            ..self.alone()
+            ..self.single_job()
         }
     }
 }

@@ -1,15 +1,18 @@
-//! `mutants --public`: which mistakes a student sees at home. It compiles no hidden test.
+//! Implements `mutants --public`, which shows the mistakes that students can find with the public
+//! tests and stories. It compiles no hidden test.
 
 use std::collections::BTreeMap;
 
 use super::mutants::failed_public_test;
-use super::opening::{chosen, open};
+use super::opening::{open, resolve_names};
 use super::outcome::Observations;
 use super::stories;
 use super::{costs, essential};
 use crate::mutant::Cost;
 use crate::report::{ExerciseReport, Law};
-use crate::under_test::{ExerciseUnderTest, Options, PUBLIC, PreparedMutant, Unbuilt, built};
+use crate::under_test::{
+    BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, build_tests,
+};
 use rules::source::Files;
 use verdict::course::{Course, CourseError};
 use verdict::grade::TestBinary;
@@ -22,16 +25,16 @@ use verdict::score::TestResult;
 pub struct AtHome {
     /// Each mutant with what rejects it, and the counts.
     pub text: String,
-    /// The breaches of all laws that need no hidden test to run.
+    /// The results of all checks that do not run hidden tests.
     pub report: ExerciseReport,
 }
 
-/// Runs the public tests and the stories of the exercises in `names` on all mutants and correct variants. With `write`, it
-/// also records the stories anew.
+/// Runs the public tests and the stories of the exercises in `names` on all mutants and correct
+/// variants. With `write`, it also records the stories again.
 ///
 /// # Errors
 ///
-/// A name that the course does not know.
+/// Fails if an exercise name is unknown.
 pub fn at_home(
     course: &Course,
     names: &[String],
@@ -39,12 +42,13 @@ pub fn at_home(
     write: bool,
 ) -> Result<Vec<AtHome>, CourseError> {
     let of_exercise = |name: &String| {
-        let (mut report, mut text) = (ExerciseReport::new(name), format!("{name}\n"));
+        let mut report = ExerciseReport::new(name);
+        let mut text = format!("{name}\n");
         if let Some(exercise) = open(course, name, options, &mut report) {
             match find(&exercise, write, &mut report) {
                 Ok(found) => text += &render(&exercise, &found, &report),
-                Err(Unbuilt::Fault(fault)) => report.fault = Some(fault),
-                Err(Unbuilt::Rejected(why, _)) => report.breach(
+                Err(BuildError::Internal(error)) => report.fault = Some(error),
+                Err(BuildError::Rejected(why, _)) => report.breach(
                     Law::Reference,
                     "the public tests",
                     format!("do not compile: {why}"),
@@ -58,10 +62,13 @@ pub fn at_home(
         }
         AtHome { text, report }
     };
-    Ok(chosen(course, names)?.iter().map(of_exercise).collect())
+    Ok(resolve_names(course, names)?
+        .iter()
+        .map(of_exercise)
+        .collect())
 }
 
-/// For each mutant that is rejected, by what.
+/// What caught each rejected mutant, by the mutant's name.
 type Found = BTreeMap<String, CaughtBy>;
 
 enum CaughtBy {
@@ -73,9 +80,9 @@ fn find(
     exercise: &ExerciseUnderTest,
     write: bool,
     report: &mut ExerciseReport,
-) -> Result<Found, Unbuilt> {
+) -> Result<Found, BuildError> {
     let suites = [(PUBLIC, &exercise.public)];
-    let build = |files: &Files| built(exercise, files, &suites, &exercise.names);
+    let build = |files: &Files| build_tests(exercise, files, &suites, &exercise.names);
     let shared = build(&exercise.folded)?;
     let failures_on = |mutant: &PreparedMutant| match mutant.number {
         Some(number) => failures(exercise, &shared, number),
@@ -131,18 +138,18 @@ fn find(
     Ok(found)
 }
 
-/// The tests run one by one only if they fail together.
+/// Returns the failing tests. To save time, they run separately only if the whole suite fails.
 fn failures(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     number: u32,
-) -> Result<Vec<TestResult>, Unbuilt> {
+) -> Result<Vec<TestResult>, BuildError> {
     let mut failed = Vec::new();
     for tests in [&binary.wholes, &binary.tests] {
         let cases = exercise.cases(tests, number);
         failed = exercise
             .run(binary, &cases, &exercise.options.for_mutants())
-            .map_err(Unbuilt::Fault)?;
+            .map_err(BuildError::Internal)?;
         failed.retain(|result| !result.passed());
         if failed.is_empty() {
             break;
@@ -176,9 +183,10 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
     }
     let fails = |it: &&PreparedMutant| it.costs == Some(Cost::Fails);
     let failing = share(exercise.mutants.iter().filter(fails).collect());
-    let (unseen, all) = (report.counts.unseen_by_public, report.counts.tried);
+    let unseen = report.counts.unseen_by_public;
+    let all = report.counts.tried;
     text + &format!(
-        "{failing} mutants that fail the exercise are caught by public tests or stories; {unseen} of all {all} \
-         pass the public tests\n"
+        "{failing} mutants that fail the exercise are caught by public tests or stories; {unseen} \
+         of all {all} pass the public tests\n"
     )
 }

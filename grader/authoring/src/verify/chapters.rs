@@ -1,4 +1,4 @@
-//! The chapters and the glossary keep the laws of a lesson about links, figures and quizzes.
+//! Applies a lesson's checks of links, figures and quizzes to the chapters and the glossary.
 
 use std::io;
 
@@ -68,7 +68,8 @@ fn check_quiz(course: &Course, name: &str, quiz: &[Question]) -> Vec<HandoutBrea
         found.push(HandoutBreach::missing("there is no such chapter", remedy));
     }
     for (number, question) in (1..).zip(quiz) {
-        let (answer, count) = (question.answer, question.choices.len());
+        let answer = question.answer;
+        let count = question.choices.len();
         if answer >= count {
             let message =
                 format!("question {number} has the answer {answer}, but only {count} choices");
@@ -91,7 +92,8 @@ mod tests {
 
     const PAGE: &str = "docs/book/votes.md";
 
-    /// The breaches of a course with one chapter, after `old` has become `new` in the file at `path`.
+    /// The breaches of a course with one chapter, after `old` has become `new` in the file at
+    /// `path`.
     fn breaches(path: &str, old: &str, new: &str) -> String {
         let folder = tempfile::tempdir().unwrap();
         let question = |answer, choices| json!({"question": "?", "choices": choices, "answer": answer, "explanation": ""});
@@ -105,7 +107,9 @@ mod tests {
             ("crates/a/LESSON.md", "## 1. Who?".to_owned()),
             (
                 PAGE,
-                "# Votes\n[a](../../crates/a/LESSON.md#1-who)\n```text\nfigure\n```\n`cargo xtask quiz votes`".to_owned(),
+                "# Votes\n[a](../../crates/a/LESSON.md#1-who)\n```text\nfigure\n```\n\
+                 `cargo xtask quiz votes`"
+                    .to_owned(),
             ),
         ] {
             if file == path {
@@ -123,29 +127,79 @@ mod tests {
     }
 
     #[test]
-    fn the_chapters_of_this_course_keep_the_laws() {
+    fn the_chapters_of_this_course_keep_the_rules() {
         assert_eq!(super::breaches(&real_course()), []);
     }
 
     #[test]
     fn each_fault_of_a_chapter_or_its_quiz_is_reported() {
         assert_eq!(breaches(PAGE, "figure", &"─".repeat(80)), "");
-        #[rustfmt::skip]
         let cases = [
-            (PAGE, "figure", &*"─".repeat(81), "votes.md:4: the figure is 81 columns wide"),
-            (PAGE, "1-who", "2-who", "votes.md:2: the page links to `../../crates/a/LESSON.md#2-who`, which is not a heading"),
+            (
+                PAGE,
+                "figure",
+                &*"─".repeat(81),
+                "votes.md:4: the figure is 81 columns wide",
+            ),
+            (
+                PAGE,
+                "1-who",
+                "2-who",
+                "votes.md:2: the page links to `../../crates/a/LESSON.md#2-who`, \
+                 which is not a heading",
+            ),
             (PAGE, "/a/", "/b/", "which does not exist"),
-            (PAGE, "# Votes\n", "# Votes\n![Votes.](drawings/a.svg)", "votes.md:2: the page shows `drawings/a.svg`, which does not exist"),
+            (
+                PAGE,
+                "# Votes\n",
+                "# Votes\n![Votes.](drawings/a.svg)",
+                "votes.md:2: the page shows `drawings/a.svg`, which does not exist",
+            ),
             (PAGE, "[a]", "![]", "#1-who` has no description"),
             (PAGE, "quiz votes", "quiz", "does not mention its quiz"),
-            (GLOSSARY, "#votes", "#vote", "glossary.md:1: the page links to"),
-            ("spec/course.json", "votes", "vote", "docs/book/vote.md: cannot be read"),
-            ("spec/course.json", "votes", "../book/votes", "only lowercase letters"),
+            (
+                GLOSSARY,
+                "#votes",
+                "#vote",
+                "glossary.md:1: the page links to",
+            ),
+            (
+                "spec/course.json",
+                "votes",
+                "vote",
+                "docs/book/vote.md: cannot be read",
+            ),
+            (
+                "spec/course.json",
+                "votes",
+                "../book/votes",
+                "only lowercase letters",
+            ),
             (QUIZZES, "votes", "vote", "`vote`: there is no such chapter"),
-            (QUIZZES, "\"answer\":1", "\"answer\":0", "`votes`: option A is the right answer to the quiz's questions 1, 2"),
-            (QUIZZES, "\"x\",\"y\"", "\"x\",\"yy\"", "the longest option is the right answer"),
-            (QUIZZES, "\"answer\":1", "\"answer\":3", "question 2 has the answer 3, but only 3 choices"),
-            (QUIZZES, "choices", "options", "cannot be read (unknown field `options`"),
+            (
+                QUIZZES,
+                "\"answer\":1",
+                "\"answer\":0",
+                "`votes`: option A is the right answer to the quiz's questions 1, 2",
+            ),
+            (
+                QUIZZES,
+                "\"x\",\"y\"",
+                "\"x\",\"yy\"",
+                "the longest option is the right answer",
+            ),
+            (
+                QUIZZES,
+                "\"answer\":1",
+                "\"answer\":3",
+                "question 2 has the answer 3, but only 3 choices",
+            ),
+            (
+                QUIZZES,
+                "choices",
+                "options",
+                "cannot be read (unknown field `options`",
+            ),
         ];
         for (path, old, new, expected) in cases {
             let found = breaches(path, old, new);

@@ -1,8 +1,7 @@
-//! Law 9: a mistake costs what it would cost in production.
+//! Check 9: a mistake costs what it would cost in production.
 //!
-//! Law 3 proves that a mutant fails every test that it names, so what these alone take away is the
-//! least that the mistake costs, and nothing needs to run again: more failed tests never give a
-//! point back.
+//! Check 3 proves that a mutant fails every test that it names. Further failures can only lower its
+//! score, so those tests give a lower bound on its cost without running anything again.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +11,10 @@ use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 use rules::spec::Spec;
 use verdict::score::{self, Points, Status, TestResult};
 
-/// The points that a `serious` mistake costs at the least.
-const SERIOUS: u32 = 10;
+/// The minimum number of points that a `serious` mistake costs.
+const MIN_SERIOUS_COST: u32 = 10;
 
-/// Checks the costs of the mutants, and that each essential rule has one that fails by it.
+/// Checks each mutant's cost, and that every essential rule is broken by some mutant.
 pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     let spec = exercise.kit.spec();
     let spec_file = exercise.kit.exercise.spec_path().display().to_string();
@@ -26,15 +25,15 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     {
         let costs = mutant.costs.unwrap_or_default();
         let left = points_left(spec, &mutant.killed_by);
-        if !is_dear_enough(spec, costs, left) {
+        if !costs_enough(spec, costs, left) {
             report.breach(Law::Costs, &mutant.file, too_cheap(&spec_file, costs, left));
         }
     }
     for rule in &spec.essential_rules {
         if mutants_of(exercise, &rule.tests).next().is_none() {
             let message = format!(
-                "no mutant with `Costs: fails` breaks the essential rule \"{}\"; add such a mutant, and name one \
-                 of the rule's tests in its `Killed by:`",
+                "no mutant with `Costs: fails` breaks the essential rule \"{}\"; add such a \
+                 mutant, and name one of the rule's tests in its `Killed by:`",
                 rule.rule
             );
             report.breach(Law::Costs, &spec_file, message);
@@ -42,7 +41,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     }
 }
 
-/// The mutants that fail the exercise by one of a rule's `tests`.
+/// Returns the mutants with `Costs: fails` that name one of these `tests`.
 pub(super) fn mutants_of<'a>(
     exercise: &'a ExerciseUnderTest,
     tests: &'a [String],
@@ -54,11 +53,11 @@ pub(super) fn mutants_of<'a>(
     failing.filter(|it| it.killed_by.iter().any(|test| tests.contains(test)))
 }
 
-/// Whether `costs` is true of a mistake that leaves so many points.
-pub(super) fn is_dear_enough(spec: &Spec, costs: Cost, left: Points) -> bool {
+/// Whether a score of `left` is low enough for a mistake with these `costs`.
+pub(super) fn costs_enough(spec: &Spec, costs: Cost, left: Points) -> bool {
     match costs {
         Cost::Slight => true,
-        Cost::Serious => left <= Points::whole(100 - SERIOUS),
+        Cost::Serious => left <= Points::whole(100 - MIN_SERIOUS_COST),
         Cost::Fails => !left.reaches(spec.passing_score),
     }
 }

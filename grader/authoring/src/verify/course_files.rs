@@ -1,5 +1,5 @@
-//! What belongs to the course and to no exercise: generated files are up to date, and the lists of
-//! errata and concepts can be read and are about exercises that there are.
+//! Checks the files that belong to the course as a whole: its outline, chapters, errata, concept
+//! codes and generated files.
 
 use std::path::Path;
 
@@ -10,7 +10,6 @@ use crate::report::{Breach, Law};
 use rules::text::nearest;
 use verdict::course::Course;
 
-/// The breaches of the course as a whole.
 pub(super) fn check(course: &Course) -> Vec<Breach> {
     let mut breaches = errata(course, &course.errata_path(), None);
     for name in course.written() {
@@ -18,19 +17,19 @@ pub(super) fn check(course: &Course) -> Vec<Breach> {
     }
     breaches.extend(concepts(course));
     breaches.extend(super::chapters::breaches(course));
-    let faults = super::outline::faults(course.outline()).into_iter();
-    breaches.extend(faults.map(|fault| Breach::new(Law::Agreement, "spec/course.json", fault)));
+    let problems = super::outline::problems(course.outline()).into_iter();
+    breaches.extend(problems.map(|error| Breach::new(Law::Agreement, "spec/course.json", error)));
     let stale = generated::out_of_date_for_verify(course);
     breaches.extend(stale.into_iter().map(|path| {
         let message = "is out of date; run `cargo xtask generate`";
         Breach::new(Law::Agreement, path, message)
     }));
-    // They are told law by law.
+    // The report groups breaches by check.
     breaches.sort();
     breaches
 }
 
-/// The breaches of the errata file at `path`, which lies in the folder of the exercise `owner`, or of none.
+/// Checks the errata file at `path`. `owner` is its exercise, or `None` for the shared file.
 fn errata(course: &Course, path: &Path, owner: Option<&str>) -> Vec<Breach> {
     if !path.exists() {
         return Vec::new();
@@ -49,7 +48,7 @@ fn errata(course: &Course, path: &Path, owner: Option<&str>) -> Vec<Breach> {
             });
             strangers.collect()
         }
-        Err(fault) => vec![breach(fault.fault)],
+        Err(error) => vec![breach(error.fault)],
     }
 }
 
@@ -63,11 +62,11 @@ fn concepts(course: &Course) -> Vec<Breach> {
             });
             strangers.collect()
         }
-        Err(fault) => vec![breach(fault.fault)],
+        Err(error) => vec![breach(error.fault)],
     }
 }
 
-/// What to say of `name` if the course's plan has no such exercise.
+/// Returns the end of an error message if the course has no exercise called `name`.
 fn unknown(course: &Course, name: &str) -> Option<String> {
     let known = || course.entries().iter().map(|entry| entry.package.as_str());
     if known().any(|other| other == name) {

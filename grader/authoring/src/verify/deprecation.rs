@@ -1,10 +1,11 @@
-//! What still works, but will go in the next breaking release.
+//! Warns about features that the next breaking release will remove.
 
 use verdict::course::Course;
 
 use crate::report::Report;
 
-/// One note for the whole run, if the exercises of `report` have mutants in the format of release 0.1.0.
+/// One note for the whole run, if the exercises of `report` have mutants in the format of release
+/// 0.1.0.
 #[must_use]
 pub fn deprecation_note(course: &Course, report: &Report) -> Option<String> {
     let has_old_mutants = |name: &&str| {
@@ -13,7 +14,7 @@ pub fn deprecation_note(course: &Course, report: &Report) -> Option<String> {
         paths.any(|path| path.extension().is_some_and(|end| end == "rs"))
     };
     let names = report.exercises.iter().map(|it| it.exercise.as_str());
-    let names = Vec::from_iter(names.filter(has_old_mutants));
+    let names: Vec<_> = names.filter(has_old_mutants).collect();
     (!names.is_empty()).then(|| {
         format!(
             "mutants in `.rs` files are deprecated, and the next breaking release will no longer \

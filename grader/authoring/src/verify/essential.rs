@@ -1,5 +1,7 @@
-//! How much a student sees at home: in the core every mistake that decides passing, elsewhere one for every essential
-//! rule, and yet not all mistakes.
+//! Checks that the public tests and stories catch enough mutants, but not too many.
+//!
+//! An exercise with a lesson must catch a mutant of each essential rule, and a core exercise must
+//! catch every mutant that would not pass.
 
 use super::costs::{mutants_of, points_left};
 use super::outcome::Observations;
@@ -8,12 +10,14 @@ use crate::mutant::Cost;
 use crate::report::{ExerciseReport, Law};
 use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 
-/// How many mutants in ten must survive every public test, so that students' own tests have enough left to find.
+/// How many mutants in ten must survive every public test, so that students' own tests have enough
+/// left to find.
 const UNSEEN_IN_TEN: usize = 6;
-/// A lesson's tests show the central mistakes.
+/// The share is lower for an exercise with a lesson, whose public tests show the central mistakes.
 const UNSEEN_IN_TEN_WITH_LESSON: usize = 3;
 
-/// The mutants that must fail at home: in the core, those that fail the exercise, by their header or by the tests that it names.
+/// Returns the mutants that must fail a public test or a story. In a core exercise, these are the
+/// ones that would not pass, judging by their `Costs:` or `Killed by:` line.
 pub(super) fn must_be_caught(exercise: &ExerciseUnderTest) -> Vec<&PreparedMutant> {
     if !exercise.is_core {
         return Vec::new();
@@ -26,7 +30,6 @@ pub(super) fn must_be_caught(exercise: &ExerciseUnderTest) -> Vec<&PreparedMutan
     exercise.mutants.iter().filter(fails).collect()
 }
 
-/// `seen` names the mutants that a public test or a story rejects.
 pub(super) fn check(
     exercise: &ExerciseUnderTest,
     observed: &Observations,
@@ -45,7 +48,8 @@ pub(super) fn check(
     for rule in &exercise.kit.spec().essential_rules {
         if has_lesson && !mutants_of(exercise, &rule.tests).any(|it| caught.contains(&it.name)) {
             let message = format!(
-                "reject no mutant of the essential rule \"{}\"; add a public test or a story. {advice}",
+                "reject no mutant of the essential rule \"{}\"; add a public test or a story. \
+                 {advice}",
                 rule.rule
             );
             report.breach(Law::Agreement, "the public tests", message);
@@ -54,10 +58,13 @@ pub(super) fn check(
     let required = must_be_caught(exercise);
     for mutant in required.iter().filter(|it| !caught.contains(&it.name)) {
         let message = format!(
-            "would fail this core exercise, but passes `check`; add a public test or a story that rejects it. {advice}"
+            "would fail this core exercise, but passes `check`; add a public test or a story that \
+             rejects it. {advice}"
         );
         report.breach(Law::Agreement, &mutant.file, message);
     }
+
+    // Enough of the other mutants must get past the public tests.
     let in_ten = if has_lesson {
         UNSEEN_IN_TEN_WITH_LESSON
     } else {

@@ -1,4 +1,4 @@
-//! Mutants made by rule, tried as the written ones are: what survives shows what no test looks at.
+//! Runs the hidden tests on generated mutants. The survivors point to behaviour that is untested.
 
 mod explanations;
 mod reach;
@@ -10,7 +10,7 @@ mod trial;
 use std::io;
 use std::path::PathBuf;
 
-use super::opening::{chosen, open};
+use super::opening::{open, resolve_names};
 use crate::mutant::{self, GeneratedMutant};
 use crate::report::ExerciseReport;
 use crate::under_test::{ExerciseUnderTest, Options};
@@ -20,10 +20,10 @@ use rules::source::SourceTree;
 use trial::Fate;
 use verdict::course::{Course, CourseError};
 
-/// What came of the generated mutants of one exercise.
+/// The results for the generated mutants of one exercise.
 #[derive(Debug)]
 pub struct Generated {
-    /// The exercise.
+    /// The exercise's name.
     pub exercise: String,
     /// How many mutants the rules made.
     pub made: usize,
@@ -31,9 +31,9 @@ pub struct Generated {
     pub viable: usize,
     /// Those that pass every hidden test, with the author's explanation if there is one.
     pub survivors: Vec<(GeneratedMutant, Option<String>)>,
-    /// What kept them from being tried.
+    /// The error that kept the mutants from running, if any.
     pub trouble: Option<String>,
-    /// What `verify` reads, if all were tried.
+    /// The record for `verify`, if the run was complete.
     record: Option<Record>,
     tally: Tally,
 }
@@ -48,10 +48,11 @@ impl Generated {
     /// Whether the tests reject, or the author explains, enough of them.
     #[must_use]
     pub fn is_enough(&self) -> bool {
-        self.trouble.is_none() && self.tally.faults.is_empty()
+        self.trouble.is_none() && self.tally.problems.is_empty()
     }
 
-    /// The result as text: the numbers, the survivors without an explanation, and what the author has to do.
+    /// The result as text: the numbers, the survivors without an explanation, and what the author
+    /// has to do.
     #[must_use]
     pub fn render(&self) -> String {
         let mut text = format!(
@@ -64,8 +65,8 @@ impl Generated {
                 text.push_str(&format!("  {}:{}  {name}\n", mutant.file, mutant.line));
             }
         }
-        for fault in &self.tally.faults {
-            text.push_str(&format!("  {fault}\n"));
+        for error in &self.tally.problems {
+            text.push_str(&format!("  {error}\n"));
         }
         if let Some(trouble) = &self.trouble {
             text.push_str(&format!("  not tried: {trouble}\n"));
@@ -74,11 +75,11 @@ impl Generated {
     }
 }
 
-/// Makes mutants of the references of `names` by rule, and runs the hidden tests on them.
+/// Generates mutants for the exercises in `names`, and runs the hidden tests on them.
 ///
 /// # Errors
 ///
-/// A name that the course does not know.
+/// Fails if an exercise name is unknown.
 pub fn try_generated(
     course: &Course,
     names: &[String],
@@ -87,12 +88,13 @@ pub fn try_generated(
     try_exercises(course, names, options, Survivors::Retry)
 }
 
-/// As [`try_generated`], but the survivors of the last record count as survivors without being tried. They take most of
-/// the time, since each meets every test that reaches it. The result can only understate what the tests reject.
+/// As [`try_generated`], but the survivors of the last record count as survivors without being
+/// tried. They take most of the time, since each meets every test that reaches it. The result can
+/// only understate what the tests reject.
 ///
 /// # Errors
 ///
-/// A name that the course does not know.
+/// Fails if an exercise name is unknown.
 pub fn try_generated_keeping_survivors(
     course: &Course,
     names: &[String],
@@ -113,19 +115,18 @@ fn try_exercises(
     options: &Options,
     survivors: Survivors,
 ) -> Result<Vec<Generated>, CourseError> {
-    let names = chosen(course, names)?;
+    let names = resolve_names(course, names)?;
     Ok(names
         .iter()
         .map(|name| of_exercise(course, name, options, survivors))
         .collect())
 }
 
-/// Writes what came of an exercise's generated mutants into its folder; `verify` reads it there. Returns the file, if
-/// it has changed.
+/// Stores the results in the exercise's folder for `verify`. Returns the file's path if it changed.
 ///
 /// # Errors
 ///
-/// A file that cannot be written.
+/// Fails if the file cannot be written.
 pub fn write_record(course: &Course, generated: &Generated) -> io::Result<Option<PathBuf>> {
     match (&generated.record, course.exercise(&generated.exercise)) {
         (Some(record), Ok(exercise)) => record.write(&exercise.folder),
@@ -196,7 +197,7 @@ fn try_mutants(
     Ok(())
 }
 
-/// Whether students get the function as it is, in the starter.
+/// Whether the starter already contains the mutated function, so that students do not write it.
 fn is_given(exercise: &ExerciseUnderTest, mutant: &GeneratedMutant) -> bool {
     let starter = exercise.derived.starter.as_ref();
     let starter = starter.and_then(|files| files.get(&mutant.file));

@@ -1,10 +1,10 @@
-//! Verdicts, in the words of breaches.
+//! Explains why a verdict on the course's own code is short of full points.
 
 use crate::report::{Breach, Law};
 use verdict::score::{Outcome, Status, Verdict};
 
-/// A breach of law 1 for everything that cost the reference a point.
-pub(super) fn lost(verdict: &Verdict) -> Vec<Breach> {
+/// Returns a breach for each reason why the reference lost points.
+pub(super) fn lost_points(verdict: &Verdict) -> Vec<Breach> {
     if verdict.outcome != Outcome::Graded {
         let mut message = format!("{}\n{}", verdict.summary, findings(verdict));
         if verdict
@@ -27,7 +27,7 @@ pub(super) fn lost(verdict: &Verdict) -> Vec<Breach> {
         .collect()
 }
 
-/// What the stages before the tests found, one a line.
+/// Lists the errors that stopped grading before the tests ran, one per line.
 pub(super) fn findings(verdict: &Verdict) -> String {
     let lines: Vec<String> = verdict
         .findings

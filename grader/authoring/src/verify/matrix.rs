@@ -1,72 +1,74 @@
 //! The kill matrix: every mutant against every test, hidden and public.
 
 use super::mutants::dies;
-use super::opening::{chosen, open};
+use super::opening::{open, resolve_names};
 use super::proposal::is_complete;
 use super::rows::{Matrix, MatrixRow};
 use crate::mutant::DiesBy;
 use crate::report::ExerciseReport;
-use crate::under_test::{ExerciseUnderTest, Options, PUBLIC, PreparedMutant, Unbuilt, built};
+use crate::under_test::{
+    BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, build_tests,
+};
 use verdict::course::{Course, CourseError};
 use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
 use verdict::score::{self, Status, TestResult};
 use verdict::stage::{Names, StagedTest};
 
-/// The matrices of the exercises in `names`, or of all that there are.
+/// Computes the kill matrix of each exercise in `names`, or of all exercises if it is empty.
 ///
 /// # Errors
 ///
-/// A name that the course does not know.
+/// Fails if an exercise name is unknown.
 pub fn matrix(
     course: &Course,
     names: &[String],
     options: &Options,
 ) -> Result<Vec<Matrix>, CourseError> {
-    let names = chosen(course, names)?;
+    let names = resolve_names(course, names)?;
     let of_all = |name: &String| of_exercise(course, name, &Selection::All, options);
     Ok(names.iter().map(of_all).collect())
 }
 
-/// As [`matrix`], but runs only what shows whether the mutants' headers are right: the tests that a
-/// header names, those that none names, and all others on a mutant whose header is wrong. What was not
-/// run counts as [`Status::NotRun`].
+/// Like [`matrix`], but runs only enough tests to check the mutants' headers.
+///
+/// Each mutant runs with the tests that it names and those that no mutant names. The others run
+/// only if its header is wrong, and otherwise count as [`Status::NotRun`].
 ///
 /// # Errors
 ///
-/// A name that the course does not know.
+/// Fails if an exercise name is unknown.
 pub fn matrix_for_headers(
     course: &Course,
     names: &[String],
     options: &Options,
 ) -> Result<Vec<Matrix>, CourseError> {
-    let names = chosen(course, names)?;
+    let names = resolve_names(course, names)?;
     let of_headers = |name: &String| of_exercise(course, name, &Selection::Headers, options);
     Ok(names.iter().map(of_headers).collect())
 }
 
-/// The matrix of one `mutant` of an exercise alone.
+/// Computes the kill matrix for a single `mutant`.
 ///
 /// # Errors
 ///
-/// A name that the course does not know.
+/// Fails if an exercise name is unknown.
 pub fn matrix_of(
     course: &Course,
     exercise: &str,
     mutant: &str,
     options: &Options,
 ) -> Result<Matrix, CourseError> {
-    let names = chosen(course, &[exercise.to_owned()])?;
+    let names = resolve_names(course, &[exercise.to_owned()])?;
     let selection = Selection::Mutant(mutant);
     Ok(of_exercise(course, &names[0], &selection, options))
 }
 
-/// What is run.
 enum Selection<'a> {
     /// Every test on every mutant.
     All,
     /// Every test on one mutant.
     Mutant(&'a str),
-    /// What shows whether the headers are right.
+    /// Only the tests needed to check the headers.
     Headers,
 }
 
@@ -98,7 +100,7 @@ fn of_exercise(
         matrix.hidden = exercise.kit.hidden.names().map(str::to_owned).collect();
         let only_headers = matches!(selection, Selection::Headers);
         fill(&exercise, only_headers, &mut matrix);
-        // Those that share a binary were tried first.
+        // Restore the mutants' order, since those in the shared binary ran first.
         let place = |row: &MatrixRow| exercise.mutants.iter().position(|it| it.name == row.mutant);
         matrix.rows.sort_by_key(place);
     }
@@ -106,19 +108,19 @@ fn of_exercise(
 }
 
 fn fill(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
-    let add = |ready: &TestBinary, mutant: &PreparedMutant, matrix: &mut Matrix| {
-        if !only_headers || !is_header_right(exercise, ready, mutant, matrix) {
-            add_row(exercise, ready, mutant, &|_| true, matrix);
+    let add = |binary: &TestBinary, mutant: &PreparedMutant, matrix: &mut Matrix| {
+        if !only_headers || !is_header_right(exercise, binary, mutant, matrix) {
+            add_row(exercise, binary, mutant, &|_| true, matrix);
         }
     };
     let (folded, apart): (Vec<_>, Vec<_>) =
         exercise.mutants.iter().partition(|it| it.number.is_some());
     let build = |files, names: &Names| {
-        built(exercise, files, &exercise.suites(), names).map_err(Unbuilt::why)
+        build_tests(exercise, files, &exercise.suites(), names).map_err(BuildError::into_message)
     };
     if !folded.is_empty() {
         match build(&exercise.folded, &exercise.names) {
-            Ok(ready) => folded.iter().for_each(|it| add(&ready, it, matrix)),
+            Ok(binary) => folded.iter().for_each(|it| add(&binary, it, matrix)),
             Err(why) => matrix
                 .troubles
                 .push(format!("the folded mutants do not build: {why}")),
@@ -126,7 +128,7 @@ fn fill(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
     }
     for mutant in apart {
         match build(&mutant.files, &Names::fresh()) {
-            Ok(ready) => add(&ready, mutant, matrix),
+            Ok(binary) => add(&binary, mutant, matrix),
             Err(why) => matrix
                 .troubles
                 .push(format!("{} does not build: {why}", mutant.name)),
@@ -134,13 +136,12 @@ fn fill(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
     }
 }
 
-/// Adds a row with the tests that the mutant's header names, and those that no header names, if the
-/// header is right.
+/// Runs the tests that the mutant names and those that no mutant names. If they confirm its header,
+/// this adds the row and returns `true`.
 fn is_header_right(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
+    binary: &TestBinary,
     mutant: &PreparedMutant,
-
     matrix: &mut Matrix,
 ) -> bool {
     let is_named = |test: &String| {
@@ -152,7 +153,7 @@ fn is_header_right(
         is_hidden && (mutant.killed_by.contains(&test.name) || !is_named(&test.name))
     };
     let rows = matrix.rows.len();
-    add_row(exercise, ready, mutant, &is_wanted, matrix);
+    add_row(exercise, binary, mutant, &is_wanted, matrix);
     let row = matrix.rows.get(rows);
     let is_right = row.is_some_and(|row| is_complete(matrix, row, exercise.kit.spec()));
     if !is_right {
@@ -161,26 +162,25 @@ fn is_header_right(
     is_right
 }
 
-/// Adds the row of a mutant, with the tests that `is_wanted`.
+/// Runs the tests selected by `is_wanted` on a mutant, and adds its row.
 fn add_row(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
+    binary: &TestBinary,
     mutant: &PreparedMutant,
-
     is_wanted: &dyn Fn(&StagedTest) -> bool,
     matrix: &mut Matrix,
 ) {
-    let wanted = ready.tests.iter().filter(|test| is_wanted(test));
+    let wanted = binary.tests.iter().filter(|test| is_wanted(test));
     let cases = exercise.cases(wanted, mutant.number.unwrap_or(0));
     let options = Grading {
         shrink: false,
         ..exercise.options.grading.clone()
     };
     options.report_step(exercise.name(), "testing mutants");
-    let ran = match exercise.run(ready, &cases, &options) {
+    let ran = match exercise.run(binary, &cases, &options) {
         Ok(ran) => ran,
-        Err(fault) => {
-            matrix.troubles.push(format!("{}: {fault}", mutant.name));
+        Err(error) => {
+            matrix.troubles.push(format!("{}: {error}", mutant.name));
             return;
         }
     };
@@ -195,11 +195,14 @@ fn add_row(
         result.map_or(Status::NotRun, |result| result.status)
     };
     let killed = |test: &String| {
-        // A header that names no test does not say either how they fail.
+        // If the header names no test yet, any kind of failure counts as a kill.
         let any_way = [DiesBy::Assertion, DiesBy::Panic, DiesBy::Timeout];
-        let dies = |result: &TestResult| match mutant.killed_by.is_empty() {
-            true => any_way.iter().any(|way| dies(*way, result)),
-            false => dies(mutant.dies_by, result),
+        let dies = |result: &TestResult| {
+            if mutant.killed_by.is_empty() {
+                any_way.iter().any(|way| dies(*way, result))
+            } else {
+                dies(mutant.dies_by, result)
+            }
         };
         of_suite(HIDDEN).any(|result| result.name == *test && dies(result))
     };

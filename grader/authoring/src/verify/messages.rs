@@ -1,10 +1,11 @@
-//! What a student would read: the message of each hidden test on one of the mutants that name it.
+//! Shows authors the failure messages that students would get, by running each hidden test on a
+//! mutant that names it.
 
 use std::fmt::Write as _;
 
-use super::opening::{chosen, open};
+use super::opening::{open, resolve_names};
 use crate::report::ExerciseReport;
-use crate::under_test::{ExerciseUnderTest, Options, PreparedMutant, Unbuilt, built};
+use crate::under_test::{BuildError, ExerciseUnderTest, Options, PreparedMutant, build_tests};
 use verdict::course::{Course, CourseError};
 use verdict::grade::{HIDDEN, TestBinary};
 use verdict::report::sanitize::{self, Limit};
@@ -20,11 +21,12 @@ pub struct Messages {
     pub is_complete: bool,
 }
 
-/// Runs each hidden test of the exercises in `names` on one mutant, and shrinks the failure as a grade does.
+/// Runs each hidden test of the exercises in `names` on one mutant, and shrinks the failure as a
+/// grade does.
 ///
 /// # Errors
 ///
-/// A name that the course does not know.
+/// Fails if an exercise name is unknown.
 pub fn messages(
     course: &Course,
     names: &[String],
@@ -46,13 +48,16 @@ pub fn messages(
             is_complete: outcome.is_ok(),
         }
     };
-    Ok(chosen(course, names)?.iter().map(of_exercise).collect())
+    Ok(resolve_names(course, names)?
+        .iter()
+        .map(of_exercise)
+        .collect())
 }
 
 fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), String> {
     let build = |files, names: &Names| {
-        let built = built(exercise, files, &[(HIDDEN, &exercise.kit.hidden)], names);
-        built.map_err(Unbuilt::why)
+        let built = build_tests(exercise, files, &[(HIDDEN, &exercise.kit.hidden)], names);
+        built.map_err(BuildError::into_message)
     };
     let folded = exercise.fold(exercise.mutants.iter());
     let shared = build(&folded, &exercise.names)?;
@@ -60,7 +65,7 @@ fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), Stri
     for test in exercise.kit.hidden.names() {
         let mutants = exercise.mutants.iter();
         let mutants = mutants.filter(|mutant| mutant.killed_by.iter().any(|name| name == test));
-        // One in the shared binary needs no compiling, and one that names few tests is most about this one.
+        // Prefer a mutant that needs no extra build, and then the one most specific to this test.
         let mutant = mutants.min_by_key(|mutant| (mutant.number.is_none(), mutant.killed_by.len()));
         let shown = match mutant {
             Some(mutant) if mutant.number.is_some() => message(exercise, &shared, test, mutant)?,
@@ -84,17 +89,17 @@ fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), Stri
 
 fn message(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
+    binary: &TestBinary,
     test: &str,
     mutant: &PreparedMutant,
 ) -> Result<Option<String>, String> {
-    let staged = ready.tests.iter().filter(|staged| staged.name == test);
+    let staged = binary.tests.iter().filter(|staged| staged.name == test);
     let cases = exercise.cases(staged, mutant.number.unwrap_or(0));
     let options = verdict::grade::Options {
         shrink: true,
         ..exercise.options.grading.clone()
     };
-    let results = exercise.run(ready, &cases, &options)?;
+    let results = exercise.run(binary, &cases, &options)?;
     let failed = results.into_iter().find(|result| !result.passed());
     Ok(failed.map(|result| {
         let lines = sanitize::lines(&result.message.unwrap_or_default(), Limit::MESSAGE);

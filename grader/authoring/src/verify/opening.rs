@@ -5,8 +5,8 @@ use crate::report::ExerciseReport;
 use crate::under_test::{ExerciseUnderTest, Options};
 use verdict::course::{Course, CourseError};
 
-/// The packages that `names` stand for; all that there are, if there are none.
-pub(super) fn chosen(course: &Course, names: &[String]) -> Result<Vec<String>, CourseError> {
+/// Resolves `names` to packages. An empty list selects every exercise.
+pub(super) fn resolve_names(course: &Course, names: &[String]) -> Result<Vec<String>, CourseError> {
     if names.is_empty() {
         return Ok(course.written().into_iter().map(str::to_owned).collect());
     }

@@ -1,17 +1,17 @@
-//! The course and each of its plans can be taken from first to last.
+//! Checks that the course and each of its plans put prerequisites and chapters in a usable order.
 
 use rules::outline::{Outline, Plan};
 
-pub(super) fn faults(outline: &Outline) -> Vec<String> {
+pub(super) fn problems(outline: &Outline) -> Vec<String> {
     let all: Vec<&str> = outline
         .exercises
         .iter()
         .map(|it| it.package.as_str())
         .collect();
-    let mut faults = order_faults(outline, "the course", &all);
+    let mut problems = order_problems(outline, "the course", &all);
     for name in outline.plan_names() {
         let packages = outline.exercises_of(name).unwrap_or_default();
-        faults.extend(order_faults(
+        problems.extend(order_problems(
             outline,
             &format!("the plan `{name}`"),
             &packages,
@@ -21,51 +21,52 @@ pub(super) fn faults(outline: &Outline) -> Vec<String> {
     let mut named: Vec<&String> = outline.exercises.iter().flat_map(|it| &it.part).collect();
     named.dedup();
     if named != listed {
-        faults.push(format!(
-            "its exercises go through the parts {named:?}, expected {listed:?}; keep the exercises of a part together, in \
-             the order of `parts`"
+        problems.push(format!(
+            "its exercises go through the parts {named:?}, expected {listed:?}; keep the \
+             exercises of a part together, in the order of `parts`"
         ));
     }
     for exercise in &outline.exercises {
         if let Some(hours) = exercise.hours.filter(|it| it.0 > it.1) {
-            faults.push(format!(
+            problems.push(format!(
                 "`{}` takes {hours}; put the lower estimate first",
                 exercise.package
             ));
         }
     }
-    faults.extend(chapter_faults(outline));
-    faults.extend(
+    problems.extend(chapter_problems(outline));
+    problems.extend(
         outline
             .plans
             .iter()
-            .flat_map(|plan| reading_faults(outline, plan)),
+            .flat_map(|plan| reading_problems(outline, plan)),
     );
-    faults
+    problems
 }
 
-fn chapter_faults(outline: &Outline) -> Vec<String> {
-    let mut faults = Vec::new();
+fn chapter_problems(outline: &Outline) -> Vec<String> {
+    let mut problems = Vec::new();
     for (index, chapter) in outline.chapters.iter().enumerate() {
         let name = &chapter.name;
-        let neighbours = Vec::from_iter(chapter.before.iter().chain(&chapter.after));
+        let neighbours: Vec<_> = chapter.before.iter().chain(&chapter.after).collect();
         if !matches!(neighbours[..], [package] if outline.placement(package).is_some()) {
-            faults.push(format!(
-                "the chapter `{name}` has no place in the course; name an exercise in either `before` or `after`"
+            problems.push(format!(
+                "the chapter `{name}` has no place in the course; name an exercise in either \
+                 `before` or `after`"
             ));
         }
         let is_repeated = outline.chapters[..index].iter().any(|it| it.name == *name);
         if is_repeated || outline.placement(name).is_some() {
-            faults.push(format!(
+            problems.push(format!(
                 "the chapter `{name}` has the name of an exercise or of another chapter; rename it"
             ));
         }
     }
-    faults
+    problems
 }
 
-/// A plan may leave out a chapter, or the exercise beside it.
-fn reading_faults(outline: &Outline, plan: &Plan) -> Vec<String> {
+/// Checks the weeks of a plan's chapters. A plan may omit a chapter, or the exercise next to it.
+fn reading_problems(outline: &Outline, plan: &Plan) -> Vec<String> {
     let first_week = |package: &Option<String>| {
         let package = package.as_ref()?;
         plan.weeks
@@ -74,8 +75,8 @@ fn reading_faults(outline: &Outline, plan: &Plan) -> Vec<String> {
     };
     let weeks = plan.weeks.iter().enumerate();
     let readings = weeks.flat_map(|(index, week)| week.chapters.iter().map(move |it| (index, it)));
-    let faults = readings.filter_map(|(week, name)| {
-        let fault = match outline.chapter(name) {
+    let problems = readings.filter_map(|(week, name)| {
+        let problem = match outline.chapter(name) {
             None => "which is not a chapter; correct the name",
             Some(it) if first_week(&it.before).is_some_and(|first| first < week) => {
                 "later than the exercise that it prepares for; move it to an earlier week"
@@ -86,33 +87,33 @@ fn reading_faults(outline: &Outline, plan: &Plan) -> Vec<String> {
             Some(_) => return None,
         };
         Some(format!(
-            "week {} of the plan `{}` has `{name}`, {fault}",
+            "week {} of the plan `{}` has `{name}`, {problem}",
             week + 1,
             plan.name
         ))
     });
-    faults.collect()
+    problems.collect()
 }
 
-fn order_faults(outline: &Outline, whole: &str, packages: &[&str]) -> Vec<String> {
-    let mut faults = Vec::new();
+fn order_problems(outline: &Outline, whole: &str, packages: &[&str]) -> Vec<String> {
+    let mut problems = Vec::new();
     for (index, package) in packages.iter().enumerate() {
         let Some(placement) = outline.placement(package) else {
-            faults.push(format!(
+            problems.push(format!(
                 "{whole} names the unknown exercise `{package}`; correct the name"
             ));
             continue;
         };
         for needed in &placement.prerequisites {
             if !packages[..index].contains(&needed.as_str()) {
-                faults.push(format!(
-                    "`{package}` needs `{needed}`, which does not come before it in {whole}; move `{needed}` \
-                     earlier, or change the prerequisites"
+                problems.push(format!(
+                    "`{package}` needs `{needed}`, which does not come before it in {whole}; move \
+                     `{needed}` earlier, or change the prerequisites"
                 ));
             }
         }
     }
-    faults
+    problems
 }
 
 #[cfg(test)]
@@ -123,12 +124,12 @@ mod tests {
     fn check(change: impl FnOnce(&mut Outline), expected: &str) {
         let course = verdict::course::Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap();
         let mut outline = course.outline().clone();
-        assert_eq!(super::faults(&outline), [""; 0]);
+        assert_eq!(super::problems(&outline), [""; 0]);
         change(&mut outline);
-        let faults = super::faults(&outline).join("\n");
+        let problems = super::problems(&outline).join("\n");
         assert!(
-            faults.contains(expected),
-            "expected {expected} in: {faults}"
+            problems.contains(expected),
+            "expected {expected} in: {problems}"
         );
     }
 

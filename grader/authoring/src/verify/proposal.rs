@@ -1,16 +1,16 @@
-//! What a mutant's header should say, by what the kill matrix shows.
+//! Fills in the headers of mutants from the kill matrix.
 
 use std::collections::BTreeMap;
 
-use super::costs::{is_dear_enough, points_left};
+use super::costs::{costs_enough, points_left};
 use super::rows::{Matrix, MatrixRow};
 use crate::mutant::{Cost, DiesBy, with_fields};
 use rules::spec::Spec;
 use verdict::course::Course;
 use verdict::score::Status;
 
-/// How many tests are named, unless it takes more to prove what the mistake costs.
-const NAMED: usize = 2;
+/// How many tests a header names, unless more are needed to prove its cost.
+const TESTS_TO_NAME: usize = 2;
 
 /// The fields of a header that the matrix can answer.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,8 +21,8 @@ struct Proposal {
     costs: Cost,
 }
 
-/// A proposal for each mutant whose header is incomplete or wrong. What an author wrote stays if
-/// the matrix bears it out, so that nobody has to confirm it twice.
+/// Proposes new fields for each mutant whose header is incomplete or wrong. Headers that agree with
+/// the matrix stay as their author wrote them.
 fn proposals(matrix: &Matrix, spec: &Spec) -> Vec<Proposal> {
     let mut wanted: BTreeMap<&str, Proposal> = BTreeMap::new();
     for row in matrix
@@ -33,7 +33,7 @@ fn proposals(matrix: &Matrix, spec: &Spec) -> Vec<Proposal> {
         wanted.extend(proposal(matrix, row, spec).map(|it| (row.mutant.as_str(), it)));
     }
     if matrix.rows.len() == 1 {
-        // Alone, the mutant says nothing of the tests that others name.
+        // With a single row, we cannot know which tests the other mutants name.
         return wanted.into_values().collect();
     }
     // A test that no header names goes to the mutant that the fewest tests kill.
@@ -47,10 +47,10 @@ fn proposals(matrix: &Matrix, spec: &Spec) -> Vec<Proposal> {
             });
         let killed = matrix.rows.iter().filter(|row| row.kills[column]);
         let least = killed.min_by_key(|row| row.kills.iter().filter(|kills| **kills).count());
-        if let Some(row) = least.filter(|_| !is_named) {
+        if !is_named && let Some(row) = least {
             let entry = wanted.entry(row.mutant.as_str());
             entry
-                .or_insert_with(|| as_it_is(matrix, row))
+                .or_insert_with(|| current_header(matrix, row))
                 .killed_by
                 .push(test.clone());
         }
@@ -58,8 +58,8 @@ fn proposals(matrix: &Matrix, spec: &Spec) -> Vec<Proposal> {
     wanted.into_values().collect()
 }
 
-/// Writes the fields into the headers that lack them or say something else than the matrix, and
-/// returns the files from the checkout's root.
+/// Updates the headers that are incomplete or disagree with the matrix. Returns the changed paths,
+/// relative to the checkout's root.
 ///
 /// # Errors
 ///
@@ -74,9 +74,10 @@ pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<
             let name = &proposal.mutant;
             format!("crates/{}/mutants/{name}.{ending}", matrix.exercise)
         };
-        let path = match course.root().join(named("patch")).exists() {
-            true => named("patch"),
-            false => named("rs"),
+        let path = if course.root().join(named("patch")).exists() {
+            named("patch")
+        } else {
+            named("rs")
         };
         let file = course.root().join(&path);
         let text = rules::text::read(&file)?;
@@ -96,11 +97,11 @@ pub(super) fn is_complete(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> bool
         .filter(|(named, _)| **named);
     let dies = row.named.contains(&true) && named.all(|(_, kills)| *kills);
     let dies = dies && !row.names_missing_test;
-    let left = points_left(spec, &as_it_is(matrix, row).killed_by);
-    dies && is_dear_enough(spec, row.costs, left)
+    let left = points_left(spec, &current_header(matrix, row).killed_by);
+    dies && costs_enough(spec, row.costs, left)
 }
 
-fn as_it_is(matrix: &Matrix, row: &MatrixRow) -> Proposal {
+fn current_header(matrix: &Matrix, row: &MatrixRow) -> Proposal {
     let named = matrix.hidden.iter().zip(&row.named);
     Proposal {
         mutant: row.mutant.clone(),
@@ -113,7 +114,7 @@ fn as_it_is(matrix: &Matrix, row: &MatrixRow) -> Proposal {
     }
 }
 
-/// None if no test can name it: it is alive.
+/// Proposes a header for one mutant, or returns `None` if it survives every test.
 fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
     let ways = [
         (DiesBy::Assertion, Status::Failed),
@@ -126,13 +127,14 @@ fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
     let costs = if row.says_cost {
         row.costs
     } else {
-        let is_true = |cost: &Cost| is_dear_enough(spec, *cost, row.points);
+        let is_true = |cost: &Cost| costs_enough(spec, *cost, row.points);
         Cost::ALL.into_iter().rfind(is_true).unwrap_or_default()
     };
     let mut killers: Vec<usize> = (0..row.ends.len())
         .filter(|column| row.ends[*column] == status)
         .collect();
-    // First what shows that an essential rule is broken, then what few other mutants fail.
+    // Prefer tests of essential rules for a fatal mistake, then tests that the header already
+    // names, and then those that kill the fewest mutants.
     killers.sort_by_key(|column| {
         let test = &matrix.hidden[*column];
         let is_essential = spec
@@ -148,7 +150,9 @@ fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
     });
     let mut killed_by: Vec<String> = Vec::new();
     for column in killers {
-        if killed_by.len() >= NAMED && is_dear_enough(spec, costs, points_left(spec, &killed_by)) {
+        if killed_by.len() >= TESTS_TO_NAME
+            && costs_enough(spec, costs, points_left(spec, &killed_by))
+        {
             break;
         }
         killed_by.push(matrix.hidden[column].clone());

@@ -1,9 +1,9 @@
-//! Law 1: the reference, graded as a submission like any other, scores 100.
+//! Check 1: the reference, graded as a submission like any other, scores 100.
 
-use super::lost_points::{findings, lost};
+use super::lost_points::{findings, lost_points};
 use super::outcome::Outcome;
 use super::repeat;
-use super::second_run::run_late;
+use super::second_run::run_with_longer_deadline;
 use crate::report::{Breach, Law};
 use crate::under_test::ExerciseUnderTest;
 use verdict::grade::{HIDDEN, TestBinary, grade_ours};
@@ -12,40 +12,39 @@ use verdict::stage::StagedTest;
 
 /// Grades the reference, and repeats its tests if that is asked for.
 ///
-/// `ready` is the binary that it shares with the mutants, with the contract's conformance probes in
-/// it: there it is what it is when no mutant is chosen. If that one could not be built, the
-/// reference is built alone, and so is not blamed for what the mutants did.
-pub(super) fn check(exercise: &ExerciseUnderTest, ready: Option<&TestBinary>) -> Outcome {
+/// `binary` is the shared binary, which acts as the reference when no mutant is selected. If it
+/// could not be built, the reference is built alone, so that it is not blamed for a broken mutant.
+pub(super) fn check(exercise: &ExerciseUnderTest, binary: Option<&TestBinary>) -> Outcome {
     let mut outcome = Outcome::default();
-    let options = exercise.options.alone();
-    let verdict = grade_ours(&exercise.kit, &exercise.reference, ready, &options);
+    let options = exercise.options.single_job();
+    let verdict = grade_ours(&exercise.kit, &exercise.reference, binary, &options);
     if verdict.outcome == score::Outcome::GraderFault {
         outcome.fault = Some(findings(&verdict));
         return outcome;
     }
-    // The reference ends: the machine may have been busy with other tasks.
+    // A timeout may only mean that the machine was busy with other tasks.
     let only_late =
-        ready.is_some_and(|ready| has_only_late_tests(exercise, ready, &verdict, &mut outcome));
+        binary.is_some_and(|binary| has_only_late_tests(exercise, binary, &verdict, &mut outcome));
     if !only_late {
-        outcome.breaches = lost(&verdict);
+        outcome.breaches = lost_points(&verdict);
     }
     if !only_late && outcome.breaches.is_empty() && !verdict.is_full() {
         let breach = Breach::new(Law::Reference, "the reference", verdict.summary.clone());
         outcome.breaches.push(breach);
     }
     outcome.counts.rounds = 1;
-    if let Some(ready) = ready
+    if let Some(binary) = binary
         && outcome.breaches.is_empty()
     {
-        repeat::check(exercise, ready, &mut outcome);
+        repeat::check(exercise, binary, &mut outcome);
     }
     outcome
 }
 
-/// Whether all that failed were tests that had timed out, and pass with a later deadline.
+/// Whether every failure was a timeout that goes away with a longer deadline.
 fn has_only_late_tests(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
+    binary: &TestBinary,
     verdict: &Verdict,
     outcome: &mut Outcome,
 ) -> bool {
@@ -57,8 +56,8 @@ fn has_only_late_tests(
     let is_late = |test: &&StagedTest| {
         test.suite == HIDDEN && failed.iter().any(|late| late.name == test.name)
     };
-    let late = ready.tests.iter().filter(is_late);
+    let late = binary.tests.iter().filter(is_late);
     let cases = exercise.cases(late, 0);
-    let results = run_late(exercise, ready, &cases, outcome);
+    let results = run_with_longer_deadline(exercise, binary, &cases, outcome);
     results.len() == cases.len() && results.iter().all(|result| result.status == Status::Passed)
 }

@@ -11,8 +11,8 @@ const GOOD: Style = AnsiColor::Green.on_default().bold();
 const BAD: Style = AnsiColor::Red.on_default().bold();
 const QUIET: Style = AnsiColor::BrightBlack.on_default();
 
-/// The report of `verify` as text with terminal styles, for a stream that strips them where there
-/// is no terminal.
+/// Formats the report of `verify` with terminal styles. The caller's stream should strip them if it
+/// is not a terminal.
 #[must_use]
 pub fn render(report: &Report) -> String {
     let mut out = String::new();
@@ -74,11 +74,12 @@ fn facts(counts: &Counts) -> String {
     facts
 }
 
-/// The breaches under the laws that they break.
+/// Lists sorted breaches, with a heading for each check.
 fn by_law(breaches: &[Breach]) -> String {
     let mut out = String::new();
     for law in breaches.chunk_by(|one, other| one.law == other.law) {
-        let (number, demand) = (law[0].law.number(), law[0].law.demand());
+        let number = law[0].law.number();
+        let demand = law[0].law.demand();
         let _ = writeln!(out, "     {BAD}check {number}{BAD:#}  {demand}");
         for breach in law {
             let _ = writeln!(
@@ -96,7 +97,7 @@ fn indented(text: &str) -> String {
     text.trim_end().replace('\n', "\n         ")
 }
 
-/// The kill matrix as text: a row a mutant, a column a hidden test.
+/// Formats the kill matrix, with a row for each mutant and a column for each hidden test.
 #[must_use]
 pub fn render_matrix(matrix: &Matrix) -> String {
     let mut out = format!("{}\n\n", matrix.exercise);
@@ -121,8 +122,9 @@ pub fn render_matrix(matrix: &Matrix) -> String {
     }
     let _ = writeln!(
         out,
-        "\n  # killed by a test that the mutant names   + killed by another   ! named, but survived\n  last \
-         columns: how many public tests fail on the mutant, its points, its required cost"
+        "\n  # killed by a test that the mutant names   + killed by another   ! named, but \
+         survived\n  last columns: how many public tests fail on the mutant, its points, its \
+         required cost"
     );
     for trouble in &matrix.troubles {
         let _ = writeln!(out, "  {BAD}trouble{BAD:#}  {}", indented(trouble));
@@ -130,7 +132,7 @@ pub fn render_matrix(matrix: &Matrix) -> String {
     out
 }
 
-/// The tests' numbers above their columns, tens over units.
+/// Returns the column headings, which are the last digits of the tests' numbers.
 fn ruler(columns: usize) -> String {
     (1..=columns)
         .map(|column| char::from_digit(column as u32 % 10, 10).unwrap_or(' '))

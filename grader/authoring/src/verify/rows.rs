@@ -6,20 +6,20 @@ use verdict::score::{Points, Status};
 /// Which tests kill which mutants.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Matrix {
-    /// The exercise.
+    /// The exercise's name.
     pub exercise: String,
     /// The hidden tests: the columns.
     pub hidden: Vec<String>,
     /// The mutants: the rows.
     pub rows: Vec<MatrixRow>,
-    /// What kept mutants from being tried: misfits, sources that do not compile, our own faults.
+    /// The errors that kept mutants from running, such as a patch that does not apply or compile.
     pub troubles: Vec<String>,
 }
 
 /// One mutant's row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MatrixRow {
-    /// The mutant.
+    /// The mutant's name.
     pub mutant: String,
     /// For each hidden test whether it kills the mutant.
     pub kills: Vec<bool>,
@@ -35,7 +35,7 @@ pub struct MatrixRow {
     pub points: Points,
     /// How its header says that it dies.
     pub dies_by: DiesBy,
-    /// What it must cost.
+    /// The cost that its header claims, or `slight` by default.
     pub costs: Cost,
     /// Whether its header says what it must cost.
     pub says_cost: bool,

@@ -1,26 +1,26 @@
-//! Running what is known to end, on a machine that may be busy: a test that times out gets a second
-//! run with a later deadline before its result counts. The public tests on a mutant are a special case, since it may hang in them.
+//! Retries tests that time out, so that a busy machine does not make `verify` fail.
 
 use super::outcome::Outcome;
 use crate::under_test::ExerciseUnderTest;
 use verdict::grade::{Case, TestBinary};
 use verdict::score::{Status, TestResult};
 
-/// How many times its first deadline a test has in its second run.
-const SECOND_DEADLINE: u32 = 4;
+/// The factor by which the deadline grows for the second run.
+const RETRY_FACTOR: u32 = 4;
 
-/// Runs cases, and those that time out once more. Without negative controls: what is run here is ours.
-pub(super) fn run_to_the_end(
+/// Runs the cases, and retries those that time out with a longer deadline.
+pub(super) fn run_with_retry(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
+    binary: &TestBinary,
     cases: &[Case],
     outcome: &mut Outcome,
 ) -> Vec<TestResult> {
-    let mut results = run_once(exercise, ready, cases, outcome);
+    let mut results = run_once(exercise, binary, cases, outcome);
     for (case, result) in cases.iter().zip(&mut results) {
         if result.status == Status::TimedOut
             && let Some(second) =
-                run_late(exercise, ready, std::slice::from_ref(case), outcome).pop()
+                run_with_longer_deadline(exercise, binary, std::slice::from_ref(case), outcome)
+                    .pop()
         {
             *result = second;
         }
@@ -28,11 +28,12 @@ pub(super) fn run_to_the_end(
     results
 }
 
-/// Whether a mutant passes `case`. If the mutant hangs, a second run only wastes time. So after a timeout the reference runs first:
-/// if it needs at most a third of the deadline, the machine is not too busy, and the timeout counts.
+/// Whether a mutant passes `case`. If the mutant hangs, a second run only wastes time. So after a
+/// timeout the reference runs first: if it needs at most a third of the deadline, the machine is
+/// not too busy, and the timeout counts.
 pub(super) fn passes_in_time(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
+    binary: &TestBinary,
     case: &Case,
     outcome: &mut Outcome,
 ) -> bool {
@@ -42,7 +43,7 @@ pub(super) fn passes_in_time(
             deadline,
             ..case.clone()
         };
-        let result = run_once(exercise, ready, &[case], outcome).pop();
+        let result = run_once(exercise, binary, &[case], outcome).pop();
         result.map(|result| result.status)
     };
     let mut result = status(case.mutant, case.deadline);
@@ -50,37 +51,37 @@ pub(super) fn passes_in_time(
     if result == Some(Status::TimedOut)
         && (case.mutant == 0 || status(0, case.deadline / 3) != Some(Status::Passed))
     {
-        result = status(case.mutant, case.deadline * SECOND_DEADLINE);
+        result = status(case.mutant, case.deadline * RETRY_FACTOR);
     }
     result == Some(Status::Passed)
 }
 
 /// Runs cases that have timed out, with a later deadline.
-pub(super) fn run_late(
+pub(super) fn run_with_longer_deadline(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
+    binary: &TestBinary,
     cases: &[Case],
     outcome: &mut Outcome,
 ) -> Vec<TestResult> {
     let late = cases.iter().map(|case| Case {
-        deadline: case.deadline * SECOND_DEADLINE,
+        deadline: case.deadline * RETRY_FACTOR,
         ..case.clone()
     });
-    run_once(exercise, ready, &late.collect::<Vec<_>>(), outcome)
+    run_once(exercise, binary, &late.collect::<Vec<_>>(), outcome)
 }
 
-/// Runs cases for which a timeout is an answer.
+/// Runs the cases without retrying timeouts.
 pub(super) fn run_once(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
+    binary: &TestBinary,
     cases: &[Case],
     outcome: &mut Outcome,
 ) -> Vec<TestResult> {
     let options = exercise.options.for_mutants();
     exercise
-        .run(ready, cases, &options)
-        .unwrap_or_else(|fault| {
-            outcome.fault = Some(fault);
+        .run(binary, cases, &options)
+        .unwrap_or_else(|error| {
+            outcome.fault = Some(error);
             Vec::new()
         })
 }

@@ -1,4 +1,4 @@
-//! Law 2: the starter and the default-value stub, which do nothing, earn nothing.
+//! Check 2: the starter and the default-value stub must not earn any points.
 
 use std::collections::BTreeMap;
 
@@ -11,17 +11,16 @@ use rules::source::Files;
 use verdict::grade::{self, BuildRequest, Built, HIDDEN, TestBinary, build, grade_ours};
 use verdict::score::{self, Status};
 
-/// How many tests run at once: where nothing is ever done, many wait for it until their deadline,
-/// and keep no processor busy.
-const WAITING: usize = 12;
+/// How many tests run at once. On an empty solution, many just sleep until their deadline.
+const PARALLEL_TESTS: usize = 12;
 
 /// Tries the starter and the default-value stub, and finds every test that either passes.
 pub(super) fn check(exercise: &ExerciseUnderTest) -> Outcome {
     let mut outcome = Outcome::default();
     let found = match find(exercise) {
         Ok(found) => found,
-        Err(fault) => {
-            outcome.fault = Some(fault);
+        Err(error) => {
+            outcome.fault = Some(error);
             return outcome;
         }
     };
@@ -43,7 +42,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest) -> Outcome {
     outcome
 }
 
-/// Why such a test passes, and what to add.
+/// Explains why a test passes on an empty solution, and how to fix it.
 fn remedy(exercise: &ExerciseUnderTest, test: &str, found_on: usize) -> String {
     if found_on > 1 {
         return ": it does not depend on the exercise's code; call a function, and assert its \
@@ -69,12 +68,12 @@ fn remedy(exercise: &ExerciseUnderTest, test: &str, found_on: usize) -> String {
     }
 }
 
-/// What was found, each with those of the two that it was found on.
+/// The problems found, each with the names of the empty solutions that have it.
 #[derive(Default)]
 struct Found {
     /// The tests that pass.
     passed: BTreeMap<String, Vec<&'static str>>,
-    /// Why something is no submission.
+    /// The reasons why a solution could not be graded.
     unusable: BTreeMap<String, Vec<&'static str>>,
 }
 
@@ -86,24 +85,26 @@ impl Found {
 
 fn find(exercise: &ExerciseUnderTest) -> Result<Found, String> {
     let Ok(reference) = &exercise.reference else {
-        // Law 1 says what is wrong with it, and so with what is made of it.
+        // Check 1 reports the broken reference, from which both solutions are derived.
         return Ok(Found::default());
     };
     // Most of the time goes to the compiler, so it runs once for both.
     if let Some(both) = &exercise.derived.both
-        && let Built::Ready(ready) = built(exercise, both)?
+        && let Built::Ready(binary) = build_as_submission(exercise, both)?
     {
-        return together(exercise, &ready);
+        return run_together(exercise, &binary);
     }
-    let found = alone(exercise)?;
-    if !found.unusable.is_empty() && !matches!(built(exercise, reference)?, Built::Ready(_)) {
+    let found = grade_separately(exercise)?;
+    if !found.unusable.is_empty()
+        && !matches!(build_as_submission(exercise, reference)?, Built::Ready(_))
+    {
         return Ok(Found::default());
     }
     Ok(found)
 }
 
 /// Builds sources with the conformance probes of the contract, as a submission is.
-fn built(exercise: &ExerciseUnderTest, files: &Files) -> Result<Built, String> {
+fn build_as_submission(exercise: &ExerciseUnderTest, files: &Files) -> Result<Built, String> {
     let request = BuildRequest {
         files,
         suites: &[(HIDDEN, &exercise.kit.hidden)],
@@ -112,19 +113,19 @@ fn built(exercise: &ExerciseUnderTest, files: &Files) -> Result<Built, String> {
         names: &exercise.names,
     };
     build(&exercise.kit, &request, exercise.options.grading.profile)
-        .map_err(|fault| fault.to_string())
+        .map_err(|error| error.to_string())
 }
 
 /// Runs every hidden test on each of the two in their shared binary.
-fn together(exercise: &ExerciseUnderTest, ready: &TestBinary) -> Result<Found, String> {
+fn run_together(exercise: &ExerciseUnderTest, binary: &TestBinary) -> Result<Found, String> {
     let mut found = Found::default();
     let options = grade::Options {
-        jobs: WAITING,
+        jobs: PARALLEL_TESTS,
         ..exercise.options.for_mutants()
     };
     for (place, (name, _)) in exercise.derived.each.iter().enumerate() {
-        let cases = exercise.cases(&ready.tests, place as u32);
-        for result in exercise.run(ready, &cases, &options)? {
+        let cases = exercise.cases(&binary.tests, place as u32);
+        for result in exercise.run(binary, &cases, &options)? {
             if result.status == Status::Passed {
                 found.passes(name, &result.name);
             }
@@ -133,12 +134,16 @@ fn together(exercise: &ExerciseUnderTest, ready: &TestBinary) -> Result<Found, S
     Ok(found)
 }
 
-/// Grades each of the two as the submission that it is, and so says which of them does not compile,
-/// and why.
-fn alone(exercise: &ExerciseUnderTest) -> Result<Found, String> {
+/// Grades the starter and the stub separately, which shows which of them does not compile.
+fn grade_separately(exercise: &ExerciseUnderTest) -> Result<Found, String> {
     let mut found = Found::default();
     for (name, admitted) in &exercise.derived.each {
-        let verdict = grade_ours(&exercise.kit, admitted, None, &exercise.options.alone());
+        let verdict = grade_ours(
+            &exercise.kit,
+            admitted,
+            None,
+            &exercise.options.single_job(),
+        );
         match verdict.outcome {
             score::Outcome::Graded => {
                 let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
@@ -148,12 +153,12 @@ fn alone(exercise: &ExerciseUnderTest) -> Result<Found, String> {
             }
             score::Outcome::GraderFault => return Err(findings(&verdict)),
             _ => {
-                let said = format!(
+                let message = format!(
                     "is not a valid submission: {}\n{}",
                     verdict.summary,
                     findings(&verdict)
                 );
-                found.unusable.entry(said).or_default().push(name);
+                found.unusable.entry(message).or_default().push(name);
             }
         }
     }

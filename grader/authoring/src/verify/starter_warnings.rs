@@ -1,4 +1,4 @@
-//! Law 2, as the student meets it first: the starter builds without a warning.
+//! Part of check 2: a student's first build of the starter must have no warnings.
 
 use super::outcome::Outcome;
 use crate::derive::UNKEPT_LINTS;
@@ -6,9 +6,8 @@ use crate::report::{Breach, Law};
 use crate::under_test::ExerciseUnderTest;
 use verdict::compile;
 
-/// Adds each warning about the starter to what was found.
 pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) {
-    // Without both, something worse is wrong, and told.
+    // If either is missing, a more serious problem has already been reported.
     let (Some(starter), Some(_)) = (&exercise.derived.starter, &exercise.derived.both) else {
         return;
     };
@@ -21,6 +20,6 @@ pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) {
             );
             Breach::new(Law::Nothing, "the starter", message)
         })),
-        Err(fault) => outcome.fault = outcome.fault.take().or(Some(fault.to_string())),
+        Err(error) => outcome.fault = outcome.fault.take().or(Some(error.to_string())),
     }
 }

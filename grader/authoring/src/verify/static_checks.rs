@@ -24,21 +24,21 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     check_errata(course, &exercise, report);
     check_concepts(course, &exercise, report);
     let culprit = format!("crates/{name}/Cargo.toml");
-    // A package that is not there is told when the exercise is built.
-    let faults = uses::faults(course, name, exercise.spec.tier).unwrap_or_default();
-    for fault in faults {
-        report.breach(Law::Agreement, &culprit, fault);
+    // A missing package is reported when the exercise is built.
+    let problems = uses::problems(course, name, exercise.spec.tier).unwrap_or_default();
+    for error in problems {
+        report.breach(Law::Agreement, &culprit, error);
     }
 }
 
-/// All places in one breach, since their order is what helps.
+/// Reports all placeholders in a single breach, so that sorting does not disturb their order.
 fn unfilled(course: &Course, name: &str, report: &mut ExerciseReport) {
     let places = scaffold::unfilled(course, name).into_iter();
     let places: Vec<String> = places
         .map(|place| {
             format!(
                 "{}:{}: {}",
-                told(&place.path, course),
+                relative_path(&place.path, course),
                 place.line,
                 place.text
             )
@@ -55,17 +55,17 @@ fn unfilled(course: &Course, name: &str, report: &mut ExerciseReport) {
 
 fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
     let path = exercise.handout_path();
-    let culprit = told(&path, course);
+    let culprit = relative_path(&path, course);
     let handout = match Handout::read(&path) {
         Ok(handout) => handout,
-        Err(fault) => return report.breach(Law::Handout, &culprit, fault.to_string()),
+        Err(error) => return report.breach(Law::Handout, &culprit, error.to_string()),
     };
     let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
     for breach in handout::check_length(&handout, exercise.spec.handout_words) {
-        tell(Law::Length, breach, &culprit, report);
+        report_breach(Law::Length, breach, &culprit, report);
     }
-    for fault in public_tests::faults(&exercise.public_files().unwrap_or_default(), &handout) {
-        report.breach(Law::PublicTests, &fault.place, fault.message);
+    for error in public_tests::faults(&exercise.public_files().unwrap_or_default(), &handout) {
+        report.breach(Law::PublicTests, &error.place, error.message);
     }
     let found = handout::check(
         &handout,
@@ -74,59 +74,64 @@ fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseRepo
         &exercise.folder,
         course.root(),
     );
-    // Where there is no section for it, that is said already.
+    // If the example's section is missing, that has already been reported.
     let has_section = !handout.section(3).iter().all(Passage::is_empty);
-    let example = handout.usage_example().err().filter(|_| has_section);
+    let example = if has_section {
+        handout.usage_example().err()
+    } else {
+        None
+    };
     for breach in found.into_iter().chain(example) {
-        tell(Law::Handout, breach, &culprit, report);
+        report_breach(Law::Handout, breach, &culprit, report);
     }
 }
 
-/// An exercise without a lesson may be older than these laws, so its quiz is left alone too.
+/// Checks the lesson and the quiz. An exercise without a lesson may predate the rules for quizzes,
+/// so it is exempt from both.
 fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
     let Some(path) = lesson::path_of(exercise) else {
         return;
     };
-    let culprit = told(&path, course);
+    let culprit = relative_path(&path, course);
     let text = match Handout::read(&path) {
         Ok(text) => text,
-        Err(fault) => {
-            let message = format!("cannot be read ({}); write it in UTF-8", fault.error);
+        Err(error) => {
+            let message = format!("cannot be read ({}); write it in UTF-8", error.error);
             return report.breach(Law::Handout, &culprit, message);
         }
     };
     for breach in lesson::check(&text, course, exercise) {
-        tell(Law::Handout, breach, &culprit, report);
+        report_breach(Law::Handout, breach, &culprit, report);
     }
-    let spec = told(&exercise.spec_path(), course);
+    let spec = relative_path(&exercise.spec_path(), course);
     for breach in lesson::quiz::check(&exercise.spec.quiz) {
-        tell(Law::Handout, breach, &spec, report);
+        report_breach(Law::Handout, breach, &spec, report);
     }
 }
 
-fn tell(law: Law, breach: HandoutBreach, handout: &str, report: &mut ExerciseReport) {
+fn report_breach(law: Law, breach: HandoutBreach, handout: &str, report: &mut ExerciseReport) {
     let line = breach.line.map_or(String::new(), |line| format!(":{line}"));
     let message = format!("{}; {}", breach.message, breach.remedy);
     report.breach(law, &format!("{handout}{line}"), message);
 }
 
 fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
-    // A file at fault is told once, for the course.
+    // An invalid file is reported once, for the whole course.
     let Ok(entries) = Errata::of_exercise(course, &exercise.name) else {
         return;
     };
     let entries: Vec<_> = entries.iter().collect();
 
-    // An exercise of one's own has no syllabus to differ from, and some come from a text without items.
+    // There is nothing to compare if the syllabus lacks this exercise, or gives no API for it.
     let names_items = entries.iter().any(|entry| !entry.items.is_empty());
     if !names_items && !exercise.syllabus_path().exists() {
         return;
     }
     let syllabus = match Contract::load(&exercise.syllabus_path()) {
         Ok(syllabus) => syllabus,
-        Err(fault) => {
-            let culprit = told(&exercise.syllabus_path(), course);
-            return report.breach(Law::Errata, &culprit, fault.to_string());
+        Err(error) => {
+            let culprit = relative_path(&exercise.syllabus_path(), course);
+            return report.breach(Law::Errata, &culprit, error.to_string());
         }
     };
     // Preparing the exercise reports a contract that cannot be read.
@@ -136,14 +141,14 @@ fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
     let differences = contract::differences(&syllabus, &contract);
     let files = errata::files_of(course, &exercise.name);
     let own = course.errata_path_of(&exercise.name);
-    let culprit = told(files.first().unwrap_or(&own), course);
+    let culprit = relative_path(files.first().unwrap_or(&own), course);
     for message in errata::check(&differences, &syllabus.paths(), &contract.paths(), &entries) {
         report.breach(Law::Errata, &culprit, message);
     }
 }
 
 fn check_concepts(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
-    // A file at fault is told once, for the course.
+    // An invalid file is reported once, for the whole course.
     let Ok(concepts) = Concepts::load(&course.concepts_path()) else {
         return;
     };
@@ -152,14 +157,13 @@ fn check_concepts(course: &Course, exercise: &Exercise, report: &mut ExerciseRep
         .iter()
         .map(|entry| entry.package.as_str())
         .collect();
-    let culprit = told(&exercise.spec_path(), course);
+    let culprit = relative_path(&exercise.spec_path(), course);
     for message in concepts::check(&exercise.spec, concepts.of(&exercise.name), &known) {
         report.breach(Law::Agreement, &culprit, message);
     }
 }
 
-/// A path as it is told: from the checkout's root.
-fn told(path: &Path, course: &Course) -> String {
+fn relative_path(path: &Path, course: &Course) -> String {
     path.strip_prefix(course.root())
         .unwrap_or(path)
         .display()

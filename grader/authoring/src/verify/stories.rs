@@ -1,4 +1,4 @@
-//! Stories hold in both directions: each passes on every correct solution, and breaks a guarantee on its mutant.
+//! Checks that each story passes on every correct solution, and breaks a guarantee on its mutant.
 
 mod files;
 
@@ -21,17 +21,18 @@ pub(super) fn check(exercise: &ExerciseUnderTest, write: bool) -> Outcome {
     if exercise.kit.exercise.folder.join(FOLDER).is_dir()
         && let Err(error) = check_all(exercise, write, &mut outcome)
     {
-        match error.is::<std::io::Error>() {
-            true => outcome.fault = Some(format!("cannot build or start the simulation: {error}")),
-            false => outcome
+        if error.is::<std::io::Error>() {
+            outcome.fault = Some(format!("cannot build or start the simulation: {error}"));
+        } else {
+            outcome
                 .breaches
-                .push(Breach::new(Law::Agreement, FOLDER, error.to_string())),
+                .push(Breach::new(Law::Agreement, FOLDER, error.to_string()));
         }
     }
     outcome
 }
 
-/// Runs all stories on those `mutants` that are not yet `seen` at home, and adds the ones that a story rejects.
+/// Plays all stories on the `mutants` that are not yet in `seen`, and adds those that fail one.
 pub(super) fn add_rejected(
     exercise: &ExerciseUnderTest,
     mut mutants: Vec<&PreparedMutant>,
@@ -41,7 +42,7 @@ pub(super) fn add_rejected(
     mutants.retain(|mutant| !seen.contains(&mutant.name));
     match rejected(exercise, &mutants) {
         Ok(rejected) => seen.extend(rejected),
-        // With a breach, `check` has met the same error.
+        // `check` has already reported this error as a breach.
         Err(_) if !report.breaches.is_empty() => {}
         Err(error) => report.fault = Some(format!("cannot run the stories: {error}")),
     }
@@ -78,11 +79,14 @@ fn check_all(
     let folder = &exercise.kit.exercise.folder;
     let workspace = open(exercise)?;
     let version = |it: &PreparedMutant| workspace.version(it.number, &it.files);
+
+    // The stories must pass on the reference and on the correct variants.
     let runs = workspace.reference().record()?;
     check_correct(&workspace.reference(), Law::Reference, "src", outcome)?;
     if let Some(leak) = workspace.reference().failure_of("cuts", &[])? {
         let message = format!(
-            "lets state cross a cut link; nodes that share their state must implement `Playable::links`. {leak}"
+            "lets state cross a cut link; nodes that share their state must implement \
+             `Playable::links`. {leak}"
         );
         outcome
             .breaches
@@ -91,6 +95,8 @@ fn check_all(
     for variant in exercise.variants.iter().take(exercise.options.variants) {
         check_correct(&version(variant)?, Law::Variants, &variant.file, outcome)?;
     }
+
+    // Each story must fail on its own mutant. Record both runs.
     let handout = Handout::read(&exercise.kit.exercise.handout_path())?;
     let mut recordings = Vec::new();
     for (index, (narration, with_rule)) in runs.into_iter().enumerate() {
@@ -125,6 +131,8 @@ fn check_all(
             .extend(fault.map(|fault| Breach::new(Law::Handout, file, fault)));
         recordings.push(recording);
     }
+
+    // The stored recordings and the lesson's figures must match these runs.
     for (path, text) in files::derive(folder, &recordings)? {
         if write {
             write_if_changed(&folder.join(path), text.as_bytes())?;
@@ -171,11 +179,14 @@ fn mutant_of<'a>(
         .remove(story)
         .ok_or_else(|| {
             format!(
-                "the story `{story}` has no mutant; add the line `{story}: MUTANT` to {STORIES_FILE}"
+                "the story `{story}` has no mutant; add the line `{story}: MUTANT` to \
+                 {STORIES_FILE}"
             )
         })?;
     let mutant = exercise.mutants.iter().find(|mutant| mutant.name == name);
-    mutant.ok_or_else(|| format!("{STORIES_FILE} names the unknown mutant `{name}`; expected a file in mutants/, without its extension"))
+    mutant.ok_or_else(|| format!(
+        "{STORIES_FILE} names the unknown mutant `{name}`; expected a file in mutants/, without \
+         its extension"))
 }
 
 fn fault_on_mutant(recording: &Recording) -> Option<String> {
@@ -201,7 +212,11 @@ fn fault_in_texts(Recording { narration, .. }: &Recording, handout: &Handout) ->
         .iter()
         .any(|it| !it.question.is_empty() && !it.answer.is_empty());
     if texts.any(String::is_empty) || narration.sections.is_empty() || !asks {
-        return Some("needs `title:`, `sections:`, `mistake:`, `rule:`, a text (`>`) for each scene, and a question (`?`) with its answer (`!`)".to_owned());
+        return Some(
+            "needs `title:`, `sections:`, `mistake:`, `rule:`, a text (`>`) for each scene, and a \
+             question (`?`) with its answer (`!`)"
+                .to_owned(),
+        );
     }
     let unknown = narration
         .sections
@@ -219,7 +234,8 @@ mod tests {
     #[test]
     fn a_story_must_break_a_guarantee_on_its_mutant_and_reach_its_end() {
         let fault = |kinds: &[fn(String) -> Finding]| {
-            let (mut recording, mut frame) = (Recording::default(), Frame::default());
+            let mut recording = Recording::default();
+            let mut frame = Frame::default();
             frame.findings = kinds.iter().map(|kind| kind(String::new())).collect();
             recording.without_rule.push(frame);
             super::fault_on_mutant(&recording).unwrap_or_default()

@@ -1,13 +1,13 @@
-//! What a test may have been content with: the functions that it calls, and the values that they
-//! return where nothing is done.
+//! Helps to explain why a test passes on the default-value stub, by finding the values that the
+//! stub returns to it.
 
 use std::collections::BTreeMap;
 
 use crate::syntax::functions_of;
 use rules::source::Files;
 
-/// What the functions that `test` calls return in `stub`, the default-value stub, in the order in
-/// which the test names them. `hidden` are the files of its suite.
+/// Returns the name and return value of each function in `stub` that `test` calls, in the order of
+/// the calls. `hidden` contains the test's file.
 pub(super) fn called_by(test: &str, hidden: &Files, stub: &Files) -> Vec<(String, String)> {
     let Some((file, name)) = test.rsplit_once("::") else {
         return Vec::new();
@@ -17,7 +17,8 @@ pub(super) fn called_by(test: &str, hidden: &Files, stub: &Files) -> Vec<(String
         .and_then(|text| body_of(text, name))
         .unwrap_or_default();
     let values = stub.values().flat_map(|text| returned_values(text));
-    let mut called = Vec::from_iter(BTreeMap::from_iter(values));
+    let by_name: BTreeMap<_, _> = values.collect();
+    let mut called: Vec<_> = by_name.into_iter().collect();
     let place = |name: &String| body.find(&format!("{name}("));
     called.retain(|(name, _)| place(name).is_some());
     called.sort_by_key(|(name, _)| place(name));
@@ -57,7 +58,7 @@ mod tests {
     use rules::source::Files;
 
     #[test]
-    fn a_test_is_told_what_its_functions_return_where_nothing_is_done() {
+    fn the_stub_values_that_a_test_sees_are_found() {
         let files = |path: &str, text: &str| Files::from([(path.to_owned(), text.to_owned())]);
         let hidden = files(
             "votes.rs",
@@ -65,7 +66,8 @@ mod tests {
         );
         let stub = files(
             "src/lib.rs",
-            "pub fn majority(n: usize) -> usize {\n    0\n}\npub fn is_decided() -> bool {\n    false\n}\n",
+            "pub fn majority(n: usize) -> usize {\n    0\n}\npub fn is_decided() -> bool {\n    \
+             false\n}\n",
         );
         let found = called_by("votes::t", &hidden, &stub);
         let expected = [("is_decided", "false"), ("majority", "0")];

@@ -1,59 +1,59 @@
-//! Exercises that are built with others.
+//! Checks the dependencies between exercises.
 //!
-//! A capstone may use earlier exercises through their prototypes: the reference when it is graded, the
-//! student's own at home. Where chains of them were possible, one mistake would break half a course.
+//! A capstone may use the public API of earlier exercises. The grader links it with their
+//! references, and a workspace with the student's own solutions. Longer chains are forbidden,
+//! because one mistake could then break half the course.
 
 use verdict::course::{Course, CourseError};
 
-/// The tier of a capstone.
-const CAPSTONE: u8 = 3;
+const CAPSTONE_TIER: u8 = 3;
 
-/// What is wrong with the exercises that `exercise` is built with.
-pub(super) fn faults(
+/// Returns a message for each forbidden dependency of `exercise`.
+pub(super) fn problems(
     course: &Course,
     exercise: &str,
     tier: u8,
 ) -> Result<Vec<String>, CourseError> {
     let used = course.exercises_used_by(exercise)?;
-    let place = |name: &str| {
+    let position = |name: &str| {
         course
             .entries()
             .iter()
             .position(|entry| entry.package == name)
     };
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     if let Some(first) = used.first()
-        && tier != CAPSTONE
+        && tier != CAPSTONE_TIER
     {
-        faults.push(format!(
+        problems.push(format!(
             "depends on `{first}`, but only a capstone may depend on another exercise; set its \
-             `tier` to {CAPSTONE}, or remove the dependency"
+             `tier` to {CAPSTONE_TIER}, or remove the dependency"
         ));
     }
     for name in used {
-        if place(name) > place(exercise) {
-            faults.push(format!(
+        if position(name) > position(exercise) {
+            problems.push(format!(
                 "depends on `{name}`, which comes later in spec/course.json; move `{name}` before \
                  it"
             ));
         }
         if let Some(next) = course.exercises_used_by(name)?.first() {
-            faults.push(format!(
+            problems.push(format!(
                 "depends on `{name}`, which itself depends on `{next}`; use only exercises that \
                  depend on no other"
             ));
         }
     }
-    Ok(faults)
+    Ok(problems)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::faults;
+    use super::problems;
     use crate::fixtures::write;
     use verdict::course::Course;
 
-    /// A course of these packages with what each is built with.
+    /// Creates a course from pairs of an exercise and its dependency.
     fn course(packages: &[(&str, &str)]) -> (tempfile::TempDir, Course) {
         let folder = tempfile::tempdir().unwrap();
         let write = |path: &str, text: &str| write(folder.path(), path, text);
@@ -87,20 +87,20 @@ mod tests {
     #[test]
     fn a_capstone_uses_an_earlier_exercise_that_stands_alone() {
         let (_folder, course) = course(&[("core", ""), ("node", "core")]);
-        assert_eq!(faults(&course, "core", 1).unwrap(), [] as [&str; 0]);
-        assert_eq!(faults(&course, "node", 3).unwrap(), [] as [&str; 0]);
+        assert_eq!(problems(&course, "core", 1).unwrap(), [] as [&str; 0]);
+        assert_eq!(problems(&course, "node", 3).unwrap(), [] as [&str; 0]);
     }
 
     #[test]
-    fn any_other_use_is_told() {
+    fn any_other_use_is_reported() {
         let (_folder, course) = course(&[("node", "core"), ("core", "base"), ("base", "")]);
-        let told = faults(&course, "node", 2).unwrap().join("\n");
+        let messages = problems(&course, "node", 2).unwrap().join("\n");
         for words in [
             "depends on `core`, but only a capstone may",
             "`core`, which comes later",
             "`core`, which itself depends on `base`",
         ] {
-            assert!(told.contains(words), "{told}");
+            assert!(messages.contains(words), "{messages}");
         }
     }
 }

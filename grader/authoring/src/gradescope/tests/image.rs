@@ -1,5 +1,5 @@
-//! What Gradescope does with the zip, as far as a machine without a network can: `setup.sh` once, then
-//! `run_autograder` for each submission. Everything is written below one temporary folder.
+//! What Gradescope does with the zip, as far as a machine without a network can: `setup.sh` once,
+//! then `run_autograder` for each submission. Everything is written below one temporary folder.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -15,7 +15,8 @@ use crate::gradescope::Settings;
 use verdict::course::Course;
 use verdict::report::gradescope::Visibility;
 
-/// Runs a program where namespaces are refused, as in Docker. The limit holds only in the namespace that it makes.
+/// Runs a program where namespaces are refused, as in Docker. The limit holds only in the namespace
+/// that it makes.
 const WITHOUT_NAMESPACES: &[&str] = &[
     "unshare",
     "--user",
@@ -42,7 +43,8 @@ struct Image {
 }
 
 impl Image {
-    /// A machine with this one's toolchain and downloaded crates, on which nothing can be installed.
+    /// A machine with this one's toolchain and downloaded crates, on which nothing can be
+    /// installed.
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let home = folder.path().join("home/.cargo");
@@ -84,7 +86,8 @@ impl Image {
 
     /// Replaces the zip. What earlier ones have built is kept, since all have the same grader.
     fn set_up(&self, course: &Course, exercise: &str, settings: &Settings) {
-        let (target, kept) = (self.path("source/course/target"), self.path("target"));
+        let target = self.path("source/course/target");
+        let kept = self.path("target");
         if target.exists() {
             fs::rename(&target, &kept).unwrap();
             fs::remove_dir_all(self.path("source")).unwrap();
@@ -107,7 +110,7 @@ impl Image {
         set_times(&target, |time| time.as_secs());
     }
 
-    /// Hands in the reference of `exercise`, and returns its folder.
+    /// Submits the reference of `exercise`, and returns the submission's folder.
     fn submit(&self, course: &Course, exercise: &str) -> PathBuf {
         let _ = fs::remove_dir_all(self.path("submission"));
         let folder = self.path("submission").join(exercise);
@@ -115,7 +118,8 @@ impl Image {
         folder
     }
 
-    /// The results, and what instructors read. Asserts that the submission did not pay for a build.
+    /// Grades the submission, and returns the results and the log. Asserts that Cargo built
+    /// nothing.
     fn grade(&self, case: &str, wrapper: &[&str]) -> (Value, String) {
         let before = self.built_files();
         let log = run(self.command(wrapper, "source/run_autograder"), case);
@@ -127,7 +131,8 @@ impl Image {
         (serde_json::from_str(&text).unwrap(), log)
     }
 
-    /// What cargo has written, and the recipes, which are recorded again whenever the grader has called cargo.
+    /// What cargo has written, and the recipes, which are recorded again whenever the grader has
+    /// called cargo.
     fn built_files(&self) -> BTreeMap<PathBuf, SystemTime> {
         let folders = ["debug", "grader/deps", "grader/recipes"];
         let target = self.path("source/course/target");
@@ -164,7 +169,7 @@ fn set_times(folder: &Path, seconds: impl Fn(Duration) -> u64) {
     }
 }
 
-/// Both outputs of a command that must succeed.
+/// Runs a command that must succeed, and returns its standard output and error.
 fn run(mut command: Command, what: &str) -> String {
     let began = Instant::now();
     let log = crate::fixtures::run(&mut command);
@@ -189,10 +194,12 @@ fn assert_loses_points(results: &Value) {
 }
 
 #[test]
-#[ignore = "needs g++, make, unshare, the crates that a build of the workspace downloads, and some minutes"]
+#[ignore = "needs g++, make, unshare, the crates that a build of the workspace downloads, and \
+            some minutes"]
 fn the_unpacked_zip_is_set_up_once_and_then_grades_without_building() {
-    let (course, image) = (real_course(), Image::new());
-    // First, so that no other zip can have built what this one needs.
+    let course = real_course();
+    let image = Image::new();
+    // This case goes first, so that it cannot rely on anything that another zip built.
     with_all_settings(&course, &image);
     with_defaults(&course, &image);
     with_loopback(&course, &image);

@@ -1,4 +1,4 @@
-//! The two scripts on machines that tests cannot have, with stand-ins for the programs that they call.
+//! Tests the two scripts with fake versions of the programs that they call.
 
 use std::fs;
 use std::path::Path;
@@ -11,8 +11,8 @@ use super::write;
 const SETUP: &str = include_str!("../setup.sh");
 const RUN: &str = include_str!("../run_autograder");
 
-/// Writes a bash script. Another process does it: a child that a parallel test starts meanwhile would keep the file
-/// open, and it could not be executed.
+/// Writes a bash script. Another process does it: a child that a parallel test starts meanwhile
+/// would keep the file open, and it could not be executed.
 pub(super) fn write_program(path: &Path, body: &str) {
     fs::create_dir_all(path.parent().unwrap()).unwrap();
     let status = Command::new("sh")
@@ -23,8 +23,8 @@ pub(super) fn write_program(path: &Path, body: &str) {
     assert!(status.unwrap().success());
 }
 
-/// Runs `run_autograder` with a grader that does what `body` says, and returns `results.json`. In `body`, `score N` and
-/// `fault` write a report and exit.
+/// Runs `run_autograder` with a grader that does what `body` says, and returns `results.json`. In
+/// `body`, `score N` and `error` write a report and exit.
 fn results_of(body: &str, seconds: u32) -> Value {
     const FUNCTIONS: &str = r#"output=$(printf '%s\n' "$@" | grep -A1 -x -e --output | tail -n 1)
         score() { printf '{\n  "score": %s\n}' "$1" >"$output"; exit "${2-0}"; }
@@ -86,7 +86,7 @@ fn only_as_much_confinement_is_given_up_as_the_machine_lacks() {
 }
 
 #[test]
-fn lack_of_memory_and_lack_of_time_are_told_apart_and_are_not_graded() {
+fn lack_of_memory_and_lack_of_time_are_distinguished_and_are_not_graded() {
     assert_not_graded(&results("kill -KILL $$"), "out of memory");
     let a_test_is_killed = "echo 'oom_kill 3' >\"$CGROUP/memory.events\"; score 40 1";
     assert_not_graded(&results(a_test_is_killed), "out of memory");
@@ -117,7 +117,8 @@ fn a_refusal_gives_a_final_zero_only_if_the_submission_is_its_cause() {
 fn setup_installs_what_the_image_lacks() {
     let calls = |present: &[&str], rust: &str| {
         let place = tempfile::tempdir().unwrap();
-        let (base, bin) = (place.path(), place.path().join("bin"));
+        let base = place.path();
+        let bin = place.path().join("bin");
         write(
             base,
             "source/settings.sh",
@@ -132,7 +133,8 @@ fn setup_installs_what_the_image_lacks() {
         write_program(&base.join("source/course/target/debug/xtask"), log);
         // The script finds no other program than these.
         let script = format!(
-            "ln -s $(command -v sed cut sort head) \"$AUTOGRADER/bin\"; PATH=$AUTOGRADER/bin\n{SETUP}"
+            "ln -s $(command -v sed cut sort head) \"$AUTOGRADER/bin\"; PATH=$AUTOGRADER/bin\n\
+             {SETUP}"
         );
         let output = Command::new("bash")
             .args(["-c", &script])

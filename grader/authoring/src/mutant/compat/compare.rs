@@ -1,9 +1,8 @@
 //! Whether a mutated item differs from the reference exactly where its markers say so.
 //!
-//! The rule: the unmarked lines of the mutant, in order, are text of the reference, token by token,
-//! and where text of the reference is left out between two of them, a marker stands in the gap.
-//! Line breaks do not count. Any reading of the two that satisfies the rule will do, so an author
-//! need not guess which of three `}` a diff takes for the new one.
+//! The mutant's unmarked lines must repeat the reference in order, token by token, and there must
+//! be a marker wherever they skip some of it. Line breaks are ignored. Any alignment that satisfies
+//! this rule is accepted, so an author need not guess which of three `}` a diff considers new.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +17,7 @@ pub(super) struct Difference {
     pub(super) line: usize,
     /// What differs.
     pub(super) message: String,
-    /// What to do.
+    /// How to fix the problem.
     pub(super) remedy: String,
 }
 
@@ -31,13 +30,13 @@ pub(super) struct Origin<'a> {
 
 #[derive(Debug)]
 pub(super) struct Comparison {
-    /// Whether the mutant's code is other than the reference's.
+    /// Whether the mutant's code differs from the reference's.
     pub(super) changed: bool,
     /// What breaks the rule; empty if nothing does.
     pub(super) differences: Vec<Difference>,
 }
 
-/// Compares the lines of one item. `place` names where the reference's item stands, for messages.
+/// Compares the lines of one item. `origin` is `None` for an item that the mutant adds.
 pub(super) fn compare(
     reference: &[CodeLine],
     mutant: &[Element],
@@ -65,8 +64,8 @@ fn code_of(elements: &[Element]) -> impl Iterator<Item = &CodeLine> {
     })
 }
 
-/// Whether the rule holds. The states are how many tokens of the reference are used up, and whether
-/// a marker was seen since the last of them.
+/// Whether any alignment satisfies the rule. Each state holds the number of reference tokens
+/// consumed, and whether a marker has appeared since the last of them.
 fn follows(reference: &[&CodeToken], mutant: &[Element]) -> bool {
     let mut states = BTreeSet::from([(0_usize, false)]);
     let mut after_marked = false;
@@ -78,14 +77,14 @@ fn follows(reference: &[&CodeToken], mutant: &[Element]) -> bool {
                 after_marked = true;
             }
             Element::Code(line, false) => {
-                // A bracket that closes a marked line's own needs no marker.
+                // A closing bracket right after a marked line needs no marker of its own.
                 let may_be_new = after_marked && !line.words;
-                for (used, licensed) in states {
-                    let last = if licensed { reference.len() } else { used };
+                for (used, may_skip) in states {
+                    let last = if may_skip { reference.len() } else { used };
                     let ends =
                         (used..=last).filter_map(|from| end_of(reference, from, &line.tokens));
                     next.extend(ends.map(|end| (end, false)));
-                    if may_be_new && licensed {
+                    if may_be_new && may_skip {
                         next.insert((used, true));
                     }
                 }
@@ -97,10 +96,10 @@ fn follows(reference: &[&CodeToken], mutant: &[Element]) -> bool {
     let is_end = |used: usize| reference[used..].iter().all(|token| token.optional);
     states
         .into_iter()
-        .any(|(used, licensed)| licensed || is_end(used))
+        .any(|(used, may_skip)| may_skip || is_end(used))
 }
 
-/// Where the tokens of a line end if they are the reference's from the one at `at`.
+/// Matches `line` against the reference from token `at`, and returns where the match ends.
 fn end_of(reference: &[&CodeToken], mut at: usize, line: &[CodeToken]) -> Option<usize> {
     for token in line {
         while let Some(theirs) = reference.get(at)
@@ -118,7 +117,7 @@ fn end_of(reference: &[&CodeToken], mut at: usize, line: &[CodeToken]) -> Option
     Some(at)
 }
 
-/// Markers at the edges of a run of marked lines without which the rule holds as well.
+/// Finds unnecessary markers at the start or end of a run of marked lines.
 fn superfluous_markers(reference: &[&CodeToken], mutant: &[Element]) -> Vec<Difference> {
     let mut differences = Vec::new();
     for (index, element) in mutant.iter().enumerate() {
@@ -127,10 +126,11 @@ fn superfluous_markers(reference: &[&CodeToken], mutant: &[Element]) -> Vec<Diff
                 .and_then(|other| mutant.get(other))
                 .is_some_and(is_marker_or_marked)
         };
-        let (before, after) = (in_run(index.checked_sub(1)), in_run(Some(index + 1)));
+        let before = in_run(index.checked_sub(1));
+        let after = in_run(Some(index + 1));
         let without = match element {
             Element::Code(_, false) => continue,
-            // A word of explanation beside marked lines.
+            // A marker next to marked lines just explains them.
             Element::Marker(_) if before || after => continue,
             Element::Code(line, true) => {
                 if (before && after) || (!line.words && (before || after)) {
@@ -165,7 +165,8 @@ fn unmarked_changes(
     let positions: Vec<usize> = code_positions(mutant);
     let mut differences = Vec::new();
     for op in capture_diff_slices(Algorithm::Myers, &old, &new) {
-        let (removed, added) = (op.old_range(), op.new_range());
+        let removed = op.old_range();
+        let added = op.new_range();
         if matches!(op, DiffOp::Equal { .. }) {
             continue;
         }
@@ -254,7 +255,8 @@ mod tests {
     use crate::lexed::Lexed;
 
     fn check(reference: &str, mutant: &str, expect: &[(usize, &str)]) {
-        let (old, new) = (Lexed::new(reference), Lexed::new(mutant));
+        let old = Lexed::new(reference);
+        let new = Lexed::new(mutant);
         let elements = lines::elements(&new, &(0..mutant.len()), &(1..=new.line(mutant.len())));
         let reference = lines::code_lines(&old, &(0..reference.len()));
         let origin = Origin {
@@ -309,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn unmarked_changes_are_told_with_the_reference_s_line() {
+    fn unmarked_changes_are_reported_with_the_reference_s_line() {
         check(
             "a;\nb;\nc;\n",
             "a;\nx;\nc;\n",

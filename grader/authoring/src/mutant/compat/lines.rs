@@ -4,7 +4,7 @@ use std::ops::{Range, RangeInclusive};
 
 use crate::lexed::{Lexed, Token, TokenKind};
 
-/// One line of code. A literal that runs over several lines makes one line of them.
+/// One line of code. A literal that spans several lines joins them into one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in crate::mutant) struct CodeLine {
     /// Its number in its file, counted from 1.
@@ -23,12 +23,12 @@ pub(in crate::mutant) struct CodeLine {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct CodeToken {
     pub(super) text: String,
-    /// A comma at a line's end or before a closing bracket: it comes and goes with line breaks.
+    /// Whether this is a trailing comma, which rustfmt adds or removes with line breaks.
     pub(super) optional: bool,
 }
 
 impl CodeLine {
-    /// Its tokens less the optional ones.
+    /// Returns the line's tokens without trailing commas.
     pub(in crate::mutant) fn code(&self) -> Vec<&str> {
         let tokens = self.tokens.iter().filter(|token| !token.optional);
         tokens.map(|token| token.text.as_str()).collect()
@@ -38,7 +38,7 @@ impl CodeLine {
 /// One line of a mutated item, in order.
 #[derive(Debug, Clone)]
 pub(super) enum Element {
-    /// Code, and whether a marker stands on its line.
+    /// A line of code, and whether it has a marker.
     Code(CodeLine, bool),
     /// A line that is only a marker, by its number.
     Marker(usize),
@@ -116,10 +116,8 @@ pub(in crate::mutant) fn code_lines(lexed: &Lexed<'_>, range: &Range<usize>) -> 
             text: text.to_owned(),
             optional: text == "," && ends,
         };
-        let (first, last) = (
-            lexed.line(token.range.start),
-            lexed.line(token.range.end - 1),
-        );
+        let first = lexed.line(token.range.start);
+        let last = lexed.line(token.range.end - 1);
         let words = token.kind != TokenKind::Punctuation;
         match lines.last_mut() {
             Some(line) if line.last == first => {

@@ -1,4 +1,4 @@
-//! The walk over a mutant's items that finds for each its place in the reference.
+//! Finds the counterpart in the reference for each item of a mutant.
 
 use std::ops::Range;
 
@@ -20,11 +20,11 @@ mod state;
 
 use state::{Matching, encloses};
 
-/// Finds a place in `reference` for each of the `items` of `mutant`.
+/// Converts the `items` of `mutant` to edits of the `reference`.
 ///
 /// # Errors
 ///
-/// Every [`Misfit`].
+/// Returns every [`Misfit`] that was found.
 pub(in crate::mutant) fn match_up(
     mutant: &Mutant,
     items: &Items,
@@ -117,7 +117,7 @@ impl<'a> Matching<'a> {
         }
     }
 
-    /// The reference's blocks with the key of `block`, less those that a `Removes:` line takes.
+    /// Returns the reference's blocks that match `block` and are not removed.
     fn blocks_like(&self, block: &Block) -> Vec<&'a Block> {
         let alike = |other: &&'a Block| other.module == block.module && other.scope == block.scope;
         let blocks = self.reference.outline.blocks.iter().filter(alike);
@@ -126,7 +126,7 @@ impl<'a> Matching<'a> {
             .collect()
     }
 
-    /// A block that the reference has must stand under the same header.
+    /// Checks that a block has the same header as its counterpart in the reference.
     fn header(&mut self, block: &Block) {
         let code = |lexed: &Lexed<'_>, range: &Range<usize>| -> Vec<String> {
             let tokens = lexed.tokens_in(range).iter();
@@ -147,7 +147,8 @@ impl<'a> Matching<'a> {
             text[other.header.clone()].trim().to_owned()
         });
         let message = format!("the reference writes `{}`", theirs.unwrap_or_default());
-        let remedy = "copy the reference's header; to change it, remove the impl with `Removes:` and add it again";
+        let remedy = "copy the reference's header; to change it, remove the impl with `Removes:` \
+                      and add it again";
         self.misfit(block.header.start, block.scope.to_string(), message, remedy);
     }
 
@@ -186,7 +187,7 @@ impl<'a> Matching<'a> {
         let end = self.lexed.line(own.end - 1);
         let comparison = compare(&code_lines(lexed, &old), &elements, Some(origin), end);
         self.changed |= comparison.changed;
-        self.tell(slot.key.to_string(), comparison.differences);
+        self.report_differences(slot.key.to_string(), comparison.differences);
         let edit = Edit::replace(old, &self.items.text[own]);
         self.changes.push(Change {
             path: theirs.file.clone(),
@@ -205,7 +206,7 @@ impl<'a> Matching<'a> {
     }
 }
 
-/// The range with its indentation and its line break, if it stands on lines of its own.
+/// Extends a range over its indentation and line break, unless other code shares those lines.
 fn whole_lines(text: &str, range: Range<usize>) -> Range<usize> {
     let start = text[..range.start].trim_end_matches([' ', '\t']).len();
     let alone = start == 0 || text[..start].ends_with('\n');

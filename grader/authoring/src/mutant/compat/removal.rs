@@ -1,15 +1,15 @@
-//! `Removes:` lines: which items of the reference they mean.
+//! Finds the item of the reference that a `Removes:` line names.
 
 use std::ops::Range;
 
 use crate::mutant::outline::{Outline, Scope, Slot};
 use crate::mutant::walk::scope_of;
 
-/// The file and the bytes of the item that `named` means in `reference`.
+/// Returns the file and byte range of the item `named`.
 ///
 /// # Errors
 ///
-/// What is wrong, and what to do.
+/// Returns a message and a remedy unless exactly one item matches.
 pub(super) fn find(
     named: &str,
     reference: &Outline,
@@ -80,7 +80,7 @@ fn is_bare(scope: &Scope, named: &Scope) -> bool {
     }
 }
 
-/// `fn tick` names `tick`.
+/// Strips a leading keyword, so that `fn tick` becomes `tick`.
 fn without_keyword(named: &str) -> &str {
     const KEYWORDS: [&str; 8] = [
         "fn",
@@ -98,7 +98,7 @@ fn without_keyword(named: &str) -> &str {
     }
 }
 
-/// Whether the path is how a slot's full path ends.
+/// Whether `path` is a suffix of the item's full path.
 fn means(path: &str, slot: &Slot) -> bool {
     let bare = |name: &str| name.split('<').next().unwrap_or_default().to_owned();
     let mut full = slot.key.module.clone();

@@ -45,7 +45,8 @@ pub trait Store {
 }
 ";
 
-const WIRE: &str = "pub fn read() -> u64 {\n    4\n}\n\nmod frame {\n    pub fn end() -> u64 {\n        5\n    }\n}\n";
+const WIRE: &str = "pub fn read() -> u64 {\n    4\n}\n\nmod frame {\n    pub fn end() -> u64 \
+                    {\n        5\n    }\n}\n";
 
 fn reference() -> SourceTree {
     tree(&[("src/lib.rs", ROOT), ("src/wire.rs", WIRE)])
@@ -53,12 +54,13 @@ fn reference() -> SourceTree {
 
 fn mutant(header: &str, items: &str) -> Mutant {
     let text = format!(
-        "//! # T\n//! What is wrong: w\n//! Why people write it: y\n//! Killed by: a::b\n{header}\n{items}"
+        "//! # T\n//! What is wrong: w\n//! Why people write it: y\n//! Killed by: a::b\n\
+         {header}\n{items}"
     );
     Mutant::parse(Path::new("mutants/a-b.rs"), &text).unwrap()
 }
 
-/// What `from` became, and whether nothing but function bodies changed.
+/// Asserts that the mutant replaces `from` with `to`, and whether it changes only function bodies.
 fn check_fits(header: &str, items: &str, from: &str, to: &str, body_only: bool) {
     let tree = reference();
     let fitted = fit(&mutant(header, items), &tree).unwrap_or_else(|m| panic!("{m:#?}"));
@@ -80,7 +82,9 @@ fn check_misfits(header: &str, items: &str, expect: &[&str]) {
 fn a_method_keeps_the_reference_s_documentation_and_attributes() {
     check_fits(
         "",
-        "impl<T: Clone> Clock<T> {\n    pub fn tick(&mut self, by: u64) -> u64 {\n        let next = self.last(); // MUTANT: by what\n        self.push(next);\n        next\n    }\n}\n",
+        "impl<T: Clone> Clock<T> {\n    pub fn tick(&mut self, by: u64) -> u64 {\n        let \
+         next = self.last(); // MUTANT: by what\n        self.push(next);\n        next\n    }\n\
+         }\n",
         "// A comment.\n        let next = self.last() + by;",
         "let next = self.last(); // MUTANT: by what",
         true,
@@ -120,7 +124,8 @@ fn a_default_method_of_a_trait_is_replaced_alone() {
 fn types_and_const_fns_fit_but_not_into_one_binary() {
     check_fits(
         "",
-        "#[derive(Debug, Clone)] // MUTANT: never equal\npub struct Clock<T> {\n    entries: Vec<T>,\n}\n",
+        "#[derive(Debug, Clone)] // MUTANT: never equal\npub struct Clock<T> {\n    entries: \
+         Vec<T>,\n}\n",
         "#[derive(Debug, Clone, PartialEq)]\npub struct Clock<T> {\n    /// The entries.\n",
         "#[derive(Debug, Clone)] // MUTANT: never equal\npub struct Clock<T> {\n",
         false,
@@ -143,7 +148,8 @@ fn an_item_is_removed() {
 #[test]
 fn added_helpers_and_imports_go_into_the_body_when_they_can() {
     let tree = reference();
-    let items = "mod wire {\nuse std::fmt::Debug; // MUTANT\npub fn read() -> u64 {\n    help() // MUTANT\n}\nfn help() -> u64 { 3 } // MUTANT\n}\n";
+    let items = "mod wire {\nuse std::fmt::Debug; // MUTANT\npub fn read() -> u64 {\n    help() \
+                 // MUTANT\n}\nfn help() -> u64 { 3 } // MUTANT\n}\n";
     let fitted = fit(&mutant("", items), &tree).unwrap();
     assert!(fitted.is_body_only(), "{:?}", fitted.obstacle());
     let text = &splice(&tree, &fitted)["src/wire.rs"];
@@ -154,7 +160,7 @@ fn added_helpers_and_imports_go_into_the_body_when_they_can() {
 }
 
 #[test]
-fn a_header_that_differs_is_told() {
+fn a_header_that_differs_is_reported() {
     let items = "impl<T> Clock<T> {\n    const fn zero() -> u64 {\n        1 // MUTANT\n    }\n}\n";
     check_misfits(
         "",
@@ -164,7 +170,7 @@ fn a_header_that_differs_is_told() {
 }
 
 #[test]
-fn an_unknown_item_is_told_with_the_nearest_name() {
+fn an_unknown_item_is_reported_with_the_nearest_name() {
     check_misfits(
         "",
         "mod wire { fn raed() -> u64 { 4 } }\n",
@@ -178,7 +184,7 @@ fn an_unknown_item_is_told_with_the_nearest_name() {
 }
 
 #[test]
-fn a_mutant_that_equals_the_reference_is_told() {
+fn a_mutant_that_equals_the_reference_is_reported() {
     check_misfits(
         "",
         "mod wire {\npub fn read() -> u64 {\n    4\n}\n}\n",
@@ -192,7 +198,7 @@ fn a_mutant_that_equals_the_reference_is_told() {
 }
 
 #[test]
-fn a_marker_outside_every_item_is_told() {
+fn a_marker_outside_every_item_is_reported() {
     let items = "mod wire { // MUTANT\npub fn read() -> u64 {\n    5 // MUTANT\n}\n}\n";
     check_misfits("", items, &["belongs to no item"]);
 }
@@ -219,9 +225,9 @@ fn an_added_function_that_is_used_from_afar_keeps_a_mutant_out_of_the_fold() {
     let obstacle = |in_root: &str, in_wire: &str| {
         let text = format!(
             "# T\n\nWhy it is right: r\n\n--- a/src/wire.rs\n+++ b/src/wire.rs\n@@ -1,3 +1,4 @@\n\
-             +pub(crate) fn four() -> u64 {{ 4 }}\n pub fn read() -> u64 {{\n-    4\n+    {in_wire}\n }}\n\
-             --- a/src/lib.rs\n+++ b/src/lib.rs\n@@ -32,3 +32,3 @@\n     fn get(&self) -> u64 {{\n-        1\n\
-             +        {in_root}\n     }}\n"
+             +pub(crate) fn four() -> u64 {{ 4 }}\n pub fn read() -> u64 {{\n-    4\n+    \
+             {in_wire}\n }}\n--- a/src/lib.rs\n+++ b/src/lib.rs\n@@ -32,3 +32,3 @@\n     fn \
+             get(&self) -> u64 {{\n-        1\n+        {in_root}\n     }}\n"
         );
         let variant = Mutant::parse(Path::new("honest/a-b.patch"), &text).unwrap();
         let fit = fit(&variant, &reference()).unwrap();

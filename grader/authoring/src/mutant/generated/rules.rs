@@ -17,7 +17,8 @@ pub(crate) enum RuleSet {
     Full,
 }
 
-/// The innermost statement or match arm around a change. A run that does not get there cannot notice the change.
+/// The innermost statement or match arm around a change. A run that does not get there cannot
+/// notice the change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Site {
     Statement { start: usize },
@@ -30,7 +31,7 @@ pub(super) struct Mutation {
     pub(super) site: Site,
 }
 
-/// `constants` has the names of those that the reference declares.
+/// Lists the mutations of one function body. `constants` names the reference's constants.
 pub(super) fn mutations(body: &str, set: RuleSet, constants: &BTreeSet<&str>) -> Vec<Mutation> {
     let Ok(block) = syn::parse_str::<syn::Block>(body) else {
         return Vec::new();
@@ -65,7 +66,8 @@ struct Rules<'a> {
 
 impl Rules<'_> {
     fn replace(&mut self, range: Range<usize>, by: &str, words: String) {
-        let (edit, site) = (Edit::replace(range, by), self.site);
+        let edit = Edit::replace(range, by);
+        let site = self.site;
         self.changes.push(Mutation { edit, words, site });
     }
 
@@ -96,7 +98,7 @@ impl Rules<'_> {
         Some(())
     }
 
-    /// An arm can only be left out if a later one takes its values.
+    /// Removes an arm if a later one can match its values, and otherwise empties its body.
     fn change_arm(&mut self, arm: &syn::Arm, has_fallback: bool) {
         let whole = arm.span().byte_range();
         let head = self.text[whole.start..arm.fat_arrow_token.span().byte_range().start].trim();
@@ -122,8 +124,8 @@ impl Rules<'_> {
     }
 }
 
-/// What takes the place of an operator.
-fn other(operator: &syn::BinOp) -> Option<&'static str> {
+/// Returns the operator that a mutant uses instead of this one.
+fn mutated_operator(operator: &syn::BinOp) -> Option<&'static str> {
     use syn::BinOp;
     Some(match operator {
         BinOp::Lt(_) => "<=",
@@ -144,7 +146,7 @@ fn other(operator: &syn::BinOp) -> Option<&'static str> {
 
 impl<'ast> Visit<'ast> for Rules<'_> {
     fn visit_expr_binary(&mut self, binary: &'ast syn::ExprBinary) {
-        if let Some(by) = other(&binary.op) {
+        if let Some(by) = mutated_operator(&binary.op) {
             let range = binary.op.span().byte_range();
             let change = format!("`{}` becomes `{by}`", &self.text[range.clone()]);
             self.replace(range, by, change);

@@ -1,16 +1,18 @@
-//! The author's explanations of the generated mutants that survive, and whether the tests reject enough of the rest.
+//! The author's explanations of the generated mutants that survive, and whether the tests reject
+//! enough of the rest.
 
 use std::collections::BTreeSet;
 
 use crate::mutant::{RuleSet, SURVIVORS_FILE as FILE, Survivor, SurvivorKind as Kind};
 use verdict::course::Exercise;
 
-/// Read if there is no [`FILE`]. Its lines have no kind, and each covers all changes of one wording in a function.
+/// Read if there is no [`FILE`]. Its lines have no kind, and each covers all changes of one wording
+/// in a function.
 const FILE_WITHOUT_KINDS: &str = "mutants/equivalent.txt";
-/// How many per cent of the mutants the tests must reject.
-const GOAL: usize = 95;
+/// The percentage of mutants that the tests must reject.
+const MIN_REJECTED_PERCENT: usize = 95;
 /// A shorter quotation would be found in any handout.
-const FEWEST_QUOTED_WORDS: usize = 3;
+const MIN_QUOTED_WORDS: usize = 3;
 
 pub(super) enum Explanations {
     WithKinds { lines: String, handout: String },
@@ -21,7 +23,7 @@ pub(super) enum Explanations {
 pub(super) struct Tally {
     pub(super) numbers: String,
     /// What the author has to correct.
-    pub(super) faults: Vec<String>,
+    pub(super) problems: Vec<String>,
 }
 
 impl Explanations {
@@ -34,7 +36,7 @@ impl Explanations {
         }
         let lines =
             rules::text::read(&path).map_err(|error| format!("{FILE} cannot be read: {error}"))?;
-        // Another law reports a handout that cannot be read.
+        // Another check reports a handout that cannot be read.
         let handout = plain(&rules::text::read(&exercise.handout_path()).unwrap_or_default());
         Ok(Self::WithKinds { lines, handout })
     }
@@ -67,47 +69,58 @@ impl Explanations {
             .filter(|name| self.reason(name).is_none())
             .collect();
         let missed = unexplained.len();
-        let mut faults = Vec::new();
+        let mut problems = Vec::new();
+
+        // In the older format, it only matters how many survivors are unexplained.
         let Self::WithKinds { lines, handout } = self else {
-            if missed * 100 > viable * (100 - GOAL) {
-                faults.push(format!(
-                    "{missed} of {viable} mutants are neither rejected nor explained; add a test for each, or \
-                     explain all survivors in {FILE}"
+            if missed * 100 > viable * (100 - MIN_REJECTED_PERCENT) {
+                problems.push(format!(
+                    "{missed} of {viable} mutants are neither rejected nor explained; add a test \
+                     for each, or explain all survivors in {FILE}"
                 ));
             }
             let numbers = format!(
                 "{rejected} rejected, {} explained",
                 survivors.len() - missed
             );
-            return Tally { numbers, faults };
+            return Tally { numbers, problems };
         };
+
+        // Every survivor needs exactly one valid line.
         let mut open: BTreeSet<&str> = survivors.iter().map(String::as_str).collect();
         let mut kinds = Vec::new();
         for (number, line) in (1..).zip(lines.lines().map(str::trim)) {
             if !line.is_empty() && !line.starts_with('#') {
                 match check_line(line, handout, &mut open) {
                     Ok(kind) => kinds.push(kind),
-                    Err(fault) => faults.push(format!("{FILE}:{number}: {fault}")),
+                    Err(problem) => problems.push(format!("{FILE}:{number}: {problem}")),
                 }
             }
         }
         if let Some(first) = unexplained.first() {
-            faults.push(format!("survivors without a line in {FILE}: {missed}, such as {first}; add a test or a line for each"));
+            problems.push(format!(
+                "survivors without a line in {FILE}: {missed}, such as {first}; add a test or a \
+                 line for each"
+            ));
         }
+
+        // Only gaps count against the tests, since the other survivors do not break the handout.
         let count = |kind| kinds.iter().filter(|it| **it == kind).count();
         let equivalent = count(Kind::Equivalent);
         let unspecified = count(Kind::Unspecified);
         let gaps = count(Kind::Gap);
-        if rejected * 100 < (rejected + gaps) * GOAL {
-            faults.push(format!(
-                "the tests reject {rejected} of the {} mutants that break the handout, expected {GOAL}%; add tests for the gaps",
+        if rejected * 100 < (rejected + gaps) * MIN_REJECTED_PERCENT {
+            problems.push(format!(
+                "the tests reject {rejected} of the {} mutants that break the handout, expected \
+                 {MIN_REJECTED_PERCENT}%; add tests for the gaps",
                 rejected + gaps
             ));
         }
         let numbers = format!(
-            "{rejected} rejected, {equivalent} equivalent, {unspecified} unspecified, {gaps} in gaps"
+            "{rejected} rejected, {equivalent} equivalent, {unspecified} unspecified, {gaps} in \
+             gaps"
         );
-        Tally { numbers, faults }
+        Tally { numbers, problems }
     }
 }
 
@@ -118,8 +131,8 @@ fn check_line(line: &str, handout: &str, open: &mut BTreeSet<&str>) -> Result<Ki
     )?;
     if !open.remove(name) {
         return Err(format!(
-            "{name} does not survive, or is already listed above; remove this line. If the change is harmless, \
-             correct the test that rejects it"
+            "{name} does not survive, or is already listed above; remove this line. If the change \
+             is harmless, correct the test that rejects it"
         ));
     }
     if kind == Kind::Unspecified {
@@ -127,11 +140,12 @@ fn check_line(line: &str, handout: &str, open: &mut BTreeSet<&str>) -> Result<Ki
             .strip_prefix('"')
             .and_then(|rest| rest.split_once("\": "));
         let (words, _) = quoted
-            .filter(|(words, _)| words.split_whitespace().count() >= FEWEST_QUOTED_WORDS)
+            .filter(|(words, _)| words.split_whitespace().count() >= MIN_QUOTED_WORDS)
             .ok_or("expected `unspecified: \"three or more words of the handout\": REASON`")?;
         if !handout.contains(&plain(words)) {
             return Err(format!(
-                "the handout does not say \"{words}\"; quote what leaves the change open, or call it a gap"
+                "the handout does not say \"{words}\"; quote what leaves the change open, or call \
+                 it a gap"
             ));
         }
     }
@@ -156,10 +170,8 @@ mod tests {
     }
 
     fn tally(lines: &str, viable: usize) -> Tally {
-        let (lines, handout) = (
-            lines.to_owned(),
-            plain("It lists the `ids` in\n  **any** order."),
-        );
+        let lines = lines.to_owned();
+        let handout = plain("It lists the `ids` in\n  **any** order.");
         Explanations::WithKinds { lines, handout }.tally(viable, &survivors())
     }
 
@@ -170,8 +182,8 @@ mod tests {
             enough.numbers,
             "19 rejected, 1 equivalent, 1 unspecified, 1 in gaps"
         );
-        assert_eq!(enough.faults, [""; 0]);
-        assert!(tally(LINES, 21).faults[0].starts_with("the tests reject 18 of the 19 mutants"));
+        assert_eq!(enough.problems, [""; 0]);
+        assert!(tally(LINES, 21).problems[0].starts_with("the tests reject 18 of the 19 mutants"));
     }
 
     #[test]
@@ -192,10 +204,10 @@ mod tests {
             ),
             ("f: a (2)", "#", ": 1, such as f: a (2);"),
         ] {
-            let faults = tally(&LINES.replace(from, to), 100).faults;
+            let problems = tally(&LINES.replace(from, to), 100).problems;
             assert!(
-                faults[0].contains(expected),
-                "{faults:?}, expected {expected}"
+                problems[0].contains(expected),
+                "{problems:?}, expected {expected}"
             );
         }
     }
@@ -207,9 +219,9 @@ mod tests {
         };
         let enough = old.tally(20, &survivors());
         assert_eq!(
-            (&*enough.numbers, enough.faults.len()),
+            (&*enough.numbers, enough.problems.len()),
             ("17 rejected, 2 explained", 0)
         );
-        assert_eq!(old.tally(19, &survivors()).faults.len(), 1);
+        assert_eq!(old.tally(19, &survivors()).problems.len(), 1);
     }
 }

@@ -1,6 +1,8 @@
-//! Which hidden tests reach which statements of the reference. A mutant only meets the tests that reach its change.
+//! Measures which hidden tests reach each statement of the reference, so that a mutant needs to run
+//! only with those that reach its change.
 //!
-//! A test that reaches a statement in some runs only may be left out. That can make a mutant survive, but never rejects one.
+//! A test that reaches a statement in some runs only may be left out. That can make a mutant
+//! survive, but never rejects one.
 
 use std::collections::BTreeSet;
 
@@ -26,25 +28,25 @@ fn {PROBE}(site: usize) {{
     );
 }
 
-/// The sites of each test, by its place. A test whose sites are unknown counts as reaching all.
+/// The sites that each test reaches, by test index. `None` means unknown, and counts as all sites.
 pub(super) struct Reach(Vec<Option<BTreeSet<usize>>>);
 
 impl Reach {
     pub(super) fn measure(
         exercise: &ExerciseUnderTest,
-        ready: &TestBinary,
+        binary: &TestBinary,
         options: &Options,
     ) -> Result<Self, String> {
-        let spec = runner_spec(&exercise.kit, ready.binary.path(), options);
-        let mut runner = Runner::open(&spec).map_err(|fault| fault.to_string())?;
+        let spec = runner_spec(&exercise.kit, binary.binary.path(), options);
+        let mut runner = Runner::open(&spec).map_err(|error| error.to_string())?;
         let mut tests = Vec::new();
-        for test in &ready.tests {
+        for test in &binary.tests {
             let ask = Ask {
                 id: test.id,
                 mutant: PROBED.into(),
                 deadline: exercise.kit.case(test, PROBED).deadline,
             };
-            let seen = runner.run(&ask).map_err(|fault| fault.to_string())?;
+            let seen = runner.run(&ask).map_err(|error| error.to_string())?;
             let sites: BTreeSet<usize> = seen
                 .stdout
                 .text
@@ -58,8 +60,8 @@ impl Reach {
     }
 
     pub(super) fn tests_at(&self, site: usize) -> BTreeSet<usize> {
-        let reaches = |place: &usize| {
-            self.0[*place]
+        let reaches = |index: &usize| {
+            self.0[*index]
                 .as_ref()
                 .is_none_or(|sites| sites.contains(&site))
         };

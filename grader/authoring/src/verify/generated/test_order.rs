@@ -1,17 +1,17 @@
-//! Which test to run next on a generated mutant. The result does not depend on the order, but the time does: most tests
-//! never call the function that a mutant changes.
+//! Which test to run next on a generated mutant. The result does not depend on the order, but the
+//! time does: most tests never call the function that a mutant changes.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::mutant::Fit;
 
-/// What it costs to start a test, beside its own time.
-const START: Duration = Duration::from_millis(10);
-/// The share of a file's mutants that a test is taken to reject before it has met any.
+/// The overhead of starting a test.
+const STARTUP_TIME: Duration = Duration::from_millis(10);
+/// The rejection rate that we assume for a test until it has run on a file's mutants.
 const FIRST_GUESS: f64 = 0.05;
 
-/// How each test, by its place, has fared on the mutants of each file and of each function.
+/// Each test's record of rejecting mutants, per file and per function.
 #[derive(Default)]
 pub(super) struct TestOrder<'a> {
     in_file: BTreeMap<(&'a str, usize), Tally>,
@@ -25,7 +25,7 @@ struct Tally {
 }
 
 impl Tally {
-    /// The share of rejections, in which `guess` counts as one more run.
+    /// Estimates the rejection rate, treating `guess` as the result of one extra run.
     fn share(self, guess: f64) -> f64 {
         (f64::from(self.rejections) + guess) / f64::from(self.runs + 1)
     }
@@ -43,7 +43,7 @@ impl<'a> TestOrder<'a> {
         }
     }
 
-    /// Of `tests`, the one with the best chance to reject `mutant` for the time that it takes.
+    /// Picks the test with the best chance of rejecting `mutant` per second of running time.
     pub(super) fn most_promising(
         &self,
         mutant: &'a Fit,
@@ -55,7 +55,8 @@ impl<'a> TestOrder<'a> {
             let in_file = self.in_file.get(&(function.0, test)).copied();
             let in_function = self.in_function.get(&(function, test)).copied();
             let guess = in_file.unwrap_or_default().share(FIRST_GUESS);
-            in_function.unwrap_or_default().share(guess) / (times[test] + START).as_secs_f64()
+            in_function.unwrap_or_default().share(guess)
+                / (times[test] + STARTUP_TIME).as_secs_f64()
         };
         tests.max_by(|one, other| promise(*one).total_cmp(&promise(*other)))
     }
@@ -74,7 +75,8 @@ mod tests {
         let source = "fn a(x: u8) -> bool { x < 1 }\nfn b(x: u8) -> bool { x < 2 }\n";
 
         let mutants = generate(&library(source));
-        let (of_a, of_b) = (&mutants[0].fit, &mutants.last().unwrap().fit);
+        let of_a = &mutants[0].fit;
+        let of_b = &mutants.last().unwrap().fit;
         let times = [20, 40, 60].map(Duration::from_millis);
         let mut order = TestOrder::default();
         assert_eq!(order.most_promising(of_a, 0..3, &times), Some(0));

@@ -1,6 +1,7 @@
 //! Runs tests on many mutants, with deadlines that follow the speed of the machine.
 //!
-//! Many generated mutants hang, so the deadlines are short. A machine that becomes busy must not look like such a mutant.
+//! Many generated mutants hang, so the deadlines are short. A machine that becomes busy must not
+//! look like such a mutant.
 
 use std::time::Duration;
 
@@ -8,24 +9,23 @@ use verdict::score::{Status, TestResult};
 
 /// The number that selects no mutant.
 const REFERENCE: u32 = 0;
-/// How many times as long as on the reference a test may take on a mutant.
-const TIMES_THE_REFERENCE: u32 = 4;
-/// What it gets at the least.
-const LEAST: Duration = Duration::from_secs(1);
+/// A test may take this many times longer on a mutant than on the reference.
+const MAX_SLOWDOWN: u32 = 4;
+const MIN_DEADLINE: Duration = Duration::from_secs(1);
 /// How long a test may take on the reference.
 const REFERENCE_DEADLINE: Duration = Duration::from_secs(300);
 /// How many mutants each job tries before the timeouts among them are checked.
-const IN_ONE_ROUND: usize = 8;
+const MUTANTS_PER_JOB: usize = 8;
 
-/// What came of one test on one mutant.
-pub(super) struct Ran {
+/// The result of one test on one mutant.
+pub(super) struct TimedResult {
     status: Status,
     took: Duration,
     /// The test's name and its message.
     failure: String,
 }
 
-impl From<TestResult> for Ran {
+impl From<TestResult> for TimedResult {
     fn from(result: TestResult) -> Self {
         Self {
             status: result.status,
@@ -35,7 +35,7 @@ impl From<TestResult> for Ran {
     }
 }
 
-/// The tests of a binary, by their places. `run` runs one of them on some mutants, with a deadline.
+/// The tests of a binary, identified by index. `run` runs one on several mutants with a deadline.
 pub(super) struct TimedTests<R> {
     run: R,
     jobs: usize,
@@ -43,7 +43,7 @@ pub(super) struct TimedTests<R> {
     times: Vec<Duration>,
 }
 
-impl<R: Fn(usize, &[u32], Duration) -> Result<Vec<Ran>, String>> TimedTests<R> {
+impl<R: Fn(usize, &[u32], Duration) -> Result<Vec<TimedResult>, String>> TimedTests<R> {
     /// Measures the tests on the reference, which must pass them all.
     pub(super) fn new(tests: usize, jobs: usize, run: R) -> Result<Self, String> {
         let mut timed = Self {
@@ -51,52 +51,60 @@ impl<R: Fn(usize, &[u32], Duration) -> Result<Vec<Ran>, String>> TimedTests<R> {
             jobs: jobs.max(1),
             times: vec![Duration::ZERO; tests],
         };
-        (0..tests).try_for_each(|place| timed.measure(place))?;
+        (0..tests).try_for_each(|test| timed.measure(test))?;
         Ok(timed)
     }
 
-    /// How long each test takes on the reference, by its place.
+    /// Returns how long each test takes on the reference.
     pub(super) fn times(&self) -> &[Duration] {
         &self.times
     }
 
-    /// Those of `mutants` on which the test fails. A timeout counts only if the reference, measured afterwards, needs at
-    /// most half of that deadline.
-    pub(super) fn rejected(&mut self, place: usize, mutants: &[u32]) -> Result<Vec<u32>, String> {
+    /// Returns the mutants on which the test fails. A timeout counts only if the reference,
+    /// measured again afterwards, needs at most half of that deadline.
+    pub(super) fn rejected(&mut self, test: usize, mutants: &[u32]) -> Result<Vec<u32>, String> {
         let mut rejected = Vec::new();
-        for round in mutants.chunks(IN_ONE_ROUND * self.jobs) {
-            let mut open = round.to_vec();
-            while !open.is_empty() {
-                let deadline = (self.times[place] * TIMES_THE_REFERENCE).max(LEAST);
-                let results = (self.run)(place, &open, deadline)?;
+        for round in mutants.chunks(MUTANTS_PER_JOB * self.jobs) {
+            let mut pending = round.to_vec();
+            while !pending.is_empty() {
+                let deadline = (self.times[test] * MAX_SLOWDOWN).max(MIN_DEADLINE);
+                let results = (self.run)(test, &pending, deadline)?;
                 let mut late = Vec::new();
-                for (mutant, ran) in open.into_iter().zip(results) {
-                    match ran.status {
+                for (mutant, result) in pending.into_iter().zip(results) {
+                    match result.status {
                         Status::Passed => {}
                         Status::TimedOut => late.push(mutant),
                         _ => rejected.push(mutant),
                     }
                 }
                 if !late.is_empty() {
-                    self.measure(place)?;
-                    if self.times[place] * 2 <= deadline {
+                    self.measure(test)?;
+                    if self.times[test] * 2 <= deadline {
                         rejected.append(&mut late);
                     }
                 }
-                // Their deadline more than doubles each time, and the reference has a limit.
-                open = late;
+                // Retry the timeouts. The loop ends, because the deadline more than doubles each
+                // time and the reference has a fixed limit.
+                pending = late;
             }
         }
         Ok(rejected)
     }
 
-    /// With as many runs at once as the mutants have.
-    fn measure(&mut self, place: usize) -> Result<(), String> {
-        let results = (self.run)(place, &vec![REFERENCE; self.jobs], REFERENCE_DEADLINE)?;
-        if let Some(ran) = results.iter().find(|ran| ran.status != Status::Passed) {
-            return Err(format!("the reference fails {}", ran.failure));
+    /// Times a test on the reference, under the same parallel load as on the mutants.
+    fn measure(&mut self, test: usize) -> Result<(), String> {
+        let results = (self.run)(test, &vec![REFERENCE; self.jobs], REFERENCE_DEADLINE)?;
+        if let Some(result) = results
+            .iter()
+            .find(|result| result.status != Status::Passed)
+        {
+            return Err(format!("the reference fails {}", result.failure));
         }
-        self.times[place] = results.iter().map(|ran| ran.took).max().unwrap_or_default();
+        self.times[test] = results
+            .iter()
+            .map(|result| result.took)
+            .max()
+            .unwrap_or_default();
         Ok(())
     }
 }
@@ -108,7 +116,7 @@ mod tests {
 
     use verdict::score::Status;
 
-    use super::{Ran, TimedTests};
+    use super::{TimedResult, TimedTests};
 
     const PASSES: u32 = 1;
     const FAILS: u32 = 2;
@@ -119,7 +127,7 @@ mod tests {
         let seconds = Cell::new(1);
         let run = |_, mutants: &[u32], deadline| {
             let took = Duration::from_secs(seconds.get());
-            let ran = |&mutant: &u32| Ran {
+            let result = |&mutant: &u32| TimedResult {
                 status: match mutant {
                     _ if took > deadline => Status::TimedOut,
                     HANGS => Status::TimedOut,
@@ -129,7 +137,7 @@ mod tests {
                 took,
                 failure: String::new(),
             };
-            Ok(mutants.iter().map(ran).collect())
+            Ok(mutants.iter().map(result).collect())
         };
         let mut tests = TimedTests::new(1, 2, run).unwrap();
         assert_eq!(

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::reach::{self, PROBED, Reach};
 use super::test_order::TestOrder;
-use super::timed_tests::{Ran, TimedTests};
+use super::timed_tests::{TimedResult, TimedTests};
 use crate::mutant::{self, Candidate, Fit, Generation};
 use crate::under_test::ExerciseUnderTest;
 use rules::source::{Files, SourceTree};
@@ -12,7 +12,7 @@ use verdict::compile::{Diagnostic, Side};
 use verdict::grade::{BuildRequest, Built, Case, HIDDEN, TestBinary, build};
 
 /// How many mutants share a binary: more make the compiler slow.
-const IN_ONE_BINARY: usize = 600;
+const MUTANTS_PER_BINARY: usize = 600;
 
 type Numbered<'a> = BTreeMap<u32, &'a Candidate>;
 
@@ -22,35 +22,35 @@ pub(super) enum Fate {
     Survives,
 }
 
-/// By the name of the mutant.
+/// The result for each mutant, by name.
 type Fates = BTreeMap<String, Fate>;
 
-/// The fate of every candidate that compiles. The `kept` ones survive untried.
+/// Returns the result for every candidate that compiles. Those in `kept` count as survivors without
+/// being run.
 pub(super) fn try_all(
     exercise: &ExerciseUnderTest,
     tree: &SourceTree,
     generation: &Generation,
-
     kept: &[String],
 ) -> Result<Fates, String> {
     let mut fates = Fates::new();
-    let mut open = Vec::new();
+    let mut pending = Vec::new();
     for candidate in &generation.candidates {
         if kept.contains(&candidate.name) {
             fates.insert(candidate.name.clone(), Fate::Survives);
         } else {
-            open.push(candidate);
+            pending.push(candidate);
         }
     }
-    for some in open.chunks(IN_ONE_BINARY) {
-        let mut viable: Numbered<'_> = (1..).zip(some.iter().copied()).collect();
-        let ready = compile(exercise, tree, generation, &mut viable)?;
-        fates.extend(run_tests(exercise, &ready, viable)?);
+    for batch in pending.chunks(MUTANTS_PER_BINARY) {
+        let mut viable: Numbered<'_> = (1..).zip(batch.iter().copied()).collect();
+        let binary = compile(exercise, tree, generation, &mut viable)?;
+        fates.extend(run_tests(exercise, &binary, viable)?);
     }
     Ok(fates)
 }
 
-/// Removes the mutants that do not compile from `viable`.
+/// Builds one binary, removing mutants from `viable` until the rest compile.
 fn compile(
     exercise: &ExerciseUnderTest,
     tree: &SourceTree,
@@ -74,8 +74,8 @@ fn compile(
             names: &exercise.names,
         };
         let built = build(&exercise.kit, &request, exercise.options.grading.profile);
-        match built.map_err(|fault| fault.to_string())? {
-            Built::Ready(ready) => return Ok(ready),
+        match built.map_err(|error| error.to_string())? {
+            Built::Ready(binary) => return Ok(binary),
             Built::Stopped(why) => return Err(why),
             Built::Rejected(errors) => {
                 let wrong: BTreeSet<u32> = errors
@@ -93,7 +93,7 @@ fn compile(
     }
 }
 
-/// The mutant in whose body an error of the folded sources is.
+/// Returns the number of the mutant that caused a compiler error.
 fn number_at(files: &Files, error: &Diagnostic) -> Option<u32> {
     let Side::Student { place, .. } = &error.side else {
         return None;
@@ -101,62 +101,65 @@ fn number_at(files: &Files, error: &Diagnostic) -> Option<u32> {
     mutant::number_at_line(files.get(&place.file)?, place.line as usize)
 }
 
-/// Each mutant meets the tests that reach it, in the order in which they promise to reject it.
+/// Runs each mutant with the tests that reach its change, most promising first, until one fails.
 fn run_tests(
     exercise: &ExerciseUnderTest,
-    ready: &TestBinary,
-    mut open: Numbered<'_>,
+    binary: &TestBinary,
+    mut pending: Numbered<'_>,
 ) -> Result<Fates, String> {
     let options = verdict::grade::Options {
         shrink: false,
         ..exercise.options.grading.clone()
     };
-    let run_test = |place: usize, numbers: &[u32], deadline| {
+    let run_test = |index: usize, numbers: &[u32], deadline| {
         let case = |number: &u32| Case {
             deadline,
-            ..exercise.kit.case(&ready.tests[place], *number)
+            ..exercise.kit.case(&binary.tests[index], *number)
         };
         let cases: Vec<Case> = numbers.iter().map(case).collect();
-        let results = exercise.run(ready, &cases, &options)?;
-        Ok(results.into_iter().map(Ran::from).collect())
+        let results = exercise.run(binary, &cases, &options)?;
+        Ok(results.into_iter().map(TimedResult::from).collect())
     };
-    let mut tests = TimedTests::new(ready.tests.len(), options.jobs, run_test)?;
+    let mut tests = TimedTests::new(binary.tests.len(), options.jobs, run_test)?;
+
+    // The written mutants give a first idea of which tests cover which functions.
     let mut order = TestOrder::default();
     for written in &exercise.mutants {
-        let named = ready.tests.iter().enumerate();
-        for (place, _) in named.filter(|(_, test)| written.killed_by.contains(&test.name)) {
-            order.record(&written.fit, place, true);
+        let named = binary.tests.iter().enumerate();
+        for (index, _) in named.filter(|(_, test)| written.killed_by.contains(&test.name)) {
+            order.record(&written.fit, index, true);
         }
     }
-    let reach = Reach::measure(exercise, ready, &options)?;
-    let mut untried: BTreeMap<u32, BTreeSet<usize>> = open
+    let reach = Reach::measure(exercise, binary, &options)?;
+    let mut untried: BTreeMap<u32, BTreeSet<usize>> = pending
         .iter()
         .map(|(number, it)| (*number, reach.tests_at(it.site)))
         .collect();
 
     let mut fates = Fates::new();
-    while let Some((&number, &candidate)) = open.first_key_value() {
-        let places = untried[&number].iter().copied();
-        let place = order.most_promising(&candidate.mutant.fit, places, tests.times());
-        let Some(place) = place else {
+    while let Some((&number, &candidate)) = pending.first_key_value() {
+        let indices = untried[&number].iter().copied();
+        let index = order.most_promising(&candidate.mutant.fit, indices, tests.times());
+        let Some(index) = index else {
             fates.insert(candidate.name.clone(), Fate::Survives);
-            open.remove(&number);
+            pending.remove(&number);
             continue;
         };
         // The other jobs take the next mutants, most of which change the same function.
-        let next = open
+        let next = pending
             .keys()
             .copied()
-            .filter(|next| untried[next].contains(&place));
+            .filter(|next| untried[next].contains(&index));
         let next: Vec<u32> = next.take(options.jobs.max(1)).collect();
-        let rejected = tests.rejected(place, &next)?;
+        let rejected = tests.rejected(index, &next)?;
         for tried in next {
-            let (candidate, is_rejected) = (open[&tried], rejected.contains(&tried));
-            order.record(&candidate.mutant.fit, place, is_rejected);
-            untried.entry(tried).or_default().remove(&place);
+            let candidate = pending[&tried];
+            let is_rejected = rejected.contains(&tried);
+            order.record(&candidate.mutant.fit, index, is_rejected);
+            untried.entry(tried).or_default().remove(&index);
             if is_rejected {
                 fates.insert(candidate.name.clone(), Fate::Rejected);
-                open.remove(&tried);
+                pending.remove(&tried);
             }
         }
     }

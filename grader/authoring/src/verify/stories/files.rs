@@ -1,4 +1,5 @@
-//! The files that follow from an exercise's stories: their recordings, and the figures in the lesson.
+//! The files that follow from an exercise's stories: their recordings, and the figures in the
+//! lesson.
 
 use std::path::Path;
 
@@ -10,7 +11,7 @@ use rules::source::Files;
 const BEGIN: &str = "<!-- story: ";
 const END: &str = "<!-- end story -->";
 
-/// What these files should hold, by their paths inside the `exercise`'s folder.
+/// Returns the expected content of each file, by its path inside the `exercise` folder.
 pub(super) fn derive(exercise: &Path, recordings: &[Recording]) -> Result<Files, String> {
     let mut files = Files::new();
     for recording in recordings {

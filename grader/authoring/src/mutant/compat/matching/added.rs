@@ -104,12 +104,12 @@ impl Matching<'_> {
         });
     }
 
-    /// Every line of an added item is a change.
+    /// Checks that every line of an added item is marked as a change.
     fn check_added(&mut self, elements: &[Element], item: String, range: &Range<usize>) {
         self.changed = true;
         let end = self.lexed.line(range.end - 1);
         let comparison = compare(&[], elements, None, end);
-        self.tell(item, comparison.differences);
+        self.report_differences(item, comparison.differences);
     }
 
     fn not_found(&mut self, offset: usize, item: String, names: &[String]) {

@@ -1,4 +1,4 @@
-//! What the walk has found so far.
+//! The state of matching a mutant's items with the reference.
 
 use std::collections::BTreeSet;
 use std::ops::{Range, RangeInclusive};
@@ -13,7 +13,7 @@ use crate::mutant::outline::Outline;
 use crate::mutant::outlined::Outlined;
 use crate::mutant::read::{Items, Mutant};
 
-/// A mutant and the reference, and what was found of the one in the other.
+/// A mutant and the reference, with the changes and errors found so far.
 pub(super) struct Matching<'a> {
     pub(super) mutant: &'a Mutant,
     pub(super) items: &'a Items,
@@ -47,7 +47,7 @@ impl<'a> Matching<'a> {
         }
     }
 
-    /// Whether a `Removes:` line takes what is there.
+    /// Whether a `Removes:` line deletes this range.
     pub(super) fn is_removed(&self, path: &str, range: &Range<usize>) -> bool {
         self.changes.iter().any(|Change { path: file, edit }| {
             edit.text.is_empty() && file == path && encloses(&edit.range, range)
@@ -65,19 +65,19 @@ impl<'a> Matching<'a> {
         elements(self.lexed, code, &claimed)
     }
 
-    /// Notes where the text of `item` differs without leave.
-    pub(super) fn tell(&mut self, item: String, differences: Vec<Difference>) {
+    /// Reports the differences in `item` that its markers do not account for.
+    pub(super) fn report_differences(&mut self, item: String, differences: Vec<Difference>) {
         for found in differences {
             self.misfit_at(found.line, item.clone(), found.message, &found.remedy);
         }
     }
 
-    /// Notes what is wrong at a byte of the mutant.
+    /// Reports an error at a byte offset in the mutant's file.
     pub(super) fn misfit(&mut self, offset: usize, item: String, message: String, remedy: &str) {
         self.misfit_at(self.lexed.line(offset), item, message, remedy);
     }
 
-    /// Notes what is wrong on a line of the mutant.
+    /// Reports an error on a line of the mutant's file.
     pub(super) fn misfit_at(&mut self, line: usize, item: String, message: String, remedy: &str) {
         self.misfits.push(Misfit {
             mutant: self.mutant.path.display().to_string(),
