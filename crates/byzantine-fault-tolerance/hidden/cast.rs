@@ -59,7 +59,7 @@ impl<M, D: Copy + Eq + Hash> Cast<M, D> {
     }
 }
 
-/// Results by two numbers.
+/// A two-dimensional cache.
 pub(super) struct Table<T>(Vec<Vec<Option<T>>>);
 
 impl<T> Default for Table<T> {

@@ -1,4 +1,4 @@
-//! Calls on a system of replicas, and how tests draw them.
+//! The calls that tests make on a replicated system, and strategies for generating them.
 
 use std::fmt;
 use std::time::Duration;
@@ -12,17 +12,17 @@ use super::reference::{CapClassification, ConsistencyLevel, SessionGuarantees};
 pub(crate) enum Client {
     /// A client whose session begins with this call.
     New,
-    /// The client of `read` and `write`.
+    /// The system's built-in session, which `read` and `write` use.
     Own,
-    /// A client of `read_in` and `write_in`.
+    /// A client with its own session, which it passes to `read_in` and `write_in`.
     Ada,
-    /// Another one.
+    /// A second client with its own session.
     Bob,
 }
 
 #[derive(Clone)]
 pub(crate) enum Call {
-    /// A new system. Without `quorums`, it has those of its classification; else W and R.
+    /// Creates a system. `quorums` is (W, R), or `None` for the classification's defaults.
     New {
         nodes: u32,
         classification: CapClassification,
@@ -30,7 +30,7 @@ pub(crate) enum Call {
     },
     CreatePartition(Vec<u32>),
     HealPartition,
-    /// `Network::cut`.
+    /// Cuts these nodes off with `Network::cut`, bypassing `create_partition`.
     Cut(Vec<u32>),
     /// `Network::heal`: messages arrive again, but the replicas stay as they are.
     Reconnect,
@@ -61,7 +61,7 @@ pub(crate) enum Call {
 }
 
 impl Client {
-    /// A call of `read` or `write` by this client.
+    /// Formats this client's call of `read` or `write` for a failure message.
     fn call_text(self, method: &str, arguments: &str) -> String {
         match self {
             Self::New => format!("{method}_in(a new session, {arguments})"),
@@ -132,7 +132,8 @@ impl Call {
         }
     }
 
-    /// The same call in a system of so many nodes, with one key and one client if it is `narrow`.
+    /// Maps the call's node numbers into `1..=nodes`. If `narrow.0` is set, the call uses the first
+    /// key. If `narrow.1` is set, Ada replaces any client other than `Client::New`.
     fn within(mut self, nodes: u32, narrow: (bool, bool)) -> Self {
         let within = |node: &mut u32| *node = (*node - 1) % nodes + 1;
         if let Self::Write { client, key, .. } | Self::Read { client, key, .. } = &mut self {
@@ -156,7 +157,7 @@ impl Call {
     }
 }
 
-/// Gives each write a value of its own: `v1`, no bytes, `v3` and so on.
+/// Gives each write a distinct value: `v1`, the empty string, `v3`, `v4` and so on.
 pub(crate) fn with_values(mut calls: Vec<Call>) -> Vec<Call> {
     let mut writes = 0;
     for call in &mut calls {
@@ -170,7 +171,8 @@ pub(crate) fn with_values(mut calls: Vec<Call>) -> Vec<Call> {
     calls
 }
 
-/// One call of each list. Only a failing story leaves many of them out, while it is shortened.
+/// Picks one call from each list, in order. A step is very rarely skipped, but allowing that lets a
+/// failing sequence shrink.
 pub(crate) fn one_of_each(story: Vec<Vec<Call>>) -> BoxedStrategy<Vec<Call>> {
     let steps = story.into_iter().map(|calls| match calls[0] {
         Call::New { .. } => select(calls).prop_map(Some),
@@ -179,8 +181,9 @@ pub(crate) fn one_of_each(story: Vec<Vec<Call>>) -> BoxedStrategy<Vec<Call>> {
     Vec::from_iter(steps).prop_map(|calls| calls.into_iter().flatten().collect())
 }
 
-/// A new system, and then up to `most` rounds of calls. Each kind of call is made in so many of eight rounds,
-/// in this order.
+/// Generates a new system, followed by fewer than `most` rounds of calls. A round goes through
+/// `kinds` in order, and for each `(chance, calls)` makes one of the calls with probability
+/// `chance / 8`.
 pub(crate) fn rounds<const KINDS: usize>(
     classifications: &[CapClassification],
     kinds: [(usize, Vec<Call>); KINDS],
@@ -190,7 +193,8 @@ pub(crate) fn rounds<const KINDS: usize>(
         let chance = chance as u32;
         prop_oneof![8 - chance => Just(None), chance => select(calls).prop_map(Some)]
     });
-    // What takes several steps is rare with many keys and clients.
+    // Sometimes use only one key or one client. Otherwise, bugs that take several related calls to
+    // trigger would rarely show up.
     let system = (
         select(systems(classifications)),
         (any::<bool>(), any::<bool>()),
@@ -257,7 +261,7 @@ pub(crate) fn for_each_node(call: fn(u32) -> Call) -> Vec<Call> {
     (1..8).map(call).collect()
 }
 
-/// One or two nodes are cut off, or as often all partitions end.
+/// Returns calls of which half cut off one or two nodes, and half end all partitions.
 pub(crate) fn partitions(cut: fn(Vec<u32>) -> Call, end: &Call) -> Vec<Call> {
     let pairs = (1..8).flat_map(|one| (one..8).map(move |other| vec![one, other]));
     let alone = (1..8).cycle().take(28).map(|one| vec![one]);
@@ -265,18 +269,19 @@ pub(crate) fn partitions(cut: fn(Vec<u32>) -> Call, end: &Call) -> Vec<Call> {
     cuts.flat_map(|cut| [end.clone(), cut]).collect()
 }
 
-/// From no time to hours.
+/// Returns calls that delay a node by anything from zero to two hours.
 pub(crate) fn delays() -> Vec<Call> {
     let microseconds = [5_000, 20_000, 1_000, 0, 250, 1_500, 900_000, 7_200_000_000];
     let of = |delay| (1..8).map(move |node| Call::Delay(node, Duration::from_micros(delay)));
     microseconds.into_iter().flat_map(of).collect()
 }
 
-/// After how many messages a client crashes. Of three nodes, two answer within the first four, and store a record
-/// within the next four.
+/// The numbers of messages after which a client may crash. With three nodes, the first four
+/// messages get two answers, and the next four store the record on two nodes.
 pub(crate) const CRASHES: [u32; 14] = [4, 4, 0, 4, 4, 4, 5, 5, 5, 6, 7, 2, 8, 10];
 
-/// Nodes 1 and 3 write without knowing of each other, so both versions have the same count. Then clients read here and there.
+/// Nodes 1 and 3 write without knowing of each other, so both versions have the same count. Clients
+/// then read from random nodes, under random partitions.
 pub(crate) fn tied_writes(
     classification: CapClassification,
     first_fault: Call,

@@ -145,7 +145,8 @@ fn refusal_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
     let (w, r) = made.before.quorums();
     let nodes = made.before.nodes;
     if nodes == 1 && !made.before.partitions.is_empty() {
-        // Whether this counts as a partition is not essential.
+        // No essential rule should depend on whether cutting off the only node counts as a
+        // partition.
         return None;
     }
     let to_find_writes = nodes + 1 - w;
@@ -155,7 +156,7 @@ fn refusal_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
             w.max(to_find_writes),
             "A CP system must serve a client that can reach enough nodes, even during a partition. (1.5)",
         ),
-        // A read stores what it returns at W nodes.
+        // A read may also have to write its result back to W nodes.
         (CP, _) => (
             r.max(w).max(to_find_writes),
             "A CP system must serve a client that can reach enough nodes, even during a partition. (1.5)",
@@ -175,7 +176,7 @@ fn refusal_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
         ),
     };
     let is_served = result.is_ok();
-    // What a CP system may not serve, a single register could not answer: that is another rule.
+    // If a CP system serves too much, the tests of the single register catch it.
     let must_refuse = made.before.classification == CA && answers < needed;
     let is_breach = if is_served {
         must_refuse
@@ -234,7 +235,8 @@ fn healing_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
                 .iter()
                 .find(|(at, of, _)| *at == node && of == key);
             let found = found.map(|(.., record)| record);
-            // If two records have the same version, that is not the fault of `heal_partition`.
+            // If two records share the newest version, accept either: that bug is in `write`, not
+            // in `heal_partition`.
             let is_newest = found
                 .is_some_and(|found| found.version == newest.version && before.contains(&found));
             (!is_newest).then(|| BrokenRule {

@@ -34,7 +34,7 @@ fn show(made: &Made<'_>, view: &mut View) {
     };
     let (name, before) = ("the latency in ms", made.before);
     let (Ok(found), Call::Write { key, .. } | Call::Read { key, .. }) = (result, made.call) else {
-        // Whether an operation is refused is no question of latency.
+        // Other criteria check whether the operation should have been refused.
         view.open(name);
         return;
     };
@@ -42,7 +42,8 @@ fn show(made: &Made<'_>, view: &mut View) {
     let is_usual = before.quorums.is_none() || before.classification == CP;
     let is_strong_read = matches!(made.call, Call::Read { level, .. } if *level >= Sequential);
     if is_strong_read && (!is_usual || r.max(before.nodes + 1 - w) < w) {
-        // With fewer answers than copies, it is open whether the read stores the value again.
+        // If a read needs fewer than W answers, correct solutions differ in whether they write
+        // back.
         view.open(name);
         return;
     }
@@ -75,7 +76,8 @@ fn show(made: &Made<'_>, view: &mut View) {
     if is_usual && (is_write || is_synchronised) {
         view.equal(name, milliseconds, rule);
     } else if is_strong_read {
-        // Which of the answers that arrive together count, and which nodes then store the record, is open.
+        // The handout does not say which of several simultaneous answers count, or which nodes get
+        // the write-back, so check only an upper bound.
         let needed = match before.classification {
             CP => r.max(before.nodes + 1 - w),
             AP | CA => before.nodes,

@@ -19,7 +19,8 @@ pub(crate) fn name(node: u32) -> String {
     format!("node-{node}")
 }
 
-/// Stores records with large versions at one node, and returns their keys, the unusual ones first. Each key is its value.
+/// Stores `count` records with large versions at one node, using each key as its own value. Returns
+/// the keys, starting with the edge cases.
 pub(crate) fn preload(system: &mut CapSimulator, node: u32, count: usize) -> Vec<String> {
     let mut keys = edge::TEXTS.map(str::to_owned).to_vec();
     keys.extend((keys.len()..count).map(|number| format!("key {number}")));

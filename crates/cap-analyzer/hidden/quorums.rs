@@ -35,7 +35,7 @@ fn nodes() -> BoxedStrategy<u32> {
 }
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
-    // From 0, around the half, or around n.
+    // Pick quorum sizes near 0, n / 2 or n.
     let size = || (0..3_u32, 0..5_u32);
     let sizes = (nodes(), size(), size()).prop_map(|(n, w, r)| {
         let size = |(part, more): (u32, u32)| (n / 2 * part + more).saturating_sub(part);

@@ -56,7 +56,7 @@ fn moves() -> BoxedStrategy<Vec<Call>> {
         sessions.flat_map(|session| [session, all()]).collect(),
         write(),
         vec![Call::Cut(vec![3]), Call::Reconnect],
-        // The write ends after one node has stored it, or is completed.
+        // The writer either finishes, or crashes after one node has stored the value.
         [2, 4, 100].map(Call::CrashAfter).into(),
         write(),
         vec![Call::Reconnect],
@@ -94,7 +94,7 @@ fn show(made: &Made<'_>, view: &mut View) {
         _ => return,
     };
     let found = result.as_ref().ok();
-    // What strong operations return is no question of sessions.
+    // The results of strong operations have their own criterion.
     if !is_strong {
         let is_write = matches!(made.call, Call::Write { .. });
         let mut replicas = made.before.replicas.iter();
@@ -183,11 +183,11 @@ struct Knowledge {
     guarantees: SessionGuarantees,
     read: BTreeMap<String, Version>,
     written: BTreeMap<String, Version>,
-    /// Its writes that a node has stored, also those without an answer.
+    /// The client's writes that some node has stored, including unacknowledged ones.
     stored: BTreeMap<String, Version>,
-    /// What it has read, with the causes of that.
+    /// The versions that the client has read, together with their causes.
     learnt: BTreeMap<String, Version>,
-    /// What it has learnt or written.
+    /// The newest version of each key in `learnt` and `written`.
     all: BTreeMap<String, Version>,
 }
 
@@ -222,7 +222,7 @@ fn raise(versions: &mut BTreeMap<String, Version>, key: &str, version: Version) 
 }
 
 impl Clients {
-    /// A version with the value that it was written with.
+    /// Formats a version, together with its value if that is known.
     fn describe(&self, key: &'static str, version: Option<Version>) -> String {
         match version.and_then(|version| self.values.get(&(key, version))) {
             Some(value) => format!("{value:?} with {}", text(version)),
@@ -230,7 +230,7 @@ impl Clients {
         }
     }
 
-    /// Notes what a call has shown to its client.
+    /// Records what the client has learnt from a call.
     fn note(&mut self, made: &Made<'_>) {
         match *made.call {
             Call::New { .. } => *self = Self::default(),
@@ -359,8 +359,10 @@ fn a_client_reads_no_older_state_than_it_has_seen() {
     long_sessions_forget_nothing();
 }
 
-/// Ada may have written or read the photo, which node 3 has missed. She comments, and Bob reads the comment. Then one of
-/// them makes a `last` call at node 3. Their sessions have any guarantees, since most promises hold without them.
+/// Ada may have written or read the photo, which node 3 has missed. She comments, and Bob reads the
+/// comment. Then one of them makes a call from `last` at node 3.
+///
+/// Their session guarantees are random, because most rules must hold even without them.
 fn few_guarantees(last: Vec<Call>) -> BoxedStrategy<Vec<Call>> {
     let (ada, bob) = (Client::Ada, Client::Bob);
     let ada_reads = |key| only(key, reads(&[ada], &[Eventual]));
@@ -373,7 +375,7 @@ fn few_guarantees(last: Vec<Call>) -> BoxedStrategy<Vec<Call>> {
         new_sessions()[..8].to_vec(),
         new_sessions()[8..].to_vec(),
         vec![Call::Cut(vec![3])],
-        // After two writes, a version that node 3 chooses by itself is too old.
+        // Write twice, so that a version based only on node 3's state is too low.
         vec![Call::write(Client::Own, "photo")],
         only("photo", writes(&[ada, Client::Own])),
         [ada_reads("photo"), ada_reads("answer")].concat(),
@@ -390,7 +392,7 @@ fn long_sessions_forget_nothing() {
     use crate::ConsistencyLevel as Level;
     let mut system = CapSimulator::new(2, crate::CapClassification::AP);
     system.network().cut([2]);
-    // Fewer than `MANY`: each operation may copy all that its session has seen.
+    // Use fewer than `MANY` keys, since each operation may copy everything its session has seen.
     let keys = preload(&mut system, 1, 1_100);
     let all = crate::SessionGuarantees {
         read_your_writes: true,
@@ -495,15 +497,16 @@ fn half_a_write_does_not_win_over_a_later_one() {
     check_rule("few guarantees, writing", 200, last_write, lost_breach);
 }
 
-/// Ada comments on her photo, changes it while node 3 is cut off, and writes about that. Bob answers, and another
-/// client reads the answer and the old comment at node 3.
+/// Ada comments on her photo, changes it while node 3 is cut off, and writes about that. Bob
+/// answers, and another client reads the answer and the old comment at node 3.
 fn stories() -> BoxedStrategy<Vec<Call>> {
     let systems = [CP, CP, AP].map(|classification| Call::New {
         nodes: 3,
         classification,
         quorums: None,
     });
-    // A strong read hears from nodes 1 and 3 first. If only one of them has the record, it stores it at the other.
+    // Slow down node 2, so that a strong read hears from nodes 1 and 3 first. If only one of them
+    // has the record, the read writes it back to the other.
     let slow = Call::Delay(2, Duration::from_millis(20));
     let cut = || Call::Cut(vec![3]);
     let places = || vec![Call::ClientAt(3), Call::ClientAt(3), Call::ClientAt(1)];
@@ -607,7 +610,8 @@ fn a_weaker_read_is_refused_only_if_what_the_client_must_see_is_missing() {
     check_rule("guarantees", 80, || cut_off(Client::Ada), needless_breach);
 }
 
-/// The reader may have written or read the photo, and moves to a node that lacks it. Its guarantees decide.
+/// The reader may have written or read the photo, and then moves to an isolated node that lacks it.
+/// Whether its next read may succeed depends on its session guarantees.
 fn cut_off(reader: Client) -> BoxedStrategy<Vec<Call>> {
     one_of_each(vec![
         vec![Call::New {

@@ -1,4 +1,5 @@
-//! Criterion "strong": operations answer like a single register, even if clients crash at any moment.
+//! Criterion "strong": operations answer like a single register, even if clients crash at any
+//! moment.
 
 use std::collections::BTreeMap;
 
@@ -61,7 +62,7 @@ fn strong_operations_agree_with_the_reference() {
     compare("strong", 300, strong_calls, show);
 }
 
-/// What clients know of the single register that they seem to use.
+/// A model of the single register that each key must behave like.
 #[derive(Default)]
 struct Registers {
     /// The version of each value that a node has stored.
@@ -176,7 +177,9 @@ fn strong_operations_answer_like_a_single_register() {
     }
 }
 
-/// The last node has half-finished writes with large versions. Its majority repeats or replaces them, and the other one reads.
+/// Checks two majorities that overlap in only one node. The last node starts with unfinished writes
+/// that have large versions. Its majority overwrites them, sometimes with the same value, and the
+/// other majority then reads.
 fn majorities_meet_in_one_node(nodes: u32) {
     let mut system = CapSimulator::new(nodes, crate::CapClassification::CP);
     for (index, key) in preload(&mut system, nodes, 10).into_iter().enumerate() {
@@ -223,7 +226,8 @@ fn majorities_meet_in_one_node(nodes: u32) {
     }
 }
 
-/// A writer and then a reader crash at node 1, each after any message. The next reader asks the other nodes.
+/// A writer and then a reader crash at node 1, each after any message. The next reader asks the
+/// other nodes.
 fn interrupted_write_backs() -> BoxedStrategy<Vec<Call>> {
     (2..7_u32, 2..7_u32).prop_map(|(writer, reader)| {
         let (client, key) = (Client::New, "photo");

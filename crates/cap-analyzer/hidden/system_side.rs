@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use testbed::block_on;
 
@@ -9,7 +9,7 @@ use api::{
 
 use super::{Call, KEYS, Outcome, State, reference};
 
-/// A system in this state.
+/// Builds a system that is in the given state.
 pub fn system(state: &State) -> CapSimulator {
     let mut system = CapSimulator::new(state.nodes, classification(state.classification));
     if let Some((w, r)) = state.quorums {
@@ -61,7 +61,8 @@ pub fn session(guarantees: reference::SessionGuarantees) -> ClientSession {
     })
 }
 
-/// Makes a call that is about the system. The client of `Client::Own` has no `session`.
+/// Makes a call on the system, ignoring those that only set up the network or the clients.
+/// `session` is `None` for `Client::Own`.
 pub fn make(
     system: &mut CapSimulator,
     session: Option<&mut ClientSession>,

@@ -1,7 +1,7 @@
-//! Systems of replicas on which the same calls are made: the submission's and the reference's.
+//! Makes the same calls on the submission's system and on the reference's.
 //!
-//! The reference makes each call from the state in which the submission is. So a submission may
-//! number its versions differently, and store more copies than it must.
+//! Before each call, the reference is rebuilt from the submission's state. This allows a submission
+//! to number its versions differently, and to store more copies than necessary.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -19,7 +19,7 @@ use reference::{
 
 testbed::sides!("system_side.rs");
 
-/// What a test knows of a system.
+/// The configuration, network and stored records of a system, from which it can be rebuilt.
 #[derive(Debug, Clone)]
 pub(crate) struct State {
     pub(crate) nodes: u32,
@@ -40,7 +40,7 @@ pub(crate) type Replicas = Rc<Vec<(u32, String, Record)>>;
 pub(crate) enum Outcome {
     Done,
     Text(String),
-    /// A write "finds" what it has written.
+    /// The result of a read or write. A write is represented as a read of the value it wrote.
     Result(Result<ReadResult, CapError>),
 }
 
@@ -67,7 +67,7 @@ impl State {
         }
     }
 
-    /// W and R.
+    /// Returns the quorum sizes (W, R).
     pub(crate) fn quorums(&self) -> (u32, u32) {
         let majority = self.nodes / 2 + 1;
         self.quorums.unwrap_or(match self.classification {
@@ -88,7 +88,7 @@ impl State {
             .collect()
     }
 
-    /// What decides on a strong operation, as a message names it.
+    /// Describes the quorums and the number of reachable nodes, for a failure message.
     pub(crate) fn quorums_text(&self) -> String {
         let ((w, r), nodes, answers) = (self.quorums(), self.nodes, self.answers("").len());
         let answering = format!("{answers} of {nodes} nodes answering");
@@ -98,7 +98,7 @@ impl State {
         }
     }
 
-    /// When the client has so many answers, or all that it gets.
+    /// Returns how long the client waits for this many answers, or for all if it gets fewer.
     pub(crate) fn time_for(&self, answers: u32) -> Duration {
         let mut system = reference_side::system(self);
         let network = system.network();
@@ -114,7 +114,7 @@ impl State {
     }
 }
 
-/// A session with all guarantees. Which ones `ClientSession::default` has is open.
+/// Creates a session with all guarantees, which `ClientSession::default` need not have.
 fn new_session() -> crate::ClientSession {
     submission_side::session(SessionGuarantees::default())
 }
@@ -143,7 +143,7 @@ impl Submission {
         }
     }
 
-    /// Makes the call, and shows `look` what it did.
+    /// Makes the call, and passes its outcome and effects to `look`.
     fn watch<T>(&mut self, call: &Call, look: impl FnOnce(&Made<'_>) -> T) -> T {
         let value = match call {
             Call::Write { value, .. } => value,
@@ -223,15 +223,15 @@ impl Submission {
     }
 }
 
-/// The reference's clients. They have seen what the submission's clients have seen.
+/// The reference's sessions, which are kept in step with what the submission's clients have seen.
 #[derive(Default)]
 struct Reference {
     sessions: BTreeMap<Client, reference::ClientSession>,
 }
 
 impl Reference {
-    /// What the call should return, and the replicas that it should leave. `found` is what it did on
-    /// the submission.
+    /// Repeats the submission's call on the reference, and returns the expected outcome and
+    /// replicas.
     fn make(&mut self, found: &Made<'_>) -> (Outcome, Replicas) {
         match found.call {
             Call::New { .. } => self.sessions.clear(),
@@ -267,8 +267,10 @@ impl Reference {
     }
 }
 
-/// Makes the session see what the submission has read. If the client's own node lacks what the client must
-/// see, any node that has it may answer.
+/// Updates the reference's session with the record that the submission read.
+///
+/// If the client's own node is too stale, any node that is recent enough may answer, so `expected`
+/// is changed to the submission's choice if that is valid.
 fn follow_read(
     session: &mut reference::ClientSession,
     found: &Made<'_>,
@@ -308,7 +310,8 @@ fn follow_read(
     read(session, ConsistencyLevel::Eventual);
 }
 
-/// Gives the write the version that it has in the submission, if that is not too old.
+/// Makes the reference adopt the submission's version for a write, unless that version is too low
+/// or names the wrong node.
 fn follow_write(
     session: &mut reference::ClientSession,
     found: &Made<'_>,
@@ -332,7 +335,8 @@ fn follow_write(
             version,
             ..written.clone()
         };
-        // A greater version also replaces records that the reference's does not.
+        // The submission's version may be higher, and so replace more records than the reference's
+        // did.
         let answers = found.before.answers(key);
         for (node, of, record) in replicas {
             let is_reached = of == key && answers.iter().any(|(other, _)| other == node);
@@ -358,7 +362,7 @@ fn follow_write(
 }
 
 impl Made<'_> {
-    /// The rule by which a strong operation has this outcome.
+    /// Returns the rule that explains the outcome of a strong operation.
     pub(crate) fn strong_rule(&self) -> &'static str {
         let is_cp = self.before.classification == CapClassification::CP;
         let Outcome::Result(result) = self.outcome else {
@@ -396,7 +400,7 @@ impl Made<'_> {
 }
 
 impl Outcome {
-    /// As a failure message shows it: the value, or the error.
+    /// Formats the value or error for a failure message.
     pub(crate) fn text(&self) -> String {
         match self {
             Self::Done => "done".to_owned(),
@@ -410,8 +414,8 @@ impl Outcome {
     }
 }
 
-/// Compares the submission with the reference. `show` says what a caller can see of a call; it is
-/// called for each side.
+/// Compares the submission with the reference on random calls. `show` runs once per side after each
+/// call, and records the values to compare.
 #[track_caller]
 pub(crate) fn compare(
     name: &str,
@@ -425,7 +429,7 @@ pub(crate) fn compare(
         let mut unconfirmed = BTreeSet::new();
         testbed::lockstep_with(calls, |call, right, shown| {
             submission.watch(call, |found| {
-                // Whether a client must see its write that got no answer is open.
+                // The handout does not say whether a client must see its own unacknowledged write.
                 if found
                     .call
                     .client()
@@ -456,7 +460,8 @@ pub(crate) fn compare(
     });
 }
 
-/// Checks a rule after each call. `breach` keeps what it must remember in `T`.
+/// Makes random calls on the submission alone, and runs `breach` after each to look for a broken
+/// rule. `T` is the state that `breach` keeps between calls.
 #[track_caller]
 pub(crate) fn check_rule<T: Default + 'static>(
     name: &str,

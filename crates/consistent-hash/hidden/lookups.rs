@@ -26,7 +26,8 @@ fn known_keys_belong_to_the_nodes_that_other_clients_find() {
         collisions,
         &[Shown::Primary],
     );
-    // These keys have the hashes of positions, and that of the heavy node is its last one that comes just before one of a host.
+    // Look up keys that hash exactly to a virtual node. For the heavy node, take the highest index
+    // whose successor on the ring is a host, so that the primary changes if it is missing.
     let heavy = (0..12_000).map(|index| (hash_vnode("heavy", index), index));
     let hosts = (0..300).map(|number| (hash_vnode(&format!("host{number}"), 0), 0));
     let mut points: Vec<(u64, usize)> = heavy.chain(hosts).collect();

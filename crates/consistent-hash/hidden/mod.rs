@@ -23,7 +23,7 @@ use testbed::check_text as check;
 
 use crate::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
 
-/// Compares long lists: a failure shows the differences only.
+/// Checks that two long lists are equal, and reports only their differences if they are not.
 #[track_caller]
 fn check_list(what: &str, got: &[String], want: &[String], rule: &str) {
     if got == want {
@@ -50,7 +50,7 @@ fn check_list(what: &str, got: &[String], want: &[String], rule: &str) {
     );
 }
 
-/// Positions with their nodes as one text; many of them as their number and their sum.
+/// Formats positions and their nodes. A long list is summarised by its length and sum.
 fn positions<'a>(points: impl ExactSizeIterator<Item = (u64, &'a str)>) -> String {
     if points.len() == 0 {
         return "none".to_string();
@@ -71,7 +71,7 @@ fn positions<'a>(points: impl ExactSizeIterator<Item = (u64, &'a str)>) -> Strin
     }
 }
 
-/// The primary of a hash in the reference's ring of these nodes, each with its weight.
+/// Returns the primary that the reference finds for `hash`. `nodes` holds ids and weights.
 fn right_primary(virtual_nodes: usize, nodes: &[(&str, u32)], hash: u64) -> String {
     let mut ring = reference::ConsistentHashRing::new(reference::ConsistentHashConfig {
         virtual_nodes,
@@ -88,12 +88,12 @@ fn right_primary(virtual_nodes: usize, nodes: &[(&str, u32)], hash: u64) -> Stri
     found.map_or_else(|| "no node".to_string(), |found| found.primary.id)
 }
 
-/// A hash or a position, as all messages show it.
+/// Formats a hash or position for a failure message.
 fn hex(hash: u64) -> String {
     format!("{hash:#018x}")
 }
 
-/// A node of this id and weight, at an address made of the id.
+/// Creates a node whose address is derived from its id.
 fn node(id: &str, weight: u32) -> PhysicalNode {
     PhysicalNode {
         id: id.to_string(),
@@ -114,7 +114,7 @@ fn ring(virtual_nodes: usize, replication_factor: usize, ids: &[&str]) -> Consis
     ring
 }
 
-/// `key_0`, `key_1`, …
+/// Returns `count` keys, named `key_0`, `key_1` and so on.
 fn keys(count: usize) -> Vec<String> {
     (0..count).map(|n| format!("key_{n}")).collect()
 }

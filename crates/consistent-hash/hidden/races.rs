@@ -1,4 +1,4 @@
-//! Criterion "the shared ring": calls of several threads at once, each of which is one step.
+//! Criterion "the shared ring": each call is atomic, even when several threads call at once.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Barrier, Mutex, RwLock, TryLockError, mpsc};
@@ -10,7 +10,7 @@ use testbed::lock;
 use super::{check, keys, node, right_primary, ring};
 use crate::{ConsistentHashRing, PhysicalNode, SharedRing, hash_key};
 
-/// Ends the thread that goes on until it is told, also if a look panics.
+/// Sets a stop flag when dropped, so that a background thread ends even if the test panics.
 pub(super) struct Stop<'a>(pub(super) &'a AtomicBool);
 
 impl Drop for Stop<'_> {
@@ -19,9 +19,9 @@ impl Drop for Stop<'_> {
     }
 }
 
-/// Waits until something is so, but not forever: it need not come.
+/// Waits briefly for a condition, and gives up silently, since it may never become true.
 pub(super) fn until(mut so: impl FnMut() -> bool) {
-    // Few turns given away, for on a busy machine each may cost a time slice.
+    // Mostly spin, because on a busy machine each yield can cost a whole time slice.
     for _ in 0..25 {
         for _ in 0..200 {
             if so() {
@@ -33,9 +33,11 @@ pub(super) fn until(mut so: impl FnMut() -> bool) {
     }
 }
 
-/// Looks at a ring while another thread changes it, turn after turn, each time under one lock. Each
-/// change is kept waiting until the thread that looks stands at the lock: in the middle of a look,
-/// if a look takes several locks. Returns the first answer that is none of `allowed`.
+/// Calls `look` repeatedly while another thread makes atomic changes to the ring, and returns the
+/// first answer that is not in `allowed`.
+///
+/// Each change is held back until the reader is waiting for the lock. If `look` takes the lock more
+/// than once, the change is therefore likely to land in the middle of it.
 fn answer_of_no_state(
     start: ConsistentHashRing,
     change: fn(&mut ConsistentHashRing, u32),
@@ -44,7 +46,8 @@ fn answer_of_no_state(
 ) -> Option<String> {
     let owned = Arc::new(RwLock::new(start));
     let shared = SharedRing::from(Arc::clone(&owned));
-    // Held to keep the next look from beginning. Looks that take the write lock would otherwise starve the test.
+    // Holding this keeps the reader from starting another call. Without it, a submission that reads
+    // under the write lock could starve the test.
     let gate = Mutex::new(());
     let timed_look = |_| {
         let began = Instant::now();
@@ -86,7 +89,8 @@ fn answer_of_no_state(
             if reader.is_finished() {
                 break;
             }
-            // Nothing is in its way now: one look shows that the thread has its share of the machine.
+            // Nothing blocks the reader now. Wait for one of its calls, to be sure that it is
+            // running.
             let before = looks.load(Ordering::SeqCst);
             while looks.load(Ordering::SeqCst) == before && !reader.is_finished() {
                 thread::yield_now();
@@ -100,7 +104,7 @@ fn answer_of_no_state(
                 .expect("the writing thread should be waiting for its turn");
             // While a writer waits, std lets no further reader in.
             until(|| matches!(owned.try_read(), Err(TryLockError::WouldBlock)));
-            // The reader now comes to its next lock, and waits.
+            // Give the reader time to block on its next attempt to take the lock.
             thread::sleep(2 * one_look);
             let _closed = lock(&gate);
             drop(guard);
@@ -122,7 +126,8 @@ struct States {
     names: [&'static str; 2],
 }
 
-/// Checks that `look` gives the `answers` that `rule` asks for in the two states, and no other while they change.
+/// Checks that `look` returns the expected answer in each of the two states, and never anything
+/// else while another thread switches between them.
 fn check_one_state(
     what: &str,
     states: &States,
@@ -150,12 +155,12 @@ fn check_one_state(
     }
 }
 
-/// A ring of a and a drained member, to which b is added and from which it is removed.
+/// A ring with node a and a node of weight 0, which node b keeps joining and leaving.
 const B_COMES_AND_GOES: States = States {
     start: || {
         let mut start = ring(8, 1, &["a"]);
-        // To copy this member takes longer than to look up keys: if a look first lists the members and
-        // then counts, a change comes between the two.
+        // The long address makes this member slow to clone. If a call first lists the members and
+        // then counts keys, this widens the gap in which a change can land.
         start.add_node(PhysicalNode {
             address: "long ".repeat(1 << 16),
             ..node("drained", 0)
@@ -175,7 +180,7 @@ fn statistics_are_of_one_state() {
     let of_b = sample
         .iter()
         .filter(|key| right_primary(8, &[("a", 1), ("b", 1)], hash_key(key)) == "b");
-    // More keys than a batch that gets a lock of its own.
+    // Use enough keys to catch a submission that takes the lock once per batch.
     let of_b = 55 * of_b.count();
     let sample = vec![sample; 55].concat();
     let look = |shared: &SharedRing| {
@@ -211,7 +216,7 @@ fn moving(before: &[&str], after: &[&str], keys: &[String]) -> String {
     rounded(keys.iter().filter(moves).count() as f64 / keys.len() as f64)
 }
 
-/// A fraction without the digits that depend on how it was computed.
+/// Formats a fraction to six decimal places, to hide floating-point differences.
 pub(super) fn rounded(fraction: f64) -> String {
     format!("{:.6}", fraction + 0.0)
 }
@@ -243,7 +248,8 @@ fn a_simulation_is_of_one_state() {
 
 #[test]
 fn the_list_of_the_members_is_of_one_state() {
-    // With many members, a change nearly always falls between two of them if each takes a lock.
+    // If a call locks once per member, having many members makes it almost certain that a change
+    // lands in the middle.
     const IDS: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
     let states = States {
         start: || ring(1, 8, &IDS),
@@ -299,7 +305,8 @@ fn of_two_threads_that_remove_a_node_one_moves_its_keys() {
         let shared = SharedRing::from(Arc::clone(&owned));
         let start = Barrier::new(2);
         let remove = || shared.remove_node("x").len();
-        // The first way makes two removals overlap if the threads share a core, the second if each has its own.
+        // Alternate between two ways to make the removals overlap. The barrier works if the threads
+        // share a core, and holding the lock works if each has its own.
         let mut moved = thread::scope(|scope| {
             if round % 2 == 0 {
                 let together = || {
@@ -313,7 +320,7 @@ fn of_two_threads_that_remove_a_node_one_moves_its_keys() {
             let reading = owned.read();
             let other = scope.spawn(remove);
             until(|| matches!(owned.try_read(), Err(TryLockError::WouldBlock)));
-            // The other thread waits for the write lock, and this one takes it before that one is awake.
+            // The other thread is waiting for the write lock. Take it before that thread wakes up.
             drop(reading);
             let own = owned
                 .write()

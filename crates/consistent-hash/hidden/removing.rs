@@ -1,4 +1,4 @@
-//! Criterion "removing": what `remove_node` returns and leaves.
+//! Criterion "removing": what `remove_node` returns, and which positions remain.
 
 use testbed::strategy::{Just, prop_oneof};
 

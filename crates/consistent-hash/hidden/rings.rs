@@ -1,4 +1,4 @@
-//! Calls on a ring, for the comparisons of most criteria.
+//! Random calls on a ring, which most criteria use to compare with the reference.
 
 use std::fmt;
 
@@ -6,14 +6,14 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, se
 
 use super::reference::hash_vnode;
 
-/// Nodes, not in the order of their ids.
+/// Node ids, deliberately unsorted.
 const IDS: [&str; 8] = ["n2", "n10", "n1#1", "N1", "é", "n1", "", "n1 "];
-/// Their virtual nodes 0 have the same hash: found by trying 2^32 ids.
+/// Two ids whose virtual nodes with index 0 collide. They were found by trying about 2^32 ids.
 const COLLIDING: [&str; 2] = ["node-48493b8c24e2efef", "node-ef3145663cbe4414"];
 
 #[derive(Clone)]
 pub(super) enum Call {
-    /// The first call.
+    /// Creates the ring. Every sequence starts with this call.
     New {
         virtual_nodes: usize,
         replication_factor: usize,
@@ -36,7 +36,7 @@ pub(super) enum Call {
     Lookup {
         key: String,
     },
-    /// From now on, simulations and statistics get so many keys.
+    /// Sets the number of keys that later simulations and statistics use.
     Sample {
         count: usize,
     },
@@ -71,7 +71,7 @@ impl fmt::Debug for Call {
 /// What is compared after a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shown {
-    /// The members as they were added.
+    /// The members, with their addresses and weights.
     Members,
     /// Every position with its node.
     Positions,
@@ -83,7 +83,7 @@ pub(super) enum Shown {
     Copies,
     /// Whether a lookup finds enough nodes, and none twice.
     Distinct,
-    /// What is foreseen of each addition and removal.
+    /// What `simulate_add` and `simulate_remove` predict before each change.
     Forecast,
     Statistics,
 }
@@ -101,7 +101,7 @@ pub(super) fn agree_with_the_reference(
     testbed::compare_sides!(name, sequences, calls, Ring::new(shown));
 }
 
-/// A ring with so many virtual nodes and copies, and these calls on it.
+/// Generates a sequence that creates a ring and then makes calls on it.
 pub(super) fn on_a_ring(
     virtual_nodes: impl Strategy<Value = usize>,
     replication_factor: impl Strategy<Value = usize>,
@@ -118,7 +118,7 @@ pub(super) fn on_a_ring(
     })
 }
 
-/// Changes and lookups around a position that two nodes have.
+/// Generates changes and lookups around a position that two nodes share.
 pub(super) fn collisions() -> BoxedStrategy<Vec<Call>> {
     let id = || select(vec![COLLIDING[0], COLLIDING[1], "other"]).prop_map(str::to_owned);
     let shared = hash_vnode(COLLIDING[0], 0);
@@ -136,7 +136,8 @@ pub(super) fn collisions() -> BoxedStrategy<Vec<Call>> {
     on_a_ring(1..3_usize, 1..4_usize, call)
 }
 
-/// Compares one history with a node of this `weight` beside so many light `hosts`, which comes and goes. The `looks` follow each change.
+/// Compares with the reference on a large ring. Adds `hosts` nodes of weight 1, then adds and
+/// removes a node of the given `weight`, making the calls in `looks` after each of these steps.
 #[track_caller]
 pub(super) fn agree_at_size(
     weight: u32,
@@ -165,7 +166,7 @@ pub(super) fn agree_at_size(
     agree_with_the_reference("a large ring", 1, || Just(calls).boxed(), shown);
 }
 
-/// Lookups just after the position of a host, from where the walk to it is the longest.
+/// Returns lookups that start just past a host, and so must walk the whole ring to reach it.
 pub(super) fn long_walks() -> Vec<Call> {
     ["host0", "host1"]
         .map(|id| Call::LookupHash {
@@ -194,7 +195,7 @@ pub(super) fn remove() -> BoxedStrategy<Call> {
     id().prop_map(|id| Call::Remove { id })
 }
 
-/// A lookup of a key, or of a hash that may be beside the position of a virtual node.
+/// Generates a lookup of a key or a hash. Many of the hashes are at or next to a virtual node.
 pub(super) fn lookup() -> BoxedStrategy<Call> {
     let beside = (select(&IDS[..]), 0..8_usize, select(vec![u64::MAX, 1, 0]));
     let hash = prop_oneof![

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -23,7 +23,7 @@ impl Ring {
             ring: ConsistentHashRing::new(ConsistentHashConfig::default()),
             members: BTreeMap::new(),
             shown,
-            // One key is there twice, and some have the hash of a position.
+            // Include a duplicate key, and some keys that hash exactly to a virtual node.
             keys: [
                 keys(20),
                 ["key_0", "", "n2#0", "n10#0", "n1#0"]
@@ -41,7 +41,7 @@ impl Ring {
     }
 
     fn add(&mut self, id: String, weight: u32, address: String, view: &mut View) {
-        // Whether keys that have no primary yet count as moving is open.
+        // The handout does not say whether a key that had no primary counts as moving.
         let has_primaries = self.members.values().any(|weight| *weight > 0);
         let is_new = self.members.insert(id.clone(), weight).is_none();
         let node = PhysicalNode {
@@ -63,7 +63,7 @@ impl Ring {
             }
         }
         let moved = self.ring.add_node(node);
-        // The result for a member is not graded.
+        // What `add_node` returns when it replaces a member is not graded.
         if is_new {
             let rule = "`add_node` must return all the positions of the new node. (1.9)";
             self.show_moved("add_node()", &id, moved, rule, view);
@@ -79,7 +79,7 @@ impl Ring {
         view: &mut View,
     ) {
         if self.shown.contains(&Shown::Moved) {
-            // The greater id need not return a position that it shares.
+            // For the node with the greater id, the result may leave out the shared position.
             if id == COLLIDING[1] && self.members.get(COLLIDING[0]) > Some(&0) {
                 moved.remove(&super::hash_vnode(id, 0));
             }
@@ -244,7 +244,8 @@ impl Side<Call> for Ring {
         }
         if self.shown.contains(&Shown::Positions) {
             let mut points = self.ring.ring_debug();
-            // Whether a shared position is listed for the greater id too, and in which order, is open.
+            // A shared position may be listed for both nodes, in either order, so keep only the
+            // entry with the smaller id.
             if points.is_sorted_by_key(|(position, _)| *position) {
                 points.sort();
             }

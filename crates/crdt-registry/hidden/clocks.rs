@@ -169,7 +169,7 @@ fn clones_never_write_at_the_same_time() {
     right.set(2);
     let what = "1 and then 2, written by two clones,";
     check_both_ways(what, [&left, &right], value, "2", CLONES);
-    // A write that both have merged must not bring them to the same time.
+    // Merging the same write into both clones must not make their next timestamps collide.
     left.merge(&theirs);
     right.merge(&theirs);
     left.set(3);

@@ -1,5 +1,5 @@
-//! Criterion "convergence": replicas that have seen the same changes show the same, whatever the
-//! schedule.
+//! Criterion "convergence": replicas that have seen the same changes have the same value, whatever
+//! the schedule.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -12,8 +12,8 @@ use super::{check_both_ways, content, filled, id, map, merged, pairs, set, value
 use crate::{CRDT, GCounter, LWWMap, ManualClock, ORSet, PNCounter};
 
 /// Three to five replicas change, and merge states that arrive late, twice, in any order or never.
-/// After every step the replica must show the result of the changes that it has seen. At the end all
-/// replicas have seen all changes.
+/// After every step the replica must show the result of the changes that it has seen. At the end
+/// all replicas have seen all changes.
 fn converges(test: &str, kind: Kind, clones: bool) {
     holds(test, 120, clones, &|replicas, steps| {
         let mut world = World::new(kind, replicas);
@@ -25,7 +25,7 @@ fn converges(test: &str, kind: Kind, clones: bool) {
 const SEEN: &str = "A replica's value must include every change that the replica has seen. That means both the changes that it \
      made itself and those that it received in a merge. (1.3)";
 
-/// Names that differ little, in ascending order.
+/// Returns replica names that are easy to confuse, in ascending order.
 fn similar_names() -> Vec<String> {
     let mut names = TEXTS.map(id).to_vec();
     names.extend(
@@ -42,7 +42,7 @@ fn many_names(count: usize) -> impl Iterator<Item = String> {
         .take(count)
 }
 
-/// Values that differ, although their hashes are equal.
+/// A value whose hash collides with that of every other value.
 #[derive(Clone, PartialEq, Eq)]
 struct Colliding(u32);
 

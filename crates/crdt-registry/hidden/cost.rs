@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use super::{check, id};
 use crate::{CRDT, LWWMap, ORSet};
 
-/// A number that counts what is done to it, together with all others of its counter.
+/// A number that counts calls of `clone`, `eq` and `hash` in a shared counter.
 #[derive(Debug)]
 struct Counted {
     number: u32,
@@ -44,14 +44,15 @@ impl Hash for Counted {
     }
 }
 
-/// How many calls a merge takes, whose two sides have this many items each.
+/// Merges two states of the given size, and returns the number of counted calls.
 type Calls = fn(u32) -> u64;
 
-/// Four times the items may take a little more than four times the calls, but not sixteen times.
+/// Checks that four times as many items take fewer than eight times as many calls. A quadratic
+/// merge would take sixteen times as many.
 #[track_caller]
 fn check_linear(what: &str, calls: Calls) {
     let (few, many) = (calls(250), calls(1_000));
-    // A merge that shares its items needs no call at all.
+    // `few` can be 0 if the merge shares items instead of cloning them.
     let most = 8 * few.max(250);
     testbed::check(
         many < most,

@@ -11,7 +11,7 @@ fn law(test: &str, law: &str, ways: Ways) {
         for kind in KINDS {
             let mut world = World::new(kind, replicas);
             world.play(steps);
-            // By their names: see `NAMES`.
+            // The variables are named after the replicas at these indices of `NAMES`.
             let [a, c, e] = [1, 0, 2].map(|at| world.replica(at));
             let [left, right] = ways([a, c, e]).map(|state| state.shows());
             if left != right {

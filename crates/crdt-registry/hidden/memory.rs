@@ -3,7 +3,7 @@
 use super::{check, set, values};
 use crate::{CRDT, ORSet};
 
-/// The handout's bound on the `Debug` text, in which all shows that a set holds.
+/// The handout's limit on the length of a set's `Debug` text, which stands in for its memory use.
 const SIZE_MAX: usize = 2_000;
 
 #[track_caller]

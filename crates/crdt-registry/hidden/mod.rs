@@ -33,7 +33,7 @@ fn id(replica: &str) -> String {
     replica.to_string()
 }
 
-/// A set of anything, as all messages show it: "{1, 2}".
+/// Formats items as a sorted set, such as "{1, 2}".
 fn braces<T: Ord + Display>(items: impl IntoIterator<Item = T>) -> String {
     let mut items: Vec<T> = items.into_iter().collect();
     items.sort();
@@ -53,7 +53,7 @@ fn written(replica: &str, now: u64, value: u32) -> LWWRegister<u32> {
     register
 }
 
-/// The content of a register: "7 written at 100 by a".
+/// Formats a register's content, such as "7 written at 100 by a".
 fn content(register: &LWWRegister<u32>) -> String {
     let timestamp = register.timestamp();
     match register.get() {
@@ -70,7 +70,7 @@ fn map(replica: &str, now: u64) -> LWWMap<u32, u32> {
     LWWMap::with_clock(id(replica), Arc::new(ManualClock::new(now)))
 }
 
-/// A map of `replica` in which these pairs were inserted, from the time `now` on.
+/// Creates a map whose clock shows `now`, and inserts `pairs` in order.
 fn filled(replica: &str, now: u64, pairs: &[(u32, u32)]) -> LWWMap<u32, u32> {
     let mut map = map(replica, now);
     for (key, value) in pairs {
@@ -79,7 +79,7 @@ fn filled(replica: &str, now: u64, pairs: &[(u32, u32)]) -> LWWMap<u32, u32> {
     map
 }
 
-/// The keys of a map with their values: "{1:10, 2:20}".
+/// Formats a map's keys and values, such as "{1:10, 2:20}".
 fn pairs(map: &LWWMap<u32, u32>) -> String {
     braces(map.keys().into_iter().map(|key| match map.get(key) {
         Some(value) => format!("{key}:{value}"),
@@ -100,14 +100,14 @@ fn values(set: &ORSet<u32>) -> String {
     braces(set.values())
 }
 
-/// `left` after merging `right`.
+/// Returns a clone of `left` that has merged `right`.
 fn merged<C: CRDT>(left: &C, right: &C) -> C {
     let mut left = left.clone();
     left.merge(right);
     left
 }
 
-/// Merges two states both ways, and compares what `show` says of the results.
+/// Merges two states in both directions, and checks that `show` returns `want` for each result.
 #[track_caller]
 fn check_both_ways<C: CRDT>(
     what: &str,

@@ -1,12 +1,13 @@
-//! What the changes that were seen give, by the handout's rules. There is no CRDT in here.
+//! Computes the value that a replica must have from the changes it has seen. This applies the
+//! handout's rules directly, without using a CRDT.
 
 use std::fmt::Write;
 
 use super::braces;
 
-/// Their order is not that of the replicas.
+/// The names of the replicas, deliberately unsorted.
 pub(super) const NAMES: [&str; 5] = ["c", "a", "e", "A", "aé"];
-/// Values and keys are few, so that changes meet.
+/// The number of distinct values or keys. It is small so that changes often conflict.
 pub(super) const DOMAIN: u32 = 3;
 
 /// A change as the model knows it.
@@ -15,9 +16,9 @@ pub(super) struct Change {
     pub(super) replica: &'static str,
     pub(super) removes: bool,
     pub(super) with: u32,
-    /// Bit `n`: change `n` had been seen by the replica.
+    /// A bit set of the changes that the replica had seen when it made this one.
     pub(super) past: u64,
-    /// When it was made, for types that go by time.
+    /// The change's time, which only the last-writer-wins types use.
     pub(super) time: u64,
 }
 
@@ -43,7 +44,8 @@ pub(super) fn expected_counts(changes: &[&Change]) -> String {
     text
 }
 
-/// An insertion is there until a removal or another insertion of the value that has seen it.
+/// Returns the expected content of a set. An insertion survives unless it was seen by a later
+/// removal or insertion of the same value.
 pub(super) fn expected_set(changes: &[&Change]) -> String {
     let stays = |insertion: &&&Change| {
         let covers = |later: &&Change| {

@@ -8,10 +8,11 @@ use std::time::Duration;
 use super::{id, merged, pairs, register, set};
 use crate::{CRDT, Clock, LWWMap, LWWRegister};
 
-/// How often an interleaving is forced. It is missed only if the system stops a thread for milliseconds at the wrong moment.
+/// How often to force each interleaving. A round misses it only if the operating system deschedules
+/// a thread for milliseconds at the wrong moment.
 pub(super) const ROUNDS: usize = 6;
 
-/// A clock that lets another thread do something while it is asked the time.
+/// A clock that lets another thread run in the middle of a call of `now`.
 #[derive(Debug, Default)]
 pub(super) struct Handover {
     armed: AtomicBool,
@@ -27,7 +28,8 @@ impl Clock for Handover {
             while !self.begun.load(Ordering::SeqCst) {
                 thread::yield_now();
             }
-            // The other's write may wait for a lock that is held here, so do not insist.
+            // Wait only briefly, since the other thread may be blocked on a lock that our caller
+            // holds.
             for _ in 0..10 {
                 if self.done.load(Ordering::SeqCst) {
                     break;
@@ -40,7 +42,7 @@ impl Clock for Handover {
 }
 
 impl Handover {
-    /// Runs `first`, and `second` on another thread while `first` asks for the time.
+    /// Runs `first`. While it is reading this clock, runs `second` on another thread.
     pub(super) fn between(&self, first: &mut dyn FnMut(), second: &mut (dyn FnMut() + Send)) {
         thread::scope(|scope| {
             scope.spawn(|| {
@@ -58,7 +60,7 @@ impl Handover {
     }
 }
 
-/// Lets the other thread go on even if `first` has not read the clock, or has panicked.
+/// Unblocks the other thread when dropped, in case `first` panics or never reads the clock.
 struct Release<'a>(&'a Handover);
 
 impl Drop for Release<'_> {
@@ -99,17 +101,17 @@ fn a_clone_may_write_while_another_asks_the_clock() {
     }
 }
 
-/// So often two threads have to take turns at drawing numbers: a thread that is interrupted between
-/// reading the last number and raising it needs the other to go on meanwhile.
+/// How often the two threads should alternate. The race shows only if one of them runs while the
+/// other is between reading the last number and raising it.
 const TURNS: usize = 150;
-/// So many numbers each of them draws at least, and at most, whether they take turns or not.
+/// Each thread draws between `DRAWN` and `DRAWN_MAX` numbers, however often the threads alternate.
 const DRAWN: usize = 10_000;
 const DRAWN_MAX: usize = 1_000_000;
-/// So many are drawn by one clone.
+/// How many numbers each clone draws.
 const BATCH: u32 = 32;
 
-/// Two threads draw numbers, batch by batch. Gives the first number that is not greater than one that
-/// was drawn before, and that one.
+/// Calls `draw` repeatedly on two threads, and checks that the numbers keep increasing. If they do
+/// not, returns the offending number and the earlier one that it failed to exceed.
 fn drawn_too_late(draw: &(dyn Fn(&mut Vec<u64>) + Sync)) -> Option<(u64, u64)> {
     let (start, turns) = (Barrier::new(2), AtomicUsize::new(0));
     let (last_turn, greatest) = (AtomicUsize::new(0), AtomicU64::new(0));
@@ -184,7 +186,7 @@ fn clones_of_a_set_in_two_threads_never_give_out_the_same_tag() {
         for _ in 0..BATCH {
             clone.insert(0);
         }
-        // The last of them shows whether the count has gone back; 0 stands for none at all.
+        // The greatest tag is enough to show whether the counter went back. Use 0 if there is none.
         let times = clone.tagged().into_iter().map(|tagged| tagged.tag.time);
         tags.push(times.max().unwrap_or(0));
     });

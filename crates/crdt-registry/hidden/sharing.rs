@@ -62,7 +62,8 @@ fn handles_are_merged_like_what_is_behind_them() {
     merge_during_an_update(1);
 }
 
-/// Whether a merge into `handles[into]` holds the lock of one handle while it waits for that of `handles[busy]`.
+/// Whether a merge into `handles[into]` holds the lock of one handle while it waits for that of
+/// `handles[busy]`.
 fn holds_a_lock_while_it_waits(handles: &[Shared<GCounter>; 2], into: usize, busy: usize) -> bool {
     let has_begun = AtomicBool::new(false);
     let (done, is_done) = mpsc::channel();
@@ -83,7 +84,8 @@ fn holds_a_lock_while_it_waits(handles: &[Shared<GCounter>; 2], into: usize, bus
     })
 }
 
-/// Two merges can deadlock if each lock is waited for while the other one is held. A fixed order of the locks is safe.
+/// Merges in opposite directions can deadlock if each holds one lock while waiting for the other.
+/// Always taking the locks in the same order is safe, so that passes too.
 #[test]
 fn a_merge_does_not_hold_the_lock_of_the_other_handle() {
     let handles = [(); 2].map(|()| Shared::new(GCounter::new()));
@@ -104,7 +106,7 @@ fn a_merge_does_not_hold_the_lock_of_the_other_handle() {
     );
 }
 
-/// Counts what is done to it. While it is merged into, another thread has its turn.
+/// A CRDT that counts its changes, and lets another thread run in the middle of `merge`.
 #[derive(Clone)]
 struct Interrupted {
     turn: Arc<Handover>,
@@ -118,7 +120,7 @@ impl CRDT for Interrupted {
     }
 }
 
-/// The first of two handles merges the second, while another thread updates the one that is `busy`.
+/// Merges handle 1 into handle 0 while another thread is updating handle number `busy`.
 fn merge_during_an_update(busy: usize) {
     for _ in 0..ROUNDS / 2 {
         let turn = Handover::default();

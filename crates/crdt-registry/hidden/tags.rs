@@ -1,9 +1,9 @@
-//! Criterion "unique tags": every insertion has a name of its own, a clone's too.
+//! Criterion "unique tags": every insertion gets its own tag, even across clones.
 
 use super::{braces, check, check_both_ways, merged, set, values};
 use crate::{CRDT, ORSet};
 
-/// The tags that a set has: "1 of a".
+/// Returns the tags of a set, each formatted like "1 of a".
 fn tags(set: &ORSet<u32>) -> Vec<String> {
     let tagged = set.tagged().into_iter();
     tagged

@@ -1,7 +1,7 @@
-//! Replicas of any type under a random schedule, and a model that knows what each of them must show.
+//! Runs replicas of any type under a random schedule, and checks them against a model.
 //!
-//! The world writes down every change and which changes its replica had seen; what a replica must show
-//! follows from the changes that it has seen (see `model`).
+//! A `World` records every change, and which changes each replica has seen. From these, `model`
+//! computes the value that the replica must have.
 
 use std::fmt::{self, Write};
 use std::sync::Arc;
@@ -32,7 +32,7 @@ pub(super) const KINDS: [Kind; 5] = [
     Kind::LWWMap,
 ];
 
-/// One step of a schedule. `what` of a change: 0 adds, 2 removes, as far as the type can.
+/// One step of a schedule. In `Change`, `what` is 0 to add, or 2 to remove if the type allows it.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Step {
     Change { at: usize, what: u8, with: u32 },
@@ -43,17 +43,17 @@ pub(super) enum Step {
     Restart { at: usize },
 }
 
-/// What a property says of so many replicas that take these steps.
+/// A property to check, given the number of replicas and the steps that they take.
 type Claim<'a> = &'a dyn Fn(usize, &[Step]) -> Result<(), String>;
 
-/// Tries the claim on random schedules. Not generic, for each instance would have to be compiled.
+/// Checks the claim on random schedules. It takes a trait object to save compile time.
 pub(super) fn holds(test: &str, cases: u32, clones: bool, claim: Claim<'_>) {
     property(test, cases, schedules(clones), |schedule| {
         claim(schedule.replicas, &schedule.steps)
     });
 }
 
-/// A failure describes the steps in words, so the `Debug` text leaves them out.
+/// A test case. Its `Debug` text omits the steps, since the failure message already lists them.
 struct Schedule {
     replicas: usize,
     steps: Vec<Step>,
@@ -65,8 +65,8 @@ impl fmt::Debug for Schedule {
     }
 }
 
-/// How many replicas, and what they do. Messages are delivered late, in any order, more than once or
-/// never. `clones` tells whether replicas are cloned, and the clones go on for themselves.
+/// Generates schedules in which messages arrive late, out of order, repeatedly or never. If
+/// `clones` is set, replicas fork into independent clones; otherwise they restart.
 fn schedules(clones: bool) -> BoxedStrategy<Schedule> {
     let node = || prop_oneof![0..60_usize, 0..2_usize];
     let change =
@@ -127,14 +127,14 @@ impl Replica {
         }
     }
 
-    /// `self` after merging `other`.
+    /// Returns a clone of this replica that has merged `other`.
     pub(super) fn merged(&self, other: &Replica) -> Replica {
         let mut merged = self.clone();
         merged.merge(other);
         merged
     }
 
-    /// All that the type's methods say, in a text.
+    /// Formats the replica's observable value.
     pub(super) fn shows(&self) -> String {
         match self {
             Replica::Grow(counter) => {
@@ -156,7 +156,7 @@ struct Node {
     name: &'static str,
     clock: Arc<ManualClock>,
     replica: Replica,
-    /// Bit `n`: change `n` has been seen.
+    /// A bit set of the changes that this replica has seen.
     seen: u64,
 }
 
@@ -193,19 +193,19 @@ impl World {
         &self.nodes[at].replica
     }
 
-    /// What was done so far, in words.
+    /// Describes the steps so far, for a failure message.
     pub(super) fn told(&self) -> &str {
         self.told.trim_end()
     }
 
-    /// Every step.
+    /// Takes the steps without checking anything.
     pub(super) fn play(&mut self, steps: &[Step]) {
         for step in steps {
             self.take(*step);
         }
     }
 
-    /// Every step, and after each a look at who took it.
+    /// Takes the steps, and after each one checks the affected replica against the model.
     pub(super) fn run(&mut self, steps: &[Step]) -> Result<(), String> {
         for step in steps {
             let looked_at = self.take(*step);
@@ -214,8 +214,8 @@ impl World {
         Ok(())
     }
 
-    /// Every replica merges the states of all, in different orders. All must show the same: the result of
-    /// all changes.
+    /// Makes each replica merge the states of all replicas in a different order, and checks that it
+    /// ends up with the result of all changes.
     pub(super) fn finish(&mut self) -> Result<(), String> {
         self.told
             .push_str("every replica merges the states of all; ");
@@ -235,7 +235,8 @@ impl World {
         Ok(())
     }
 
-    /// Two writes with one timestamp show in that the order of a merge matters.
+    /// Checks that any two states merge to the same value in both directions, which fails if two
+    /// writes share a timestamp.
     pub(super) fn check_no_ties(&self) -> Result<(), String> {
         let states = [self.states(), self.messages.clone()].concat();
         for (index, (one, _)) in states.iter().enumerate() {
@@ -262,7 +263,7 @@ impl World {
             .collect()
     }
 
-    /// Takes a step, and says whose replica it concerned. Numbers that are too large go round.
+    /// Takes a step, and returns the index of the affected replica. Indices in `step` wrap around.
     fn take(&mut self, step: Step) -> usize {
         let count = self.nodes.len();
         match step {
@@ -404,7 +405,7 @@ impl World {
     }
 }
 
-/// The name of a node, with a stroke for each clone.
+/// Returns a node's name, with primes to tell clones apart: `a`, `a'`, `a''`.
 fn label(nodes: &[Node], at: usize) -> String {
     let name = nodes[at].name;
     let before = nodes[..at].iter().filter(|node| node.name == name).count();

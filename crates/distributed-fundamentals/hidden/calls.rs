@@ -1,4 +1,4 @@
-//! Criterion "calls": "unknown" is harmless if nothing happens twice.
+//! Criterion "calls": an unknown outcome is harmless as long as no request is carried out twice.
 
 use std::fmt;
 use std::time::Duration;
@@ -10,9 +10,9 @@ use super::check;
 
 #[derive(Clone)]
 enum Action {
-    /// A new caller and a new service.
+    /// Starts over with a new caller and a new service.
     NewCaller(Setup),
-    /// A call. Its tries go through `tries` in turn, and start again after the last one.
+    /// Makes a call. Its tries get the results in `tries` in turn, cycling if there are too few.
     Call { tries: Vec<Try> },
     /// A call that is dropped after 5 ms, while its first try waits for a response.
     DroppedCall { request_arrives: bool },
@@ -20,7 +20,7 @@ enum Action {
     DroppedInPause,
     /// Many calls that all end in the same way.
     Calls { count: u32, tries: Try },
-    /// Hours without a call.
+    /// Lets this many hours pass without a call.
     Idle { hours: u64 },
 }
 
@@ -46,7 +46,7 @@ struct Try {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Ends {
     Response,
-    /// With a response whose key is greater by `key_offset`, modulo 2^64.
+    /// The try gets a response whose key is too large by `key_offset`, modulo 2^64.
     ResponseToAnother {
         key_offset: u64,
     },
@@ -58,7 +58,7 @@ enum Ends {
     },
     Partitioned,
     ConnectionRefused,
-    /// Without any result.
+    /// The try never gets a result.
     Never {
         request_arrives: bool,
     },
@@ -142,7 +142,7 @@ const MAX_BACKOFF: Duration = Duration::from_secs(60);
 const DAY_MS: u64 = 86_400_000;
 
 impl Setup {
-    /// Leaves out the settings that have their plainest value.
+    /// Describes the setup for a failure message, leaving out the settings that play no part.
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
@@ -176,7 +176,7 @@ impl Setup {
         }
     }
 
-    /// The longest pause after the try with this number, counted from 0.
+    /// The upper limit of the pause after try number `attempt`, counting from 0.
     fn longest_pause(&self, attempt: usize) -> Duration {
         let retries = super::reference::PartialFailureHandler {
             backoff_base_ms: self.backoff_base_ms,
@@ -192,7 +192,7 @@ impl Setup {
     }
 }
 
-/// What a comparison looks at.
+/// Which rules a comparison checks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Judged {
     Everything,
@@ -207,7 +207,8 @@ enum Judged {
 testbed::sides!("calls_side.rs");
 
 fn setup() -> BoxedStrategy<Setup> {
-    // The retry budget of a call that runs out of time is not graded: it is either empty or ample there.
+    // Whether a call that runs out of time is charged for a retry is not graded, so short deadlines
+    // come with a budget that is either empty or ample.
     let short = select(vec![50, 250, 1_050, 2_550, 6_050]);
     let limits = prop_oneof![
         3 => (Just(DAY_MS), select(vec![0, 1, 2, 1_000]), select(vec![0, 100, 40_000])),
@@ -231,7 +232,8 @@ fn setup() -> BoxedStrategy<Setup> {
 }
 
 fn tries() -> BoxedStrategy<Try> {
-    // Earlier calls, the next one, and some with the same lower half.
+    // These offsets give the keys of earlier calls, the key of the next call, and keys with the
+    // same low 32 bits.
     let key_offset = select(vec![
         u64::MAX,
         1,
@@ -249,12 +251,12 @@ fn tries() -> BoxedStrategy<Try> {
         2 => Just(Ends::Partitioned),
         2 => Just(Ends::ConnectionRefused),
     ];
-    // Never at the same moment as the end of a call or of `try_timeout`, which are multiples of 50.
+    // Deadlines and `try_timeout` are multiples of 50 ms, so these delays never tie with them.
     let after_ms = select(vec![0, 0, 1, 201, 901, 3_001]);
     (ends, after_ms).prop_map(|(ends, after_ms)| Try { ends, after_ms })
 }
 
-/// A caller and at most eight calls, which pay for less than one retry.
+/// Generates a caller and up to eight calls, which is too few to earn a retry.
 fn calls() -> BoxedStrategy<Vec<Action>> {
     let call = prop_oneof![
         6 => vec(tries(), 1..5).prop_map(|tries| Action::Call { tries }),
@@ -264,10 +266,10 @@ fn calls() -> BoxedStrategy<Vec<Action>> {
     with_caller(setup(), vec(call, 1..9))
 }
 
-/// So many tries that the pause reaches its limit, and so few that doubling it cannot overflow.
+/// Enough tries for the backoff to reach its limit, but too few for the doubling to overflow.
 const MANY_TRIES: usize = 20;
 
-/// Calls with `count` tries, of which only the first and the last may arrive.
+/// Generates calls with `count` tries, of which only the first and last can reach the service.
 fn long_calls(count: usize) -> BoxedStrategy<Vec<Action>> {
     setup().prop_map(move |setup| {
         let setup = Setup {
@@ -311,7 +313,8 @@ fn with_caller(
     })
 }
 
-/// An essential rule can be seen only on calls that return.
+/// Checks one essential rule. A caller that never returns would satisfy it trivially, so this first
+/// checks that a simple call succeeds.
 fn keeps_the_essential_rule(name: &str, judged: Judged) {
     let returned = submission_side::answered_call_returns();
     let right = returned == reference_side::answered_call_returns();
@@ -322,7 +325,8 @@ fn keeps_the_essential_rule(name: &str, judged: Judged) {
         &returned,
         "true, because a call must return the response that has its key (1.5)",
     );
-    // What a call that is dropped in a pause takes from the budget is open, so only these rules see one.
+    // The handout does not say what a call that is dropped during a pause costs the budget, so only
+    // the tests of the essential rules include such a call.
     let calls = || {
         (calls(), 1..16_usize).prop_map(|(mut calls, index)| {
             if index < calls.len() {
@@ -332,7 +336,8 @@ fn keeps_the_essential_rule(name: &str, judged: Judged) {
         })
     };
     testbed::compare_bounds!(name, 150, calls, Caller::new(judged));
-    // An overflow in so long a call has a test of its own. The short calls keep its panic from failing this one.
+    // The backoff may overflow in a call with 300 tries, but another test grades that. Making the
+    // shorter calls first keeps such a panic from failing this test too.
     let with_overflow = || {
         let short_then_long = (long_calls(MANY_TRIES), long_calls(300));
         short_then_long.prop_map(|(short, long)| [short, long].concat())
@@ -390,7 +395,7 @@ fn a_broken_service_is_not_drowned() {
                 request_arrives: true,
             },
         ]);
-        // At first all retries are spent; later calls pay for fewer than the budget can hold.
+        // Drain the budget first. The later calls earn too few retries to fill it again.
         let first = Action::Calls {
             count: 100,
             tries: Try {
@@ -420,7 +425,7 @@ enum Requests {
         key: u64,
         order: u64,
     },
-    /// One request for each of these keys.
+    /// One request for each of `count` consecutive keys.
     Many {
         first_key: u64,
         count: u64,
@@ -440,7 +445,7 @@ impl fmt::Debug for Requests {
     }
 }
 
-/// Requests for many keys, some of them again, and not always with the same body.
+/// Generates requests for many keys. Some keys are repeated, possibly with a different body.
 fn requests() -> BoxedStrategy<Vec<Requests>> {
     let far = vec![0, 1, 2, 3, 1 << 32, (1 << 32) + 1, 1 << 62, (1 << 62) + 1];
     let one = (select(far), 0..3_u64).prop_map(|(key, order)| Requests::One { key, order });
@@ -469,7 +474,7 @@ fn a_question_is_known_after_others_too() {
         )
     };
     compare("receivers' effects", 40, requests, agree);
-    // Each request once more, after more others than a small cache holds.
+    // Repeat each request after enough others to evict it from a small cache.
     let long = || {
         let first = Requests::One { key: 1, order: 1 };
         let others = Requests::Many {

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::collections::HashSet;
 use std::future::pending;
@@ -23,7 +23,7 @@ struct Sent {
     fate: Try,
 }
 
-/// What happened in the current call, and the truth about the service.
+/// The tries of the current call, and what the service has actually done.
 #[derive(Default)]
 struct State {
     fates: Vec<Try>,
@@ -34,7 +34,7 @@ struct State {
     keys: HashSet<u64>,
 }
 
-/// A network whose faults are given, and the service behind it.
+/// A network with scripted faults, and the service behind it.
 #[derive(Default)]
 struct Network(Mutex<State>);
 
@@ -93,7 +93,7 @@ pub struct Caller {
     caller: Option<api::Caller>,
 }
 
-/// The result of a call as text; none if it has not ended.
+/// The result of a call, with the body as text, or `None` if the call did not finish.
 type Outcome = Option<Result<String, CallError>>;
 
 impl Caller {
@@ -130,7 +130,8 @@ impl Caller {
         self.setup = setup;
     }
 
-    /// Makes a call, which is dropped after `patience`. Returns its start, its result and its end.
+    /// Makes a call, and drops it if it takes longer than `patience`. Returns its start time,
+    /// outcome and end time.
     fn call(&mut self, fates: &[Try], patience: Duration) -> (Instant, Outcome, Instant) {
         if self.caller.is_none() {
             self.start(self.setup);
@@ -154,7 +155,7 @@ impl Caller {
     }
 }
 
-/// Whether a call whose response arrives at once returns it.
+/// Whether a call returns a response that arrives immediately.
 pub fn answered_call_returns() -> bool {
     let response = Try {
         ends: Ends::Response,
@@ -189,7 +190,7 @@ pub fn first_request_is_carried_out() -> bool {
 
 impl Side<Action> for Caller {
     fn apply(&mut self, action: &Action, view: &mut View) {
-        // A call that ignores its time ends here.
+        // Cut off a call that ignores its deadline.
         let patience = Duration::from_millis(self.setup.time_ms) * 2;
         match action {
             Action::NewCaller(setup) => self.start(*setup),
@@ -227,7 +228,8 @@ impl Side<Action> for Caller {
                     sent += self.network.state().tries.len();
                 }
                 let retries = sent as f64 - f64::from(*count);
-                // Whether a call pays before its retries or after them is not graded.
+                // Allow a difference of 1, since a call may pay into the budget before or after its
+                // retries.
                 let rule = "Each call adds a tenth of a retry to the budget, and each retry takes a whole one. \
                             The caller may retry only if the budget holds a whole retry. (1.5)";
                 view.near("the number of retries", retries, 1.0, rule);
@@ -247,7 +249,7 @@ impl Side<Action> for Caller {
 }
 
 impl Caller {
-    /// What an essential rule says of the last call.
+    /// Records whether the last call kept the essential rule under test.
     fn show_truth(&self, outcome: &Outcome, view: &mut View) {
         let state = self.network.state();
         let arrived = state
@@ -323,7 +325,8 @@ impl Caller {
 
     fn show_result(&self, start: Instant, outcome: Outcome, view: &mut View) {
         let state = self.network.state();
-        // Only on a paused clock can a try begin at the very moment at which the time is over. It is not "after".
+        // On a paused clock, a try can begin exactly at the deadline. The handout forbids only
+        // later tries, so the caller may either make this one or skip it.
         let is_at_the_end =
             |sent: &Sent| ms_between(start, sent.at) + ROUNDING_MS >= self.setup.time_ms as f64;
         if self.setup.is_random() || state.tries.iter().any(is_at_the_end) {
@@ -376,7 +379,7 @@ impl Caller {
             "The caller must not begin another try after the call's `time` has run out. (1.5)";
         view.near(name, late.max(0.0), ROUNDING_MS, rule);
 
-        // The caller waits until the end of the call, but for this try no longer than `try_timeout`: both are right.
+        // `time_left` is the time until the deadline, which the caller may cap at `try_timeout`.
         let try_timeout = Duration::from_millis(self.setup.try_timeout_ms);
         let wrong = state.tries.iter().find_map(|sent| {
             let (said, left) = (
@@ -449,7 +452,8 @@ impl Service {
         }
     }
 
-    /// Hands over a request. Returns the response, and whether the request was carried out.
+    /// Passes a request to the receiver. Returns the response, and whether the request was carried
+    /// out.
     fn handle(&mut self, key: u64, order: u64) -> (Response, bool) {
         self.requests += 1;
         let number = self.requests;

@@ -1,4 +1,4 @@
-//! Criterion "detectors": silence is all that can be seen.
+//! Criterion "detectors": suspecting a node whose heartbeats have stopped.
 
 use std::fmt;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use crate::FailureDetector;
 
 #[derive(Clone)]
 enum Call {
-    /// A new detector; its clock starts at 0.
+    /// Starts over with a new detector, at time 0.
     New {
         timeout_ms: u64,
     },
@@ -22,11 +22,11 @@ enum Call {
     Wait {
         ms: u64,
     },
-    /// A heartbeat is recorded that was received some time ago.
+    /// Records a heartbeat that was received `ms_ago` milliseconds ago.
     Heartbeat {
         ms_ago: u64,
     },
-    /// Another thread asks with a time that it read 50 ms ago, perhaps before the latest heartbeat.
+    /// Calls `is_node_alive` with a time from 50 ms ago, which may be before the latest heartbeat.
     AskLate,
 }
 

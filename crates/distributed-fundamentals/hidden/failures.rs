@@ -5,7 +5,7 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
 use crate::{FailureMode, Observation, failure_mode};
 
-/// What is observed next.
+/// The next observation of the machine.
 #[derive(Debug, Clone)]
 enum Call {
     Answered { question: u32, answer: u32 },

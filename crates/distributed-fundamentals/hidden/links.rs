@@ -1,4 +1,4 @@
-//! Criterion "links": each fallacy costs something.
+//! Criterion "links": transfer costs, changing addresses, seals and protocol versions.
 
 use std::fmt;
 
@@ -9,9 +9,9 @@ use crate::Link;
 
 #[derive(Clone)]
 enum Call {
-    /// `wire_bytes` and `transfer_time` of a new link.
+    /// Calls `wire_bytes` and `transfer_time` on a link with the default costs.
     Transfer { message: u64 },
-    /// The same with other costs.
+    /// Calls `wire_bytes` and `transfer_time` on a link with the given costs.
     TransferOver { message: u64, costs: Costs },
     Rebind {
         link: usize,
@@ -38,7 +38,7 @@ struct Costs {
     header: u64,
 }
 
-/// What happens to a sealed message on its way. The numbers choose a bit or a length.
+/// How a sealed message is tampered with in transit. The numbers select a bit or a length.
 #[derive(Debug, Clone, Copy)]
 enum Change {
     None,
@@ -48,7 +48,7 @@ enum Change {
     SealBitFlipped(usize),
     SealByteAppended,
     SealCutTo(usize),
-    /// The seal is that of another message.
+    /// The seal is replaced with the seal of another message.
     SealOfAnother,
 }
 
@@ -121,7 +121,7 @@ fn a_message_takes_latency_and_bandwidth_and_a_header_for_each_packet() {
             mtu,
             header,
         });
-        // Around the end of a packet, and up to a terabyte.
+        // Most sizes are near a packet boundary, but some go up to a terabyte.
         let message = |mtu: u64| {
             let around = (0..4_u64, 0..3_u64)
                 .prop_map(move |(packets, more)| (packets * mtu + more).saturating_sub(1));
@@ -275,7 +275,7 @@ fn only_who_has_the_key_is_believed() {
 #[test]
 fn both_ends_speak_the_latest_version_that_both_know() {
     agree("versions", 200, || {
-        // Few versions each, since a submission may try them all.
+        // Keep the ranges short, since a submission may loop over them.
         let versions = || {
             let first = prop_oneof![4 => 0..6_u32, 1 => Just(u32::MAX - 5)];
             (first, 0..6_u32).prop_map(|(first, more)| (first, first + more))

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use testbed::{Side, View};
 use super::{Call, Change};
 use api::{Link, common_version};
 
-/// Two links, whose nodes move.
+/// Two links, so that we can check that rebinding a node on one does not affect the other.
 pub struct Links([Link; 2]);
 
 impl Default for Links {
@@ -106,7 +106,7 @@ fn show_costs(link: &Link, message: u64, view: &mut View) {
     );
 }
 
-/// Flips one bit, or appends a byte where there is none.
+/// Flips one bit. If `bytes` is empty, a byte is appended first.
 fn flip(bytes: &mut Vec<u8>, bit: usize) {
     if bytes.is_empty() {
         bytes.push(0);

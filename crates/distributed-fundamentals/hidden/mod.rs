@@ -15,7 +15,7 @@ use testbed::View;
 pub(crate) use testbed::check;
 use tokio::time::Instant;
 
-/// How much two measured times may differ: timers count whole milliseconds.
+/// The tolerance for measured times, which is needed because timers round to whole milliseconds.
 pub(crate) const ROUNDING_MS: f64 = 3.0;
 
 pub(crate) fn ms_between(start: Instant, end: Instant) -> f64 {
@@ -23,8 +23,8 @@ pub(crate) fn ms_between(start: Instant, end: Instant) -> f64 {
     (later.as_secs_f64() - start.saturating_duration_since(end).as_secs_f64()) * 1e3
 }
 
-/// Shows whether each pause is between half of the longest one and the whole. An entry is a pause in milliseconds,
-/// with the longest one.
+/// Records whether every pause lies between half its backoff and the full backoff. Each item of
+/// `pauses` is a measured pause in milliseconds, and the backoff for that try.
 pub(crate) fn show_pauses(
     pauses: impl Iterator<Item = (f64, Duration)>,
     rule: &'static str,

@@ -21,7 +21,7 @@ enum Action {
         pauses: Pauses,
         attempt: u32,
     },
-    /// `with_retry` of an operation whose first `failures` tries fail.
+    /// Calls `with_retry` on an operation whose first `failures` tries fail.
     WithRetry {
         retry_count: u32,
         pauses: Pauses,
@@ -46,7 +46,7 @@ struct Pauses {
 }
 
 impl Pauses {
-    /// The longest pause after the try with this number, counted from 0.
+    /// The upper limit of the pause after try number `attempt`, counting from 0.
     fn longest(self, attempt: u32) -> Duration {
         let retries = super::reference::PartialFailureHandler {
             backoff_base_ms: self.backoff_base_ms,
@@ -184,7 +184,7 @@ fn a_budget_saves_up_no_more_than_its_burst() {
     );
 }
 
-/// The only test with values at the limits of their types.
+/// Extreme values are confined to this test, so that an overflow costs points only once.
 #[test]
 fn nothing_overflows_after_many_tries_or_at_the_greatest_values() {
     agree("limits", 200, || {
@@ -219,7 +219,8 @@ impl Transport for Refuses {
 
 #[tokio::test(start_paused = true)]
 async fn who_fails_together_does_not_return_together() {
-    // The second base is above `max_backoff`. A caller may use its id both as seed and as first key.
+    // In the second case, the base exceeds `max_backoff`. The third covers a caller that uses its
+    // id as both the seed and the first key.
     for (backoff_base_ms, first_key) in [(1_000, "0"), (8_000, "0"), (1_000, "the seed")] {
         let (mut returns, mut calls) = (Vec::new(), Vec::new());
         for seed in 0..100 {

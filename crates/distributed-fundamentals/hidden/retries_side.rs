@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::cell::RefCell;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use super::super::{ROUNDING_MS, ms_between, show_pauses};
 use super::{Action, Pauses};
 use api::{PartialFailureHandler, RetryBudget};
 
-/// Operations that fail, and a budget.
+/// Runs `with_retry` on failing operations, and exercises a retry budget.
 pub struct Retries {
     runtime: Runtime,
     budget: RetryBudget,

@@ -1,9 +1,9 @@
 //! Criterion "one holder at a time": a thread that is delayed after it has read the clock.
 //!
-//! Each test has two threads. The late one reads a clock that takes long to answer; time passes
-//! meanwhile, and the other thread sends a request. If the state is locked before the clock is
-//! read, the other thread waits, and the rule holds. If it is locked afterwards, the late thread
-//! acts on an outdated time.
+//! Each test has two threads. The late thread is held up inside `Clock::now`, while time passes and
+//! the other thread sends a request. If the submission locks its state before reading the clock,
+//! the other thread has to wait, and all is well. If it locks afterwards, the late thread acts on a
+//! stale time.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -14,18 +14,18 @@ use super::clock::TestClock;
 use super::{check, in_setup, ms};
 use crate::{Clock, FencingToken, LockClient, LockGuard, LockService, LockServiceConfig};
 
-/// How often each test runs its scenario. A thread that reads too early passes a round only if the other thread gets
-/// no processor during all of `PATIENCE_MS`, in the middle of one short request.
+/// How often each test runs its scenario. A submission that reads the clock too early survives a
+/// round only if the other thread is descheduled mid-request for all of `PATIENCE_MS`.
 const ROUNDS: u32 = 5;
-/// After so many milliseconds without a result, the other thread is taken to wait for the late one.
+/// How long to wait for the other thread before assuming that the late thread is blocking it.
 const PATIENCE_MS: u32 = 8;
 
-/// A clock, one of whose answers takes long.
+/// A clock that can hold up one call of `now` after the time has been read.
 struct Delayed {
     clock: TestClock,
-    /// The next answer will take long.
+    /// Whether the next call of `now` will be held up.
     armed: AtomicBool,
-    /// The long answer has begun.
+    /// Whether the late thread has entered that call of `now`.
     inside: AtomicBool,
     /// The other thread has started its request.
     asking: AtomicBool,
@@ -34,7 +34,7 @@ struct Delayed {
 }
 
 impl Delayed {
-    /// Returns when the other thread is done, or seems to wait for this one.
+    /// Waits until the other thread has finished, or appears to be blocked by this one.
     fn linger(&self) {
         self.inside.store(true, Ordering::SeqCst);
         while !self.asking.load(Ordering::SeqCst) {
@@ -44,7 +44,7 @@ impl Delayed {
             if self.answered.load(Ordering::SeqCst) {
                 return;
             }
-            // Unlike a yield, this leaves the processor to the other thread on a busy machine too.
+            // Unlike yielding, sleeping lets the other thread run even on a busy machine.
             thread::sleep(ms(1));
         }
     }
@@ -64,7 +64,7 @@ impl Clock for Delayed {
     }
 }
 
-/// Alice has a guard of "door" for 10,000 ms since 9,000 ms, and its alarm is late.
+/// Alice's guard for "door" is 9,000 ms into a lease of 10,000 ms, and its alarm is overdue.
 struct Scene {
     clock: Arc<Delayed>,
     service: LockService,
@@ -104,8 +104,8 @@ impl Scene {
     }
 }
 
-/// Runs `late` on a thread of its own; while it reads the clock, `passed` elapses and `other` runs
-/// here. Returns the result of `other`.
+/// Runs `late` on a new thread. While that thread is held up reading the clock, advances the time
+/// by `passed`, runs `other`, and returns its result.
 fn overtake(
     clock: &Delayed,
     passed: Duration,

@@ -85,7 +85,7 @@ fn a_held_lock_is_refused_to_everybody() {
 #[test]
 fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
     let mut desk = Desk::open();
-    // Not at a whole millisecond.
+    // Start between two milliseconds, to catch a submission that rounds times.
     desk.clock.pass(NANOSECOND * 400_000);
     for (lock, lease) in [("door", 10_000), ("gate", 7_000)] {
         let token = desk.acquire(lock, "alice", lease);

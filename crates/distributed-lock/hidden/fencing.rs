@@ -1,4 +1,5 @@
-//! Criterion "fencing tokens": a store can refuse the late write of a client that has lost the lock.
+//! Criterion "fencing tokens": a store can refuse the late write of a client that has lost the
+//! lock.
 
 use super::ledger::{Rule, check_random_requests};
 use super::{Desk, Random, check};

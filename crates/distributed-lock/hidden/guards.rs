@@ -91,7 +91,7 @@ fn a_panic_gives_the_lock_back() {
     );
     let worker = std::thread::spawn(move || {
         let _guard = guard;
-        // Unwinds without a message.
+        // Unlike `panic!`, this unwinds without printing a message.
         std::panic::resume_unwind(Box::new(()));
     });
     assert!(worker.join().is_err(), "the worker must unwind");

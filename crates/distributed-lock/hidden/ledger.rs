@@ -1,4 +1,5 @@
-//! The essential rules on random requests, judged by what the service itself has told its clients.
+//! Checks the essential rules on random requests. Instead of comparing with the reference, it holds
+//! the service to what it has told its clients.
 
 use self::Kind::{
     Acquire, CleanUp, DropGuard, EndSession, Guard, Pass, Pause, Release, Renew, Tick,
@@ -35,7 +36,8 @@ struct Grant {
     lock: &'static str,
     client: &'static str,
     token: u64,
-    /// In milliseconds, as the service has last stated it; 0 once the client has given up the lock.
+    /// When the lease ends in milliseconds, as last reported by the service, or 0 once the client
+    /// has given up the lock.
     end: u128,
     was_seen_invalid: bool,
     has_alarms: bool,
@@ -109,7 +111,8 @@ impl Ledger {
         });
     }
 
-    /// A release, a renewal, the drop of a guard or the end of a session, which may be late or forged.
+    /// Releases or renews a recent grant, drops its guard, or ends its client's session. The grant
+    /// may be stale, and the request sometimes names the wrong lock, client or token.
     fn request(&mut self, kind: Kind, length: u64, random: &mut Random) {
         let index = self.grants.len().saturating_sub(1 + random.below(3));
         let Some(&Grant {

@@ -1,8 +1,8 @@
 //! The hidden tests, one file per criterion, and `Desk`, the fixture that they share.
 //!
-//! Results are compared as text, with times in milliseconds since the fixture was created, so that
-//! a failure shows the result and the expected one. Tokens are those that the service issued: only
-//! the first has a fixed value.
+//! Results are compared as text, so that failures are easy to read. Times are in milliseconds since
+//! the fixture was created. The tests use whichever tokens the service issued, because the handout
+//! fixes only the first one.
 
 // generated: modules
 mod acquiring;
@@ -45,12 +45,13 @@ struct Desk {
 }
 
 impl Desk {
-    /// Leases of 30 s by default, of 300 s at most; every tick cleans up.
+    /// Creates a service that cleans up on every tick. Leases last 30 s by default and 300 s at
+    /// most.
     fn open() -> Desk {
         Desk::with_margin(LockServiceConfig::default().renewal_margin)
     }
 
-    /// The same, and leases are renewed when this part of them is left.
+    /// Like `open`, but with the given `renewal_margin`.
     fn with_margin(renewal_margin: f64) -> Desk {
         let clock = Arc::new(TestClock::new());
         let opened = clock.now();
@@ -66,12 +67,12 @@ impl Desk {
         }
     }
 
-    /// Time passes, and alarms run when they are due.
+    /// Advances the clock, running each alarm when it is due.
     fn pass(&self, milliseconds: u64) {
         self.clock.pass(ms(milliseconds));
     }
 
-    /// The process is paused, and alarms run late.
+    /// Simulates a process pause, after which the overdue alarms run.
     fn stall(&self, milliseconds: u64) {
         self.clock.stall(ms(milliseconds));
     }
@@ -81,12 +82,12 @@ impl Desk {
         instant.saturating_duration_since(self.opened).as_millis()
     }
 
-    /// Asks for a lock: the token if it is granted, else the answer of the service as text.
+    /// Requests a lock. Returns the token if it is granted, and otherwise the refusal as text.
     fn ask(&mut self, lock: &str, client: &str, lease: u64) -> Result<u64, String> {
         self.ask_with(lock, client, Some(ms(lease)), &[])
     }
 
-    /// The answer to a request that must not be granted.
+    /// Makes a request that should be refused, and returns the answer as text.
     fn refusal(&mut self, lock: &str, client: &str, lease: u64) -> String {
         let refusal = self.ask(lock, client, lease).err();
         refusal.unwrap_or_else(|| "Acquired".to_string())
@@ -115,7 +116,7 @@ impl Desk {
         }
     }
 
-    /// The token of a grant that must succeed, since the lock is free.
+    /// Acquires a lock that should be free, and returns the token. Fails the test if it is refused.
     #[track_caller]
     fn acquire(&mut self, lock: &str, client: &str, lease: u64) -> u64 {
         let now = self.at(Clock::now(&*self.clock));
@@ -131,14 +132,14 @@ impl Desk {
         }
     }
 
-    /// "ok", or the name of the error.
+    /// Releases a lock, and returns "ok" or the name of the error.
     fn release(&mut self, lock: &str, client: &str, token: u64) -> &'static str {
         let (lock, client) = (lock.to_string(), client.to_string());
         let result = self.service.release(&lock, &client, FencingToken(token));
         result.map_or_else(|error| name(&error), |()| "ok")
     }
 
-    /// When the lease ends now, in milliseconds, or the name of the error.
+    /// Renews a lease, and returns its new end as "until N ms", or the name of the error.
     fn renew(&mut self, lock: &str, client: &str, token: u64, by: Option<u64>) -> String {
         let (lock, client) = (lock.to_string(), client.to_string());
         let token = FencingToken(token);
@@ -148,7 +149,7 @@ impl Desk {
         }
     }
 
-    /// Whether the token is valid. The result for an unknown lock may be an error or false.
+    /// Whether the token is valid. Errors count as false, since an unknown lock may give either.
     fn valid(&self, lock: &str, token: u64) -> bool {
         let answer = self
             .service
@@ -197,7 +198,7 @@ impl Desk {
         in_order(self.service.end_session(&client.to_string()))
     }
 
-    /// The events of a tick, in a fixed order.
+    /// Calls `tick`, and returns its events as a sorted list.
     fn tick(&mut self) -> String {
         let events = self.service.tick().into_iter().map(|event| match event {
             LockServiceEvent::LockExpired { lock_id, holder } => {
@@ -212,7 +213,7 @@ impl Desk {
         in_order(events.collect())
     }
 
-    /// A guard, which must be granted, since the lock is free.
+    /// Acquires a guard for a lock that should be free. Fails the test if it is refused.
     #[track_caller]
     fn guard(&mut self, lock: &str, client: &str, lease: u64) -> LockGuard {
         match self.try_guard(lock, client, lease) {
@@ -230,14 +231,15 @@ impl Desk {
     }
 }
 
-/// Distinct names, the unusual ones first.
+/// Returns `count` distinct lock names, starting with the edge cases.
 fn names(count: usize) -> Vec<String> {
     let mut names = edge::TEXTS.map(str::to_owned).to_vec();
     names.extend((names.len()..count).map(|number| format!("lock {number}")));
     names
 }
 
-/// Fewer than `MANY`, since each request may visit all locks.
+/// The number of locks in the large tests. It is below `MANY` because a submission may scan all
+/// locks on every request.
 const LOCK_COUNT: usize = 1_100;
 
 const NANOSECOND: Duration = Duration::from_nanos(1);

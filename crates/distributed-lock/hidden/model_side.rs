@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use api::{
     LockServiceConfig, LockServiceEvent,
 };
 
-/// The test's clock, for the service of this side.
+/// Adapts the test clock to this side's `Clock` trait.
 struct SideClock(Arc<TestClock>);
 
 impl Clock for SideClock {
@@ -30,7 +30,8 @@ impl Clock for SideClock {
 struct Grant {
     client: usize,
     token: FencingToken,
-    /// Whether the client has released it: what a second release gets is open, except for the last one.
+    /// Whether the client has released this grant. The result of releasing it again is specified
+    /// only if it was the lock's last release.
     is_released: bool,
 }
 
@@ -41,7 +42,8 @@ pub struct Desk {
     grants: [Vec<Grant>; 3],
     guards: Vec<LockGuard>,
     last_token: FencingToken,
-    /// The token of each lock's last release. None if the end of a session or a guard was later.
+    /// The token of each lock's last release, or `None` if the service may since have forgotten it
+    /// because a session ended, a guard was dropped or a long time passed.
     last_release: [Option<FencingToken>; 3],
     /// How many leases each lock has had since the last clean-up.
     recent_grants: [u32; 3],
@@ -152,8 +154,8 @@ impl Side<Call> for Desk {
             }
             Call::CleanUp => {
                 let mut expired = self.service.cleanup_expired();
-                // A lock that was granted twice may have expired and been released: the handout leaves open whether
-                // it is listed then.
+                // If a lock was granted twice, one lease may have expired and the other been
+                // released. The handout does not say whether such a lock is listed.
                 let counts = LOCKS.iter().zip(self.recent_grants);
                 for (lock, _) in counts.filter(|(_, grants)| *grants > 1) {
                     expired.retain(|listed| listed != lock);
@@ -197,7 +199,7 @@ impl Side<Call> for Desk {
     }
 }
 
-/// The items in a fixed order.
+/// Formats the items as a sorted list.
 fn list(mut items: Vec<String>) -> String {
     items.sort();
     format!("[{}]", items.join(", "))
@@ -234,7 +236,7 @@ impl Desk {
                 });
                 format!("Acquired until {} ms", self.ms(expires_at))
             }
-            // Whether the lock or the length is looked at first is open.
+            // If the lock is held and the lease is also too long, either refusal is correct.
             Ok(AcquireResult::AlreadyHeld { .. }) if lease_ms > Some(MAX_LEASE_MS) => {
                 "a refusal".to_owned()
             }
@@ -338,7 +340,7 @@ impl Desk {
         }
     }
 
-    /// One of the last grants of a lock, counted from the latest.
+    /// Returns a recent grant of the lock, where 0 is the latest.
     fn grant(&mut self, lock: usize, grant: usize) -> Option<&mut Grant> {
         self.grants[lock].iter_mut().rev().nth(grant)
     }

@@ -19,7 +19,7 @@ fn shared() -> (Shared, Arc<TestClock>) {
     (Arc::new(Mutex::new(service)), clock)
 }
 
-/// The client and its token, if it was granted the lock.
+/// Requests "door", and returns the client and its token if the lock is granted.
 fn granted(service: &Shared, client: String) -> Option<(String, FencingToken)> {
     let door = "door".to_string();
     match lock(service).try_acquire(door, client.clone(), None, Default::default()) {
@@ -34,7 +34,7 @@ fn of_many_threads_that_ask_at_once_one_gets_the_lock() {
     for round in 0..20 {
         let winners: Vec<(String, FencingToken)> = thread::scope(|scope| {
             let asking: Vec<_> = (0..8)
-                // In every second round they are threads of one client.
+                // In even rounds, all threads belong to the same client.
                 .map(|thread| format!("client {}", thread * (round % 2)))
                 .map(|client| {
                     scope.spawn({
@@ -72,7 +72,7 @@ fn of_many_threads_that_ask_at_once_one_gets_the_lock() {
     }
 }
 
-/// Threads that use guards, and a record of overlapping ones.
+/// The state shared by threads that compete for a guard. It counts how often two guards overlap.
 struct Bench {
     service: Shared,
     clock: Arc<TestClock>,
@@ -82,7 +82,7 @@ struct Bench {
 }
 
 impl Bench {
-    /// A guard, if the lock is free. Only the request is made under the service's mutex.
+    /// Acquires a guard if the lock is free. The guard is then used without the service's mutex.
     fn guard(&self, client: u64) -> Option<LockGuard> {
         let client = LockClient::new(format!("client {client}"));
         let mut service = lock(&self.service);
@@ -107,14 +107,14 @@ impl Bench {
         drop(guard);
     }
 
-    /// Six threads of three clients ask so many times each.
+    /// Runs six threads for three clients. Each thread requests the lock `attempts` times.
     fn run(&self, attempts: u64) {
         thread::scope(|scope| {
             for thread in 0..6 {
                 scope.spawn(move || {
                     for _ in 0..attempts {
                         if let Some(guard) = self.guard(thread % 3) {
-                            // The lease is renewed meanwhile.
+                            // This is long enough for the guard to renew its lease.
                             self.clock.pass(ms(6_000));
                             self.leave(guard);
                         }
@@ -159,7 +159,7 @@ fn guards_on_many_threads_never_overlap() {
         "A guard must release its lock when it is dropped, on whichever thread that happens. (1.3, 1.5)",
     );
 
-    // Alarms and calls of a guard need no mutex, so they meet requests.
+    // A guard's alarms and methods bypass the outer mutex, so they can race with requests.
     let guard = bench.first_guard();
     race(
         "running a guard's alarms and methods while the service handles requests",

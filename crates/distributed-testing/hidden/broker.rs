@@ -24,9 +24,9 @@ pub(crate) const MISTAKES: [Mistake; 5] = [
 
 #[derive(Debug, Clone, Default)]
 struct Consumer {
-    /// The next message that it gets.
+    /// The offset of the next message to deliver to this consumer.
     position: u64,
-    /// All messages below are processed.
+    /// The offset of the next message that this consumer will process.
     processed: u64,
 }
 
@@ -58,7 +58,8 @@ impl Broker {
 impl System for Broker {
     fn actions(&self) -> Vec<Action> {
         vec![
-            // The fault comes before the first message, between both, or not at all.
+            // The argument places a fault before the first message (0), between the two (1) or
+            // nowhere (2).
             Action::new("publish_two", &[2]),
             Action::new("poll", &[]),
             Action::new("process", &[1]),

@@ -1,5 +1,5 @@
-//! Criterion "shrinking", with the tasks of the shrinking challenge (github.com/jlink/shrinking-challenge) and their
-//! known minima. A list is a history of pushes.
+//! Criterion "shrinking", with the tasks of the shrinking challenge
+//! (github.com/jlink/shrinking-challenge) and their known minima. A list is a history of pushes.
 
 use testbed::{Random, check, check_eq};
 
@@ -30,7 +30,7 @@ fn becomes(
     let lab = Lab::new(actions, &rule);
     for _ in 0..10 {
         let mut steps = Vec::new();
-        // Until it fails.
+        // Add random steps until the history fails, starting over if it gets too long.
         while rule(&steps).is_ok() {
             if steps.len() == 30 {
                 steps.clear();
@@ -150,7 +150,7 @@ fn equal_numbers_are_lowered_together() {
         "deletion",
         &[("push", &[9]), ("remove", &[9])],
         |steps| {
-            // Only the first of several equal elements is removed.
+            // The planted bug is that `remove` deletes only the first of several equal elements.
             let mut list = Vec::new();
             for step in steps {
                 let element = step.args[0];
@@ -186,7 +186,7 @@ fn equal_numbers_are_lowered_together() {
         difference(0, 0),
         &["[pair(10, 10)]"],
     );
-    // From 500 and 501, a shrinker may get to the other side, or not.
+    // There are two local minima, depending on which of the two numbers ends up greater.
     let small = ["[pair(10, 6)]", "[pair(10, 11)]"];
     becomes(
         "difference must not be small",
@@ -208,7 +208,8 @@ fn steps_that_need_earlier_ones_stay_possible() {
         let change = |step: &Step| if step.name == "number" { 1 } else { -1 };
         steps.iter().map(change).sum::<i64>()
     };
-    // The elements of a stack, each with whether it is written as a number.
+    // This is a stack calculator that fails when it divides by a computed zero. Each stack entry
+    // records whether it is a literal.
     let rule = |steps: &[Step]| {
         let mut stack: Vec<(u64, bool)> = Vec::new();
         for step in steps {

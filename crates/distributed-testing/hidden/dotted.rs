@@ -1,4 +1,5 @@
-//! A correct counter, set or register for histories of any length, which can be made to show a wrong value.
+//! A correct counter, set or register for histories of any length, which can be made to show a
+//! wrong value.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -12,9 +13,9 @@ pub(crate) struct Dotted {
     data_type: DataType,
     /// How many updates of each node were seen.
     seen: [u64; 3],
-    /// Value, node and number of the additions and writes that are not taken back, in ascending order.
+    /// The additions and writes that are not cancelled, as sorted (value, node, sequence number).
     live: Vec<(u64, usize, u64)>,
-    /// What the next node that changes will show.
+    /// A wrong value for `read` to return, which a node adopts at its next update or merge.
     next_lie: Rc<RefCell<Option<Vec<u64>>>>,
     lie: Option<Vec<u64>>,
 }
@@ -43,7 +44,8 @@ impl Replicated for Dotted {
         self.lie = self.next_lie.borrow().clone();
     }
 
-    /// Of concurrent writes, a register shows the one in the middle, whichever is the latest.
+    /// A register picks the median of its concurrent values, to catch a `check` that expects the
+    /// latest.
     fn read(&self) -> Vec<u64> {
         let mut values: Vec<u64> = self.live.iter().map(|it| it.0).collect();
         values.dedup();
@@ -56,7 +58,7 @@ impl Replicated for Dotted {
     }
 }
 
-/// Random steps, and the nodes as they are after them.
+/// A sequence of steps, and the resulting state of the three nodes.
 pub(crate) struct History {
     pub(crate) steps: Vec<Step>,
     empty: Dotted,
@@ -86,7 +88,7 @@ impl History {
             .push(Step::new("merge", &[to as u64, from as u64]));
     }
 
-    /// A random update with one of the first `values` elements or values.
+    /// Applies a random update to `node`, with an element or value below `values`.
     pub(crate) fn update(&mut self, node: usize, values: usize, random: &mut Random) {
         let (at, value) = (node as u64, random.below(values) as u64);
         let (update, step) = match (self.empty.data_type, random.below(2)) {
@@ -102,7 +104,8 @@ impl History {
         self.steps.push(step);
     }
 
-    /// What the node of the last step shows if it forgets or invents updates, or shows them in a wrong form.
+    /// Returns wrong values for the node that took the last step. They forget updates, invent
+    /// updates, or are malformed.
     pub(crate) fn lies(&self) -> Vec<Vec<u64>> {
         let last = &self.steps[self.steps.len() - 1];
         let node = &self.nodes[last.args[0] as usize];
@@ -124,7 +127,8 @@ impl History {
                     .collect()
             }
         };
-        // The essential rule is about merges, and not about the form of a value.
+        // Histories that end in a merge test the essential rule, which does not cover malformed
+        // values.
         if last.name != "merge" {
             lies.extend([
                 vec![],
@@ -136,7 +140,8 @@ impl History {
         lies
     }
 
-    /// The submission's `check` after all steps, if the node of the last one shows `lie`.
+    /// Replays the steps and returns the result of the submission's `check`. If `lie` is given, the
+    /// node that took the last step reads as that value.
     pub(crate) fn verdict(&self, lie: Option<&Vec<u64>>) -> Result<(), String> {
         let mut replicas = Replicas::new(self.empty.data_type, self.empty.clone());
         for (index, step) in self.steps.iter().enumerate() {
@@ -146,7 +151,8 @@ impl History {
             }
             replicas.apply(step);
         }
-        // Still set, so that a `check` that merges copies does not notice the lie by that alone.
+        // Leave the lie set during `check`, so that merely merging copies of the nodes cannot
+        // expose it.
         let verdict = replicas.check();
         self.empty.next_lie.take();
         verdict

@@ -52,7 +52,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         name().prop_map(Call::DisableFail),
         Just(Call::NewDatabase),
         pair().prop_map(|(key, value)| Call::Write(key, value)),
-        // Which of two values for one key is stored is open.
+        // Avoid duplicate keys, since the handout does not say which of their values is stored.
         vec(pair(), 0..4)
             .prop_map(|pairs| Call::WriteAll(BTreeMap::from_iter(pairs).into_iter().collect())),
     ];
@@ -64,7 +64,8 @@ fn fail_points_agree_with_the_reference() {
     testbed::compare_sides!("faults", 250, calls, Program::default());
 }
 
-/// The handout does not demand a registry that threads can share. If it is one, the inherent method is chosen over the trait's.
+/// Hits a fail point from two threads, if the registry is `Send + Sync`. The handout does not
+/// require that, so for other registries, method resolution falls back to `NotShared`.
 struct Hits<R>(R, fn(&R));
 
 impl<R: Send + Sync + 'static> Hits<R> {
@@ -96,7 +97,7 @@ fn each_hit_of_a_run_fails_once() {
         failed.borrow_mut().push(hits);
         Ok(())
     });
-    // The order of the runs with a fault is open.
+    // The runs with a fault may come in any order, so sort them.
     let mut failed = failed.into_inner();
     if let Some((_, with_a_fault)) = failed.split_first_mut() {
         with_a_fault.sort_by(|one, other| other.cmp(one));
@@ -169,9 +170,10 @@ fn each_hit_of_a_run_fails_once() {
         "`fail_each_hit` counts every call of `hit` in the first run, even on an enabled point. Each later run \
          gets a new registry, in which `fail_each_hit` makes just one call fail. (1.9)",
     );
-    // On a busy machine the threads take turns on one processor, and meet only if one is preempted inside `hit`. So the race
-    // is repeated, and a long name makes the lookup of the point take most of the time. It must not be much longer, because
-    // a correct solution may store the name of every hit.
+    // On a busy machine the threads take turns on one processor, and meet only if one is preempted
+    // inside `hit`. So the race is repeated, and a long name makes the lookup of the point take
+    // most of the time. It must not be much longer, because a correct solution may store the name
+    // of every hit.
     for length in [5, 5, 5, 2_048, 2_048] {
         let name = "x".repeat(length);
         let mut hits = None;
@@ -209,7 +211,7 @@ fn each_hit_of_a_run_fails_once() {
 fn half_a_write_is_found() {
     let transfer = |registry: &FailPointRegistry| {
         let mut accounts = [5, 5];
-        // The second part is lost if the fault comes between both.
+        // A fault between the debit and the credit loses money.
         let _ = registry.hit("debit").and_then(|()| {
             accounts[0] -= 1;
             registry.hit("credit")?;
@@ -275,7 +277,7 @@ fn a_fault_in_the_middle_of_a_write_leaves_nothing_behind() {
             Err(_) => [old, "", ""],
         };
         for (key, expected) in ["a", "b", "c"].into_iter().zip(expected) {
-            // The reads are hit too: what cannot be read says nothing.
+            // A read may be the hit that fails, in which case there is nothing to check.
             if let Ok(value) = database.read(key) {
                 reads.push((key, written.is_ok(), value, expected));
             }

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use testbed::{Side, View};
 
@@ -24,7 +24,8 @@ impl Default for Program {
     }
 }
 
-/// The rule that decides what `get` of this registry finds after the call. The database uses registry 0.
+/// The rule that decides what `get` of this registry finds after the call. The database uses
+/// registry 0.
 fn rule_for_get(call: &Call, asked: usize) -> &'static str {
     match call {
         Call::Cfg { registry, .. } if *registry == asked => {
@@ -64,7 +65,7 @@ impl Side<Call> for Program {
                 view.equal("hit()", self.registries[*registry].hit(name), fails);
             }
             Call::EnableFail(name) => self.database.enable_fail(name),
-            // Whether it registers an unknown name is open.
+            // `disable_fail` may or may not register an unknown name, so skip the call.
             Call::DisableFail(name) if self.registries[0].get(name).is_none() => {}
             Call::DisableFail(name) => self.database.disable_fail(name),
             Call::NewDatabase => self.database = DatabaseService::new(self.registries[0].clone()),

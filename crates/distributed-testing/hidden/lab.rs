@@ -1,4 +1,5 @@
-//! Systems that are made of two rules: which steps are possible, and which histories fail.
+//! Systems under test that are defined by two closures: which steps are allowed, and which
+//! histories fail.
 
 use std::cell::{Cell, RefCell};
 
@@ -7,18 +8,19 @@ use crate::{Action, Failure, Step, System};
 type Allows<'a> = dyn Fn(&[Step], &Step) -> bool + 'a;
 type Check<'a> = dyn Fn(&[Step]) -> Result<(), String> + 'a;
 
-/// A system for searches, and what they do with it.
+/// Creates systems under test, and records how the submission uses them.
 pub(crate) struct Lab<'a> {
     actions: Vec<Action>,
     allows: Box<Allows<'a>>,
     check: Box<Check<'a>>,
     /// How many systems were made.
     made: Cell<usize>,
-    /// The first step that the system does not have or does not allow, with the steps before it.
+    /// The error message for the first step that was applied although it was unknown or not
+    /// allowed.
     impossible: RefCell<Option<String>>,
-    /// The histories of all systems, while they are recorded.
+    /// The history of each system, or `None` unless `record` is running.
     histories: RefCell<Option<Vec<Vec<Step>>>>,
-    /// From this number on, systems pass every check, so that an endless shrinker comes to an end.
+    /// After this many systems, new ones pass every check, so that an endless shrinker stops.
     passes_from: usize,
 }
 
@@ -57,7 +59,8 @@ impl<'a> Lab<'a> {
         }
     }
 
-    /// How many systems `search` makes, and its result.
+    /// Runs `search`, and returns the number of systems it created along with its result. Fails the
+    /// test if it applied an impossible step.
     #[track_caller]
     pub(crate) fn count<T>(&self, search: impl FnOnce() -> T) -> (usize, T) {
         self.made.set(0);
@@ -68,7 +71,7 @@ impl<'a> Lab<'a> {
         (self.made.get(), result)
     }
 
-    /// The histories of all systems that `search` makes.
+    /// Runs `search`, and returns the history of each system that it created.
     #[track_caller]
     pub(crate) fn record<T>(&self, search: impl FnOnce() -> T) -> Vec<Vec<Step>> {
         self.histories.replace(Some(Vec::new()));
@@ -76,7 +79,7 @@ impl<'a> Lab<'a> {
         self.histories.take().unwrap_or_default()
     }
 
-    /// The failure of a history that fails; without a message if it does not.
+    /// Builds the `Failure` for a history. Its message is empty if the history passes.
     pub(crate) fn failure(&self, steps: &[Step]) -> Failure {
         let message = (self.check)(steps).err().unwrap_or_default();
         Failure {
@@ -86,7 +89,8 @@ impl<'a> Lab<'a> {
         }
     }
 
-    /// Whether a history fails, by the rules of the handout: up to the first step that is not allowed.
+    /// Runs a history as the handout specifies, and returns the message of its first failure.
+    /// Returns `None` if it passes, or reaches a step that is not allowed.
     pub(crate) fn fails(&self, steps: &[Step]) -> Option<String> {
         for length in 0..=steps.len() {
             if length > 0 && !(self.allows)(&steps[..length - 1], &steps[length - 1]) {
@@ -155,7 +159,7 @@ impl Drop for InLab<'_, '_> {
     }
 }
 
-/// A history on one line.
+/// Formats a history on one line, abbreviating it if it is long.
 pub(crate) fn show(steps: &[Step]) -> String {
     let show = |Step { name, args }: &Step| {
         let args: Vec<String> = args.iter().map(u64::to_string).collect();

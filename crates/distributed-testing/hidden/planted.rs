@@ -1,9 +1,10 @@
-// Included once for each side of the comparison, which is `api` there.
+// Replicated data types with planted bugs. `replicas_side.rs` includes this file, so `api` is
+// either the reference or the submission.
 
 use super::Mistake;
 use api::{DataType, Replicated, Update};
 
-/// Additions to a set: a bit for each, 42 for each node.
+/// A bit set of additions, in which each of the three nodes owns 42 bits.
 type Additions = u128;
 
 /// A counter, a set or a register, with or without a mistake.
@@ -11,9 +12,9 @@ type Additions = u128;
 pub struct Planted {
     data_type: DataType,
     mistake: Option<Mistake>,
-    /// A counter's increments of each node.
+    /// For a counter, the number of increments by each node.
     counts: [u64; 3],
-    /// The additions of each element of a set, and all that were seen.
+    /// For a set, the additions that keep each element in it. `seen` also includes removed ones.
     elements: [Additions; 2],
     seen: Additions,
     /// A register's time, node and value.

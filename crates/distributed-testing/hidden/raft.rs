@@ -1,4 +1,5 @@
-//! Three members of a Raft cluster. A request is answered at once; one that is lost is no step.
+//! A simplified Raft cluster of three members. A request and its answer are a single step, so a
+//! lost request is just a step that is never taken.
 
 use crate::{Action, Step, System};
 
@@ -29,9 +30,9 @@ struct Member {
     term: u64,
     vote: Option<usize>,
     is_leader: bool,
-    /// The terms of its entries.
+    /// The term of each log entry.
     log: Vec<u64>,
-    /// As a leader: how many entries each member has confirmed.
+    /// If this member leads, how many entries each member has confirmed.
     confirmed: [usize; 3],
 }
 
@@ -54,7 +55,8 @@ impl Raft {
         }
     }
 
-    /// For mistakes that need many steps: two leaders have appended entries, and neither has replicated them.
+    /// Creates a cluster in which two leaders have appended entries without replicating them. This
+    /// is a head start for mistakes that take many steps to show.
     pub(crate) fn with_diverged_logs(mistake: Mistake) -> Self {
         let mut raft = Self::new(Some(mistake));
         raft.campaign(0, 1);
@@ -70,7 +72,7 @@ impl Raft {
         self.mistake == Some(mistake)
     }
 
-    /// A member takes over a newer term.
+    /// Makes a member adopt `term` and step down, if the term is newer than its own.
     fn observe(&mut self, member: usize, term: u64) {
         let member = &mut self.members[member];
         if term > member.term {
@@ -157,7 +159,7 @@ impl Raft {
             confirmed,
             ..
         } = &self.members[leader];
-        // The log of a leader that obeyed an older one may have become shorter.
+        // With `OlderLeaderAccepted`, a leader's log can become shorter than what was confirmed.
         let count = log.len().min(*confirmed.iter().max().unwrap_or(&0));
         let is_own = log[..count].last() == Some(term);
         if count <= self.committed.len()

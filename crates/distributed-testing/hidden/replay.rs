@@ -5,7 +5,7 @@ use testbed::{MANY, check, check_eq, check_items};
 
 use crate::{Action, Failure, Step, parse};
 
-/// One line of a text, as a person or an older version of the program has written it.
+/// One line of input for `parse`, which may be malformed.
 #[derive(Debug, Clone)]
 struct Line(String);
 

@@ -11,9 +11,9 @@ use crate::{Failure, Outcome, Step, run};
 
 #[derive(Clone)]
 enum Call {
-    /// A tank with so many litres, and no steps.
+    /// Starts a new history, on a tank that holds this many litres.
     Start(u64),
-    /// One more step.
+    /// Appends a step to the history.
     Step(&'static str, Vec<u64>),
 }
 

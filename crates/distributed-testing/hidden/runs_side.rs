@@ -1,11 +1,11 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use testbed::{Side, View};
 
 use super::Call;
 use api::{Action, Outcome, Step, System, run};
 
-/// Fails at each seventh litre, and bursts above 30.
+/// A system whose `check` fails at 6, 13, 20 and 27 litres, and whose `apply` panics above 30.
 #[derive(Debug, Clone, Default)]
 pub struct Tank {
     litres: u64,
@@ -28,7 +28,7 @@ impl System for Tank {
             _ => self.is_open = step.name == "open",
         }
         if self.litres > 30 {
-            // Unlike `panic!`, it does not look like a failed test.
+            // Unlike `panic!`, this prints no message that could be mistaken for a failed test.
             std::panic::resume_unwind(Box::new("the tank has burst"));
         }
     }
@@ -41,7 +41,7 @@ impl System for Tank {
     }
 }
 
-/// A history that grows.
+/// A history that is extended by each call, and then run again from the start.
 #[derive(Default)]
 pub struct History {
     start: u64,

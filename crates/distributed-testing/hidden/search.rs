@@ -1,4 +1,4 @@
-//! Criterion "search": which bugs are found, and what is reported where there are none.
+//! Criterion "search": `find` detects bugs, and raises no false alarms.
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashSet;
@@ -58,7 +58,8 @@ fn the_number_of_possible_steps_may_exceed_64_bits() {
     }
 }
 
-/// A correct system may rely on its limits and on `allows`. The lab checks both. Returns how many systems were made.
+/// Checks that `find` reports nothing for a correct system with dead ends, and that it respects the
+/// limits and `allows`. Returns the number of systems that it created.
 #[track_caller]
 fn passes_with_dead_ends(actions: &[(&'static str, &[u64])]) -> usize {
     let lab =
@@ -83,7 +84,7 @@ fn a_correct_set_raises_no_alarm() {
 
 #[track_caller]
 fn is_found<S: System>(mistake: &str, make: impl Fn() -> S) {
-    // A generator that barely meets the table of 1.5 finds the rarest in one of 900 runs.
+    // This is ample: a generator that barely meets 1.5 hits the rarest bug once in 900 runs.
     let found = find(&make, seed_for(mistake).as_u64(), 30_000);
     let action = format!("`find` with 30000 runs of a system with the mistake {mistake}");
     check(
@@ -124,10 +125,10 @@ fn mistakes_in_a_replicated_set_are_found() {
     }
 }
 
-/// Three steps: 121 histories of up to four.
+/// Actions with three possible steps, which give 121 histories of up to four steps.
 const FEW: [(&str, &[u64]); 2] = [("a", &[1]), ("b", &[])];
 
-/// Fails unless `find` with so many runs tries all histories of up to `length` steps.
+/// Checks that `find`, given `runs` runs, tries all histories of up to `length` steps.
 #[track_caller]
 fn tries_all(actions: &[(&'static str, &[u64])], runs: usize, length: usize) {
     let lab = Lab::new(actions, |_| Ok(()));
@@ -176,7 +177,8 @@ fn every_history_of_up_to_four_steps_is_tried() {
     tries_all(&FEW, 2 * 121, 4);
     tries_all(&[("a", &[]), ("b", &[])], 2 * 31, 4);
     tries_all(&[("a", &[1, 1])], 2 * 341, 4);
-    // Twelve steps make 22,621 histories. `b` is not allowed first, and the search ends when it has tried all others.
+    // Twelve possible steps give 22,621 histories. `b` is not allowed as the first step. To end the
+    // search early, the system fails once all allowed histories of four steps have been tried.
     let all = 10 * 12 * 12 * 12;
     let tried = RefCell::new(HashSet::new());
     let digit = |step: &Step| match step.args[..] {
@@ -211,7 +213,7 @@ fn every_history_of_up_to_four_steps_is_tried() {
 
 #[test]
 fn as_many_lengths_are_tried_as_fit() {
-    // Six steps, then ten.
+    // In each case, the histories up to the given length take exactly half of the runs.
     tries_all(&[("a", &[4]), ("b", &[])], 2 * 259, 3);
     tries_all(&[("a", &[8]), ("b", &[])], 2 * 111, 2);
     tries_all(&[("a", &[19])], 2 * 421, 2);
@@ -253,7 +255,7 @@ fn the_shortest_failure_is_reported() {
 
 #[test]
 fn what_is_reported_fails_again() {
-    // Each history of five steps fails, each in its own way.
+    // Every history of five steps fails, with a message that depends on its arguments.
     let lab = Lab::new(&[("push", &[10_000])], |steps| {
         let sum: u64 = steps.iter().map(|step| step.args[0]).sum();
         if steps.len() == 5 {
@@ -356,7 +358,7 @@ fn a_history_that_fails_sooner_the_second_time_is_flaky() {
     );
 }
 
-/// Is broken only right after one of its steps.
+/// A system that is broken after exactly `steps_left` steps, and recovers with the next one.
 struct Glitch {
     steps_left: i32,
     panics_in: &'static str,

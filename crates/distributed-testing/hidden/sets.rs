@@ -1,4 +1,5 @@
-//! A set with one element on three nodes. Numbers are sets of additions, a bit for each.
+//! A replicated set with three nodes and one possible element. Each `u64` is a bit set of
+//! additions.
 
 use crate::{Action, Step, System};
 

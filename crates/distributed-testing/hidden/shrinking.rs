@@ -7,12 +7,13 @@ use testbed::{Random, check, check_eq};
 use super::lab::{Lab, show};
 use crate::{Action, Failure, Step, System, shrink};
 
-/// A failure without digits.
+/// Removes the digits from a message, so that messages of the same failure compare equal.
 fn kind(message: &str) -> String {
     message.replace(|letter: char| letter.is_ascii_digit(), "")
 }
 
-/// Shrinks a history, and returns the result and the tries, after a look at what every result must be.
+/// Shrinks a history, and checks that the result fails in the same way and is 1-minimal. Returns
+/// the result and the number of systems that were created.
 #[track_caller]
 pub(super) fn shrunk(lab: &Lab<'_>, steps: &[Step]) -> (Failure, usize) {
     let failure = lab.failure(steps);
@@ -51,7 +52,7 @@ pub(super) fn shrunk(lab: &Lab<'_>, steps: &[Step]) -> (Failure, usize) {
 
 const LETTERS: [(&str, &[u64]); 3] = [("a", &[]), ("b", &[]), ("c", &[])];
 
-/// Whether a history fails depends on how often each letter is in it, in no particular order.
+/// Returns a property that fails pseudo-randomly, depending only on how often each letter occurs.
 fn by_counts(salt: u64) -> impl Fn(&[Step]) -> Result<(), String> {
     move |steps| {
         let count = |name| steps.iter().filter(|step| step.name == name).count() as u64;
@@ -66,7 +67,8 @@ fn by_counts(salt: u64) -> impl Fn(&[Step]) -> Result<(), String> {
     }
 }
 
-/// Histories that fail at their last step and not before, as those of `find` do, with their systems.
+/// Generates systems, each with a history that first fails at its last step, like those from
+/// `find`.
 fn failing(name: &str, count: usize) -> Vec<(Lab<'static>, Vec<Step>)> {
     let mut random = Random::of(name);
     let mut found = Vec::new();
@@ -91,7 +93,8 @@ fn failing(name: &str, count: usize) -> Vec<(Lab<'static>, Vec<Step>)> {
     found
 }
 
-/// The same with arguments. A hash of the history decides whether it fails, fails in another way, or is not allowed.
+/// Like `failing`, but the steps have arguments. A hash of the history decides whether it fails,
+/// fails in another way, or is not allowed.
 fn failing_with_numbers(name: &str) -> Vec<(Lab<'static>, Vec<Step>)> {
     let mut random = Random::of(name);
     let mut found = Vec::new();
@@ -286,7 +289,8 @@ fn shrinking_does_not_slip_into_another_failure() {
 
 #[test]
 fn a_step_goes_with_the_number_that_needed_it() {
-    // Each `grow` makes room for five more.
+    // Each `grow` makes room for five more units, so lowering `fill` makes the `grow` steps
+    // unnecessary.
     let lab = Lab::new(&[("grow", &[]), ("fill", &[1_000])], |steps| {
         let room = 5 * steps.iter().filter(|step| step.name == "grow").count() as u64;
         match steps.last().map(|step| &step.args[..]) {
@@ -296,7 +300,8 @@ fn a_step_goes_with_the_number_that_needed_it() {
     });
     let grow = Step::new("grow", &[]);
     shrunk(&lab, &[grow.clone(), grow.clone(), Step::new("fill", &[8])]);
-    // One number is about twice the other, so the tries run out. Only a run can show that `grow` is still needed then.
+    // One number must stay about twice the other, so lowering them exhausts the budget. Even then,
+    // `shrink` must try once more to remove `grow`.
     let tried_alone = RefCell::new(Vec::new());
     let lab = Lab::new(
         &[("grow", &[]), ("pair", &[u64::MAX; 2])],
@@ -332,7 +337,8 @@ fn a_step_goes_with_the_number_that_needed_it() {
     );
 }
 
-/// Fails once so many writes have arrived. It counts them, so that a long history is run quickly.
+/// A system that fails after `free` writes. Unlike a `Lab`, it keeps only a counter, so long
+/// histories run quickly.
 struct Disk {
     free: usize,
 }
@@ -378,7 +384,7 @@ fn long_histories_may_need_most_of_their_steps() {
 
 #[test]
 fn shrinking_ends_where_numbers_could_be_lowered_for_ever() {
-    // Systems without a step are made to leave the step out, and do not count.
+    // Count only systems that get a step, since attempts to remove the step are not limited.
     let made = Cell::new(0);
     // One number is about twice the other: neither can be lowered much alone.
     let lab = Lab::new(&[("pair", &[u64::MAX, u64::MAX])], |steps| {

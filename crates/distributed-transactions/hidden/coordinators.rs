@@ -18,19 +18,20 @@ use crate::{TwoPCError, TwoPCPhase, TwoPhaseCoordinator};
 
 #[derive(Clone)]
 enum Call {
-    /// The first call: a coordinator with so many participants.
+    /// Creates the coordinator. Every sequence starts with this call.
     New {
         participants: usize,
         timeout: Duration,
     },
     Execute {
-        /// For participant 0, 1 and so on, and then from the beginning.
+        /// One plan per participant, cycling if there are too few.
         plans: Vec<Plan>,
         log_fails: Option<LogFails>,
-        /// The process crashes after this part of the timeout. With an odd number, only the call is dropped.
+        /// Crashes the process after this percentage of the timeout. If the number is odd, the call
+        /// is only dropped, and the coordinator survives.
         crash_after: Option<u32>,
     },
-    /// The log has transactions of an earlier process, with this last record.
+    /// Adds transactions to the log, as if an earlier process had got as far as the record `last`.
     Found {
         transactions: usize,
         last: TwoPCPhase,
@@ -110,10 +111,10 @@ struct Cluster {
     coordinator: TwoPhaseCoordinator,
 }
 
-/// What `execute` comes to.
+/// The outcome of a call of `execute`.
 struct Executed {
     txn: String,
-    /// `None` if it does not return.
+    /// The result, or `None` if the call did not return.
     result: Option<Result<(), TwoPCError>>,
     took: Duration,
 }
@@ -168,7 +169,7 @@ impl Cluster {
         Executed { txn, result, took }
     }
 
-    /// Follows `Network::begin_resume`. Returns `None` if `resume` does not return.
+    /// Calls `resume`, and returns `None` if it hangs. Call `Network::begin_resume` first.
     fn resume(&mut self) -> Option<bool> {
         self.network
             .record(|traffic| traffic.step("resume", "reads its log"));
@@ -186,7 +187,8 @@ impl Cluster {
         confirmed
     }
 
-    /// Decisions may also be sent by tasks that outlast the call, to one participant after the other.
+    /// Lets time pass for background tasks, which may still be telling the participants the
+    /// decision one by one after the call has returned.
     fn settle(&self) {
         let while_messages_arrive = self.network.timeout * (self.network.participants as u32 + 3);
         self.runtime
@@ -269,7 +271,7 @@ fn calls(crashes: bool) -> BoxedStrategy<Vec<Call>> {
         })
     };
     let call = prop_oneof![4 => execute, 2 => found((1..3_usize).boxed()), 3 => resume()].boxed();
-    // Many of one thing at a time: each message takes its time to simulate.
+    // To keep the test fast, use either many participants or many transactions, but not both.
     let many_transactions = (found(Just(70).boxed()), resume());
     let rest = prop_oneof![
         24 => (1..5_usize, vec(call.clone(), 1..8)),
@@ -297,7 +299,7 @@ fn coordinators_agree_with_the_reference_and_handle_extreme_sizes_and_timeouts()
         || calls(false),
         |calls| {
             let mut cluster = None;
-            // Not `until_broken`: here a panic is a failure.
+            // Unlike `until_broken`, this treats a panic as a failure.
             testbed::lockstep_with(calls, |call, right, found| {
                 if let Err(broken) = check_duties(&mut cluster, call) {
                     right.text(&broken.what, broken.expected, broken.rule);
@@ -363,7 +365,8 @@ fn check_duties(cluster: &mut Option<Cluster>, call: &Call) -> Result<(), Broken
     }
 }
 
-/// Makes the call on the submission. Returns the transaction that it decided, if it is one, and what `resume` returned.
+/// Makes the call on the submission. If it should have sent decisions, returns the arguments for
+/// `Network::all_told`: the transaction of an `execute`, and whether a `resume` returned true.
 fn apply(cluster: &mut Option<Cluster>, call: &Call) -> Option<(Option<String>, bool)> {
     if let Call::New {
         participants,
@@ -381,7 +384,8 @@ fn apply(cluster: &mut Option<Cluster>, call: &Call) -> Option<(Option<String>, 
             crash_after,
         } => {
             let done = cluster.execute(plans, *log_fails, *crash_after);
-            // A call that never returns must have told the participants too.
+            // Unless it was interrupted, the call must have told the participants, even if it
+            // hangs.
             let had_time = crash_after.is_none();
             had_time.then_some((Some(done.txn), false))
         }
@@ -450,7 +454,7 @@ const YES: Plan = Plan {
     decision: AT_ONCE,
 };
 
-/// Makes the calls of the cases that are too large, or too rare, to draw at random.
+/// Runs `check` on fixed scenarios that are too large or too rare to generate at random.
 fn check_large_cases(check: fn(&mut Option<Cluster>, &Call) -> Result<(), BrokenRule>) {
     let new = |participants, seconds| Call::New {
         participants,

@@ -1,4 +1,4 @@
-//! The lanes in the picture of a failed transaction.
+//! Helpers for drawing the space-time diagram of a failed transaction.
 
 use testbed::Recording;
 
@@ -9,7 +9,7 @@ pub(super) fn participant(at: usize) -> u64 {
     at as u64 + 1
 }
 
-/// A recording in which each lane has its name.
+/// Creates an empty recording with named lanes.
 pub(super) fn recording(participants: usize) -> Recording {
     let mut run = Recording::default();
     run.name(COORDINATOR, "coordinator");

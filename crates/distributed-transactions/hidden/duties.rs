@@ -1,5 +1,5 @@
-//! What one call of a coordinator must send and return. The handout leaves open in which order decisions are sent, and
-//! what is sent beyond these.
+//! Checks what a call of the coordinator sends and returns. The handout allows decisions to be sent
+//! in any order, and allows extra messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -9,7 +9,7 @@ use super::fate::Request;
 use super::network::{Network, State};
 use crate::{TwoPCError, TwoPCPhase};
 
-/// A decision on a transaction, and the participant that gets it.
+/// A delivered decision, as (transaction, participant, decision).
 type Told = (String, usize, Request);
 
 /// The timers of tokio are precise to a millisecond.
@@ -33,7 +33,8 @@ fn require(
     }
 }
 
-/// Checks a call of `execute` that has taken so long. `result` is `None` if it has not returned.
+/// Checks the result, duration and messages of a call of `execute`. `result` is `None` if the call
+/// did not return.
 pub(super) fn check_execute(
     network: &Network,
     txn: &str,
@@ -101,7 +102,7 @@ pub(super) fn check_execute(
     )?;
     let allowed = all().filter_map(|at| Some((txn.to_owned(), at, decision?)));
     let allowed: BTreeSet<Told> = allowed.collect();
-    // If no participant was asked, none waits.
+    // If logging `Prepare` failed, no participant was asked, so none needs a decision.
     let is_due = |(txn, at, _): &Told| {
         fails_at != Some(TwoPCPhase::Prepare)
             && state.plan(*at).decision.arrives()
@@ -133,7 +134,8 @@ pub(super) fn check_execute(
 pub(super) struct Resume {
     decisions: BTreeMap<String, Request>,
     due: BTreeSet<Told>,
-    /// `None` if only a participant that has voted no does not confirm: it need not be told.
+    /// The expected result, or `None` if either is acceptable. That happens when the only missing
+    /// confirmations are from participants that voted no, which need not be told.
     result: Option<bool>,
 }
 
@@ -170,7 +172,7 @@ impl Resume {
         }
     }
 
-    /// `result` is `None` if the call has not returned.
+    /// Checks the messages and result of `resume`. `result` is `None` if the call did not return.
     pub(super) fn check(&self, network: &Network, result: Option<bool>) -> Result<(), BrokenRule> {
         let is_allowed = |(txn, _, told): &Told| {
             *told == self.decisions.get(txn).copied().unwrap_or(Request::Abort)
@@ -216,7 +218,7 @@ fn check_told(
     )
 }
 
-/// Which participants are told what, for each transaction: `"Commit of trip at 0-2"`.
+/// Formats decisions with the participants that got them, as in `"Commit of trip at 0-2"`.
 fn list(told: &BTreeSet<Told>) -> String {
     let mut by_decision: BTreeMap<String, Vec<usize>> = BTreeMap::new();
     for (txn, to, request) in told {

@@ -12,7 +12,7 @@ pub(super) enum Request {
 /// What happens to a request.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fate {
-    /// The reply comes after this part of the timeout.
+    /// The reply arrives after this percentage of the timeout.
     AnsweredAfter { percent: u32 },
     /// The request arrives, but its reply comes after the timeout.
     AnsweredTooLate,

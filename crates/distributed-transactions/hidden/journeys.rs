@@ -1,5 +1,7 @@
-//! Sagas whose steps fail, time out, and can be undone only after some time, and a log that fails. They know which steps
-//! are in effect, whichever orchestrator runs them.
+//! Simulated services and an event log for sagas. Steps can fail or time out, compensations can
+//! need several tries, and writes to the log can fail.
+//!
+//! The simulation tracks which steps are really in effect, independently of the orchestrator.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -16,7 +18,7 @@ use super::reference::SagaError;
 /// The sagas that share a log. Their steps have the same names.
 pub(super) const SAGAS: [&str; 3] = ["trip", "trip-1", ""];
 
-/// The orchestrator of one side, with the types of the reference.
+/// A common interface to both sides' orchestrators, which uses the reference's types.
 pub(super) trait Orchestrator {
     fn new(saga: &'static str, steps: usize, world: &Arc<World>) -> Self;
     async fn execute(&mut self) -> Result<(), SagaError>;
@@ -46,17 +48,17 @@ impl fmt::Display for Event {
     }
 }
 
-/// What the action of a step returns, if not `Ok`.
+/// The ways in which a step's action can go wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fault {
     Fails,
-    /// It takes effect, but `Timeout` is returned.
+    /// The action takes effect, but returns `Timeout`.
     AnswerIsLost,
-    /// It has no effect, and `Timeout` is returned.
+    /// The action has no effect, and returns `Timeout`.
     IsLost,
 }
 
-/// An error of a compensation.
+/// The error that a failing compensation returns.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Refusal {
     Failed,
@@ -64,7 +66,7 @@ pub(super) enum Refusal {
     Log,
 }
 
-/// The compensation of a step fails so many times in one call.
+/// Makes the compensation of `step` fail `failures` times during one call.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Trouble {
     pub(super) step: usize,
@@ -72,7 +74,7 @@ pub(super) struct Trouble {
     pub(super) error: Refusal,
 }
 
-/// The log fails at this event, which it may write all the same.
+/// Makes the log return an error for one event. If `is_written` is set, the event is stored anyway.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LogFails {
     pub(super) at: Kind,
@@ -82,9 +84,9 @@ pub(super) struct LogFails {
 
 #[derive(Clone)]
 pub(super) enum Call {
-    /// The first call: sagas with so many steps each.
+    /// Sets the number of steps in each saga. Every sequence starts with this call.
     New { steps: usize },
-    /// `execute`, and `resume` from the second time on.
+    /// Calls `execute` the first time that a saga runs, and `resume` after that.
     Run {
         saga: usize,
         after_restart: bool,
@@ -211,12 +213,12 @@ pub(super) fn name(step: usize) -> String {
     name.unwrap_or_else(|| format!("meal {step}"))
 }
 
-/// What is true of one saga.
+/// What has really happened to one saga, whatever its log says.
 #[derive(Debug, Default)]
 struct Truth {
     /// The steps that are in effect.
     in_effect: BTreeSet<usize>,
-    /// All that has taken effect, in order.
+    /// The actions and compensations that have taken effect, in order.
     effects: Vec<String>,
     has_returned_ok: bool,
     broken: Option<(String, &'static str)>,
@@ -227,7 +229,7 @@ struct State {
     events: Vec<Event>,
     written: BTreeSet<Event>,
     truth: BTreeMap<&'static str, Truth>,
-    // The current call:
+    // The remaining fields are reset for each call.
     fault: Option<(usize, Fault)>,
     trouble: Vec<Trouble>,
     log_fails: Option<LogFails>,
@@ -235,7 +237,7 @@ struct State {
     /// The step whose compensation has failed, and when.
     refused: Option<(usize, Instant)>,
     retries_without_pause: usize,
-    /// What the steps and their compensations did, and the events, in one order.
+    /// The actions, compensations and logged events, in the order in which they happened.
     diary: Vec<String>,
 }
 
@@ -322,7 +324,8 @@ impl World {
 
     pub(super) fn append(&self, event: Event) -> Result<(), SagaError> {
         let mut state = self.state();
-        // An event that is in the log already may be written again or not.
+        // A saga may or may not log an event again, so a repeat never fails and stays out of the
+        // diary.
         let is_new = !state.written.contains(&event);
         let failure = state.log_fails.filter(|failure| {
             is_new && failure.at == event.kind && name(failure.step) == event.step
@@ -344,20 +347,21 @@ impl World {
 }
 
 impl Ran {
-    /// Whether this call has gone forward, and not only continued the compensation of an earlier call.
+    /// Whether this call has gone forward, and not only continued the compensation of an earlier
+    /// call.
     pub(super) fn has_started_a_step(&self) -> bool {
         let mut lines = self.diary.iter();
         lines.any(|line| line.starts_with("StepStarted"))
     }
 
-    /// What the steps and their compensations did.
+    /// Returns the actions and compensations in the diary, without the logged events.
     pub(super) fn actions(&self) -> Vec<String> {
         let is_action = |line: &&String| line.starts_with('[');
         self.diary.iter().filter(is_action).cloned().collect()
     }
 }
 
-/// The lines as one text.
+/// Joins diary lines for a failure message.
 pub(super) fn text(lines: &[String]) -> String {
     match lines {
         [] => "nothing".to_owned(),
@@ -374,14 +378,15 @@ pub(super) struct Sagas<O> {
     orchestrators: BTreeMap<&'static str, O>,
 }
 
-/// What a caller and the services see of a run.
+/// The observable outcome of one call of `execute` or `resume`.
 pub(super) struct Ran {
     pub(super) saga: &'static str,
-    /// `execute` or `resume`.
+    /// The name of the method that was called.
     pub(super) made: &'static str,
-    /// `None` if it does not return.
+    /// The result, or `None` if the call did not return.
     pub(super) result: Option<Result<(), SagaError>>,
-    /// What the steps and their compensations did, as `[hotel]`, and the events, in one order.
+    /// The actions, compensations and logged events, in order. The first two are in brackets, as in
+    /// `[hotel]`.
     pub(super) diary: Vec<String>,
     /// The event at which the log failed, if it did.
     pub(super) log_failed: Option<Kind>,
@@ -443,7 +448,7 @@ impl<O: Orchestrator> Sagas<O> {
                     false => orchestrator.resume().await,
                 }
             };
-            // Pauses may double with each retry.
+            // The timeout is huge because a submission may double its pause after each retry.
             timeout(
                 Duration::from_secs(if is_interrupted { 0 } else { 1_000_000_000 }),
                 run,
@@ -452,7 +457,7 @@ impl<O: Orchestrator> Sagas<O> {
             .ok()
         });
         if is_interrupted && result.is_none() {
-            // This ends the tasks that the call has spawned.
+            // Replace the runtime to stop any tasks that the call has spawned.
             self.runtime = testbed::paused_runtime!();
             return None;
         }
@@ -467,7 +472,7 @@ impl<O: Orchestrator> Sagas<O> {
         })
     }
 
-    /// Whether all steps of a saga that has ended are in effect, or none, according to what it returned.
+    /// Checks that all steps are in effect if the saga returned `Ok`, and none if it failed.
     pub(super) fn all_or_none(&self, ran: &Ran) -> Result<(), BrokenRule> {
         let mut state = self.world.state();
         let truth = state.truth.entry(ran.saga).or_default();

@@ -1,4 +1,5 @@
-//! The participants and the log that a coordinator is given: each passes its calls on to the network.
+//! The participants and the log that a coordinator is given: each passes its calls on to the
+//! network.
 
 use std::sync::Arc;
 

@@ -100,7 +100,7 @@ fn keeps_its_word(participant: &mut TwoPhaseParticipant, call: Call) -> Result<(
 
 #[test]
 fn who_has_said_yes_waits_however_long() {
-    // Whether it can vote at all.
+    // Vote once outside `until_broken`, so that a `prepare` that always panics fails the test.
     TwoPhaseParticipant::restore(Working).prepare(true);
     testbed::compare("binding votes", 220, calls, |calls| {
         let mut participant = None;
@@ -111,7 +111,8 @@ fn who_has_said_yes_waits_however_long() {
     });
 }
 
-/// One transaction: its participants, and every message sent so far, since any of them may arrive late or twice.
+/// One transaction: its participants, and every message sent so far, since any of them may arrive
+/// late or twice.
 #[derive(Clone, Copy, Hash)]
 struct Transaction {
     participants: [ParticipantState; 3],
@@ -131,7 +132,7 @@ enum Input {
 }
 
 impl Transaction {
-    /// An input of a participant, which restarts before it.
+    /// Restarts participant `at` and applies `input` to it. Returns the new state and the answer.
     fn then<T>(
         mut self,
         at: usize,
@@ -194,8 +195,8 @@ impl Transaction {
     }
 }
 
-/// Draws the inputs, each with the state that it leads to. Marked are the steps that give a participant an
-/// outcome, and those in which it receives the decision.
+/// Draws each input with the state that it leads to. Highlights the steps in which a participant
+/// receives the decision or reaches an outcome.
 fn picture(steps: &[(Input, Transaction)]) -> Recording {
     const UNABLE: &str = "Prepare (not able)";
     let mut run = diagram::recording(3);

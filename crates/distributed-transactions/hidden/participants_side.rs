@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use testbed::{Side, View};
 
@@ -26,7 +26,8 @@ impl Side<Call> for Member {
             Call::Prepare { able } => {
                 let vote = self.participant.prepare(able);
                 if self.has_said_yes && before == ParticipantState::Aborted {
-                    // It may repeat its yes, or say that it has aborted since: the coordinator has decided.
+                    // The coordinator has already decided, so the participant may either repeat its
+                    // yes or vote no.
                     view.open("prepare()");
                 } else {
                     let rule = "A participant votes yes if it is able to commit and has not aborted. A repeated \

@@ -1,4 +1,4 @@
-//! Criterion "saga events": what is in the log, and what it says.
+//! Criterion "saga events": which events a saga logs, and what `rebuild_state` makes of them.
 
 use std::sync::Arc;
 
@@ -19,7 +19,8 @@ fn the_log_says_what_begins_and_what_has_ended() {
             let (Some(expected), Some(shown)) = ran else {
                 return Step::Compare;
             };
-            // What a saga does is the affair of the criterion "sagas", as long as it logs anything.
+            // Wrong actions are graded under "sagas". Here they count only if the saga did nothing
+            // at all.
             if expected.actions() != shown.actions() && !shown.diary.is_empty() {
                 return Step::Open;
             }
@@ -41,7 +42,8 @@ fn the_log_says_what_begins_and_what_has_ended() {
     });
 }
 
-/// Whether the last step was in doubt when its compensation began: then `is_in_doubt` may still say so.
+/// Whether `is_in_doubt` is unspecified, because compensation began while the last step was in
+/// doubt.
 fn is_doubt_open(events: &[Event], saga: &str) -> bool {
     let mut kinds = events.iter().filter(|event| event.saga == saga);
     let last = kinds.rfind(|event| {

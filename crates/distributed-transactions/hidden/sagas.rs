@@ -70,7 +70,7 @@ fn sagas_agree_with_the_reference() {
             let (Some(expected), Some(shown)) = ran else {
                 return Step::Compare;
             };
-            // Whether this event is logged is the affair of the criterion "saga events".
+            // A missing `CompensationStarted` event is graded under "saga events".
             let is_open = expected.log_failed == Some(Kind::CompensationStarted);
             if is_open && shown.log_failed.is_none() {
                 return Step::Open;
@@ -159,7 +159,7 @@ async fn a_compensation_is_repeated_until_it_succeeds() {
     let cancel_hotel = move || {
         let mut tries = tries.lock().expect("no test panics here");
         *tries += 1;
-        // The number is for short pauses.
+        // Limit the number of tries too, so that the test stays fast if the pauses are short.
         if start.elapsed() < Duration::from_secs(7_200) && *tries < 12_000 {
             return Err(match *tries % 3 {
                 0 => SagaError::Timeout,

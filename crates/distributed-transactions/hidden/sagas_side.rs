@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ impl EventLog for Log {
     }
 }
 
-/// The event without the text of its error.
+/// Converts an event to the type that both sides share, dropping the text of its error.
 pub fn neutral(event: SagaEvent) -> Event {
     let (kind, saga, step) = match event {
         SagaEvent::StepStarted { saga_id, step } => (Kind::StepStarted, saga_id, step),

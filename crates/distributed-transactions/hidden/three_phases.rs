@@ -1,4 +1,5 @@
-//! Criterion "three phases": the survivors agree without the coordinator, as long as no message is late.
+//! Criterion "three phases": the survivors agree without the coordinator, as long as no message is
+//! late.
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{Recording, Steps, check};
@@ -36,11 +37,12 @@ enum Input {
     },
 }
 
-/// The participant that crashes with the coordinator, or 3 for none, and how each survivor ends, then that participant.
+/// The participant that crashes with the coordinator (3 for none), and the final states: first the
+/// survivors', and then the crashed participant's.
 type Crash = (usize, Vec<ThreePCState>);
 
 impl Transaction {
-    /// The next message arrives, in any order within a phase.
+    /// Adds all possible next steps. Within a phase, messages may arrive in any order.
     fn next(&self, steps: &mut Steps<Self, (Input, Self)>) {
         if self.reached == [true; 3] {
             let phase = match self.phase {
@@ -83,8 +85,9 @@ impl Transaction {
         }
     }
 
-    /// The coordinator crashes now, and perhaps one participant with it. That one restarts once the survivors have
-    /// decided, and asks them. Returns a crash after which the participants do not agree.
+    /// Looks for a crash in this state that makes the participants disagree. The coordinator
+    /// crashes with at most one participant, which restarts and asks the survivors once they have
+    /// decided.
     fn disagreement(&self) -> Option<Crash> {
         for dead in 0..=3 {
             let alive = || (0..3).filter(|&at| at != dead);
@@ -197,7 +200,8 @@ fn the_survivors_agree_whenever_the_coordinator_dies() {
 
 #[test]
 fn one_late_message_splits_them() {
-    // All can commit, and the first two have received `pre_commit`. The third message is late, and so is every reply.
+    // All can commit, and the first two have received `pre_commit`. The third message is late, and
+    // so is every reply.
     let mut participants = [PreCommitted, PreCommitted, Ready].map(ThreePhaseParticipant::restore);
     participants
         .iter_mut()

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use testbed::{Side, View};
 
@@ -31,7 +31,8 @@ fn state(known: reference::ThreePCState) -> ThreePCState {
     }
 }
 
-/// The rule that decides the state after this call. `others` are the states that were passed to `on_timeout`.
+/// The rule that decides the state after this call. `others` are the states that were passed to
+/// `on_timeout`.
 fn state_rule(call: &Call, before: ThreePCState, others: &[ThreePCState]) -> &'static str {
     use ThreePCState::{Aborted, Committed, PreCommitted, Working};
     match call {
@@ -71,7 +72,8 @@ impl Side<Call> for Member {
     fn apply(&mut self, call: &Call, view: &mut View) {
         use ThreePCState::{Aborted, Committed, Working};
         let before = self.participant.state();
-        // After the end an answer may repeat the earlier one, or tell the outcome.
+        // Once a participant has committed or aborted, its answer may either repeat the earlier one
+        // or reflect the outcome.
         let is_open = |has_said_yes: bool| match before {
             Committed => !has_said_yes,
             Aborted => has_said_yes,
@@ -100,7 +102,8 @@ impl Side<Call> for Member {
                     view.equal("pre_commit()", answer, rule);
                 }
                 self.has_accepted |= answer;
-                // No coordinator sends this before the yes, so a participant may abort, or refuse it from now on.
+                // No coordinator sends `pre_commit` before a yes, so a participant may react by
+                // aborting. Reset it to keep both sides in step.
                 let is_refused = !answer && matches!(self.participant.state(), Working | Aborted);
                 if before == Working && is_refused {
                     self.participant = ThreePhaseParticipant::restore(Working);
@@ -109,7 +112,8 @@ impl Side<Call> for Member {
             Call::DoCommit => self.participant.do_commit(),
             Call::Abort => self.participant.abort(),
             Call::OnTimeout { others } => {
-                // Two outcomes: a message was late, and nothing is right any more.
+                // Conflicting outcomes are not graded, so drop the states that contradict the first
+                // outcome.
                 let mut outcome = Some(before).filter(|state| matches!(state, Committed | Aborted));
                 known.extend(others.iter().map(|other| state(*other)));
                 known.retain(|state| {

@@ -1,4 +1,5 @@
-//! What passes between a coordinator, its log and its participants, for the picture of a failed run.
+//! Records the traffic between a coordinator, its log and its participants, for the diagram of a
+//! failed run.
 
 use testbed::Recording;
 
@@ -8,11 +9,11 @@ use crate::{TwoPCError, TwoPCPhase};
 
 pub(super) struct Traffic {
     run: Recording,
-    /// The message that the coordinator's last step has sent: the requests to all participants are one step.
+    /// The message that the coordinator's last step sent, so that a broadcast is drawn as one step.
     sending: Option<String>,
 }
 
-/// `Commit trip-1`.
+/// Returns the label of a request, such as `Commit trip-1`.
 fn message(txn: &str, request: Request) -> String {
     format!("{request:?} {txn}")
 }
@@ -42,7 +43,7 @@ impl Traffic {
         self.run.fault(fault);
     }
 
-    /// A step of the coordinator that no reply began.
+    /// Records a step of the coordinator that was not triggered by a reply.
     pub(super) fn step(&mut self, cause: impl Into<String>, state: impl Into<String>) {
         self.sending = None;
         self.run.step(COORDINATOR, cause);
@@ -104,7 +105,8 @@ impl Traffic {
             .receive(COORDINATOR, participant(from), reply(txn, request, is_yes));
     }
 
-    /// Marks each outcome of the transaction, at the participants and for the caller, and each no.
+    /// Highlights the transaction's no votes, and its outcome at each participant and for the
+    /// caller.
     pub(super) fn mark_outcomes(&mut self, txn: &str) {
         let outcomes = [
             (message(txn, Request::Prepare), "votes no"),
@@ -120,7 +122,7 @@ impl Traffic {
         });
     }
 
-    /// Marks the coordinator's last step, and adds a marked one for each participant that has not been told.
+    /// Highlights the coordinator's last step, and each participant that is still waiting.
     pub(super) fn mark_waiting(&mut self, txn: &str, waiting: &[usize]) {
         self.run.mark(COORDINATOR);
         for lane in waiting.iter().map(|&at| participant(at)) {

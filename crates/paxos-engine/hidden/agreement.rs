@@ -50,7 +50,8 @@ fn no_state_has_two_chosen_values() {
 
 #[test]
 fn no_storm_chooses_two_values() {
-    // More proposals than the search above has time for, up to four acceptors, and proposers that restart.
+    // Unlike the exhaustive search above, these runs cover many proposals, four acceptors, and
+    // proposers that restart.
     let decided = Cell::new(0);
     for (acceptors, runs) in [(3, 4_000), (4, 300)] {
         let cluster = Cluster::new(FIRST_ACCEPTOR + acceptors - 1, Node::boot);
@@ -60,7 +61,8 @@ fn no_storm_chooses_two_values() {
         });
         if let Err(mut failure) = explored {
             failure.rule = "at most one value is chosen".to_owned();
-            // The storm makes the faults, so the simulator's list of them says nothing.
+            // `Storm` injects its own faults, so the simulator's claim that none is needed would
+            // mislead.
             let text = failure.to_string();
             panic!(
                 "{}",

@@ -1,31 +1,34 @@
-//! The calls of each comparison.
+//! The calls that the tests make on both the reference and the submission.
 
 use std::fmt::{self, Debug, Formatter};
 
-/// Round and proposer, for both sides of a comparison. It is shown as in the handout: `(3,1)`.
+/// A proposal number (round, proposer) that both sides can use. It prints as in the handout:
+/// `(3,1)`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Number(pub(crate) u64, pub(crate) u64);
 
 #[derive(Clone)]
 pub(crate) enum AcceptorCall {
     Prepare(Number),
-    /// Each number has a value of its own.
+    /// Sends an `Accept`, whose value is derived from its number.
     Accept(Number),
     /// The acceptor restarts with what `promised` and `accepted` return.
     Restart,
 }
 
-/// `to: 0` is about the last proposal, 1 about the one before it.
+/// A call on a proposer. `to` selects the proposal being answered: 0 is the latest, 1 the one
+/// before it, and so on.
 #[derive(Clone)]
 pub(crate) enum ProposerCall {
     Prepare,
     Promise {
         to: usize,
         from: u64,
-        /// The number of the value that the acceptor reports, if it is smaller than the proposal's.
+        /// The accepted proposal that the promise reports. It is ignored unless its number is below
+        /// the one being promised.
         reports: Option<Number>,
     },
-    /// The acceptor has promised a number that is so many rounds above the proposal's.
+    /// A refusal whose `highest_seen` is `above` rounds higher than the proposal.
     Nack {
         to: usize,
         from: u64,
@@ -43,16 +46,16 @@ pub(crate) enum InstanceCall {
     },
     Fail(u64),
     Recover(u64),
-    /// All others fail.
+    /// Recovers this acceptor, and fails all the others.
     RecoverOnly(u64),
     RecoverAll,
-    /// `propose_as`, or `propose`.
+    /// Calls `propose_as` with this proposer, or `propose` if it is `None`.
     Propose(Option<u64>),
 }
 
 #[derive(Clone)]
 pub(crate) enum LogCall {
-    /// A log with so many acceptors.
+    /// Creates a log with this many acceptors.
     New(u64),
     Fail(u64),
     Recover(u64),
@@ -60,7 +63,7 @@ pub(crate) enum LogCall {
     Append,
 }
 
-/// The acceptor `by` has accepted the value of a proposal.
+/// Tells a learner that acceptor `by` has accepted proposal `of`.
 #[derive(Clone)]
 pub(crate) struct Accepted {
     pub(crate) of: Number,
@@ -144,7 +147,7 @@ impl Debug for LogCall {
 }
 
 impl Accepted {
-    /// Several proposals have the same value.
+    /// Returns a proposal's value. There are only two, so that different proposals often share one.
     pub(crate) fn value_of(Number(round, proposer_id): Number) -> &'static str {
         if (round + proposer_id) % 2 == 0 {
             "x"

@@ -1,4 +1,4 @@
-//! The steps of proposers and acceptors in the picture of a failed run.
+//! Draws the space-time diagram of a failed run.
 
 use testbed::Recording;
 
@@ -6,7 +6,7 @@ use super::calls::Number;
 use super::explore::{ACCEPTORS, FRESH, Move, Reaction, text};
 use crate::{Phase1Message, ProposalNumber, Value};
 
-/// Ends a message whose picture has proposal numbers.
+/// The legend for failure messages whose diagram contains proposal numbers.
 pub(super) const KEY: &str = "x(3,1) is the value x under the number with round 3 and proposer 1.";
 /// The lane of a learner, or of the caller that reads a log. The lane of a proposer is its id.
 pub(super) const READER: u64 = 10;
@@ -16,7 +16,7 @@ fn acceptor(id: u64) -> u64 {
     READER + 1 + id
 }
 
-/// A recording in which each lane has its name.
+/// Creates an empty recording with named lanes.
 pub(super) fn recording() -> Recording {
     let mut run = Recording::default();
     run.name(READER, "caller");
@@ -95,7 +95,7 @@ fn receive_answer(run: &mut Recording, (proposer, id): (u64, u64), answer: &Phas
     run.receive(proposer, acceptor(id), answer_text(answer));
 }
 
-/// The proposer's last step, as a rule the arrival of a promise, sends the `Accept`.
+/// Draws an `Accept` as sent by the proposer's latest step, which is usually receiving a promise.
 fn send_accept(run: &mut Recording, proposer: u64, proposal: ProposalNumber, value: &Value) {
     run.set_state(proposer, format!("proposes {}", text(value)));
     run.send(proposer, accept_text(proposal, value));
@@ -121,7 +121,7 @@ enum Acceptance {
     CompletesMajority,
 }
 
-/// Marks the acceptances by which each value was first chosen. `chosen` has the earlier proposals first.
+/// Highlights the acceptances that first made each value chosen. `chosen` must be in order of time.
 fn mark_chosen<'a>(
     run: &mut Recording,
     chosen: impl IntoIterator<Item = (ProposalNumber, &'a Value)>,
@@ -142,8 +142,8 @@ fn mark_chosen<'a>(
     }
 }
 
-/// The picture of a way through the states. The search does not tell acceptors in the same state apart, so a move goes
-/// to the first lane whose acceptor is in the state that the move names.
+/// Draws a path that the search found. The search treats acceptors in the same state as
+/// interchangeable, so each move is drawn in the first lane whose acceptor has the right state.
 pub(super) fn of_moves(moves: &[Move]) -> Recording {
     let mut run = recording();
     let mut members = [FRESH; ACCEPTORS];

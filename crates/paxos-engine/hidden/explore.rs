@@ -1,7 +1,8 @@
-//! All states that some proposals and three acceptors can reach when messages are lost, duplicated or late.
+//! All states that some proposals and three acceptors can reach when messages are lost, duplicated
+//! or late.
 //!
-//! A message that was sent once may arrive at any time, so the state of the network is the set of all sent messages:
-//! how far each proposal is, and what each acceptor has answered.
+//! A message that was sent once may arrive at any time, so the state of the network is the set of
+//! all sent messages: how far each proposal is, and what each acceptor has answered.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -10,20 +11,21 @@ use testbed::{Interner, Steps};
 use crate::{Acceptor, Phase1Message, Phase2Message, ProposalNumber, Proposer, Value};
 
 pub(super) const ACCEPTORS: usize = 3;
-/// The number of the `Member` that has received nothing.
+/// The id of the initial `Member`, which has received no messages.
 pub(super) const FRESH: usize = 0;
 
 /// A value with the number under which it was accepted.
 type Accepted = Option<(ProposalNumber, Value)>;
 
-/// A proposal, the promises for it, and the greatest number that an acceptor can refuse it with.
+/// What a proposer may have heard: the index of its proposal, each acceptor's promise, and the
+/// greatest number that a `Nack` could name.
 type Heard = (usize, [Option<usize>; ACCEPTORS], Option<ProposalNumber>);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum Proposal {
     Planned,
     Prepared,
-    /// This `Accept` was sent.
+    /// The proposer has sent the `Accept` with this id in `Paxos::sent`.
     Sent(usize),
 }
 
@@ -32,7 +34,7 @@ enum Proposal {
 struct Member<const N: usize> {
     promised: Option<ProposalNumber>,
     accepted: Accepted,
-    /// What its promise reported.
+    /// For each proposal that the acceptor has promised, the id of its report in `Paxos::reports`.
     promises: [Option<usize>; N],
     has_accepted: [bool; N],
 }
@@ -40,11 +42,11 @@ struct Member<const N: usize> {
 #[derive(Clone, Copy, Hash)]
 pub(super) struct State<const N: usize> {
     proposals: [Proposal; N],
-    /// Each the number of a `Member`.
+    /// The state of each acceptor, as an id in `Paxos::members`.
     acceptors: [usize; ACCEPTORS],
 }
 
-/// A step from one state to the next, for the picture. Acceptors are named by the numbers of their `Member`s.
+/// A step from one state to the next, for the diagram. Acceptors are identified by `Member` id.
 pub(super) enum Move {
     Prepare {
         proposer: u64,
@@ -74,7 +76,8 @@ pub(super) enum Reaction {
         /// Whether this acceptance is the one that completes a majority.
         is_majority: bool,
     },
-    /// The acceptor neither promises nor accepts, but its state changes. `value` is that of an `Accept`.
+    /// The acceptor neither promises nor accepts, but its state changes. `value` is `Some` if the
+    /// message was an `Accept`.
     ChangesDisk {
         value: Option<Value>,
         promised: Option<ProposalNumber>,
@@ -89,7 +92,8 @@ struct Choice {
     accept: (ProposalNumber, Value),
 }
 
-/// `N` proposals, and a cache of the reactions of acceptors and proposers: each situation is computed once.
+/// The search over `N` proposals. It caches how acceptors and proposers react, so that the
+/// submission runs only once for each situation.
 pub(super) struct Paxos<const N: usize> {
     proposers: [(ProposalNumber, Proposer); N],
     /// The values that each proposer may propose.
@@ -101,15 +105,17 @@ pub(super) struct Paxos<const N: usize> {
     members: Interner<Member<N>>,
     /// The next state of each member for each message.
     answers: Vec<Vec<Option<usize>>>,
-    /// The `Accept` messages that may be sent after these promises, and a refusal with this number, were sent.
+    /// A cache of the `Accept` messages that a proposer may send, given what it may have heard.
     choices: HashMap<Heard, BTreeSet<usize>>,
 }
 
 impl<const N: usize> Paxos<N> {
-    /// Each proposer has `wishes` of its own. With `is_symmetric`, states that differ only in which acceptor is which
-    /// are one.
+    /// Returns the search and its initial state. `wishes` lists the values that each proposer may
+    /// propose. With `is_symmetric`, states that differ only in the order of the acceptors are
+    /// merged.
     pub(super) fn new(wishes: [Vec<Value>; N], is_symmetric: bool) -> (Self, State<N>) {
-        // The numbers (1,N-1), (2,0), (2,1) and so on: some differ in their rounds, some in who proposes.
+        // This gives the numbers (1,N-1), (2,0), (2,1) and so on, so that some differ in the round
+        // and others only in the proposer.
         let proposers = std::array::from_fn(|at| {
             let mut proposer = Proposer::restore(Self::id(at), at.min(1) as u64);
             match proposer.prepare() {
@@ -177,7 +183,7 @@ impl<const N: usize> Paxos<N> {
         }
     }
 
-    /// A message reaches any of the acceptors.
+    /// Adds a step for each acceptor whose state would change on receiving the message.
     fn deliver(
         &mut self,
         at: usize,
@@ -223,10 +229,10 @@ impl<const N: usize> Paxos<N> {
     fn ask(&mut self, member: usize, at: usize, question: Proposal) -> usize {
         let mut after = self.members.get(member).clone();
         let number = self.proposers[at].0;
-        // It restarts before each message: what it needs is on its disk.
+        // Restart the acceptor before every message, so that it can rely only on its disk.
         let mut acceptor = Acceptor::restore(0, after.promised, after.accepted.clone());
-        // A repeated message gets the same answer, as another test checks; and a promise for a proposal whose `Accept`
-        // was sent already has no effect.
+        // Two kinds of message can be skipped. A repeat gets the same answer, as another test
+        // checks, and a promise has no effect once the proposal's `Accept` has been sent.
         match question {
             Proposal::Sent(message) if !after.has_accepted[at] => {
                 let (number, value) = self.sent.get(message).clone();
@@ -248,13 +254,15 @@ impl<const N: usize> Paxos<N> {
     fn heard(&self, at: usize, state: &State<N>) -> Heard {
         let members = state.acceptors.map(|member| self.members.get(member));
         let promises = members.map(|member| member.promises[at]);
-        // Its `Prepare` may arrive late, or again, at an acceptor that has promised a greater number by now.
+        // The `Prepare` may arrive late, or again, at an acceptor that has since promised a greater
+        // number.
         let promised = members.iter().filter_map(|member| member.promised).max();
         let refusal = promised.filter(|promised| *promised > self.proposers[at].0);
         (at, promises, refusal)
     }
 
-    /// The `Accept` messages that a proposer may send, depending on the received promises and on its own value.
+    /// The `Accept` messages that a proposer may send, depending on the received promises and on
+    /// its own value.
     fn choices(&mut self, at: usize, state: &State<N>) -> BTreeSet<usize> {
         let heard = self.heard(at, state);
         if let Some(known) = self.choices.get(&heard) {
@@ -332,7 +340,7 @@ impl<const N: usize> Paxos<N> {
     fn accept_move(&self, at: usize, state: &State<N>, message: usize) -> Move {
         let accept = self.sent.get(message);
         let mut choices = self.run_proposer(self.heard(at, state)).into_iter();
-        // A proposer that depends on the order of a `HashMap` may choose otherwise this time.
+        // This may find nothing if the proposer depends on the iteration order of a `HashMap`.
         let choice = choices.find(|choice| choice.accept == *accept);
         let (mut promises, refusal) = choice
             .map(|choice| (choice.promises, choice.refusal))
@@ -392,7 +400,7 @@ impl<const N: usize> Paxos<N> {
     }
 }
 
-/// A value as text for messages.
+/// Formats a value for a failure message.
 pub(super) fn text(value: &Value) -> String {
     match value.0.as_slice() {
         [] => "the empty value".to_owned(),

@@ -10,7 +10,7 @@ use crate::Value;
 /// The source of random choices, and a record of the steps.
 pub(super) struct History {
     pub(super) random: Random,
-    /// Recorded only when a failed run is repeated for the message.
+    /// The diagram, which is recorded only while a failed run is being replayed.
     recording: Option<Recording>,
 }
 
@@ -26,19 +26,20 @@ impl History {
         self.record(|run| run.fault(format!("of {total} acceptors, {up:?} are up")));
     }
 
-    /// Marks the steps after which a node is in one of these states.
+    /// Highlights the steps whose resulting state satisfies `is_meant`.
     pub(super) fn mark_states(&mut self, is_meant: impl Fn(&str) -> bool) {
         self.record(|run| run.mark_where(|row| row.state.as_deref().is_some_and(&is_meant)));
     }
 
-    /// Some of `total` acceptors.
+    /// Picks a random subset of the `total` acceptors.
     pub(super) fn some_of(&mut self, total: u64) -> Vec<u64> {
         (0..total).filter(|_| self.random.below(2) == 0).collect()
     }
 }
 
-/// Runs `runs` histories of each length up to `longest`. The short ones come first, so that the first one that breaks
-/// a rule is easy to read. `play` returns whether a value was chosen: if none ever is, the rules were not tested.
+/// Runs `runs` histories of each length up to `longest`. The short ones come first, so that the
+/// first one that breaks a rule is easy to read. `play` returns whether a value was chosen: if none
+/// ever is, the rules were not tested.
 #[track_caller]
 pub(super) fn all_keep_the_rule(
     test: &str,
@@ -61,7 +62,7 @@ pub(super) fn all_keep_the_rule(
                 }
                 Err(broken) => broken,
             };
-            // The same run again, with its steps recorded.
+            // Replay the run, this time recording its steps.
             history = History {
                 random,
                 recording: Some(diagram::recording()),
@@ -87,7 +88,8 @@ pub(super) fn all_keep_the_rule(
     );
 }
 
-/// Records that `value` was chosen, as the source `says` reports, and fails if another one was chosen before.
+/// Records that `value` was chosen, and fails if a different one was chosen before. `says` names
+/// the value's source in the error message.
 pub(super) fn note(known: &mut Option<Value>, value: Value, says: &str) -> Result<(), String> {
     match known {
         Some(before) if *before != value => Err(format!(

@@ -97,7 +97,7 @@ fn the_greatest_u64_is_a_number_like_any_other() {
     logs::finish_the_later_value((MAX, 0), 2, (0, 1));
 }
 
-/// Three acceptors that are up choose the proposed value: otherwise the test checks nothing.
+/// Checks that three healthy acceptors choose a value, so that a test cannot pass vacuously.
 async fn check_that_three_choose() {
     let result = PaxosInstance::new(1, 3, 0).propose(value("x")).await;
     let right = result == ConsensusResult::Chosen(value("x"));
@@ -109,11 +109,13 @@ async fn check_that_three_choose() {
     );
 }
 
-/// The two proposers in both orders: which of them has the greater first number is open.
+/// The two proposers in both orders, since either of them may start with the greater number.
 const EARLY_AND_LATE: [(u64, u64); 2] = [(2, 1), (1, 2)];
 
-/// The result of the first proposal of `late`, after `early` has made five while the acceptors 0 to `up` - 1 of four
-/// were up. With `restarts`, these fail and recover in between.
+/// Lets `early` propose five times while only the first `up` of four acceptors are up, and then
+/// lets `late` propose once. With `restarts`, those acceptors fail and recover in between.
+///
+/// Returns the instance, and the result of the late proposal.
 async fn propose_late(
     (early, late): (u64, u64),
     up: u64,
@@ -138,8 +140,8 @@ async fn an_acceptor_that_was_away_keeps_its_promise() {
     check_that_three_choose().await;
     for (early, late) in EARLY_AND_LATE {
         for up in [2, 4] {
-            // Only a conflict shows that the acceptors have promised a greater number. Rounds may be random, so one
-            // conflict is not enough, and neither is one chosen value.
+            // A conflict is the only visible sign of a promise. Since a submission may pick its
+            // rounds at random, fail only if restarting makes the conflict disappear every time.
             let mut is_lost = true;
             for _ in 0..20 {
                 let (_, stayed) = propose_late((early, late), up, false).await;
@@ -192,7 +194,7 @@ async fn each_proposal_has_a_number_of_its_own() {
     let mut told = Vec::new();
     for late in 0..2 {
         instance.propose(value("x")).await;
-        // The conflict of a new proposer names the number that was used.
+        // A new proposer's `Conflict` reveals the number that proposer 2 just used.
         if let ConsensusResult::Conflict(highest) = instance.propose_as(late, value("y")).await {
             told.push(highest);
         }

@@ -83,7 +83,7 @@ fn led(acceptors: usize) -> PaxosLog {
 fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
     let mut log = led(5);
     log.append(value("first"));
-    // Slot 1 reaches acceptor 0 only, slot 2 all but that one.
+    // Slot 1 reaches only acceptor 0, and slot 2 reaches all the others.
     (1..5).for_each(|id| log.fail_acceptor(id));
     log.append(value("lonely"));
     (1..5).for_each(|id| log.recover_acceptor(id));
@@ -145,7 +145,7 @@ fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
 #[test]
 fn slots_that_were_only_begun_leave_no_gap() {
     let mut log = led(3);
-    // Slot 0 reaches acceptor 0 only, slot 1 all, slot 2 acceptor 0 only, which then fails.
+    // Slots 0 and 2 reach only acceptor 0, and slot 1 reaches all three. Then acceptor 0 fails.
     for is_alone in [true, false, true] {
         let others = 1..3;
         if is_alone {
@@ -180,7 +180,8 @@ fn slots_that_were_only_begun_leave_no_gap() {
 
 #[test]
 fn a_value_that_was_only_begun_is_proposed_again() {
-    // The promises make each leader's number greater than those before, whatever its id and its own rounds.
+    // Each leader must end up with a greater number than its predecessors, whatever its id and
+    // however many rounds they used.
     for (first, second) in [(1, 2), (2, 1), (1, 1), (1 << 32, 0)] {
         for times in [1, 2, 300] {
             for (x, y) in [(0, 1), (1, 0)] {
@@ -190,7 +191,9 @@ fn a_value_that_was_only_begun_is_proposed_again() {
     }
 }
 
-/// The first leader is elected so many `times`. `x` and `y` are the acceptors that get these values.
+/// Two successive leaders each get a value to just one acceptor: "x" to `x`, and then "y" to `y`.
+/// Checks that later leaders choose "y". The first leader is elected `times` times, to raise its
+/// round.
 pub(super) fn finish_the_later_value(
     (first, second): (u64, u64),
     times: usize,
@@ -256,8 +259,10 @@ struct Act {
     appended: Option<Value>,
 }
 
-/// Calls `lead` or `append`, with other acceptors up each time. `leader` is the proposer whose `lead` last succeeded;
-/// before that, appends are drawn in the lane of the caller.
+/// Calls `lead` or `append` with a random subset of the acceptors up.
+///
+/// `leader` tracks the last proposer whose `lead` succeeded, and is the diagram's lane for appends.
+/// It starts out as `READER`.
 fn act(log: &mut PaxosLog, leader: &mut u64, total: u64, n: usize, history: &mut History) -> Act {
     let slots = |log: &PaxosLog| {
         (0..=n as u64)
@@ -269,7 +274,7 @@ fn act(log: &mut PaxosLog, leader: &mut u64, total: u64, n: usize, history: &mut
     let leads = history.random.below(2) == 0;
     let mut up = history.some_of(total);
     if leads && up.len() as u64 <= total / 2 && history.random.below(5) > 0 {
-        // A leader needs a majority, so most calls get one. The others show what a failed `lead` leaves behind.
+        // Give most calls of `lead` a majority. The rest test what a failed `lead` leaves behind.
         up = (0..total).filter(|id| !up.contains(id)).collect();
     }
     (0..total).for_each(|id| log.fail_acceptor(id));
@@ -385,7 +390,7 @@ fn a_new_leader_leaves_no_gap() {
     );
 }
 
-/// The acceptors that can have each value.
+/// Tracks which acceptors could have accepted each value.
 #[derive(Default)]
 struct Copies {
     by: BTreeMap<Value, BTreeSet<u64>>,
@@ -396,7 +401,8 @@ struct Copies {
 impl Copies {
     fn note(&mut self, act: Act) {
         if act.leads {
-            // The new leader finds what an acceptor reports, and sends it to all that are up.
+            // The new leader may learn any value that a live acceptor has, and send it to the
+            // others.
             self.of_leader.clear();
             let found = self.by.iter().filter(|(_, by)| !by.is_disjoint(&act.up));
             self.of_leader.extend(found.map(|(value, _)| value.clone()));

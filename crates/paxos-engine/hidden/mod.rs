@@ -24,7 +24,8 @@ use testbed::strategy::{BoxedStrategy, Strategy, select};
 use self::calls::Number;
 use crate::{Phase1Message, ProposalNumber, Value};
 
-/// Fails unless `right`. `done` is the call, `got` its result, `expected` the right result and the reason.
+/// Fails the test unless `right` is true. For the message, `done` describes the call, `got` is its
+/// result, and `expected` gives the correct result and the reason.
 #[track_caller]
 pub(crate) fn check(right: bool, done: &str, got: &impl Debug, expected: &str) {
     assert!(right, "{done}: got {}, expected {expected}", shown(got));
@@ -63,7 +64,7 @@ pub(crate) fn prepared(message: &Phase1Message) -> ProposalNumber {
     }
 }
 
-/// Proposal numbers, of which many share the round or the proposer.
+/// Generates proposal numbers that often share their round or their proposer.
 pub(crate) fn numbers() -> BoxedStrategy<Number> {
     let rounds = vec![1, 2, 2, 3, 3, 4, 70, 0, (1 << 32) + 1];
     numbers_from(rounds, vec![0, 1, 2, 1 << 32])

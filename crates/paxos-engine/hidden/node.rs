@@ -8,7 +8,7 @@ use super::diagram::{accept_text, answer_text, prepare_text};
 use super::explore::text;
 use crate::{Acceptor, Phase1Message, Phase2Message, ProposalNumber, Proposer, Value};
 
-/// The nodes before it are proposers.
+/// The id of the first acceptor. Nodes with lower ids are proposers.
 pub(super) const FIRST_ACCEPTOR: u64 = 4;
 
 #[derive(Clone)]
@@ -38,7 +38,7 @@ pub(super) struct Node {
     acceptor: Acceptor,
     proposer: Proposer,
     last_round: Option<u64>,
-    /// Whether it has granted the last `Accept`.
+    /// Whether the acceptor granted the last `Accept` that it received.
     pub(super) has_accepted: bool,
 }
 

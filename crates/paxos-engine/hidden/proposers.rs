@@ -28,7 +28,7 @@ fn proposers_agree_with_the_reference() {
 
 #[test]
 fn each_proposal_has_a_greater_number_restarts_included() {
-    // Calls before the first `prepare` pass on any proposer, even on one whose `prepare` always panics.
+    // Always start with `prepare`. Without it, a sequence would pass even if `prepare` panics.
     let calls = || calls().prop_map(|rest| [vec![Call::Prepare], rest].concat());
     testbed::compare_bounds!("proposals", 220, calls, OneProposer::default());
 }

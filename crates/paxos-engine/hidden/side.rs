@@ -1,4 +1,4 @@
-// Included once for each side of a comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -138,19 +138,20 @@ impl Side<AcceptorCall> for OneAcceptor {
     }
 }
 
-/// A proposer with the acceptors 60 to 65.
+/// A proposer, and a model of what it has sent and been told.
 pub(crate) struct OneProposer {
     proposer: Proposer,
-    /// The numbers of its proposals, and the least round that each can have.
+    /// The number of each proposal so far, with the round that it has if none is skipped
+    /// needlessly.
     sent: Vec<(ProposalNumber, u64)>,
-    /// The least round that the next proposal can have.
+    /// The round that the next proposal has if none is skipped needlessly.
     least: u64,
     /// The greatest number that a `Nack` has named since the last restart.
     named: Option<ProposalNumber>,
-    /// What each acceptor has reported for each proposal: it says the same again.
+    /// What each acceptor reported for each proposal, so that a repeated promise reports the same.
     reports: BTreeMap<(usize, u64), Option<Number>>,
     has_proposed: bool,
-    /// Whether the bounds are those on its values, and not those on its numbers.
+    /// Whether to check the essential rule about values, rather than the one about numbers.
     checks_values: bool,
 }
 
@@ -176,7 +177,7 @@ impl OneProposer {
         }
     }
 
-    /// The index, the number and the least round of a proposal, counted from the last one.
+    /// Returns the index, number and minimal round of a recent proposal, where 0 is the latest.
     fn proposal(&self, back: usize) -> Option<(usize, ProposalNumber, u64)> {
         let index = self.sent.len().checked_sub(back + 1)?;
         let (proposal, least) = self.sent[index];
@@ -223,7 +224,8 @@ impl OneProposer {
                 };
                 let reports = reports.filter(|&of| of.0 > 0 && of < Number(least, 1));
                 let reports = *self.reports.entry((index, from)).or_insert(reports);
-                // Rounds may begin at 0, and a reported number is smaller than the proposal's.
+                // A submission may count rounds from 0, so shift the reported number to keep it
+                // below the proposal's.
                 let lower = least.saturating_sub(proposal.round);
                 let lowered = |Number(round, id)| Number(round.saturating_sub(lower), id);
                 let accepted = reports.map(|of| (number(lowered(of)), value_of(of)));
@@ -262,7 +264,7 @@ impl Side<ProposerCall> for OneProposer {
         let last = last.filter(|_| self.has_proposed);
         let is_last = |(index, _): &&(usize, u64)| index + 1 == self.sent.len();
         let promised = self.reports.keys().filter(is_last).count();
-        // A cluster has at least the acceptors that have answered.
+        // Try each cluster size that is large enough for the acceptors that have promised.
         for total in promised.max(2)..=6 {
             let name = format!("has_promise_quorum({total})");
             let rule = "A proposer has a quorum when more than half of all acceptors have promised its current \
@@ -350,7 +352,8 @@ impl Side<Accepted> for Learners {
             if by >= total as u64 {
                 continue;
             }
-            // The acceptors of the largest cluster have ids that are equal in their low bits.
+            // In the largest cluster, use ids that collide if they are truncated or used as bit
+            // positions.
             let id = if total == 5 {
                 [0, 64, 256, 1 << 32, 1 << 48][by as usize]
             } else {
@@ -383,7 +386,7 @@ impl Side<Accepted> for Learners {
             }
             let name = format!("learned_value({total})");
             if chosen.len() > 1 {
-                // Acceptors never choose two values.
+                // Correct acceptors never choose two values, so the result is unspecified.
                 view.open(name);
             } else {
                 let rule = "`learned_value` returns the value that more than half of the acceptors have accepted \
@@ -394,11 +397,11 @@ impl Side<Accepted> for Learners {
     }
 }
 
-/// An instance, and what can be known of the numbers in it, whatever rounds its proposers choose.
+/// An instance, with the facts about its proposal numbers that hold however it picks its rounds.
 pub(crate) struct Instance {
     instance: PaxosInstance,
     up: BTreeSet<u64>,
-    /// Which proposers' next numbers are greater than all that an acceptor has promised.
+    /// For each acceptor, the proposers whose next number is certain to exceed its promise.
     above: Vec<BTreeSet<u64>>,
     learners: usize,
     proposals: usize,
@@ -441,7 +444,8 @@ impl Instance {
             None => block_on(self.instance.propose(value)),
         };
         let id = by.unwrap_or(1);
-        // Only then is it certain that all that are up were asked.
+        // A proposer may stop at a majority, so it has certainly asked every live acceptor only if
+        // none is spare.
         let is_smallest_majority = self.up.len() == self.above.len() / 2 + 1;
         for acceptor in &self.up {
             let above = &mut self.above[*acceptor as usize];
@@ -477,8 +481,9 @@ impl Side<InstanceCall> for Instance {
                 let has_majority = 2 * self.up.len() > self.above.len();
                 let mut result = self.propose(by);
                 let is_open = has_majority && !must_promise;
-                // Whether an attempt fails depends on the rounds, and a proposer may give up at the first refusals.
-                // Each attempt goes above the number of the last conflict.
+                // Whether an attempt conflicts depends on the submission's rounds, and on whether
+                // it gives up at the first refusals. So retry as long as each conflict names a
+                // greater number than the last.
                 let mut named = None;
                 for _ in 0..self.above.len() {
                     match result {
@@ -527,17 +532,17 @@ impl Side<InstanceCall> for Instance {
     }
 }
 
-/// A log, and what the handout leaves open in it.
+/// A log, with enough of its history to tell which results the handout specifies.
 pub(crate) struct Log {
     log: PaxosLog,
     acceptors: u64,
     up: BTreeSet<u64>,
-    /// `None`: there has never been a leader.
+    /// Whether the last `lead` succeeded, or `None` if there has never been a leader.
     leads: Option<bool>,
-    /// The slots after a failed `append`, with the acceptors that have the value.
+    /// The slots whose `append` failed, with the acceptors that got the value.
     begun: BTreeMap<u64, BTreeSet<u64>>,
     next_slot: u64,
-    /// From here on all is open.
+    /// Whether correct logs may have diverged, so that nothing more can be compared.
     is_over: bool,
     appended: usize,
 }
@@ -578,8 +583,8 @@ impl Log {
             self.leads = self.leads.map(|_| false);
         } else {
             self.leads = Some(true);
-            // If a majority may answer in which no acceptor has the value, the slot may get an empty one, or be used
-            // again.
+            // If the leader could have asked a majority that lacks a slot's value, it may fill that
+            // slot with a no-op or reuse it.
             let lack =
                 |by: &BTreeSet<u64>| 2 * self.up.difference(by).count() as u64 > self.acceptors;
             self.is_over = self.begun.values().any(lack);
@@ -650,7 +655,7 @@ impl Side<LogCall> for Log {
             }
             _ if self.is_over => {}
             LogCall::Lead(id) => self.lead(id, view),
-            // After a failed `lead`, it is open whether the old leader can continue.
+            // The handout does not say whether the old leader can continue after a failed `lead`.
             LogCall::Append if self.leads == Some(false) => {}
             LogCall::Append => self.append(view),
         }

@@ -1,4 +1,5 @@
-//! Random simulation: the network loses, duplicates and delays messages, and proposers and acceptors restart.
+//! Random simulation: the network loses, duplicates and delays messages, and proposers and
+//! acceptors restart.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,16 +13,16 @@ use crate::{ProposalNumber, Value};
 pub(super) struct Storm<'a> {
     world: &'a mut World<Node>,
     random: Random,
-    /// A message that was sent once may arrive at any time, and more than once.
+    /// Every message sent so far. Any of them may still arrive, even repeatedly.
     sent: Vec<Envelope<Message>>,
     accepted: BTreeMap<(ProposalNumber, Value), BTreeSet<u64>>,
-    /// For the picture: the steps in which each proposal got a promise or was accepted.
+    /// The steps in which each proposal was answered or accepted, for highlighting in the diagram.
     steps: BTreeMap<ProposalNumber, Vec<u64>>,
     chosen: Option<(ProposalNumber, Value)>,
 }
 
 impl<'a> Storm<'a> {
-    /// Returns whether a value is chosen.
+    /// Runs one simulation, and returns whether a value was chosen.
     pub(super) fn run(world: &'a mut World<Node>) -> Check<bool> {
         let random = Random::from_seed(world.seed());
         let mut storm = Self {
@@ -66,7 +67,8 @@ impl<'a> Storm<'a> {
         Ok(())
     }
 
-    /// What the proposer sends reaches so many acceptors now, and any of them later.
+    /// Gives the proposer a request, and delivers its messages to `reached` random acceptors. All
+    /// of the messages may also arrive later.
     fn request(&mut self, proposer: u64, request: Request, reached: usize) -> Check {
         self.world.input(proposer, request)?;
         let mut sent = self.world.take_messages();

@@ -34,7 +34,7 @@ fn an_entry_is_committed_when_a_majority_holds_it() {
     }
 }
 
-/// Within a term, successes look alike: the network delays and repeats them.
+/// The network delays and repeats answers, so a success need not refer to the last message sent.
 #[test]
 fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
     let mut node = leader(1, 5, &[], 2);
@@ -143,8 +143,8 @@ fn a_leader_that_is_elected_again_knows_no_match() {
     );
 }
 
-/// Figure 8 up to (c): members 1, 2 and 3 hold entry 2 of term 2, and member 1 leads term 4;
-/// member 5 holds entry 2 of term 3 instead. Member 1 comes first, member 5 last.
+/// Plays Figure 8 up to (c), and returns the members in order of id. Member 1 leads term 4. At
+/// index 2, members 1, 2 and 3 hold an entry of term 2, while member 5 holds one of term 3.
 fn figure_8_c() -> Vec<Core> {
     // (a) Member 1 leads term 2 and replicates entry 2 to member 2 alone.
     let mut nodes: Vec<Core> = (2..=5).map(|id| follower(id, 5, &[1], 1)).collect();
@@ -257,7 +257,7 @@ fn thousands_of_entries_are_repaired_and_applied() {
     });
     let mut all = [Vec::new(), Vec::new()];
     let mut outputs = Vec::new();
-    // A leader that sends or goes back in small steps breaks another rule, so it gets many heartbeats.
+    // Allow many rounds. Repairing a log in small steps is a mistake, but another test grades that.
     for _ in 0..400 {
         if other.commit_index() >= node.log().len() as u64 {
             break;

@@ -2,7 +2,7 @@
 
 use super::{Core, append, ask, check_eq, command, entries, matches_up_to, member, refusal, vote};
 
-/// Every kind of input, and everything that came out.
+/// Gives the member every kind of input, and returns its outputs as text.
 fn history(node: &mut Core) -> Vec<String> {
     let mut told = Vec::new();
     let (answer, outputs) = node.handle_append_entries(append(1, 7, (0, 0), entries(1, &[1]), 1));

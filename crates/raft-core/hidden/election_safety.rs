@@ -8,7 +8,7 @@ use super::observed::Topic;
 use super::simulation::node::Wire;
 use super::simulation::properties::ELECTION_SAFETY;
 
-/// All three time out, once each; links keep their order.
+/// Each of the three members times out once, and each link delivers its messages in order.
 #[test]
 fn no_order_of_three_elections_elects_two_leaders_in_a_term() {
     let bounds = Bounds::new().timers_per_node(1).in_order(true);
@@ -19,7 +19,7 @@ fn no_order_of_three_elections_elects_two_leaders_in_a_term() {
     });
 }
 
-/// Two members time out, on links without order, of which one delivers a message twice.
+/// Two members time out. Messages may be reordered, and one of them may be duplicated.
 #[test]
 fn no_repeated_message_elects_two_leaders_in_a_term() {
     let bounds = Bounds::new().timers_per_node(1).duplicates(1);
@@ -30,8 +30,8 @@ fn no_repeated_message_elects_two_leaders_in_a_term() {
     });
 }
 
-/// Two members that cannot reach each other time out twice each, and each leader sends heartbeats to
-/// the third member, which has the deciding vote.
+/// Two members that cannot reach each other time out twice each, and each leader sends heartbeats
+/// to the third member, which has the deciding vote.
 #[test]
 fn no_heartbeat_frees_a_vote_for_a_second_leader() {
     let bounds = Bounds::new().timers_per_node(2);

@@ -1,4 +1,4 @@
-//! What can be seen of a step of one member, by the criterion that it belongs to.
+//! Extracts the values that each criterion compares after a member has taken a step.
 
 use std::fmt::{Debug, Display};
 use std::time::Duration;
@@ -6,17 +6,17 @@ use std::time::Duration;
 use super::observed::{Input, Step, Topic};
 use super::rules;
 
-/// The times of the configuration.
+/// The timeouts that every member is configured with.
 const ELECTION_TIMEOUT_MS: std::ops::RangeInclusive<u128> = 150..=300;
 const HEARTBEAT: Duration = Duration::from_millis(50);
 
-/// One thing to compare.
+/// A named value to compare between the two sides, with the rule that decides it.
 #[derive(Debug)]
 pub(super) struct Fact {
     pub(super) name: &'static str,
     pub(super) value: String,
     pub(super) rule: &'static str,
-    /// Whether something was done, and not only left undone.
+    /// Whether the member actually did something. A comparison that sees no action is vacuous.
     pub(super) is_action: bool,
 }
 
@@ -34,12 +34,12 @@ fn debug(value: impl Debug) -> String {
 }
 
 impl Step<'_> {
-    /// A value of this step, as a failure names it.
+    /// Labels `value` for a failure message, adding the member's state before this step.
     pub(super) fn name(&self, value: &str) -> String {
         format!("{value} after the last call (before it: {})", self.before)
     }
 
-    /// The state after the input.
+    /// Returns the facts about the member's state after the input.
     pub(super) fn state_facts(&self) -> Vec<Fact> {
         let (now, before) = (self.state, self.before);
         let follows = matches!(self.input, Input::AppendEntries(_));
@@ -85,7 +85,8 @@ impl Step<'_> {
         }
     }
 
-    /// What the call returned, but for its requests. `others` is the number of other members.
+    /// Returns the facts about the call's outputs, apart from requests, which `sent` checks.
+    /// `others` is the number of other members.
     pub(super) fn output_facts(&self, others: usize) -> Vec<Fact> {
         let outputs = self.outputs;
         let found = match self.topic {
@@ -132,7 +133,8 @@ impl Step<'_> {
         Vec::from_iter(found)
     }
 
-    /// Whether this step goes further than that of the `reference`, in a way that an essential rule forbids.
+    /// Returns facts that say whether this step broke an essential rule, for example by granting or
+    /// committing more than `reference` did.
     pub(super) fn safety_facts(&self, reference: &Self) -> Vec<Fact> {
         if !self.topic.is_safety() {
             return Vec::new();
@@ -263,7 +265,8 @@ impl Step<'_> {
             rules::heartbeat_timer(self),
             heartbeat.is_some(),
         )];
-        // A member that steps down and did not lead has a timer: a new one does no harm.
+        // If a response brings a newer term to a member that was not the leader, its election timer
+        // is already running, and restarting it is optional.
         let is_answer = matches!(self.input, Input::VoteOf(..) | Input::AnswerOf(..));
         if !is_answer || self.before.role == "Leader" || self.state.term == self.before.term {
             let election = self.outputs.election_timer;

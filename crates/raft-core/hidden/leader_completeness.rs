@@ -8,8 +8,7 @@ use super::members::agree;
 use super::observed::Topic;
 use super::simulation::properties::LEADER_COMPLETENESS;
 
-/// Member 1 leads and replicates an entry, while member 2 times out: all orders of that, on links
-/// without order.
+/// Member 1 leads and replicates an entry while member 2 times out. Messages may be reordered.
 #[test]
 fn no_order_of_events_elects_a_leader_without_what_was_committed() {
     let bounds = Bounds::new().timers_per_node(1);

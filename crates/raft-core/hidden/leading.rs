@@ -1,4 +1,4 @@
-//! Criterion "leading" (§5.3): how the leader brings the others' logs to its own.
+//! Criterion "leading" (§5.3): how the leader makes the followers' logs match its own.
 
 use super::members::agree;
 use super::observed::Topic;

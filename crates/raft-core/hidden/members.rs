@@ -1,5 +1,7 @@
-//! A cluster in which each member is both the reference and the submission: both get the same inputs,
-//! and the messages are those of the reference. What a criterion is about is compared after each input.
+//! Runs a cluster in which every member exists twice, as the reference and as the submission.
+//!
+//! Both copies get the same inputs, but only the reference's messages are delivered. After each
+//! input, the copies are compared on whatever the criterion under test covers.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
@@ -15,26 +17,26 @@ use super::sent;
 
 testbed::sides!("members_side.rs");
 
-/// No id means "none", and ids need not be small or in order.
+/// Ids that catch a submission which uses 0 for "none", or expects ids to be small or sorted.
 const UNUSUAL_IDS: Ids = &[7, 0, 99, 71, 1 << 32];
-/// The ids with which a failure is told, if they show it too.
+/// The ids that a report uses instead, if the failure also occurs with them.
 const PLAIN_IDS: Ids = &[1, 2, 3, 4, 5];
 /// How many histories are tried.
 const SEQUENCES: u32 = 225;
 /// How many messages may still arrive late.
 const RECENT: usize = 24;
-/// More messages than this in one call mean that the members never agree.
+/// The limit on messages in one call, beyond which the members are assumed to loop forever.
 const MOST_MESSAGES: usize = 400;
 
 type Ids = &'static [u64];
 
-/// Members are places in `ids`.
+/// An event in the cluster. Members are given as indices into `ids`.
 #[derive(Clone)]
 enum Call {
-    /// The first call: a cluster of these members.
+    /// Creates a cluster of these members. Every sequence starts with this call.
     New(Ids),
-    /// A member's election timer fires. Its messages reach `voters`, and their answers come back. Then as for
-    /// `Heartbeat`.
+    /// A member's election timer fires, and it exchanges messages with `voters`. The call then
+    /// continues like `Heartbeat`.
     Election {
         ids: Ids,
         member: usize,
@@ -42,19 +44,20 @@ enum Call {
         commands: usize,
         followers: Vec<usize>,
     },
-    /// So many commands are proposed to a member, then its heartbeat timer fires. Its messages reach `followers`, and
-    /// their answers come back.
+    /// A member is given `commands` proposals. Then its heartbeat timer fires, and it exchanges
+    /// messages with `followers`.
     Heartbeat {
         ids: Ids,
         member: usize,
         commands: usize,
         followers: Vec<usize>,
     },
-    /// Delivers one of the last messages, counted from the latest: one that was lost, or once more.
+    /// Delivers a recent message, where 0 is the latest, whether or not it has arrived before.
     Late(usize),
 }
 
-/// A report has these texts only if a call does not return. Otherwise it lists the calls on the member that failed.
+/// This text appears in a report only if a call does not return. Otherwise, the report lists the
+/// inputs of the member that failed.
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let others = |ids: Ids, member: usize, places: &[usize]| -> Vec<u64> {
@@ -138,11 +141,11 @@ fn calls_of(ids: Ids) -> BoxedStrategy<Vec<Call>> {
         .prop_map(move |calls| [vec![Call::New(ids)], calls].concat())
 }
 
-/// A member as the reference and as the submission.
+/// The reference's and the submission's copy of one member.
 struct Pair {
     reference: reference_side::Core,
     submission: submission_side::Core,
-    /// What both show.
+    /// The observable state, on which both copies agree.
     state: State,
     known: BTreeMap<u64, Known>,
     /// The first answer to each candidate, by term and candidate.
@@ -160,7 +163,7 @@ struct Network {
 /// What ends a call before all of its messages have arrived.
 enum End {
     Difference(BrokenRule),
-    /// The sides differ in what another criterion is about, or in what the handout leaves open.
+    /// The sides differ in a way that the handout allows, or that another criterion grades.
     Open,
 }
 
@@ -252,7 +255,8 @@ impl Network {
         panic!("the members of the reference never agree");
     }
 
-    /// Gives the input to both sides, and returns the messages of the reference with their receivers.
+    /// Gives the input to both sides, and returns the messages of the reference with their
+    /// receivers.
     fn step(
         &mut self,
         member: usize,
@@ -286,13 +290,14 @@ impl Network {
             seen,
         );
         if let Err(End::Difference(mut broken)) = safety {
-            // These facts name no values, so the two states follow them.
+            // The safety facts do not show the states, so add both to the message.
             for (side, state) in [("your member", &found_state), ("the reference", &state)] {
                 broken.what += &format!("\n  {side} is now {state}, commit_index {}", state.commit);
             }
             return Err(End::Difference(broken));
         }
-        // A member that has refused a vote still has it, which its state does not show.
+        // Stop if the sides have diverged. `State` does not include the vote, so compare that
+        // separately.
         if state != found_state || topic.is_safety() && right.vote != found.vote {
             return Err(End::Open);
         }
@@ -340,7 +345,7 @@ impl Network {
 }
 
 impl Pair {
-    /// Whether the submission has made another choice than the reference where the handout allows two.
+    /// Whether the submission differs from the reference in a way that the handout allows.
     fn is_other_choice(
         &mut self,
         input: &Input,
@@ -349,12 +354,14 @@ impl Pair {
         now: &State,
     ) -> bool {
         match (input, &right.vote, &right.appended) {
-            // A repeated request gets the same answer, but the voter's log may have changed since (1.5).
+            // If the voter's log has changed, it may either repeat its answer or compare the logs
+            // again (1.5).
             (Input::RequestVote(ask), Some(vote), _) if ask.term == vote.term => {
                 let first = self.votes.entry((ask.term, ask.candidate));
                 *first.or_insert(vote.granted) != vote.granted && found.vote != right.vote
             }
-            // The entry at `prev_log_index` conflicts, so a follower may remove it as it refuses (1.7).
+            // The entry at `prev_log_index` conflicts, so a follower may remove it as it refuses
+            // (1.7).
             (Input::AppendEntries(append), _, Some(answer)) if answer.conflict_term.is_some() => {
                 found.appended == right.appended
                     && now.log == self.state.log[..append.prev.0 as usize - 1]
@@ -363,7 +370,8 @@ impl Pair {
         }
     }
 
-    /// Takes note of what a leader has been told, and of what the submission has sent.
+    /// Updates `known` with the answer that a leader received and the entries that the submission
+    /// sent.
     fn learn(&mut self, input: &Input, state: State, found: &Outputs, others: &[u64]) {
         if self.state.role != state.role {
             let unknown = Known {
@@ -388,7 +396,8 @@ impl Pair {
             for append in found.appends_to(*id) {
                 let first = append.prev.0.saturating_add(1);
                 known.first_sent = Some(known.first_sent.map_or(first, |old| old.min(first)));
-                // A leader may take an entry for received once it is sent: a refusal corrects that.
+                // A leader may advance *next* as soon as it sends an entry, and rely on a refusal
+                // to correct it.
                 known.next = known.next.max(append.end().saturating_add(1));
             }
         }
@@ -396,7 +405,7 @@ impl Pair {
     }
 }
 
-/// The first difference. Counts what both sides did.
+/// Fails at the first fact that differs. Adds the matching facts that are actions to `seen`.
 fn compare(
     step: &Step<'_>,
     right: Vec<Fact>,
@@ -417,8 +426,8 @@ fn compare(
     Ok(())
 }
 
-/// Compares what `topic` is about on random histories of 3, 4 and 5 members. A submission whose members never
-/// get there fails.
+/// Compares the submission with the reference on `topic`, in random histories of 3, 4 and 5
+/// members. Also fails if no history gets far enough to exercise the topic.
 #[track_caller]
 pub(super) fn agree(name: &str, topic: Topic) {
     let seen = Arc::new(AtomicUsize::new(0));

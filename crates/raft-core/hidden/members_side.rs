@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use api::{
     AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftConfig, RaftCore, RaftOutput,
@@ -78,7 +78,7 @@ impl Member for Core {
                     term: answer.term,
                     success: answer.success,
                     index: answer.conflict_index,
-                    // A success has no conflict.
+                    // `conflict_term` is meaningless in a success, so ignore it.
                     conflict_term: answer.conflict_term.filter(|_| !answer.success),
                 });
                 actions

@@ -38,12 +38,13 @@ use crate::{
     RaftState, RequestVoteRequest, RequestVoteResponse,
 };
 
-/// The commands are numbers made from term and index, so that an entry can be recognised.
+/// A member whose commands are numbers. `command` derives them from an entry's term and index, so
+/// that entries can be recognised.
 type Core = RaftCore<u32>;
 type Outputs = Vec<RaftOutput<u32>>;
 type Entries = Vec<LogEntry<u32>>;
 
-/// A new member of `cluster`, which has its first id.
+/// Creates the member that is listed first in `cluster`.
 fn first_of(cluster: &[u64]) -> Core {
     Core::new(config(cluster[0], cluster))
 }
@@ -71,7 +72,7 @@ fn follower(id: u64, size: u64, log: &[u64], term: u64) -> Core {
     node
 }
 
-/// A candidate of `term` (at least 1) with this log, whose entries are older.
+/// Creates a candidate in `term`, which must be at least 1 and above all terms in `log`.
 fn candidate(id: u64, size: u64, log: &[u64], term: u64) -> Core {
     let mut node = if term == 1 {
         member(id, size)
@@ -82,7 +83,7 @@ fn candidate(id: u64, size: u64, log: &[u64], term: u64) -> Core {
     node
 }
 
-/// The leader of `term`, elected by all, with this log, whose entries are older.
+/// Creates a unanimously elected leader of `term`, which must be above all terms in `log`.
 fn leader(id: u64, size: u64, log: &[u64], term: u64) -> Core {
     let mut node = candidate(id, size, log, term);
     for voter in (1..=size).filter(|&voter| voter != id) {
@@ -99,7 +100,7 @@ fn leader(id: u64, size: u64, log: &[u64], term: u64) -> Core {
     node
 }
 
-/// Entries from index `first` on, of these terms.
+/// Creates one entry for each of `terms`, starting at index `first`.
 fn entries(first: u64, terms: &[u64]) -> Entries {
     let entry = |(index, &term)| LogEntry {
         term,
@@ -147,7 +148,7 @@ fn append(
     }
 }
 
-/// "My log equals yours up to `index`."
+/// A successful response, which confirms that the logs match up to `index`.
 fn matches_up_to(term: u64, index: u64) -> AppendEntriesResponse {
     AppendEntriesResponse {
         term,
@@ -157,7 +158,7 @@ fn matches_up_to(term: u64, index: u64) -> AppendEntriesResponse {
     }
 }
 
-/// "I do not have the entry before these."
+/// A response from a follower that lacks the request's previous entry.
 fn refusal(term: u64, index: u64, conflict_term: Option<u64>) -> AppendEntriesResponse {
     AppendEntriesResponse {
         term,
@@ -167,7 +168,7 @@ fn refusal(term: u64, index: u64, conflict_term: Option<u64>) -> AppendEntriesRe
     }
 }
 
-/// The AppendEntries among the outputs, by target and in the order of the log.
+/// Returns the AppendEntries requests in `outputs`, sorted by target and then by log position.
 fn appends(outputs: &Outputs) -> Vec<(u64, AppendEntriesRequest<u32>)> {
     let mut sent: Vec<_> = outputs
         .iter()
@@ -180,8 +181,8 @@ fn appends(outputs: &Outputs) -> Vec<(u64, AppendEntriesRequest<u32>)> {
     sent
 }
 
-/// Carries a leader's messages to the follower `id` and the answers back, until no more follow. Returns the number of
-/// round trips that had a refusal.
+/// Carries a leader's messages to the follower `id` and the answers back, until no more follow.
+/// Returns the number of round trips that had a refusal.
 fn replicate(leader: &mut Core, follower: &mut Core, id: u64, mut outputs: Outputs) -> usize {
     let mut refused = 0;
     for _ in 0..200 {
@@ -219,7 +220,8 @@ fn election_timers(outputs: &Outputs) -> Vec<u128> {
     outputs.iter().filter_map(armed).collect()
 }
 
-/// A member's log, as the terms of its entries. Each entry must be as its leader made it.
+/// Returns the terms of a member's entries, after checking that their indices and commands are
+/// intact.
 #[track_caller]
 fn log_of(node: &Core) -> Vec<u64> {
     let terms: Vec<u64> = node.log().iter().map(|entry| entry.term).collect();

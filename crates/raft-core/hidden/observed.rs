@@ -1,4 +1,4 @@
-//! What a member is given, returns and shows, in types that are the same for both sides.
+//! A member's inputs, outputs and state, in types that the reference and the submission share.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug, Display, Formatter};
@@ -24,7 +24,7 @@ pub(super) struct Append {
     pub(super) leader: u64,
     /// Index and term of the entry before the new ones.
     pub(super) prev: (u64, u64),
-    /// Term and command of each.
+    /// The term and command of each entry.
     pub(super) entries: Vec<(u64, u32)>,
     pub(super) commit: u64,
 }
@@ -56,13 +56,13 @@ pub(super) struct Outputs {
     pub(super) appended: Option<Appended>,
     pub(super) asks: Vec<(u64, Ask)>,
     pub(super) appends: Vec<(u64, Append)>,
-    /// Index and command of each.
+    /// The index and command of each applied entry.
     pub(super) applied: Vec<(u64, u32)>,
     pub(super) election_timer: Option<Duration>,
     pub(super) heartbeat_timer: Option<Duration>,
 }
 
-/// What a member shows.
+/// The state of a member, as its getters report it.
 #[derive(Debug, PartialEq)]
 pub(super) struct State {
     pub(super) role: String,
@@ -82,7 +82,7 @@ pub(super) trait Member {
     fn shows(&self) -> State;
 }
 
-/// The criteria that are compared. Each is one of the rules' sections.
+/// The criterion that a comparison tests. Each corresponds to a section of the handout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Topic {
     Roles,
@@ -92,7 +92,8 @@ pub(super) enum Topic {
     Following,
     Leading,
     Commitment,
-    /// The last three compare only what endangers that property: a member may do less than the reference.
+    /// This topic and the next two flag only unsafe steps, so a member may do less than the
+    /// reference.
     ElectionSafety,
     LeaderCompleteness,
     StateMachineSafety,
@@ -105,20 +106,20 @@ pub(super) struct Known {
     pub(super) matched: u64,
     /// The greatest *next* that the handout allows.
     pub(super) next: u64,
-    /// The lowest index at which a message of the submission has begun.
+    /// The lowest index at which any of the submission's messages to this member started.
     pub(super) first_sent: Option<u64>,
 }
 
-/// What one side did with an input, as far as `topic` is about it.
+/// How one side handled an input, and the topic on which it is being compared.
 pub(super) struct Step<'a> {
     pub(super) topic: Topic,
     pub(super) id: u64,
     pub(super) input: &'a Input,
-    /// What the member showed before, and what it shows now.
+    /// The member's state before the input. `state` is its state afterwards.
     pub(super) before: &'a State,
     pub(super) state: &'a State,
     pub(super) outputs: &'a Outputs,
-    /// What the member knew of each other one before, if it leads.
+    /// If the member leads, what it knew about each other member before the input.
     pub(super) known: &'a BTreeMap<u64, Known>,
 }
 
@@ -145,7 +146,8 @@ impl Outputs {
     }
 }
 
-/// Writes a struct as Rust does, with `..` for the fields that are 0, `None` or empty, unless that value says something.
+/// Writes a struct literal, abbreviating fields that are 0, `None` or empty to `..`. Ids and
+/// `conflict_index` are always shown, since those values are meaningful there.
 fn write_struct(f: &mut Formatter<'_>, name: &str, fields: &[(&str, &dyn Debug)]) -> fmt::Result {
     let mut shown = Vec::new();
     for (field, value) in fields {
@@ -161,7 +163,7 @@ fn write_struct(f: &mut Formatter<'_>, name: &str, fields: &[(&str, &dyn Debug)]
     write!(f, "{name} {{ {} }}", shown.join(", "))
 }
 
-/// An entry by its index and term.
+/// The index and term of an entry, for printing.
 struct Entry(u64, u64);
 
 impl Debug for Entry {

@@ -1,5 +1,5 @@
-//! The rule that a report quotes when a member differs from the reference. It is chosen from the reference's step, so
-//! that it covers only the case at hand.
+//! The rule that a report quotes when a member differs from the reference. It is chosen from the
+//! reference's step, so that it covers only the case at hand.
 
 use super::observed::{Appended, Input, Step};
 

@@ -1,11 +1,12 @@
-//! The requests that a member sends. It may send more than it must, so they are not compared with the reference's: each
-//! must be true of the member's state, and the required ones must be among them.
+//! Checks the requests that a member sends. A member may send more than necessary, so they are not
+//! compared with the reference's. Instead, each request must be consistent with the member's state,
+//! and no required request may be missing.
 
 use testbed::BrokenRule;
 
 use super::observed::{Append, Appended, Ask, Input, Known, Step, Topic};
 
-/// Checks what the submission has sent to member `to`, as far as the step's topic is about it.
+/// Checks the requests to member `to` that are relevant to the step's topic.
 pub(super) fn check(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
     match step.topic {
         Topic::Elections => check_asks(step, to),
@@ -96,7 +97,8 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
             let Some(next) = next_after_refusal(answer, &state.log, known) else {
                 return Ok(());
             };
-            // The refusal answers a message of the reference, and the submission may have begun further back.
+            // The refusal answers the reference's message. If the submission's own message already
+            // started far enough back, it need not send another.
             let is_due = known.first_sent.is_some_and(|first| first > next);
             if !is_due || sent.iter().any(|append| append.prev.0 < next) {
                 return Ok(());
@@ -121,7 +123,7 @@ fn is_heartbeat(sent: &[&Append], next: u64, step: &Step<'_>) -> bool {
     sent.iter().any(has_commit) && (next..=step.state.log.len() as u64).all(is_sent)
 }
 
-/// Whether a leader may send this, whatever its *next* is.
+/// Whether the request is consistent with the leader's state, for some value of *next*.
 fn is_from_log(step: &Step<'_>, append: &Append) -> bool {
     let state = step.state;
     let (index, term) = append.prev;
@@ -138,8 +140,8 @@ fn is_from_log(step: &Step<'_>, append: &Append) -> bool {
         && rest.eq(append.entries.iter().copied())
 }
 
-/// The greatest *next* that a leader may have after this answer; `None` for a success, and for a refusal that a success
-/// has overtaken.
+/// Returns the greatest *next* that a leader may have after this refusal. Returns `None` for a
+/// success, or for a refusal that a later success has made obsolete.
 pub(super) fn next_after_refusal(
     answer: &Appended,
     log: &[(u64, u64, u32)],

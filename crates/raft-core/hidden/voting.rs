@@ -8,7 +8,7 @@ use super::{
 
 #[test]
 fn a_member_votes_once_per_term() {
-    // No id means "none".
+    // Include 0 and `u64::MAX`, in case the submission uses one of them to mean "no vote".
     for (first, second) in [(2, 3), (0, 3), (3, 0), (1, 1 + (1 << 32)), (u64::MAX, 3)] {
         let mut node = first_of(&[7, first, second]);
         let mut answers = Vec::new();

@@ -1,4 +1,5 @@
-//! The same requests to three nodes of the submission and to three of the reference.
+//! Sends the same requests to a cluster of the submission and a cluster of the reference, and
+//! compares their answers.
 
 use std::fmt::{self, Debug, Formatter};
 use std::sync::Arc;
@@ -50,7 +51,7 @@ pub(crate) enum Call {
     },
 }
 
-/// A product in a request.
+/// Selects the product that a request refers to.
 #[derive(Clone)]
 pub(crate) enum Which {
     Created(usize),
@@ -102,7 +103,7 @@ fn consistency(is_strong: bool) -> &'static str {
 }
 
 const UNKNOWN: &str = "7b0a2f60-1f4e-4a8c-9a64-0d7a1b1a0009";
-/// Bodies that are refused, for a price and for a stock.
+/// JSON values that must be refused as a price.
 const WRONG_PRICES: [&str; 5] = ["0.009", "0", "-5", "\"5\"", "null"];
 const WRONG_STOCKS: [&str; 3] = ["-1", "\"3\"", "null"];
 
@@ -161,7 +162,7 @@ fn read() -> BoxedStrategy<Call> {
     ]
 }
 
-/// Requests that are refused, of which each is wrong in one way only.
+/// Generates requests that must be refused, each for exactly one reason.
 fn refused() -> BoxedStrategy<Call> {
     let node = || 0..3_usize;
     let bodies = [
@@ -216,11 +217,12 @@ fn refused() -> BoxedStrategy<Call> {
     ]
 }
 
-/// Requests of all kinds, each of them once.
+/// Generates requests of all kinds, without repetitions or restarts.
 pub(crate) fn requests() -> BoxedStrategy<Vec<Call>> {
     let call =
         prop_oneof![4 => change(price().boxed(), stock().boxed()), 2 => refused(), 3 => read()];
-    // With a first product, no request is both invalid and about an unknown product: 400 and 404 would both be right.
+    // Create a product first. Otherwise an invalid request could also name an unknown product, and
+    // both 400 and 404 would be correct.
     vec(call, 1..15).prop_map(|mut calls| {
         let body = r#"{"name": "tea", "price": 0.01}"#.to_owned();
         calls.insert(0, Call::PostProduct { node: 0, body });
@@ -228,7 +230,7 @@ pub(crate) fn requests() -> BoxedStrategy<Vec<Call>> {
     })
 }
 
-/// Changes that are repeated, also after restarts and snapshots.
+/// Generates writes and their repetitions, mixed with reads and restarts.
 pub(crate) fn repetitions() -> BoxedStrategy<Vec<Call>> {
     let repeat =
         (0..3_usize, 0..8_usize).prop_map(|(node, request)| Call::Repeat { node, request });
@@ -243,9 +245,9 @@ pub(crate) fn repetitions() -> BoxedStrategy<Vec<Call>> {
 struct Catalogue<N> {
     runtime: Runtime,
     machines: Cluster<N>,
-    /// The products in the order of their creation.
+    /// The ids of the products, in order of creation.
     ids: Vec<String>,
-    /// The method, path and body of each change; its key is its number.
+    /// The method, path and body of each write. Its idempotency key is derived from its index.
     changes: Vec<(Method, String, String)>,
     /// Whether a node may not have applied the last change yet.
     is_new: bool,
@@ -321,7 +323,8 @@ impl<N> Catalogue<N> {
             .block_on(async { sleep(Duration::from_millis(millis)).await });
     }
 
-    /// An eventual read may be out of date, so it is compared when all lists are equal, or should be.
+    /// Waits up to 2 s for all nodes to list the same products, so that eventual reads can be
+    /// compared.
     fn wait_for_followers(&mut self) {
         if !std::mem::take(&mut self.is_new) {
             return;
@@ -344,7 +347,7 @@ impl<N> Catalogue<N> {
         key: Option<usize>,
         body: &str,
     ) -> (u16, Value) {
-        // Some keys differ in their first half only, and others in their second.
+        // Vary both halves of the UUID, to catch a submission that keeps only one of them.
         let key = key.map(|n| Uuid::from_u64_pair(n as u64 % 2, n as u64 / 2 + 1).to_string());
         let headers: Vec<_> = key
             .iter()
@@ -387,7 +390,7 @@ impl<N> Catalogue<N> {
         answer
     }
 
-    /// A product, with its place in the order of creation instead of its id.
+    /// Formats a product, replacing its id with its position in the order of creation.
     fn product(&self, product: &Value) -> String {
         let id = product["id"].as_str();
         let number = self.ids.iter().position(|known| Some(known.as_str()) == id);
@@ -468,7 +471,7 @@ impl<N> Side<Call> for Catalogue<N> {
 const SAME_ANSWER: &str = "A request that is repeated with the same `Idempotency-Key` must get the same answer \
                            as the first time. (1.7)";
 
-/// Why the reference answers this call with this status.
+/// Returns the rule that explains why this call gets this status.
 fn rule_of_status(call: &Call, status: u16) -> &'static str {
     match (call, status) {
         (Call::Repeat { .. }, _) => SAME_ANSWER,

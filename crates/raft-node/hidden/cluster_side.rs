@@ -1,4 +1,4 @@
-// Included once for each side, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::sync::Arc;
 
@@ -10,7 +10,8 @@ use super::super::probe::{Probe, WatchedPeers, WatchedStore};
 
 type Change = Box<dyn Fn(usize, &mut RaftConfig) + Send + Sync>;
 
-/// Starts nodes, each with settings of its own.
+/// Starts a cluster whose stores and connections report to `probe`. `change` adjusts each node's
+/// configuration.
 pub(crate) fn start(
     network: &Network,
     nodes: usize,

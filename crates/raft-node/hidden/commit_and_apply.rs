@@ -223,7 +223,7 @@ async fn any_majority_that_returns_serves_again() {
         let mut cluster = TestCluster::new(3).await;
         let leader = cluster.leader().await;
         let others = cluster.others(leader);
-        // The timers of its election are over.
+        // Let the timers from the election expire.
         sleep(Duration::from_secs(1)).await;
         // Only the leader and the first follower have this product.
         cluster.machines.part(&[leader], &others[1..]);
@@ -234,7 +234,7 @@ async fn any_majority_that_returns_serves_again() {
             cluster.machines.kill(other, 1);
         }
         cluster.machines.network().heal();
-        // A leader without followers may give up its office meanwhile.
+        // This is long enough for a leader without followers to step down.
         sleep(Duration::from_secs(2)).await;
         cluster.machines.start(others[returns]);
         let failure = "one of two crashed followers was restarted";
@@ -255,7 +255,8 @@ async fn a_follower_that_was_cut_off_has_the_snapshot_soon() {
     for (round, millis) in [150, 1_350, 2_550, 13_000, 60].into_iter().enumerate() {
         let leader = cluster.leader().await;
         let others = cluster.others(leader);
-        // In the last round the follower first refuses connections, and so is sent the snapshot many times.
+        // In the last round the follower first refuses connections, and so is sent the snapshot
+        // many times.
         let is_down = round == 4;
         if is_down {
             cluster.machines.kill(others[0], 1);
@@ -275,7 +276,8 @@ async fn a_follower_that_was_cut_off_has_the_snapshot_soon() {
             cluster.isolate(others[0]);
             cluster.machines.start(others[0]);
         }
-        // The snapshot is sent, and lost: at once, or when an earlier request has timed out.
+        // The leader sends the snapshot into the partition, either at once or after an earlier
+        // request has timed out.
         sleep(Duration::from_millis(millis)).await;
         if is_down {
             let address = |node| cluster.machines.machine(node).address();
@@ -338,7 +340,8 @@ async fn a_long_log_reaches_a_follower_soon_and_survives_a_restart() {
 
 #[tokio::test(start_paused = true)]
 async fn an_old_leader_applies_nothing_that_was_overwritten() {
-    // With 12 later events it gets a snapshot. With none, the new log is shorter than its own.
+    // With 12 later events, the old leader gets a snapshot. With none, the new log is shorter than
+    // its own.
     for (restarts, later) in [(true, 0), (true, 12), (false, 12)] {
         let mut cluster = TestCluster::with(3, 1, |_, config| config.snapshot_threshold = 6);
         let old = cluster.leader().await;

@@ -128,7 +128,8 @@ async fn a_request_outlives_its_leader() {
             let mut cluster = TestCluster::with(3, seed, |_, _| {});
             let leader = cluster.leader().await;
             let others = cluster.others(leader);
-            // A crashed program refuses connections; a machine without power or network does not answer.
+            // A crashed program refuses connections; a machine without power or network does not
+            // answer.
             if is_cut_off {
                 cluster.machines.part(&[leader], &others);
             } else {

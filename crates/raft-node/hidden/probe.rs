@@ -1,4 +1,4 @@
-//! A store and a network connection through which a test injects faults, and sees what is stored and sent.
+//! Wrappers for a node's store and network, which inject faults and record what is stored and sent.
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
@@ -10,7 +10,7 @@ use bytes::Bytes;
 use http::Request;
 use node_kit::{Bounds, MemoryStore, Pairs, Peers, Reply, Store, StoreError, Writes};
 
-/// Shared by all nodes of a cluster.
+/// The injected faults and the recorded activity, shared by all nodes of a cluster.
 #[derive(Debug, Default)]
 pub(crate) struct Probe {
     reads_fail: AtomicBool,
@@ -18,7 +18,7 @@ pub(crate) struct Probe {
     only_thread: Mutex<Option<ThreadId>>,
     resumed: Condvar,
     commits: Mutex<Vec<(usize, Writes)>>,
-    /// A node, and the number of its commit from now that takes effect but returns an error.
+    /// A node, and a countdown to its commit that will take effect but return an error.
     false_failure: Mutex<Option<(usize, u32)>>,
     bodies: Mutex<Vec<Bytes>>,
 }
@@ -28,7 +28,8 @@ impl Probe {
         self.reads_fail.store(fail, SeqCst);
     }
 
-    /// The `nth` commit of `node` from now takes effect, but returns an error. The first is 1.
+    /// Makes one of the node's future commits take effect but return an error. `nth` is 1 for the
+    /// next commit.
     pub(crate) fn fail_after_storing(&self, node: usize, nth: u32) {
         *self.false_failure.lock().expect("no node panics") = Some((node, nth));
     }
@@ -50,7 +51,8 @@ impl Probe {
         self.resumed.notify_all();
     }
 
-    /// A stall ends by itself after a second, since a node may block the test's thread until its commit returns.
+    /// Blocks a background thread while commits are stalled. The stall ends by itself after a
+    /// second, since a node may block the test's thread until its commit returns.
     fn wait_while_stalled(&self) {
         let only = self.only_thread.lock().expect("no node panics");
         let waited = self

@@ -1,4 +1,4 @@
-//! Criterion "repeated requests": a repeated request changes nothing more.
+//! Criterion "repeated requests": a request takes effect only once, however often it is sent.
 
 use http::Method;
 use testbed::{MANY, check_eq};
@@ -36,7 +36,7 @@ async fn a_repeated_key_gives_one_product_and_equal_answers() {
             }
             answers.push(again);
         }
-        // A change of leader, and in one round a restart of all nodes.
+        // Force an election. In the second round, restart the other nodes too.
         cluster.machines.kill(leader, 1);
         if round == 1 {
             for node in cluster.others(leader) {
@@ -66,7 +66,8 @@ async fn a_repeated_key_gives_one_product_and_equal_answers() {
     check(names == KEYS, done, &names, "one product for each key");
 }
 
-/// Creates tea, and repeats the request after snapshots and a restart of all nodes. Returns both answers.
+/// Creates tea, and repeats the request after snapshots and a restart of all nodes. Returns both
+/// answers.
 async fn repeat_after_own_snapshot() -> (TestCluster, Answer, Answer) {
     let mut cluster = TestCluster::with(3, 1, |_, config| config.snapshot_threshold = 5);
     let leader = cluster.leader().await;
@@ -104,9 +105,11 @@ async fn keys_are_known_after_a_snapshot_too() {
     );
 }
 
-/// The same, but the repetition goes to a leader that has received the key in a snapshot.
+/// Like `repeat_after_own_snapshot`, but the repetition goes to a leader that received the key in
+/// another node's snapshot.
 async fn repeat_after_received_snapshot() -> (TestCluster, Answer, Answer) {
-    // Node 1 leads first. Node 3 is suspended and leads later, since node 2 has a long election timeout.
+    // Node 1 leads first. Node 3 is suspended and leads later, since node 2 has a long election
+    // timeout.
     let mut cluster = TestCluster::with(3, 1, |node, config| {
         config.snapshot_threshold = 5;
         config.election_timeout_ms = [300, 5_000, 300][node];
@@ -269,7 +272,8 @@ const LEADER_FAULTS: [&str; 3] = [
     "has a failed commit that a restart brings back",
 ];
 
-/// Asks a leader for tea during one of the [`LEADER_FAULTS`], and ends the fault. Returns that node and its answer.
+/// Sends the leader a POST during one of the [`LEADER_FAULTS`], and then ends the fault. Returns
+/// the cluster, that node and its answer.
 async fn create_during(fault: &str) -> (TestCluster, usize, Answer) {
     // Node 1 leads, and is the first to stand for election again.
     let mut cluster = TestCluster::with(3, 1, |node, config| {
@@ -365,7 +369,7 @@ async fn a_late_repetition_creates_no_second_product() {
         config.snapshot_threshold = others * 2;
     });
     let leader = cluster.leader().await;
-    // Two nodes do less work than three.
+    // Kill a follower just to make the test faster.
     cluster.machines.kill((leader + 1) % 3, 1);
     let id = id_of(&cluster.create_once(leader, "tea", Some(KEYS[0])).await);
     let path = format!("/api/products/{id}/stock");

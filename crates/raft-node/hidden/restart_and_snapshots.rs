@@ -1,4 +1,4 @@
-//! Criterion "restart and snapshots": a short log leads to the same state.
+//! Criterion "restart and snapshots": snapshots keep the log short without losing any state.
 
 use http::Method;
 use tokio::time::{Duration, sleep};
@@ -65,7 +65,8 @@ async fn the_log_stays_short_and_its_leader_in_office() {
     let leader = cluster.leader().await;
     let before = cluster.leaders();
     for n in 0..110 {
-        // Neither a follower that is down nor one that restarts often may keep a log from being shortened.
+        // Neither a follower that is down nor one that restarts often may keep a log from being
+        // shortened.
         if n == 30 {
             cluster.machines.kill((leader + 1) % 3, 1);
         }
@@ -117,13 +118,13 @@ async fn a_node_that_is_far_behind_gets_the_snapshot() {
     let leader = cluster.leader().await;
     let away = cluster.others(leader)[0];
     cluster.machines.kill(away, 1);
-    // JSON has 6 bytes for each of these control characters. Together with the remembered answers the snapshot exceeds
-    // 2 MB, the default limit of many servers.
+    // Each of these control characters takes 6 bytes in JSON. With the remembered answers, the
+    // snapshot then exceeds 2 MB, the default body limit of many servers.
     let long = "\u{1}".repeat(10_000);
     for n in 0..4 {
         let created = cluster.create(leader, &format!("{n} {long}")).await;
         if created.0 != 201 {
-            // The tests of 1.8 report that a long name is refused.
+            // Refusing a long name is a mistake, but the tests of section 1.8 already grade it.
             return;
         }
         for price in 2..10 {
@@ -176,7 +177,7 @@ async fn a_snapshot_from_the_leader_survives_a_restart() {
     cluster.machines.start(away);
     let (_, before) = cluster.agreement().await;
     let had = cluster.log_size(away);
-    // Without the leader, the node can get nothing a second time.
+    // Cut the node off, so that after the restart it has only what it stored.
     cluster.machines.part(&[away], &cluster.others(away));
     cluster.machines.kill(away, 1);
     cluster.machines.start(away);
@@ -244,7 +245,8 @@ async fn overwrite_entries(cluster: &TestCluster) -> usize {
             cluster.leaders().iter().any(|(_, node)| *node != old)
         })
         .await;
-    // The eight requests are not repeated, and the new leader's log is shorter.
+    // Cancel the eight requests so that they are not retried, which keeps the new leader's log
+    // shorter.
     lonely.iter().for_each(tokio::task::JoinHandle::abort);
     cluster.machines.network().heal();
     cluster.agreement().await;
@@ -260,7 +262,8 @@ async fn overwritten_entries_cost_no_acknowledged_product() {
     let third = cluster.nodes().find(|node| ![old, new].contains(node));
     cluster.isolate(third.expect("there are three nodes"));
     let confirmed = cluster.create_many(new, 0..1).await;
-    // If the old entries return, the log ends in an old term, and its node votes for one that lacks the product.
+    // If the restart brings the overwritten entries back, the old leader's log ends in an old term,
+    // and it votes for the node that lacks the product.
     cluster.machines.kill(new, 1);
     if new != old {
         cluster.machines.kill(old, 1);
@@ -299,7 +302,7 @@ async fn a_request_holds_at_most_max_payload_entries() {
     let names = cluster.create_many(leader, 0..10).await;
     cluster.machines.start((leader + 1) % 3);
     cluster.agreement().await;
-    // The format is free: a request has at least the entries whose names can be read in it.
+    // The wire format is up to the submission, so count the product names that appear in each body.
     for body in cluster.probe.take_bodies() {
         let text = String::from_utf8_lossy(&body);
         let entries = names.iter().filter(|name| text.contains(*name)).count();

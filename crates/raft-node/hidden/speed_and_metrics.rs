@@ -53,7 +53,7 @@ async fn a_hundred_writes_share_a_few_commits_and_a_hundred_reads_are_answered()
 
 #[tokio::test(start_paused = true)]
 async fn writes_wait_for_no_heartbeat_and_an_idle_leader_still_sends_heartbeats() {
-    // With rare heartbeats, a wait for one differs from a short wait for more requests.
+    // Make heartbeats rare, to tell waiting for one apart from a short batching delay.
     let cluster = TestCluster::with(3, 1, |_, config| {
         config.heartbeat_interval_ms = 400;
         config.election_timeout_ms = 2_000;
@@ -61,7 +61,8 @@ async fn writes_wait_for_no_heartbeat_and_an_idle_leader_still_sends_heartbeats(
     let leader = cluster.leader().await;
     let start = Instant::now();
     for n in 0..8 {
-        // Long enough for a heartbeat to announce the last commit: then the entry is the only news.
+        // Let a heartbeat announce the last commit, so that only the new entry can trigger a
+        // message.
         sleep(Duration::from_millis(1_000 + n)).await;
         drop(cluster.create(leader, &format!("product {n}")).await);
     }

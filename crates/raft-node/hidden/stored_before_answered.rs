@@ -52,7 +52,7 @@ async fn a_leader_whose_disk_is_full_acknowledges_nothing() {
     cluster.machines.machine(leader).store().fill_up(true);
     let answer = cluster.create(leader, "on a full disk").await;
     if answer.0 == 201 {
-        // Another node may have led by then and created it.
+        // That is fine if another node has become the leader and created the product.
         let names = cluster.names(cluster.leader().await).await;
         let done = "POST /api/products at a leader whose disk is full";
         let expected = "any status but 201, unless another node has created the product";
@@ -136,7 +136,8 @@ async fn a_disk_that_dies_at_any_write_costs_nothing_that_was_acknowledged() {
                 }
                 created.push(name);
             }
-            // The node continues with what its disk has, and without the one whose disk works.
+            // Elect a leader without the partner, so that the products survive only if the failed
+            // disk has them.
             cluster.machines.network().heal();
             cluster.machines.kill(partner, write);
             cluster.machines.kill(node, write);
@@ -252,7 +253,8 @@ async fn a_disk_that_fails_around_a_snapshot_loses_nothing() {
         let (node, third) = ((leader + 1) % 3, (leader + 2) % 3);
         cluster.machines.kill(node, 1);
         let mut created = cluster.create_many(leader, 0..11).await;
-        // The node needs the leader's snapshot, and later takes one itself. Each commit depends on it.
+        // The node needs the leader's snapshot, and later takes its own. With the third node down,
+        // nothing can be committed without it.
         cluster.machines.kill(third, 1);
         cluster.machines.start(node);
         let store = cluster.machines.machine(node).store().clone();
@@ -370,7 +372,8 @@ async fn a_node_can_restart_after_each_of_its_commits() {
     }
 }
 
-/// Opens node 1 of the cluster once more, on a network of its own.
+/// Opens a copy of node 1 on `store`, runs it briefly on an isolated network, and returns its
+/// metrics.
 async fn metrics_after_open(
     cluster: &TestCluster,
     store: impl Store + 'static,

@@ -18,7 +18,7 @@ use crate::RaftConfig;
 
 const CLIENTS: u64 = 3;
 const LASTS: Duration = Duration::from_millis(2_500);
-/// How long a client repeats an operation.
+/// How long a client keeps retrying an operation.
 const PATIENCE: Duration = Duration::from_secs(2);
 
 /// The cluster after random faults, with all faults repaired, and what its clients recorded.
@@ -26,7 +26,7 @@ pub(crate) struct After {
     pub(crate) cluster: TestCluster,
     /// The names of all products whose creation was acknowledged.
     pub(crate) created: Vec<String>,
-    /// Prices written and read, strongly, of one product.
+    /// The history of writes and strong reads of one product's price.
     pub(crate) prices: Arc<History<RegisterOp, RegisterRet>>,
     /// The ids of the nodes that were seen to lead each term; a correct cluster has at most one.
     pub(crate) leaders: BTreeMap<u64, BTreeSet<usize>>,
@@ -61,8 +61,11 @@ impl Desk {
         act(&mut self.cluster.lock().expect("no client panics"))
     }
 
-    /// Sends one request with one key to random nodes until one answers it: `Some(true)` if it was executed,
-    /// `Some(false)` if it certainly was not, and `None` if that is unknown; with the last answer.
+    /// Retries a request at random nodes, always with the same key, until it succeeds or time runs
+    /// out.
+    ///
+    /// Returns `Some(true)` and the response body if it was executed, `Some(false)` if it certainly
+    /// was not, and `None` if that is unknown.
     async fn insist(
         &self,
         random: &mut Random,
@@ -154,7 +157,8 @@ impl Desk {
     }
 }
 
-/// Random faults in a cluster of `nodes` nodes. All choices follow from `name`, `round` and the run's seed.
+/// Runs clients against a cluster under random faults. All random choices are derived from `name`,
+/// `round` and the run's seed.
 pub(crate) async fn storm(
     name: &str,
     round: usize,

@@ -36,7 +36,7 @@ async fn a_strong_read_at_any_node_shows_the_last_acknowledged_price() {
 
 #[tokio::test(start_paused = true)]
 async fn a_leader_that_was_cut_off_shows_no_old_price() {
-    // Once the old leader is alone, once one of its four followers is on its side.
+    // The old leader is cut off either alone, or together with one of its four followers.
     for (nodes, faithful, default, query) in [
         (3, 0, ReadConsistency::Strong, ""),
         (5, 1, ReadConsistency::Strong, ""),
@@ -93,7 +93,7 @@ async fn what_followers_said_before_the_question_confirms_nothing() {
         let id = id_of(&cluster.create(0, "tea").await);
         let old = cluster.leader().await;
         let others = cluster.others(old);
-        // A message takes so long that a reply is on its way at almost any moment.
+        // Slow the network down, so that there is almost always a reply in flight.
         let far = Duration::from_millis(20);
         cluster.machines.network().delay(far..far);
         sleep(Duration::from_millis(200 + 10 * phase)).await;
@@ -102,7 +102,7 @@ async fn what_followers_said_before_the_question_confirms_nothing() {
             tokio::spawn(cluster.get(old, "/api/products?consistency=strong"));
             sleep(far + far / 2).await;
         }
-        // The old leader is suspended, and finds the last replies when it continues.
+        // Suspend the old leader, so that those replies are waiting for it when it resumes.
         cluster.machines.machine(old).stop(true);
         sleep(far * 3).await;
         cluster.machines.part(&[old], &others);
@@ -256,7 +256,8 @@ async fn a_new_leader_knows_what_the_old_one_has_acknowledged() {
     }
 }
 
-/// The length of a node's list, which never falls; `None` if the node does not answer now.
+/// Checks that a node lists at least `most` products, and updates `most`. Returns the list's
+/// length, or `None` if the node refuses the read.
 async fn look(cluster: &TestCluster, node: usize, most: &mut usize) -> Option<usize> {
     let Answer(status, list) = cluster.get(node, "/api/products").await;
     let length = list.as_array().filter(|_| status == 200)?.len();
@@ -288,7 +289,8 @@ async fn an_eventual_read_never_goes_back_on_one_node() {
         );
         cluster.agreement().await;
         look(&cluster, victim, &mut most[victim]).await;
-        // A restart; two of them in a partition; a leader that steps down; a full disk.
+        // Rounds 0 and 1 restart the victim, and rounds 2 and 3 restart it twice in a partition.
+        // Round 4 makes the leader step down, and round 5 fills the victim's disk.
         if (2..5).contains(&round) {
             cluster.isolate(victim);
         }

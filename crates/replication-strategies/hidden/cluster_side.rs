@@ -1,4 +1,4 @@
-// Included once for each side of a comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,9 +21,9 @@ pub(crate) struct Cluster {
     pub(crate) got: Option<Record>,
     /// What the last `read` returned.
     pub(crate) read: Option<String>,
-    /// By client and key.
+    /// The `seen` from each client's last `get` of each key.
     contexts: BTreeMap<(usize, &'static str), VersionVector>,
-    /// What `write` has written: its timestamps are those of the clock.
+    /// The values stored by `write`, whose timestamps come from the real clock.
     written_now: BTreeSet<String>,
 }
 
@@ -48,7 +48,8 @@ impl Default for Cluster {
     }
 }
 
-/// The values without their versions, which clusters may choose, in order.
+/// Returns a record's values, sorted. Versions are left out, since correct solutions differ in
+/// them.
 fn texts(record: &Record) -> Vec<String> {
     let values = record.values.iter();
     let mut texts: Vec<_> = values.map(|value| value.value.clone()).collect();
@@ -92,7 +93,7 @@ impl Cluster {
         view.equal("its result", result, rule);
     }
 
-    /// Why `put` or `write` has this result.
+    /// Returns the rule that explains this result of `put` or `write`.
     fn rule_of_write(&self, result: Result<(), ReplicationError>) -> &'static str {
         match (result, self.shape.is_sloppy) {
             (Err(ReplicationError::ConflictDetected), _) => {
@@ -198,7 +199,8 @@ impl Cluster {
         records
     }
 
-    /// Whether one of the values was clearly written last.
+    /// Whether the latest of these values is unambiguous. It is not if their timestamps tie, or if
+    /// several come from the real clock.
     fn is_clear(&self, values: &[ConflictableValue]) -> bool {
         let now = values
             .iter()
@@ -209,7 +211,7 @@ impl Cluster {
     }
 }
 
-/// Why the nodes have these values after a call.
+/// Returns the rule that explains what the nodes store after this call.
 fn rule_of_values(call: &Call) -> &'static str {
     match call {
         Call::New(_) | Call::SetAvailable(..) | Call::OnlyThisAnswers(_) | Call::AllAnswer => {
@@ -245,7 +247,7 @@ fn rule_of_values(call: &Call) -> &'static str {
     }
 }
 
-/// A record without the versions, which clusters may choose.
+/// Formats a record without its versions, since correct solutions differ in them.
 fn record_text(record: &Record) -> String {
     match (&record.values[..], record.seen.is_empty()) {
         ([], true) => "empty".to_owned(),

@@ -1,4 +1,4 @@
-//! The two sides of each comparison of leaderless clusters, and the calls on them.
+//! Random calls on a leaderless cluster, for comparing the submission with the reference.
 
 use std::fmt;
 
@@ -7,13 +7,13 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, edge, prop_oneof, select,
 
 use super::times;
 
-/// Home nodes, then stand-ins. The order of their names is not the order in which they are added.
+/// Node ids in the order in which they are added, home nodes first. They are deliberately unsorted.
 pub(crate) const NODES: [&str; 5] = ["e", "b", "c", "a", "d"];
 pub(crate) const KEYS: [&str; 2] = ["tea", "milk"];
 
 testbed::sides!(pub(crate) "cluster_side.rs");
 
-/// A cluster with the first of the `NODES`.
+/// The configuration of a cluster, whose nodes are a prefix of `NODES`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Shape {
     pub(crate) n: usize,
@@ -24,7 +24,8 @@ pub(crate) struct Shape {
     pub(crate) is_sloppy: bool,
 }
 
-/// A client remembers, for each key, the `seen` of its last `get`.
+/// A call on the cluster. `Put` and `Delete` use the `seen` from the client's last `get` of the key
+/// as their context.
 #[derive(Clone)]
 pub(crate) enum Call {
     New(Shape),
@@ -101,7 +102,7 @@ impl fmt::Debug for Call {
     }
 }
 
-/// What a comparison is about besides reads and writes.
+/// How often to generate each maintenance call, relative to the other calls.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Weights {
     pub(crate) deliver_hints: u32,

@@ -75,7 +75,7 @@ fn a_purge_waits_for_the_hint_of_a_delete() {
     }
 }
 
-/// What happens after a value was written, in any order.
+/// The events that follow a write. The test tries them in different orders.
 const EVENTS: [&str; 6] = [
     "a client reads and deletes",
     "{node} fails",
@@ -85,8 +85,8 @@ const EVENTS: [&str; 6] = [
     "anti_entropy",
 ];
 
-/// The value "1" is written while `b` does not answer. Returns what `b` and `c` have after these events, if the client
-/// could delete it. `failing` is the node that fails.
+/// Writes "1" while `b` is down, and then plays `events`, which are indices into `EVENTS`. Returns
+/// the values that a read from `b` and `c` finds, or `None` if the delete or the read failed.
 fn values_after(nodes: &[&str], failing: &str, events: &[usize]) -> Option<Vec<String>> {
     let cluster = LeaderlessCluster::new(3, 2, 2);
     nodes.iter().for_each(|node| cluster.add_node(node));
@@ -128,7 +128,8 @@ fn what_was_deleted_does_not_come_back() {
         });
         orders = longer.collect();
     }
-    // The node that fails is back in the end anyway, and nothing can come back before the delete.
+    // Skip the pointless orders, in which the node returns before it fails or the delete comes
+    // last.
     let at = |order: &[usize], event| order.iter().position(|&other| other == event);
     orders.retain(|order| at(order, 1) < at(order, 2) && order.last() != Some(&0));
     let mut deleted = 0;
@@ -139,7 +140,8 @@ fn what_was_deleted_does_not_come_back() {
             (with_stand_in, "c"),
             (with_stand_in, "d"),
         ] {
-            // A stand-in matters only while it has the hint: it fails at once.
+            // The stand-in's failure matters only while it still holds the hint, so it must come
+            // first.
             if failing == "d" && order[0] != 1 {
                 continue;
             }

@@ -1,7 +1,8 @@
-//! All states that some writes, two clients and several nodes can reach, whatever the nodes have sent to each other.
+//! Explores the states that three nodes and two clients can reach with up to three writes, however
+//! the nodes exchange their records.
 //!
-//! Each state knows which writes a node or a client has heard of, and which writes each write has replaced. From these,
-//! and not from versions, follows which values a node must have.
+//! A state tracks which writes each node and client has heard of, and which writes each write
+//! replaced. The expected values follow from that, independently of the submission's versions.
 
 use std::collections::HashMap;
 
@@ -15,10 +16,10 @@ const WRITES: usize = 3;
 const NAMES: [&str; NODES] = ["a", "b", "c"];
 const KEY: &str = "tea";
 
-/// A set of writes: bit `i` is the write number `i`.
+/// A bit set of writes.
 pub(super) type Writes = u8;
 
-/// The writes of a record by their names, each with its value, and all writes that it has seen.
+/// A hashable form of a record: its values as (origin, version, text), and its `seen`.
 type Content = (Vec<(String, u64, String)>, VersionVector);
 
 #[derive(Debug, Clone, Copy, Hash)]
@@ -30,17 +31,17 @@ struct Write {
 #[derive(Debug, Clone, Copy, Hash)]
 pub(super) struct State {
     writes: [Option<Write>; WRITES],
-    /// For each node the number of its record, and all writes that it has heard of.
+    /// For each node, the id of its record and the writes that it has heard of.
     nodes: [(usize, Writes); NODES],
-    /// What a client that has read remembers: the number of the record, and its writes.
+    /// The id of the record that client 1 last read, and the writes that it heard of that way.
     reader: (usize, Writes),
 }
 
-/// The records that occur, and a cache of what nodes do: each situation is computed once.
+/// Interns records, and caches the results of merges and writes so that each runs only once.
 #[derive(Default)]
 pub(super) struct Replicas {
     records: Interner<Content>,
-    /// For each record, the writes whose values it has.
+    /// For each record id, the writes whose values the record holds.
     values: Vec<Writes>,
     merged: HashMap<(usize, usize), usize>,
     written: HashMap<(usize, usize, usize, usize, bool), usize>,
@@ -56,7 +57,7 @@ impl Replicas {
         }
     }
 
-    /// The writes whose values a node has, and those whose values it must have.
+    /// Returns the actual and the expected values of a node, as sets of writes.
     pub(super) fn values(&self, state: &State, node: usize) -> (Writes, Writes) {
         let (record, heard) = state.nodes[node];
         let (mut written, mut replaced) = (0, 0);
@@ -157,7 +158,8 @@ impl Replicas {
         if let Some(&known) = self.written.get(&call) {
             return known;
         }
-        // Its earlier writes are in the record.
+        // A new node will do, because merging the record tells it which numbers it has already
+        // used.
         let mut node = QuorumNode::new(NAMES[node]);
         node.merge(KEY, &record(self.records.get(before)));
         let value = name(write);
@@ -190,7 +192,7 @@ fn name(write: usize) -> String {
     format!("v{write}")
 }
 
-/// The values of some writes, for a message.
+/// Formats the values of these writes for a failure message.
 pub(super) fn names(writes: Writes) -> String {
     let writes = (0..WRITES).filter(|write| writes >> write & 1 == 1);
     let names: Vec<_> = writes.map(name).collect();

@@ -70,7 +70,8 @@ fn values(cluster: &LeaderlessCluster, node: &str, key: &str) -> Vec<String> {
 
 #[test]
 fn an_acknowledged_write_reaches_its_home_nodes() {
-    // Home nodes that are away during the write, and those among them that are back at the first delivery.
+    // `away` is a bit set of the home nodes that miss the write, and `back` is the subset that
+    // returns in time for the first delivery.
     for (away, back) in (1..8_u32).flat_map(|away| (0..8_u32).map(move |back| (away, back & away)))
     {
         let cluster = cluster();
@@ -91,7 +92,7 @@ fn an_acknowledged_write_reaches_its_home_nodes() {
         }
         set(back, true);
         block_on(cluster.deliver_hints());
-        // The nodes that had the write at once are lost now: only the hints are left.
+        // Bring back the remaining nodes, whose hints must have survived the first delivery.
         set(away, true);
         block_on(cluster.deliver_hints());
         for (at, node) in home.clone() {
@@ -129,7 +130,7 @@ fn hints_outlast_a_long_absence(count: usize, attempts: usize) {
         block_on(cluster.deliver_hints());
     }
     cluster.set_available("c", true);
-    // Delivering only some hints in one call loses none.
+    // Call it repeatedly, since delivering only some hints per call does not break this rule.
     for _ in 0..count {
         block_on(cluster.deliver_hints());
     }
@@ -163,8 +164,8 @@ fn each_of_several_hints_reaches_its_target() {
             }
             block_on(cluster.put(key, Some(value), &VersionVector::new(), time(0)))
         };
-        // Neither node has heard of the other's write. The stand-in `d` has two hints for `a`, and `e` has one for `c`
-        // and one for `b`.
+        // Neither node has heard of the other's write. The stand-in `d` has two hints for `a`, and
+        // `e` has one for `c` and one for `b`.
         let written = [put("tea", "1", "b"), put(key, "2", "c")];
         if written != [Ok(()); 2] {
             continue;

@@ -17,12 +17,12 @@ use ::replication_strategies as reference;
 use chrono::{DateTime, TimeDelta, Utc};
 use testbed::strategy::{BoxedStrategy, Strategy, edge};
 
-/// So many seconds after 1970.
+/// Returns the time `seconds` after the Unix epoch.
 pub(crate) fn time(seconds: u32) -> DateTime<Utc> {
     DateTime::from_timestamp(seconds.into(), 0).expect("any u32 is a valid time")
 }
 
-/// Times that tie, that differ by less than a second, and that are far ahead of the machine's clock.
+/// Generates times that often tie, and sometimes differ by under a second or lie far in the future.
 pub(crate) fn times() -> BoxedStrategy<DateTime<Utc>> {
     let just_after = |nanos| time(1) + TimeDelta::nanoseconds(nanos);
     edge::or(
@@ -31,12 +31,13 @@ pub(crate) fn times() -> BoxedStrategy<DateTime<Utc>> {
     )
 }
 
-/// Distinct keys, the unusual ones first.
+/// Returns `count` distinct keys, starting with the edge cases.
 pub(crate) fn keys(count: usize) -> Vec<String> {
     let mut keys = edge::TEXTS.map(str::to_owned).to_vec();
     keys.extend((keys.len()..count).map(|number| format!("key {number}")));
     keys
 }
 
-/// Fewer than `MANY`, for keys that go through hash trees: a solution may compute each hash from all its keys.
+/// The number of keys in large tests that involve hash trees. It is below `MANY` because a
+/// submission may recompute each hash from all its keys.
 pub(crate) const DIFFERING_KEYS: usize = 1_100;

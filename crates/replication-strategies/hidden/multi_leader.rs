@@ -1,4 +1,5 @@
-//! Criterion "multi_leader": leaders accept writes on their own, and agree once they have exchanged them.
+//! Criterion "multi_leader": leaders accept writes on their own, and agree once they have exchanged
+//! them.
 
 use std::fmt;
 
@@ -18,7 +19,7 @@ enum Call {
     New {
         is_merged: bool,
     },
-    /// The clocks of the leaders differ.
+    /// Writes at a leader whose clock shows `at`.
     Write {
         leader: &'static str,
         key: &'static str,
@@ -100,9 +101,11 @@ fn merging_cluster() -> MultiLeaderCluster {
     cluster
 }
 
-/// Makes random calls with a resolver that shows all siblings, and then lets all leaders exchange. `is_wrong` gets
-/// whether a value is left, and whether a leader that had it has accepted a write of its key. The random calls are
-/// seeded from `name`.
+/// Makes random calls with a resolver that keeps all siblings visible, lets all leaders exchange,
+/// and then checks each value that was written. The calls are seeded from `name`.
+///
+/// `is_wrong` takes two arguments: whether the value survived, and whether it was overwritten at a
+/// leader that had it.
 #[track_caller]
 fn check_final_values(name: &str, rule: &'static str, is_wrong: fn(bool, bool) -> bool) {
     let mut three_siblings = vec![Call::New { is_merged: true }];
@@ -197,7 +200,7 @@ fn leaders_bring_back_no_replaced_value() {
     check_final_values(name, rule, |is_left, is_replaced| is_left && is_replaced);
 }
 
-/// Both sets of words in one, in order.
+/// Returns the sorted union of the words in two strings.
 fn union(one: &str, other: &str) -> String {
     let mut words: Vec<_> = one.split(' ').chain(other.split(' ')).collect();
     words.sort_unstable();

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use testbed::{Side, View, block_on};
 
@@ -46,7 +46,8 @@ impl Side<Call> for Cluster {
             Call::AddAgain(leader) => self.cluster.add_leader(leader, "elsewhere"),
             Call::Exchange(one, other) => {
                 let result = block_on(self.cluster.exchange(one, other));
-                // An exchange with itself may return before it looks for the leader.
+                // If an unknown leader exchanges with itself, both `Ok` and `NoLeader` are
+                // acceptable.
                 if one != other || LEADERS.contains(&one) {
                     view.equal("its result", result, unknown);
                 }

@@ -9,7 +9,7 @@ use super::history::{Rule, check_histories};
 use super::time;
 use crate::{LeaderlessCluster, ReplicationError, VersionVector};
 
-/// All quorums of `n` nodes that overlap.
+/// Yields every pair (R, W) whose quorums overlap in a cluster of `n` nodes.
 fn quorums(n: usize) -> impl Iterator<Item = (usize, usize)> {
     (1..=n).flat_map(move |r| (n + 1 - r..=n).map(move |w| (r, w)))
 }
@@ -44,7 +44,7 @@ fn cluster(n: usize, r: usize, w: usize) -> LeaderlessCluster {
     cluster
 }
 
-/// Makes these home nodes answer, where bit `i` is node `i`, and all stand-ins.
+/// Makes only the stand-ins and the home nodes in the bit set `answering` available.
 fn only(cluster: &LeaderlessCluster, n: usize, answering: u32) {
     for (at, node) in NODES.iter().enumerate() {
         cluster.set_available(node, at >= n || answering >> at & 1 == 1);
@@ -58,7 +58,7 @@ fn names(answering: u32) -> String {
     names.join(", ")
 }
 
-/// The values of the key `tea`, and what was seen with them, if enough nodes answer.
+/// Reads the key `tea`, and returns its values and context, or `None` if the read fails.
 fn values(cluster: &LeaderlessCluster) -> Option<(Vec<String>, VersionVector)> {
     let record = block_on(cluster.get("tea")).ok()?;
     let values = record.values.into_iter().map(|value| value.value);
@@ -75,7 +75,8 @@ fn a_read_finds_each_acknowledged_write_and_none_goes_back() {
         .flat_map(|n| quorums(n).map(move |(r, w)| (n, r, w)))
     {
         let sets = 1..1_u32 << n;
-        // The second write reaches one set of nodes, the first read asks another one.
+        // `writer` is a bit set of the nodes that get the new value, and `reader` of those that
+        // answer the first read.
         let writers = sets
             .clone()
             .filter(|set| n == 3 || set.count_ones() as usize == w);
@@ -143,7 +144,8 @@ fn a_large_cluster_repairs_what_it_reads() {
     }
 }
 
-/// Replaces the value "old" at some nodes, then reads at others, and again at all sets of `r` nodes.
+/// Replaces the value "old" at the nodes in `writer`, and reads from those in `reader`. If that
+/// read finds the write, so must a later read from any `r` nodes.
 fn read_twice((n, r, w): (usize, usize, usize), value: Option<&str>, writer: u32, reader: u32) {
     let cluster = cluster(n, r, w);
     let old = block_on(cluster.put("tea", Some("old"), &VersionVector::new(), time(0)));

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,8 @@ pub(crate) struct Cluster {
     needed: usize,
     answering: BTreeSet<&'static str>,
     leader: Option<String>,
-    /// Whether the followers are kept from a write for which too few of them answer.
+    /// Whether to hide the followers from a write that cannot reach its quorum, so that only the
+    /// leader stores it.
     stays_at_leader: bool,
 }
 
@@ -157,7 +158,8 @@ impl Side<Call> for Cluster {
                 8_639_999_000..8_643_600_000 => "about 100 days".to_owned(),
                 lag => format!("{lag} ms"),
             };
-            // Whether a node lacks a value that it has replaced by a later one is open.
+            // The handout does not say whether a node with a higher version "lacks" the leader's
+            // value.
             if is_ahead {
                 view.open(name);
             } else {

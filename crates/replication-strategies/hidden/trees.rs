@@ -1,4 +1,4 @@
-//! Criterion "trees": nodes find their differences by few hashes.
+//! Criterion "trees": nodes find their differences by comparing only a few hashes.
 
 use testbed::{block_on, check, check_eq};
 
@@ -162,7 +162,8 @@ fn twins() -> [QuorumNode; 2] {
     nodes
 }
 
-/// The keys that are in the differing leaves of either node, and how many hashes the comparison asks for.
+/// The keys that are in the differing leaves of either node, and how many hashes the comparison
+/// asks for.
 fn compare(one: &QuorumNode, other: &QuorumNode) -> (Vec<String>, usize) {
     let mut asked = 0;
     let leaves = one.differing_leaves(|index| {
@@ -205,11 +206,11 @@ fn one_difference_among_16384_keys_costs_29_hashes() {
     ];
     for (index, (what, change)) in changes.into_iter().enumerate() {
         let key = format!("key {}", 77 * index);
-        // In turns, so that each node is once the one that lacks the write.
+        // Alternate between the nodes, so that each of them lacks a write at some point.
         let node = if index == 1 { &mut other } else { &mut one };
         change(node, &key);
         if index == 2 {
-            // The other node writes too. After the exchange, it has the values in another order.
+            // The other node writes too, so the two may store the siblings in different orders.
             change(&mut other, &key);
         }
         let (keys, asked) = compare(&one, &other);

@@ -8,7 +8,8 @@ use super::history::{Rule, check_histories};
 use super::time;
 use crate::{ConflictableValue, QuorumNode, Record, VersionVector};
 
-/// Checks all nodes in each state. `wrong` gets a node's values, and those that it must have.
+/// Checks every node in every explored state. `wrong` takes a node's actual and expected values,
+/// and returns those that break `rule`.
 #[track_caller]
 fn explore(rule: &str, wrong: impl Fn(Writes, Writes) -> Writes) {
     let mut replicas = Replicas::default();

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -34,8 +34,8 @@ impl Node {
     pub fn new(max_ahead_us: u64, ahead: f64) -> Self {
         let world = World::new(ahead);
         let clock = HybridClock::new(world.clone(), Duration::from_micros(max_ahead_us));
-        // Whether the clock knows the time at which it was made is open, so that time is over before
-        // the first event.
+        // A new clock may or may not remember when it was created. Let some time pass, so that this
+        // cannot affect the first event.
         world.pass(TICK);
         Self {
             world,
@@ -62,7 +62,7 @@ impl Node {
         }
     }
 
-    /// Makes the call, and returns the event if it is one.
+    /// Makes the call. Returns the resulting event for `Now` and `Receive`, and `None` otherwise.
     pub fn event(&mut self, call: &Call) -> Option<Event> {
         let (message, result) = match *call {
             Call::Now => (None, Ok(self.clock.now())),

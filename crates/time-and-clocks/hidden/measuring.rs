@@ -10,7 +10,7 @@ use crate::{NtpSample, NtpTimestamp};
 
 #[derive(Clone)]
 enum Call {
-    /// The sample of a server whose clock is `ahead`. The times are in seconds.
+    /// Takes a sample from a server whose clock is fast by `ahead`. All times are in seconds.
     Sample {
         start: f64,
         ahead: f64,
@@ -18,9 +18,9 @@ enum Call {
         processing: f64,
         back: f64,
     },
-    /// `best_sample` of samples with these delays, the oldest first.
+    /// Calls `best_sample` on samples with these delays, oldest first.
     BestSample(Vec<f64>),
-    /// `NtpTimestamp::of` a time so many seconds after 1970.
+    /// Calls `NtpTimestamp::of` on the time this many seconds after 1970.
     TimestampOf(f64),
     Since {
         later: u64,
@@ -90,7 +90,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         3 => vec(delay(), 9..16),
         1 => vec(delay(), 60..70),
     ];
-    // Up to 68 years, forwards and back.
+    // The two timestamps are up to 68 years apart, in either direction.
     let since = (any::<u64>(), any::<i64>(), 0..64_u32);
     let since = since.prop_map(|(earlier, by, shift)| Call::Since {
         later: earlier.wrapping_add_signed(by >> shift),

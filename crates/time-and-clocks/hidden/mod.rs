@@ -12,10 +12,10 @@ mod world;
 use ::time_and_clocks as reference;
 pub(crate) use testbed::check;
 
-/// By how many seconds two times may differ because of rounding.
+/// The tolerance for rounding errors, in seconds.
 pub(crate) const ROUNDING: f64 = 2e-6;
 
-/// How far a number is outside its bounds; 0 if only because of rounding.
+/// Returns how far `number` lies outside the bounds, ignoring rounding errors.
 pub(crate) fn outside((least, greatest): (f64, f64), number: f64) -> f64 {
     let by = (least - number).max(number - greatest);
     if by < ROUNDING { 0.0 } else { by }

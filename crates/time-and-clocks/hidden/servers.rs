@@ -9,22 +9,22 @@ use super::world::{Forgery, Reply, WRAPAROUND, World};
 use super::{check, outside};
 use crate::{NTPClient, NTPError};
 
-/// By how many seconds right bounds may differ: the age of a sample may count from its request or from
-/// its reply.
+/// The tolerance for a client's bounds, in seconds. Correct solutions differ slightly, because a
+/// sample's age may count from either its request or its reply.
 const GROWTH: f64 = 1e-3;
 
 #[derive(Clone)]
 enum Call {
-    /// Another machine, whose clock is so many seconds ahead, and its client.
+    /// Starts over with a new client, on a machine whose clock is `ahead` seconds fast.
     NewMachine {
         servers: usize,
         ahead: f64,
     },
-    /// So many seconds pass.
+    /// Lets this many seconds pass.
     Pass(f64),
-    /// From now on the machine's clocks run too fast, by so many millionths.
+    /// Makes the machine's clocks run fast by this many ppm from now on.
     Drift(f64),
-    /// So many calls of `sync`. The servers without an entry do not reply.
+    /// Calls `sync` repeatedly. Servers without an entry in `replies` do not reply.
     Sync {
         times: usize,
         replies: Vec<Reply>,
@@ -107,7 +107,7 @@ fn intersect() -> BoxedStrategy<Call> {
     })
 }
 
-/// Calls on a machine, which comes first.
+/// Generates a sequence that creates a machine and then makes calls on it.
 fn calls(
     machine: impl Strategy<Value = Call>,
     call: impl Strategy<Value = Call>,
@@ -125,7 +125,7 @@ fn the_client_agrees_with_the_reference() {
             4 => Just(Reply::Right),
             2 => Just(Reply::Missing),
             2 => slow(),
-            // So far apart that bounds never grow from one to another.
+            // These errors are so large that widening never makes the servers' intervals overlap.
             2 => select(vec![1e4, -1e4]).prop_map(Reply::Wrong),
             2 => invalid(),
         ]
@@ -147,7 +147,7 @@ fn compare_bounds(calls: &[Call]) -> Result<(), Difference> {
     )
 }
 
-/// The errors of a client's bounds after its first `sync`.
+/// Returns a new client's bounds after one `sync`, in seconds relative to the true time.
 fn first_bounds(replies: &[Reply]) -> Option<(f64, f64)> {
     let world = World::new(7.0);
     let names = (0..replies.len())
@@ -179,7 +179,8 @@ fn check_first_bounds(replies: &[Reply], situation: &str) {
     );
 }
 
-/// Commit wait would confirm a write while other nodes still give out earlier times.
+/// Checks that `has_passed` is false for a future time. Otherwise, commit wait would confirm a
+/// write while other nodes can still hand out earlier timestamps.
 fn check_that_the_future_has_not_passed() {
     let world = World::new(7.0);
     let mut client = NTPClient::new(vec!["0".to_owned()], world.clone(), world.clone());
@@ -214,7 +215,8 @@ fn the_bounds_hold_the_truth_and_grow_with_time() {
         &[Reply::Right],
         "after a reply from a server that has the true time",
     );
-    // Bounds that are wide enough always hold the truth. A client that ignores the reply needs at least these 7 s.
+    // Very wide bounds contain the true time trivially. The clock is off by 7 s, so a client that
+    // ignores the reply needs bounds at least that wide.
     let width = first_bounds(&[Reply::Right]).map_or(0.0, |(earliest, latest)| latest - earliest);
     check(
         width < 7.0,
@@ -236,7 +238,7 @@ fn the_bounds_hold_the_truth_and_grow_with_time() {
     let calls = move || calls(new_machine(vec![1, 2, 3]), call());
     testbed::compare("bounds", 200, calls, compare_bounds);
 
-    // No kind of failed `sync` makes the last result younger.
+    // However a `sync` fails, it must not reset the age of the last successful one.
     let failures = || {
         (
             prop_oneof![Just(Reply::Wrong(1e4)), Just(Reply::Missing), invalid()],
@@ -268,8 +270,7 @@ fn a_client_finds_the_true_time_among_liars() {
         let situation = format!("when {wrong} of {} servers are wrong", replies.len());
         check_first_bounds(&replies, &situation);
     }
-    // The machine's clock does not drift, and both directions take equally long: another essential rule
-    // is about them.
+    // Leave out drift and asymmetric delays, which another essential rule covers.
     let reply = || {
         prop_oneof![
             3 => Just(Reply::Right),

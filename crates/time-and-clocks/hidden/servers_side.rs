@@ -1,4 +1,4 @@
-// Included once for each side of the comparisons, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use api::{NTPClient, NTPError, intersect};
 pub struct Machine {
     world: Arc<World>,
     client: NTPClient,
-    /// Whether most servers had always been right at the last success.
+    /// The value of `World::is_majority_right` at the last successful `sync`.
     is_majority_right: bool,
 }
 
@@ -90,7 +90,8 @@ impl Machine {
             has_passed(earliest + moment),
             rule,
         );
-        // Elsewhere it depends on rounding.
+        // The answer at the bound itself depends on rounding, unless the bound is exactly
+        // representable.
         if errors.0 % TICK == 0.0 {
             view.equal("has_passed() of bounds().0", has_passed(earliest), rule);
         } else {
@@ -150,13 +151,14 @@ impl Side<Call> for Machine {
             }
             Call::Intersect(intervals) => {
                 let found = intersect(intervals);
-                // Not -0.
+                // Adding 0.0 turns -0.0 into 0.0, so that both print alike.
                 let shown = found.map(|(least, greatest)| (least + 0.0, greatest + 0.0));
                 let rule = "`intersect` looks for the offsets that lie in more than half of the intervals. It \
                             returns the least and the greatest of these offsets, or `None` if there are none. An \
                             interval includes its ends. (1.4)";
                 view.equal("intersect()", shown, rule);
-                // No interval ends there: whether those that only touch have it in common is another rule.
+                // No interval ends at 0.5, so this check does not depend on how the submission
+                // treats intervals that only touch.
                 let truth = 0.5;
                 let right = intervals
                     .iter()

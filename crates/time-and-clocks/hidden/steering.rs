@@ -11,13 +11,13 @@ use crate::{PhysicalClock, SystemSource, TimeSource};
 
 #[derive(Clone)]
 enum Call {
-    /// A new clock on a machine whose clock is so many seconds ahead.
+    /// Starts over with a new clock, on a machine whose wall clock is `ahead` seconds fast.
     NewClock {
         ahead: f64,
     },
-    /// So many seconds pass.
+    /// Lets this many seconds pass.
     Pass(f64),
-    /// The machine's clock is now so many seconds ahead.
+    /// Sets the machine's wall clock this many seconds ahead of the true time.
     SetMachineClock(f64),
     Adjust(f64),
     SetDriftRate(f64),
@@ -68,7 +68,8 @@ fn a_steered_clock_agrees_with_the_reference_and_keeps_fractions_of_a_millisecon
         world.pass(0.0009);
     }
     let error = world.error_of(clock.wall_time());
-    // On Windows a `SystemTime` counts steps of 100 ns, so each rounding in a call may add up to 1 ms in the end.
+    // On Windows, `SystemTime` has a resolution of 100 ns, so rounding once per call can add up to
+    // 1 ms over these 10,000 calls.
     check(
         (error + 0.009).abs() < 3e-3,
         "the seconds that the clock has gained after 9 s, with a call of set_drift_rate(1000) every 0.9 ms",

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -70,7 +70,8 @@ impl Side<Call> for Machine {
                 }
             }
         };
-        // Whether the rates of drift and correction refer to this clock or to the source is open.
+        // The tolerance grows with time, because the handout does not say whether the rates of
+        // drift and correction are relative to this clock or to its source.
         let within = 1e-3 + self.age * 2e-8;
         let time = self.clock.wall_time();
         view.near(

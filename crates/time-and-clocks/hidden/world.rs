@@ -11,10 +11,10 @@ use testbed::block_on;
 
 use super::reference::NtpTimestamp;
 
-/// Multiples of it, in seconds, are exact as nanoseconds, as fractions of 2^32 and as floats.
+/// A time step in seconds, whose multiples are exact as nanoseconds, NTP timestamps and floats.
 pub(super) const TICK: f64 = 1.0 / 512.0;
 
-/// Seconds from the start until timestamps start again at 0, on 2036-02-07.
+/// The seconds from the start of a test until NTP timestamps wrap around, on 2036-02-07.
 pub(super) const WRAPAROUND: f64 = 285_978_496.0;
 
 /// True time at the start of a test, in seconds since 1970.
@@ -23,15 +23,16 @@ const START: u64 = 1_800_000_000;
 /// What a server does with a request.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Reply {
-    /// Its clock is right.
+    /// The server replies with the true time.
     Right,
     Missing,
-    /// Its clock is right. The request and the reply are delayed by so many seconds.
+    /// The server has the true time, but the request is delayed by `there` seconds and the reply by
+    /// `back` seconds.
     Slow {
         there: f64,
         back: f64,
     },
-    /// Its clock is so many seconds ahead.
+    /// The server's clock is this many seconds ahead.
     Wrong(f64),
     /// `origin` is not the time in the request. The reply's times are 100 s ahead.
     Forged(Forgery),
@@ -68,7 +69,7 @@ impl fmt::Debug for Reply {
 #[derive(Debug, Clone, Copy, Default)]
 struct Server {
     last_request: u64,
-    /// How many valid replies it has sent.
+    /// How many valid replies the server has sent.
     replies: u32,
     was_wrong: bool,
 }
@@ -81,27 +82,29 @@ pub(super) struct Now {
     monotonic: f64,
     /// How far the wall clock was ahead at the start, or when it was set.
     pub(super) ahead: f64,
-    /// By how many millionths the machine's clocks run too fast.
+    /// How much too fast the machine's clocks run, in ppm.
     pub(super) drift_ppm: f64,
-    /// Those of the first servers. The others do not reply.
+    /// How each server replies, by index. Servers without an entry do not reply.
     pub(super) replies: Vec<Reply>,
     servers: Vec<Server>,
     requests: Vec<String>,
-    /// The duration of all these requests.
+    /// The sum of the round-trip times of `requests`, in seconds.
     waited: f64,
-    /// When each thread had its last reply, in seconds since this `sync` began: a client may ask in parallel.
+    /// When each thread got its last reply, in seconds since this `sync` began. Time is tracked per
+    /// thread because a client may query its servers in parallel.
     replied_at: HashMap<ThreadId, f64>,
 }
 
 impl Now {
-    /// The seconds since this `sync` began, for the calling thread. One that asks no server may have waited for those
-    /// that do.
+    /// Returns the seconds since this `sync` began, as the calling thread sees them. A thread that
+    /// has sent no request may have waited for the others, so it sees the latest of their times.
     fn elapsed(&self) -> f64 {
         let own = self.replied_at.get(&thread::current().id()).copied();
         own.unwrap_or_else(|| self.replied_at.values().copied().fold(0.0, f64::max))
     }
 
-    /// When a request was sent, in seconds since this `sync` began. Another thread may have read the clock for it.
+    /// When a request was sent, in seconds since this `sync` began. Another thread may have read
+    /// the clock for it.
     fn sent_at(&self, request: u64) -> f64 {
         if self.replied_at.contains_key(&thread::current().id()) {
             return self.elapsed();
@@ -133,7 +136,7 @@ impl World {
         now.monotonic += seconds * (1.0 + now.drift_ppm / 1e6);
     }
 
-    /// Seconds from the true time to `time`.
+    /// Returns how many seconds `time` is ahead of the true time.
     pub(super) fn error_of(&self, time: SystemTime) -> f64 {
         let since_start = match time.duration_since(at(0.0)) {
             Ok(since) => since.as_secs_f64(),
@@ -142,7 +145,7 @@ impl World {
         since_start - self.now().true_time
     }
 
-    /// A time, in seconds after the true time.
+    /// Returns the current true time plus `seconds`.
     pub(super) fn in_seconds(&self, seconds: f64) -> SystemTime {
         at(self.now().true_time + seconds)
     }
@@ -152,7 +155,7 @@ impl World {
         now.monotonic + now.elapsed() * (1.0 + now.drift_ppm / 1e6)
     }
 
-    /// `origin`, `receive` and `transmit` of the reply.
+    /// Simulates a round trip, and returns the reply's `origin`, `receive` and `transmit` times.
     fn reply(&self, server: &str, request: u64) -> Option<(u64, SystemTime, SystemTime)> {
         let mut now = self.now();
         now.requests.push(server.to_owned());
@@ -177,8 +180,8 @@ impl World {
             server.replies += 1;
             server.was_wrong |= wrong_by != 0.0;
         }
-        // No two of the last eight samples have the same delay: the handout does not say which one would
-        // be the best.
+        // Give each of the last eight samples a different delay, because the handout does not say
+        // how `best_sample` breaks ties.
         let delay = f64::from(1 + now.servers[number].replies % 11) * TICK;
         let (there, back) = match reply {
             Reply::Slow { there, back } => (there + delay, back + delay),
@@ -193,9 +196,9 @@ impl World {
         (reply != Reply::Missing).then(|| (origin, at(received), at(received + TICK)))
     }
 
-    /// Makes a `sync`, and returns its result and which servers it asked, in any order.
+    /// Runs `sync` to completion. Returns its result, and a sorted list of the servers it asked.
     pub(super) fn sync<T>(&self, sync: impl Future<Output = T>) -> (T, Vec<String>) {
-        // No two requests to a server have the same time.
+        // Advance the time, so that no two requests to a server have the same timestamp.
         self.pass(TICK);
         let result = block_on(sync);
         self.now().replied_at.clear();
@@ -215,7 +218,7 @@ impl World {
     }
 }
 
-/// A time, in seconds since the start.
+/// Returns the time `seconds` after the start of the test.
 pub(super) fn at(seconds: f64) -> SystemTime {
     let start = SystemTime::UNIX_EPOCH + Duration::from_secs(START);
     let by = Duration::from_secs_f64(seconds.abs());

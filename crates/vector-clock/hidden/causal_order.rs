@@ -53,7 +53,7 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
         }
         None => Event::new(clock, origin, ()),
     };
-    // A message that passes through many nodes, and then through all of them once more.
+    // Pass a message twice around a ring of 100 nodes.
     let nodes: Vec<String> = (0..100).map(|number| format!("node-{number}")).collect();
     let mut clocks = vec![VectorClock::new(); nodes.len()];
     let mut last = VectorClock::new();
@@ -107,7 +107,7 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
     }
     for count in [u64::from(u16::MAX), u64::from(u32::MAX), 1 << 53, 1 << 62] {
         let json = format!("{{\"a\":{count},\"b\":{count}}}");
-        // What cannot be read is a matter of the wire format.
+        // Skip clocks that the submission misreads, since the wire format has its own tests.
         let read = VectorClock::from_bytes(json.as_bytes())
             .ok()
             .filter(|read| read.get(&"a".to_owned()) == count);

@@ -1,11 +1,11 @@
-//! Calls on vector clocks, for the comparisons of several criteria.
+//! Random calls on vector clocks, which several criteria use to compare with the reference.
 
 use std::collections::BTreeSet;
 use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
-/// Nodes, not in the order of their names.
+/// Node names, deliberately unsorted.
 pub(super) const NODES: [&str; 13] = [
     "b",
     "a",
@@ -25,16 +25,16 @@ pub(super) const NODES: [&str; 13] = [
 /// A call on one of three clocks.
 #[derive(Clone)]
 pub(super) enum Call {
-    /// One event of each of these nodes.
+    /// Ticks the clock once for each of `nodes`.
     Tick { clock: usize, nodes: Vec<String> },
     Merge {
         clock: usize,
         other: usize,
         local_node: String,
     },
-    /// The clock becomes a clone of the other one.
+    /// Replaces the clock with a clone of clock number `of`.
     Clone { clock: usize, of: usize },
-    /// The clock is read from this text, if it can be read.
+    /// Replaces the clock with the result of parsing `json`, unless parsing fails.
     Read { clock: usize, json: String },
 }
 
@@ -82,7 +82,8 @@ pub(super) enum Shown {
 
 testbed::sides!("clocks_side.rs");
 
-/// Compares what is `shown` of the clocks after each call.
+/// Makes the calls on the reference and the submission, and compares the `shown` properties of
+/// their clocks after each one.
 #[track_caller]
 pub(super) fn agree_with_the_reference(
     name: &str,
@@ -90,18 +91,19 @@ pub(super) fn agree_with_the_reference(
     calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
     shown: &'static [Shown],
 ) {
-    // If new clocks already show a mistake, the report should not list a random call that plays no part in it.
+    // If new clocks already show a mistake, the report should not list a random call that plays no
+    // part in it.
     let no_calls = || Just(vec![NewClocks]).boxed();
     testbed::compare_sides!(name, 1, no_calls, Clocks::new(shown));
     testbed::compare_sides!(name, sequences, calls, Clocks::new(shown));
 }
 
-/// Often one of a few, so that calls meet.
+/// Generates a node name. The first three are favoured, so that calls often share a node.
 fn name() -> BoxedStrategy<&'static str> {
     prop_oneof![select(&NODES[..3]), select(&NODES[..])]
 }
 
-/// A clock with one tick of each of so many nodes, from `n0000` on.
+/// Returns a clock with a count of 1 for each of `nodes` nodes, named `n0000`, `n0001` and so on.
 pub(super) fn large_clock(nodes: usize) -> crate::VectorClock {
     let mut clock = crate::VectorClock::new();
     (0..nodes).for_each(|number| clock.tick(&format!("n{number:04}")));
@@ -113,7 +115,7 @@ pub(super) fn node() -> BoxedStrategy<String> {
 }
 
 pub(super) fn tick() -> BoxedStrategy<Call> {
-    // In an order that is neither ascending nor descending.
+    // Multiplying by 37 shuffles the 70 names.
     let many = (0..70).map(|number| format!("node-{}", number * 37 % 70));
     let nodes = prop_oneof![30 => vec(node(), 1..4), 1 => Just(many.collect())];
     (0..3_usize, nodes).prop_map(|(clock, nodes)| Call::Tick { clock, nodes })
@@ -139,7 +141,7 @@ pub(super) fn clone() -> BoxedStrategy<Call> {
     })
 }
 
-/// Reads a valid clock with these counts.
+/// Generates a call that parses a valid clock, whose counts are drawn from `counts`.
 pub(super) fn read(counts: Vec<u64>) -> BoxedStrategy<Call> {
     (0..3_usize, entries(counts), gap()).prop_map(|(clock, mut entries, gap)| {
         let mut named = BTreeSet::new();
@@ -161,7 +163,7 @@ pub(super) fn gap() -> BoxedStrategy<&'static str> {
     select(vec!["", " ", "\n", "\t"])
 }
 
-/// The entries as a JSON object, in this order.
+/// Writes the entries as a JSON object in the given order, with `gap` around each token.
 pub(super) fn object(entries: &[Entry], gap: &str) -> String {
     let entries = entries.iter().map(|(node, count, is_escaped)| {
         let name = match is_escaped {
@@ -177,7 +179,8 @@ pub(super) fn object(entries: &[Entry], gap: &str) -> String {
     format!("{gap}{{{entries}{gap}}}{gap}")
 }
 
-/// The same JSON, with no more escapes in its strings than necessary: which characters are escaped is open.
+/// Removes unnecessary escapes from the strings in `json`, because the handout does not say which
+/// characters to escape.
 fn with_plain_names(json: &str) -> String {
     let (mut plain, mut rest) = (String::new(), json);
     while let Some(quote) = rest.find('"') {

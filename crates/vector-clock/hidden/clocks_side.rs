@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use api::{ClockError, VectorClock};
 
 pub struct Clocks {
     clocks: [VectorClock; 3],
-    /// Which clocks no call has changed.
+    /// For each clock, whether it is still untouched by any call.
     is_new: [bool; 3],
     /// All nodes that the calls name.
     nodes: BTreeSet<String>,
@@ -66,7 +66,8 @@ impl Side<Call> for Clocks {
                             input is one whole JSON object, no node appears twice, and every count fits in a \
                             `u64`. (1.7, 1.9)";
                 view.equal("from_bytes()", format_args!("{result}"), rule);
-                // The handout says of `from_bytes` alone what it refuses.
+                // The handout says what `from_bytes` must reject, but not what `Deserialize` must,
+                // so try the latter only on valid input.
                 if result == "Ok" {
                     let by_serde = serde_json::from_str::<VectorClock>(json).is_ok();
                     let is_same = serde_json::from_reader::<_, VectorClock>(json.as_bytes())
@@ -85,7 +86,7 @@ impl Side<Call> for Clocks {
     }
 }
 
-/// Looks at the clocks without making a call.
+/// Records the state of the clocks without making a call.
 impl Side<NewClocks> for Clocks {
     fn apply(&mut self, _: &NewClocks, view: &mut View) {
         for (number, clock) in self.clocks.iter().enumerate() {

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use testbed::{Side, View};
 
@@ -8,7 +8,7 @@ use api::{TimestampedEvent, VectorClock};
 /// Three nodes, and all events so far.
 pub struct Nodes {
     clocks: [VectorClock; 3],
-    /// Each with the counts at its node after it.
+    /// Each event, with the counts that its node's clock had just after creating it.
     events: Vec<(TimestampedEvent<usize>, [u64; 3])>,
 }
 

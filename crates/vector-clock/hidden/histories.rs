@@ -1,25 +1,25 @@
-//! Random histories of three nodes, which know what happened before what without any clock.
+//! Random histories of three nodes. They track happened-before directly, without clocks, so they
+//! can serve as an oracle.
 
 use std::fmt::{self, Display};
 
 use testbed::Random;
 
-/// The nodes of a history; not in the order of their names.
+/// Node names, deliberately unsorted.
 const NODES: [&str; 3] = ["b", "c", "a"];
 
-/// One event of a history.
 struct Event {
     node: usize,
-    /// The earlier event whose message is received here; none for a local event.
+    /// The index of the event whose message this one receives, or `None` for a local event.
     heard: Option<usize>,
-    /// Bit `e`: event `e` happened before this one, by Lamport's definition.
+    /// A bit set of the events that happened before this one, by Lamport's definition.
     past: u32,
 }
 
 /// Events on three nodes, whose messages arrive late, twice or never.
 pub(super) struct History(Vec<Event>);
 
-/// Random histories, short ones first: the first that fails can be checked by hand.
+/// Generates random histories, shortest first, so that the first failure is easy to check by hand.
 pub(super) fn histories(test: &str) -> impl Iterator<Item = History> {
     let mut random = Random::of(test);
     (0..240).map(move |round| History::draw(&mut random, 2 + round / 20))
@@ -44,8 +44,10 @@ impl History {
         Self(events)
     }
 
-    /// The stamp of every event. `happen` counts it at its node's clock and is given the stamp of
-    /// the message, if one is received.
+    /// Replays the history on clocks made by `new`, and returns the timestamp of each event.
+    ///
+    /// `happen` records one event on a node's clock. For a receive, it also gets the message's
+    /// timestamp.
     pub(super) fn stamps<C, S>(
         &self,
         new: impl Fn(String) -> C,
@@ -62,7 +64,8 @@ impl History {
         stamps
     }
 
-    /// Every two events, the earlier first, and whether it happened before the other.
+    /// Yields the indices of every pair of events, lower index first, and whether the first event
+    /// happened before the second.
     pub(super) fn pairs(&self) -> impl Iterator<Item = (usize, usize, bool)> {
         let later = self.0.iter().enumerate();
         later.flat_map(|(later, event)| {

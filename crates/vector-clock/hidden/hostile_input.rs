@@ -6,8 +6,8 @@ use testbed::strategy::{BoxedStrategy, Index, Strategy, any, prop_oneof, select,
 use super::clocks::{Call, agree_with_the_reference, entries, gap, object};
 use crate::{ClockError, VectorClock};
 
-/// Objects that may name a node twice, many with one damage. Unusual spellings of a number, such as
-/// `1.0`, are not graded.
+/// Generates JSON objects, many of which name a node twice or are corrupted in one place. Unusual
+/// spellings of a number, such as `1.0`, are not graded.
 fn texts() -> BoxedStrategy<String> {
     let counts = vec![
         "-1",
@@ -67,7 +67,7 @@ fn check_refused(input: &[u8], rule: &str) {
     }
 }
 
-/// A submission that refuses all bytes must fail, too.
+/// Checks that a valid clock is accepted, so that a submission cannot pass by rejecting everything.
 #[track_caller]
 fn check_read(json: &str) {
     if let Err(error) = VectorClock::from_bytes(json.as_bytes()) {

@@ -47,7 +47,7 @@ fn at(time: u64, node: &str) -> LamportTimestamp {
 
 #[test]
 fn a_receive_is_later_than_its_send_and_than_the_local_past() {
-    // The last message is one that b itself sent before it restarted with an empty clock.
+    // The message from "b" is one that the node itself sent before it restarted with a new clock.
     for (now, sent) in [
         (0, at(5, "a")),
         (6, at(2, "a")),

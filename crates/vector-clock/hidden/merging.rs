@@ -8,7 +8,7 @@ use crate::VectorClock;
 
 #[test]
 fn merges_agree_with_the_reference() {
-    // A clone keeps a message that arrives late, or what a node knew before it restarted.
+    // A clone stands for a delayed message, or for what a node knew before it restarted.
     let calls = || vec(prop_oneof![2 => tick(), 3 => merge(), 1 => clone()], 1..10);
     agree_with_the_reference("merging", 200, calls, &[Shown::Counts]);
 }

@@ -22,7 +22,7 @@ fn a_clock_counts_thousands_of_nodes() {
     );
 }
 
-/// The only test with counts at the limit of `u64`.
+/// Counts near `u64::MAX` are confined to this test, so that an overflow costs points only once.
 #[test]
 fn a_full_count_stays_full() {
     let rule = "A count that has reached u64::MAX stays there. A peer can send that count, so the next event must \
@@ -58,7 +58,8 @@ fn a_full_count_stays_full() {
         rule,
     );
 
-    // Against small counts of the same solution, so that a mistake in the order itself costs nothing here.
+    // Expect whatever the submission returns for small counts, so that an unrelated bug in
+    // `compare` does not fail this test too.
     let read = |count: u64| VectorClock::from_bytes(format!("{{\"a\":{count}}}").as_bytes()).ok();
     let order = |left, right| Some(read(left)?.compare(&read(right)?));
     for (smaller, greater) in [(1, 1 << 63), (u64::MAX - 1, u64::MAX)] {

@@ -77,7 +77,7 @@ fn every_clock_comes_back_from_its_own_bytes() {
             ("Deserialize", by_serde.ok()),
         ];
         for (way, received) in results {
-            // How long an input may be is not graded: a long one may be refused, but not shortened.
+            // A submission may reject a very long input, but it must not truncate it.
             if received.is_none() && sent.known_nodes().len() > 1_000 {
                 continue;
             }
