@@ -5,26 +5,23 @@
 /** @import { Engine, Narrated, Outline } from "./types.js" */
 import { fill, html, paragraph, prose, reasonOf } from "./dom.js";
 import { linkedFigure } from "./link.js";
-import { markText, sentencesOf, withMark } from "./narration.js";
+import { disclosure, isSkippable, stepText, withMark } from "./narration.js";
 import { Player } from "./player.js";
 
 const FOUND = "found";
 const SHRUNK =
-  "The run was shortened to the steps that cause the failure, so its names and numbers may differ from those in the full " +
-  "run. Any message that does not arrive in these steps is lost.";
+  "Only the steps that matter are left, so names and numbers may differ from the full run. " +
+  "Messages that do not arrive are lost.";
 
 /** @param {string | null} id */
 export const isFoundStory = (id) => id?.startsWith(`${FOUND}\n`) ?? false;
 
 /** @param {Narrated} narrated */
-const introduction = ({ background, size }) => [
-  background && paragraph("background", "", background),
-  paragraph("note", "", size ? `${size} ${SHRUNK}` : SHRUNK),
-];
+const stepCount = ({ steps }) => (steps.length === 1 ? "one step" : `${steps.length} steps`);
 
 export class FoundSteps {
   element = html("section", { class: "found", "aria-label": "The steps that break a guarantee" });
-  /** Stands where the reader looks, and leads to the story. */
+  /** Holds the link to the steps, which the playground shows beside its picture. */
   offer = html("span");
   /** What is shown, or is being worked out. */
   #subject = "";
@@ -53,29 +50,44 @@ export class FoundSteps {
     fill(this.offer, "Looking for the steps that did it…");
     try {
       const { start, moves } = await this.#setting.ask({ ask: "shrink", run }, story);
-      /** @type {(version?: string) => Promise<Narrated>} */
-      const narrate = (version) => this.#setting.ask({ ask: "narrate", start, moves }, version);
-      const narrated = await narrate(story);
-      const { steps: captions, verdict } = narrated;
-      const marked = story ? withMark(captions, (await narrate()).steps, true) : captions;
+      const narrated = await this.#narrate(start, moves, story);
       if (subject !== this.#subject) return;
-      const count = moves.length === 1 ? "one step" : `${moves.length} steps`;
-      const id = [FOUND, story ?? "", start, ...moves].join("\n");
-      const steps = marked.map((step) => html("li", {}, ...prose(sentencesOf(step).join(" ")), markText(step)));
+      fill(this.offer);
       // Code that fails as it starts needs no step.
-      fill(this.offer, moves.length > 0 && this.#link(id, `See the ${count} that did it`));
-      if (moves.length > 0)
-        fill(
-          this.element,
-          html("h2", {}, `It takes only ${count}`),
-          ...introduction(narrated),
-          html("ol", {}, ...steps),
-          verdict && paragraph("finding broken", "✗", verdict),
-          this.#lessonLink(story),
-        );
+      if (moves.length === 0) return;
+      const id = [FOUND, story ?? "", start, ...moves].join("\n");
+      fill(this.offer, this.#link(id, `See the ${stepCount(narrated)} that did it`));
+      this.#showList(narrated, story);
     } catch (error) {
       if (subject === this.#subject) fill(this.offer, ...prose(reasonOf(error)));
     }
+  }
+
+  /**
+   * Describes the moves, marks where the missing rule would have acted, and leaves out idle steps at the end.
+   * @type {(start: string, moves: string[], story?: string) => Promise<Narrated>}
+   */
+  async #narrate(start, moves, story) {
+    const request = { ask: "narrate", start, moves };
+    /** @type {Narrated} */
+    const narrated = await this.#setting.ask(request, story);
+    const steps = story ? withMark(narrated.steps, (await this.#setting.ask(request)).steps, true) : narrated.steps;
+    const last = steps.findLastIndex((step, index) => index === 0 || !isSkippable(step));
+    return { ...narrated, steps: steps.slice(0, last + 1) };
+  }
+
+  /** @type {(narrated: Narrated, story?: string) => void} */
+  #showList(narrated, story) {
+    const { background, size, steps, verdict } = narrated;
+    fill(
+      this.element,
+      html("h2", { tabindex: -1 }, `It takes only ${stepCount(narrated)}`),
+      background && disclosure("background", "How the protocol works", background),
+      html("ol", {}, ...steps.map((step) => html("li", {}, ...stepText(step)))),
+      verdict && paragraph("finding broken", "✗", verdict),
+      paragraph("note", "", size ? `${size} ${SHRUNK}` : SHRUNK),
+      this.#lessonLink(story),
+    );
   }
 
   /** @param {string} [story] The one whose rule is missing. */
@@ -94,20 +106,20 @@ export class FoundSteps {
     return link;
   }
 
-  /** Opens the story that the address names, if it names one. */
+  /** If the address names a counterexample, lists its steps and opens a figure that plays them. */
   async openLinked() {
     const id = linkedFigure();
     if (!id || !isFoundStory(id)) return;
     const [, without, start, ...moves] = id.split("\n");
+    const isLinkToStep = Number(new URLSearchParams(location.hash.slice(1)).get("step")) > 0;
     const story = without || undefined;
     const { ask, stories } = this.#setting;
-    const heading = html("h2", { tabindex: -1 }, "The steps that break a guarantee");
-    const figure = html("div", {}, heading);
+    const figure = html("div", { class: "replay" }, html("h2", { tabindex: -1 }, "Watch it step by step"));
     fill(this.element, figure);
     try {
-      /** @type {Narrated} */
-      const narrated = await ask({ ask: "narrate", start, moves }, story);
-      fill(figure, heading, ...introduction(narrated));
+      const narrated = await this.#narrate(start, moves, story);
+      this.#showList(narrated, story);
+      this.element.append(figure);
       /** @type {Outline} */
       const outline = await ask({ ask: "outline", stories: [...(stories ?? []), [FOUND, narrated.story]] });
       const [plot, source] = [FOUND, story].map((name) => outline.plots.find((it) => it.narration.name === name));
@@ -119,12 +131,12 @@ export class FoundSteps {
       if (source) Object.assign(plot.narration, { rule: source.narration.rule, mistake: source.narration.mistake });
       /** @type {Engine} */
       const engine = (request, isWithoutRule) => ask(request, isWithoutRule === false ? undefined : story);
-      const additions = { belowText: this.#lessonLink(story) };
-      await Player.open(figure, { id, engine, outline, plot, hasSwitch: Boolean(source), additions });
+      await Player.open(figure, { id, engine, outline, plot, hasSwitch: Boolean(source) });
     } catch (error) {
       figure.append(paragraph("problem", "", `This link cannot be opened: ${reasonOf(error)}`));
     }
-    heading.focus({ preventScroll: true });
-    this.element.scrollIntoView();
+    const target = isLinkToStep ? figure : this.element;
+    target.querySelector("h2")?.focus({ preventScroll: true });
+    target.scrollIntoView();
   }
 }

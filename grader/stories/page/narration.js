@@ -1,15 +1,36 @@
 // What a figure says in words: the story's text, what has gone wrong, and what a screen reader hears of a move.
 
 /** @import { Board, Caption, Plot, Run, Stop, View } from "./types.js" */
-import { paragraph } from "./dom.js";
+import { html, paragraph, prose } from "./dom.js";
 import { spokenEntry } from "./timeline.js";
 
 const MAX_SPOKEN_EVENTS = 6;
-/** The first differences between two versions of a step show what the rule does. The others follow from them. */
-const MAX_QUOTED_STATEMENTS = 2;
 
-/** @type {(caption: Caption) => string[]} */
-export const sentencesOf = ({ sentence, meaning }) => [sentence, ...meaning];
+/**
+ * Sums up a step by what began it and its most important event. If more has happened, the full account follows, folded.
+ * @param {Caption} caption
+ * @param {string} label
+ * @returns {import("./dom.js").Child[]}
+ */
+export function stepText({ sentence, opening, headline, meaning, mark }, label = "") {
+  const summary = headline ? `${opening} ${headline.text}` : opening || sentence;
+  const account = [sentence, ...meaning].join(" ");
+  return [
+    paragraph("move", label, summary),
+    account !== summary && disclosure("more", "Details", account),
+    mark && paragraph("fork", "⚑", mark),
+  ];
+}
+
+/** @type {(kind: string, label: string, text: string) => HTMLElement} */
+export const disclosure = (kind, label, text) =>
+  html("details", { class: kind }, html("summary", { "data-key": kind }, label), html("div", {}, ...prose(text)));
+
+/**
+ * Whether a step can be left out. One in which the rule prevents something stays, even though nothing happens in it.
+ * @type {(caption: Caption) => boolean}
+ */
+export const isSkippable = ({ is_idle: isIdle = false, mark }) => isIdle && !mark;
 
 /**
  * Returns the steps of one version of the code, with a mark on the first step that differs in the other version.
@@ -23,25 +44,25 @@ export function withMark(steps, others, isWithoutRule) {
   const content = (/** @type {Caption | undefined} */ step) => step && [step.sentence, ...step.statements].join();
   const fork = steps.findIndex((step, index) => content(step) !== content(others[index]));
   if (fork < 0) return steps;
-  const [ours, theirs] = [steps[fork].statements, others[fork]?.statements ?? []];
-  /** @type {(statements: string[], shared: string[]) => string} */
-  const without = (statements, shared) =>
-    statements
-      .filter((it) => !shared.includes(it))
-      .slice(0, MAX_QUOTED_STATEMENTS)
-      .join(" ");
-  const [onlyOurs, onlyTheirs] = [without(ours, theirs), without(theirs, ours)];
+
+  // The first difference shows what the rule does, and the others follow from it.
+  let { headline } = steps[fork];
+  const ours = [...(headline?.statements ?? []), ...steps[fork].statements];
+  const theirs = others[fork]?.statements ?? [];
+  const onlyOurs = ours.find((it) => !theirs.includes(it));
+  const onlyTheirs = theirs.find((it) => !ours.includes(it));
   const [opening, version] = isWithoutRule
     ? ["Here the missing rule would have acted.", "With the rule"]
     : ["Here the rule acts.", "Without the rule"];
   let mark = opening;
   if (onlyTheirs) mark += ` ${version}, this would happen ${onlyOurs ? "instead" : "too"}: “${onlyTheirs}”`;
   else if (onlyOurs) mark += ` ${version}, this part of the step would not happen: “${onlyOurs}”`;
-  return steps.map((step, index) => (index === fork ? { ...step, mark } : step));
-}
 
-/** @type {(caption?: Caption) => import("./dom.js").Child} */
-export const markText = (caption) => caption?.mark && paragraph("fork", "⚑", caption.mark);
+  // The mark refers to the summary, so that must show an event that differs.
+  if (onlyOurs && headline?.statements.every((it) => theirs.includes(it)))
+    headline = { text: onlyOurs, statements: [onlyOurs] };
+  return steps.map((step, index) => (index === fork ? { ...step, headline, mark } : step));
+}
 
 /**
  * What has just happened, its scene, and the question before the next scene.
@@ -59,8 +80,7 @@ export function sceneText({ narration: { scenes } }, stops, index, hasMistake) {
   // The scene of a single move may have that move's sentence as its text.
   const hasText = scene?.text && scene.text !== last?.sentence;
   return [
-    last && paragraph("move", `Step ${index + 1} of ${stops.length}:`, sentencesOf(last).join(" ")),
-    markText(last),
+    ...(last ? stepText(last, `Step ${index + 1} of ${stops.length}:`) : []),
     scene?.text &&
       paragraph("scene", `Scene ${number + 1} of ${scenes.length}${hasText ? ":" : "."}`, hasText ? scene.text : ""),
     hasMistake && last && isSceneOver && scene?.answer && paragraph("answer", "", `${scene.question} ${scene.answer}`),
@@ -69,13 +89,9 @@ export function sceneText({ narration: { scenes } }, stops, index, hasMistake) {
 }
 
 /** @type {(view: View, run: Run) => import("./dom.js").Child[]} */
-export const ownMoveText = ({ sentence, meaning, notes }, { own }) => [
-  paragraph(
-    "move",
-    `Your move ${own.length}:`,
-    sentence ? [sentence, ...meaning].join(" ") : `\`${own.at(-1)}\` changes nothing.`,
-  ),
-  ...notes.map((note) => paragraph("note", "", note)),
+export const ownMoveText = (view, { own }) => [
+  ...stepText({ ...view, sentence: view.sentence || `\`${own.at(-1)}\` changes nothing.` }, `Your move ${own.length}:`),
+  ...view.notes.map((note) => paragraph("note", "", note)),
 ];
 
 /**

@@ -2,7 +2,7 @@
 
 /** @import { Engine, Narrated, Plot, Run, Stop, View } from "./types.js" */
 import { reasonOf } from "./dom.js";
-import { withMark } from "./narration.js";
+import { isSkippable, withMark } from "./narration.js";
 
 /**
  * Code that crashes or never returns has a stop after each step, and the view of that stop tells what is wrong. A plot
@@ -13,6 +13,7 @@ async function askForStops(engine, { start, steps, hasWholeSteps }, isWithoutRul
   const whole = steps.map(({ scene, sentence }, index) => ({
     scene,
     sentence,
+    opening: sentence,
     meaning: [],
     statements: [],
     step: index + 1,
@@ -25,6 +26,29 @@ async function askForStops(engine, { start, steps, hasWholeSteps }, isWithoutRul
     (/** @type {Narrated} */ narrated) => whole.map((stop, index) => ({ ...stop, ...narrated.steps[index] })),
     () => whole,
   );
+}
+
+/**
+ * Leaves out the stops at which nothing changes. Their moves are played along with a neighbouring stop, and every scene
+ * keeps at least one stop.
+ * @type {(plot: Plot, stops: Stop[]) => Stop[]}
+ */
+function withoutIdleStops({ hasWholeSteps }, stops) {
+  /** @type {Stop[]} */
+  const kept = [];
+  for (const [index, stop] of stops.entries()) {
+    const previous = kept.at(-1);
+    // The steps of a counterexample refer to each other by number, so only its last ones can go.
+    const joinsPrevious = hasWholeSteps ? stops.slice(index).every(isSkippable) : previous?.scene === stop.scene;
+    if (isSkippable(stop) && previous && joinsPrevious) {
+      previous.meaning = [...previous.meaning, stop.sentence];
+      previous.last_step = stop.last_step;
+      previous.lastPart = stop.lines.length;
+    } else if (!isSkippable(stop) || stops[index + 1]?.scene !== stop.scene) {
+      kept.push({ ...stop });
+    }
+  }
+  return kept;
 }
 
 /**
@@ -41,7 +65,7 @@ export const stopIndex = (stops, { step, part }) =>
 export const runAtStop = (run, stop) => ({
   ...run,
   step: stop?.last_step ?? 0,
-  part: stop?.lines.length ?? 0,
+  part: stop?.lastPart ?? stop?.lines.length ?? 0,
   own: [],
   skipsLinks: false,
 });
@@ -107,7 +131,8 @@ export class RunPlayer {
     if (this.#hasSwitch) stops = withMark(stops, await this.#stopsOf(!run.isWithoutRule), run.isWithoutRule);
     const moves = linesOfRun(this.#plot, stops, run);
     const view = await this.#engine({ ask: "view", start: this.#plot.start, moves }, run.isWithoutRule);
-    return { run, view, stops };
+    // A stored link may name any stop, so the moves come from the full list.
+    return { run, view, stops: withoutIdleStops(this.#plot, stops) };
   }
 
   /**

@@ -5,8 +5,9 @@
  * @typedef {{name: string, title: string, sections: string[], mistake: string, rule: string, scenes: Scene[]}} Narration
  * @typedef {{scene: number, lines: string[], plot_lines: string[], sentence: string}} Step
  * @typedef {{narration: Narration, start: string, steps: Step[], hasWholeSteps?: boolean}} Plot
- * @typedef {{scene: number, step: number, last_step: number, lines: string[], sentence: string, meaning: string[], statements: string[], mark?: string, first_entry?: number | null}} Stop
- * @typedef {{sentence: string, meaning: string[], statements: string[], mark?: string}} Caption
+ * @typedef {{text: string, statements: string[]}} Headline The most important event of a step.
+ * @typedef {{sentence: string, opening: string, headline?: Headline | null, meaning: string[], statements: string[], is_idle?: boolean, mark?: string}} Caption
+ * @typedef {Caption & {scene: number, step: number, last_step: number, lastPart?: number, lines: string[], first_entry?: number | null}} Stop
  * @typedef {{background: string, size: string | null, steps: Caption[], story: string, verdict: string | null}} Narrated
  * @typedef {{legend: string, start: string, commands: [string, string][], notation: string, waits: string[], has_messages: boolean, no_restart: string | null, plots: Plot[]}} Outline
  * @typedef {{par: number, hints: string[], section_hint: number, rules: string[], shortest: string[], sentences: string[]}} HuntSheet
@@ -36,6 +37,9 @@
  * @property {string[]} guarantees
  * @property {string} sentence What the last move has done.
  * @property {string[]} meaning What the last move means.
+ * @property {string} opening
+ * @property {Headline | null} headline
+ * @property {string[]} statements
  * @property {string[]} notes
  * @property {number} move_count
  */

@@ -1,6 +1,7 @@
 //! The moves that the page offers as buttons.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
 use serde::Serialize;
 
@@ -34,6 +35,24 @@ struct Choice {
     label: String,
     options: Vec<String>,
     is_multiple: bool,
+}
+
+/// Returns the part of a [button's input](crate::Playable::buttons) for which the reader picks one of the `options`.
+pub fn pick_one(label: &str, options: impl IntoIterator<Item = impl Display>) -> String {
+    format!("{{{label}={}}}", alternatives(options))
+}
+
+/// Like [`pick_one`], but the reader may pick several options.
+pub fn pick_many(label: &str, options: impl IntoIterator<Item = impl Display>) -> String {
+    format!("[{label}={}]", alternatives(options))
+}
+
+fn alternatives(options: impl IntoIterator<Item = impl Display>) -> String {
+    let options: Vec<_> = options
+        .into_iter()
+        .map(|option| option.to_string())
+        .collect();
+    options.join("|")
 }
 
 impl Choice {

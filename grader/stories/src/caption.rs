@@ -3,7 +3,6 @@
 
 use std::fmt::Display;
 
-use serde::Serialize;
 use testbed::{NodeId, Process, World};
 
 use crate::sentence::{capitalised, enumeration};
@@ -11,6 +10,7 @@ use crate::words::shorten;
 
 /// The maximum number of captions in one step of a figure. The timeline shows every event of a longer step.
 const MAX_CAPTIONS: usize = 10;
+const MAX_HEADLINE_PHRASES: usize = 2;
 /// The value of a fact that is empty, as [`list`](crate::list) writes it.
 const EMPTY: &str = "-";
 
@@ -47,7 +47,7 @@ impl<'a, P: Process> Step<'a, P> {
         self.phrases.push(phrase.into());
     }
 
-    /// Adds a phrase like [`Step::say`], for a main event. A running playground reports only these phrases.
+    /// Adds a phrase like [`Step::say`], for a main event. A step of a figure is summed up by its last main event, and a running playground reports nothing else.
     pub fn announce(&mut self, phrase: impl Into<String>) {
         let phrase = phrase.into();
         self.main_phrases.push(phrase.clone());
@@ -121,6 +121,7 @@ impl<'a, P: Process> Step<'a, P> {
         let caption = Caption::new(self.title(self.id), self.phrases, self.main_phrases)?;
         Some(Caption {
             progress_phrases: self.progress_phrases,
+            changes_facts: self.before != self.after,
             ..caption
         })
     }
@@ -166,22 +167,28 @@ pub fn and_list(items: impl IntoIterator<Item = impl Display>) -> String {
 /// What one event means for one node.
 #[derive(Clone)]
 pub(crate) struct Caption {
-    subject: String,
+    pub(crate) subject: String,
     /// There is at least one.
     phrases: Vec<String>,
     /// Those of the phrases that a running playground reports.
     main_phrases: Vec<String>,
     /// Those of the phrases that a main event of the same node makes unnecessary.
     progress_phrases: Vec<String>,
+    pub(crate) changes_facts: bool,
 }
 
 impl Caption {
-    fn new(subject: String, phrases: Vec<String>, main_phrases: Vec<String>) -> Option<Self> {
+    pub(crate) fn new(
+        subject: String,
+        phrases: Vec<String>,
+        main_phrases: Vec<String>,
+    ) -> Option<Self> {
         (!phrases.is_empty()).then_some(Self {
             subject,
             phrases,
             main_phrases,
             progress_phrases: Vec::new(),
+            changes_facts: false,
         })
     }
 
@@ -189,6 +196,49 @@ impl Caption {
     pub(crate) fn main_event(&self) -> Option<Self> {
         let main = &self.main_phrases;
         Self::new(self.subject.clone(), main.clone(), main.clone())
+    }
+
+    pub(crate) fn is_main_event(&self) -> bool {
+        !self.main_phrases.is_empty()
+    }
+
+    /// Keeps only the first few phrases, or the first few main ones if there are any.
+    pub(crate) fn abridged(&self) -> Self {
+        let mut short = self.main_event().unwrap_or_else(|| self.clone());
+        short.phrases.truncate(MAX_HEADLINE_PHRASES);
+        short
+    }
+
+    /// Writes the caption as one sentence, which also names those of `others` that do the same.
+    pub(crate) fn headline(&self, others: &[Self]) -> String {
+        let predicate = self.predicate();
+        let alike = self.others_doing_the_same(others);
+        self.sentence(&match alike.len() {
+            0 => predicate,
+            1 => format!("{predicate}, as does {}", alike[0]),
+            _ => format!("{predicate}, as do {}", enumeration(alike)),
+        })
+    }
+
+    /// Returns the titles of the other nodes that have a caption with the same phrases.
+    fn others_doing_the_same<'a>(&self, all: impl IntoIterator<Item = &'a Self>) -> Vec<String> {
+        let mut titles = Vec::new();
+        for other in all {
+            let is_new = other.subject != self.subject && !titles.contains(&other.subject);
+            if is_new && other.phrases == self.phrases {
+                titles.push(other.subject.clone());
+            }
+        }
+        titles
+    }
+
+    fn predicate(&self) -> String {
+        match self.phrases.as_slice() {
+            [earlier @ .., last] if !earlier.is_empty() => {
+                format!("{}, and {last}", earlier.join(", "))
+            }
+            phrases => phrases.concat(),
+        }
     }
 
     /// Returns a sentence for each phrase.
@@ -201,21 +251,10 @@ impl Caption {
     }
 }
 
-/// What a step of a figure means.
-#[derive(Default, Serialize)]
-pub(crate) struct Meaning {
-    /// The sentences that the page shows.
-    #[serde(rename = "meaning")]
-    pub(crate) sentences: Vec<String>,
-    /// The same as one short sentence for each phrase. The page compares these to find out what a rule changes.
-    pub(crate) statements: Vec<String>,
-}
-
 /// Leaves out the progress of each node that goes on to a main event, such as the count of votes before a win.
 pub(crate) fn without_outdated_progress(captions: &[&Caption]) -> Vec<Caption> {
     let shortened = captions.iter().enumerate().map(|(index, &caption)| {
-        let is_outcome =
-            |it: &&Caption| it.subject == caption.subject && !it.main_phrases.is_empty();
+        let is_outcome = |it: &&Caption| it.subject == caption.subject && it.is_main_event();
         let mut shortened = caption.clone();
         if !caption.progress_phrases.is_empty() && captions[index..].iter().any(is_outcome) {
             shortened
@@ -249,19 +288,8 @@ pub(crate) fn sentences<'a>(captions: impl IntoIterator<Item = &'a Caption>) -> 
 
 /// Writes captions that have the same phrases.
 fn sentence(group: &[&Caption]) -> String {
-    let mut others = Vec::new();
-    for caption in group {
-        if caption.subject != group[0].subject && !others.contains(&caption.subject) {
-            others.push(caption.subject.clone());
-        }
-    }
-    let first = match group[0].phrases.as_slice() {
-        [earlier @ .., last] if !earlier.is_empty() => {
-            format!("{}, and {last}", earlier.join(", "))
-        }
-        phrases => phrases.concat(),
-    };
-    let first = group[0].sentence(&first);
+    let first = group[0].sentence(&group[0].predicate());
+    let others = group[0].others_doing_the_same(group.iter().copied());
     let verb = match others.len() {
         0 => return first,
         1 => "does",

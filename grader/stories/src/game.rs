@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use spacetime::story::{Event, Finding, Frame, Node};
-use testbed::{Broken, Check};
+use testbed::Check;
 
-use crate::caption::{self, Caption, Meaning};
 use crate::command::{Command, Condition, Link, Move, Parser, Selection, link};
+use crate::finding_text::finding_of;
 use crate::guard::{catch_panic, forget_panics};
 use crate::last_pictures::LastPictures;
 use crate::links::Links;
+use crate::meaning::Meaning;
 use crate::picture::Picture;
 use crate::sentence::Wording;
 use crate::steered::{Message, Protocol, Steered};
@@ -23,8 +24,6 @@ const MAX_NODES: usize = 9;
 const MAX_ROUNDS: usize = 20;
 /// Of one `settle`.
 const MAX_DELIVERIES: usize = 2_000;
-/// Follows the name of a timer in the event of that timer.
-const TIMER_FIRES: &str = "timer fires";
 
 /// The state in which a game begins.
 #[derive(Clone)]
@@ -117,11 +116,6 @@ fn guarded<T>(work: impl FnOnce() -> Result<T, Stop>) -> Result<T, Stop> {
     catch_panic(work).map_err(|panic| Stop::Failed(Finding::Panicked(panic)))?
 }
 
-pub(crate) fn finding_of(broken: &Broken) -> Finding {
-    let message = words::shorten(broken.message().to_owned());
-    Finding::Broken(format!("{}. Here, {message}.", broken.rule()))
-}
-
 fn stall(text: String) -> Result<(), Stop> {
     Err(Stop::Failed(Finding::Stalled(text)))
 }
@@ -183,7 +177,7 @@ impl Game {
         let is_next = |it: &&Message| {
             matches!(&event.what, testbed::What::Received { from, message, .. }
                 if (it.from as u64 + 1, it.to as u64 + 1) == (*from, event.node)
-                    && it.text == words::shorten(message.clone()))
+                    && self.world.debug_text(it.number) == words::shorten(message.clone()))
         };
         match self.in_flight.iter().find(is_next) {
             Some(message) => format!("Its next move is `deliver #{}`.", message.number),
@@ -224,26 +218,8 @@ impl Game {
 
     /// Returns what these entries of the timeline mean.
     pub(crate) fn meaning(&self, entries: Range<usize>) -> Meaning {
-        let entries = &self.timeline[entries];
-        let captions = Vec::from_iter(entries.iter().flat_map(|it| &it.captions));
-        let captions = caption::without_outdated_progress(&captions);
-        let mut sentences = caption::sentences(&captions);
-        let could_matter = |entry: &Entry| match &entry.event {
-            Event::Local(_, text) => text.ends_with(TIMER_FIRES),
-            event => matches!(event, Event::Delivered(..)),
-        };
-        if sentences.is_empty()
-            && entries.iter().any(could_matter)
-            && entries.iter().all(|entry| entry.changes.is_empty())
-        {
-            let noun = self.wording().common_noun();
-            let noun = noun.as_deref().unwrap_or("node");
-            sentences.push(format!("No {noun} changes its role or its data."));
-        }
-        Meaning {
-            sentences,
-            statements: captions.iter().flat_map(Caption::statements).collect(),
-        }
+        let noun = self.wording().common_noun();
+        Meaning::of_entries(&self.timeline[entries], noun.as_deref().unwrap_or("node"))
     }
 
     pub(crate) fn shared_links(&self) -> Option<&Links> {
@@ -314,7 +290,9 @@ impl Game {
                 match self.timers(*node).iter().position(|it| it == timer) {
                     Some(index) => {
                         let step = self.world.fire_timer(*node, index);
-                        self.after_local_step(*node, &format!("{timer} {TIMER_FIRES}"), step);
+                        let entry = self.timeline.len();
+                        self.after_local_step(*node, &format!("{timer} timer fires"), step);
+                        self.timeline[entry].is_timer = true;
                     }
                     None => self.notes.push(format!(
                         "{} has not set its {timer} timer.",
@@ -525,8 +503,13 @@ impl Game {
         let mut sent = self.world.take_messages();
         for message in &mut sent {
             message.sent_in = self.timeline.len().checked_sub(1);
+            // An exam's code is a hash of its traces, so they must not depend on the wording.
+            if self.tracer.is_some() {
+                message.text = self.world.debug_text(message.number);
+            }
         }
         if let Some(entry) = self.timeline.last_mut() {
+            entry.has_sent = !sent.is_empty();
             entry.captions.extend(self.world.take_captions(&self.names));
         }
         if let Some(links) = self.world.links() {

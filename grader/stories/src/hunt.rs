@@ -82,9 +82,11 @@ impl Breach {
             let played = within(TIME_LIMIT, CONTEXT, || game.play_and_list(line));
             let played = played.map_err(|stop| format!("`{line}` is not possible: {stop}"))?;
             let effective = played.iter().filter(|it| it.has_effect);
-            sentences.extend(
-                effective.map(|it| game.wording().of_command(&it.source.command, &it.events)),
-            );
+            sentences.extend(effective.map(|it| {
+                game.wording()
+                    .of_played(&it.source.command, &it.events)
+                    .join(" ")
+            }));
         }
         let finding = game
             .frame

@@ -31,7 +31,7 @@ pub trait Playable: Process + 'static {
     const NO_RESTART: Option<&str> = None;
     /// How the page words inputs, timers and shorthands: `("do @1 propose $2", "A client proposes $2 to @1.")`. The first
     /// pattern that fits a move is used. `$1` stands for a word, `@1` for the name of a node, and `$*` or `@*` for all
-    /// remaining ones. A shorthand without a sentence is shown command by command.
+    /// remaining ones. If `@1` appears twice in a pattern, it must be the same node. A shorthand without a sentence is shown command by command.
     const SENTENCES: &[(&str, &str)] = &[];
     /// For each guarantee, the sentence with which the page's verdict begins when that guarantee breaks, such as
     /// `("no write is lost", "A confirmed write was lost.")`.
@@ -47,6 +47,11 @@ pub trait Playable: Process + 'static {
 
     /// One of [`Playable::KINDS`].
     fn kind(message: &Self::Message) -> &'static str;
+
+    /// Returns the text that stories and games show for a message. The default is its `Debug` form, which exam sheets always use.
+    fn message_text(message: &Self::Message) -> String {
+        format!("{message:?}")
+    }
 
     /// One of [`Playable::TIMERS`]. By default, the first word of the timer's `Debug` form, in lower case.
     fn timer_name(timer: &Self::Timer) -> String {
@@ -78,7 +83,7 @@ pub trait Playable: Process + 'static {
 
     /// The label and the input of each button that the page has for this node. They must suffice to win every hunt. In
     /// an input, `#` becomes a number that is new in each move, and the word `@` a letter. `{label=a|b}` lets the reader
-    /// pick one word, and `[label=a|b]` one or more. If no node has a button, the page offers [`Playable::sample_inputs`].
+    /// pick one word, and `[label=a|b]` one or more; [`pick_one`](crate::pick_one) and [`pick_many`](crate::pick_many) write these. If no node has a button, the page offers [`Playable::sample_inputs`].
     ///
     /// A node's buttons never change, but each is disabled while `input` would refuse it.
     fn buttons(_node: &str, _names: &[String]) -> Vec<(&'static str, String)> {

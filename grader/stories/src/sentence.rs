@@ -34,15 +34,26 @@ impl Wording<'_> {
             };
             match own {
                 Some(sentence) => sentences.push(sentence),
-                None => sentences.extend(group.iter().map(|it| self.of_command(&it.command, &[]))),
+                None => sentences.extend(group.iter().map(|it| self.of_command(&it.command))),
             }
         }
         sentences.retain(|it| !it.is_empty());
         sentences.join(" ")
     }
 
-    /// `events` are those that the command has caused, if it has been played.
-    pub(crate) fn of_command(&self, command: &Command, events: &[Event]) -> String {
+    /// Describes a command that has been played and has caused these `events`. The result has at least one sentence.
+    pub(crate) fn of_played(&self, command: &Command, events: &[Event]) -> Vec<String> {
+        match (command, self.of_few_messages(events)) {
+            (Command::Deliver(_) | Command::Drop(_) | Command::Settle(_), Some(quotes)) => quotes,
+            (Command::Release(_), Some(quotes)) => {
+                [vec![self.of_command(command)], quotes].concat()
+            }
+            _ => vec![self.of_command(command)],
+        }
+    }
+
+    /// Describes a command without playing it.
+    pub(crate) fn of_command(&self, command: &Command) -> String {
         capitalised(&match command {
             Command::Input(node, text) => self
                 .of_protocol(&format!("do {} {text}", self.names[*node]))
@@ -50,23 +61,13 @@ impl Wording<'_> {
             Command::Timeout(node, timer) => self
                 .of_protocol(&format!("timeout {} {timer}", self.names[*node]))
                 .unwrap_or_else(|| format!("the {timer} timer of {} fires.", self.title(*node))),
-            Command::Deliver(selection) => self
-                .of_few_messages(events)
-                .unwrap_or_else(|| format!("{} arrive.", self.messages(selection))),
-            Command::Drop(selection) => self
-                .of_few_messages(events)
-                .unwrap_or_else(|| format!("{} are lost.", self.messages(selection))),
-            Command::Settle(selection) => self
-                .of_few_messages(events)
-                .unwrap_or_else(|| self.of_exchange(selection)),
+            Command::Deliver(selection) => format!("{} arrive.", self.messages(selection)),
+            Command::Drop(selection) => format!("{} are lost.", self.messages(selection)),
+            Command::Settle(selection) => self.of_exchange(selection),
             Command::Keep(selection, _) => {
                 format!("the network holds back {}.", self.messages(selection))
             }
-            Command::Release(_) => {
-                let arrivals = self.of_few_messages(events).unwrap_or_default();
-                let text = format!("the network releases what it has held back. {arrivals}");
-                text.trim_end().to_owned()
-            }
+            Command::Release(_) => "the network releases what it has held back.".to_owned(),
             Command::Cut(links) => match self.sides(links) {
                 (one, other) if links.len() == 1 => {
                     format!("the link between {one} and {other} is cut.")
@@ -98,11 +99,19 @@ impl Wording<'_> {
 
     fn fill(&self, pattern: &str, sentence: &str, mut words: &[&str]) -> Option<String> {
         let mut sentence = sentence.to_owned();
+        let mut nodes = Vec::new();
         for part in pattern.split_whitespace() {
             let count = if part.ends_with('*') { words.len() } else { 1 };
             let (taken, rest) = words.split_at_checked(count.max(1))?;
             words = rest;
             if part.starts_with('@') {
+                if nodes
+                    .iter()
+                    .any(|&(placeholder, names)| placeholder == part && names != taken)
+                {
+                    return None;
+                }
+                nodes.push((part, taken));
                 let titles = taken.iter().map(|name| (self.vocabulary.title)(name));
                 sentence = sentence.replace(part, &enumeration(titles.collect()));
             } else if part.starts_with('$') {
@@ -116,7 +125,7 @@ impl Wording<'_> {
     }
 
     /// None unless one or two messages have arrived, or a single one is lost.
-    fn of_few_messages(&self, events: &[Event]) -> Option<String> {
+    fn of_few_messages(&self, events: &[Event]) -> Option<Vec<String>> {
         let quoted = |text: &str| match text.chars().count() {
             ..=MAX_QUOTED_CHARS => format!("“{text}”"),
             _ => "a message".to_owned(),
@@ -136,9 +145,7 @@ impl Wording<'_> {
             };
             sentences.push(capitalised(&sentence));
         }
-        (1..=2)
-            .contains(&sentences.len())
-            .then(|| sentences.join(" "))
+        (1..=2).contains(&sentences.len()).then_some(sentences)
     }
 
     fn of_exchange(&self, selection: &Selection) -> String {

@@ -42,6 +42,8 @@ pub(crate) trait Steered {
     /// The messages that were sent since the last call.
     fn take_sent(&mut self) -> Vec<Sent>;
     fn message(&self, number: usize) -> Message;
+    /// Returns the `Debug` form of the message with this number.
+    fn debug_text(&self, number: usize) -> String;
     /// As [`Steered::take_sent`], with their kinds and texts.
     fn take_messages(&mut self) -> Vec<Message> {
         let sent = self.take_sent();
@@ -286,9 +288,13 @@ impl<P: Playable> Steered for Typed<P> {
             from: from as usize - 1,
             to: to as usize - 1,
             kind: P::kind(&envelope.message),
-            text: shorten(format!("{:?}", envelope.message)),
+            text: shorten(P::message_text(&envelope.message)),
             sent_in: None,
         }
+    }
+
+    fn debug_text(&self, number: usize) -> String {
+        shorten(format!("{:?}", self.sent[number - 1].message))
     }
 
     fn deliver(&mut self, number: usize) -> Check {

@@ -16,6 +16,11 @@ pub(crate) struct Entry {
     /// What the event means. Only a game for the web page has captions.
     #[serde(skip)]
     pub(crate) captions: Vec<Caption>,
+    #[serde(skip)]
+    pub(crate) is_timer: bool,
+    /// Whether the node sent any message in response to the event.
+    #[serde(skip)]
+    pub(crate) has_sent: bool,
 }
 
 #[derive(Serialize)]
@@ -33,6 +38,8 @@ impl Entry {
             changes: Vec::new(),
             broken: None,
             captions: Vec::new(),
+            is_timer: false,
+            has_sent: false,
         }
     }
 

@@ -1,7 +1,5 @@
 //! The words that a protocol understands, and suggestions for mistyped ones.
 
-use spacetime::story::Finding;
-
 /// In bytes. Comparing two words takes time and memory in proportion to the product of their lengths.
 const MAX_COMPARED_LEN: usize = 100;
 /// The maximum number of characters that are shown of a message, a fact or a panic of the code that is played.
@@ -25,18 +23,6 @@ pub(crate) struct Vocabulary {
 }
 
 impl Vocabulary {
-    /// Returns a finding as the page shows it. The verdict on a broken guarantee begins with the harm.
-    pub(crate) fn verdict(&self, finding: &Finding) -> String {
-        if let Finding::Broken(text) = finding
-            && let Some((guarantee, details)) = text.split_once(". Here, ")
-            && let Some((_, harm)) = self.harms.iter().find(|(name, _)| *name == guarantee)
-        {
-            format!("{harm} In this run, {details} This breaks the guarantee that {guarantee}.")
-        } else {
-            finding.to_string()
-        }
-    }
-
     pub(crate) fn input_names(&self) -> Vec<&'static str> {
         let mut names: Vec<&str> = self
             .inputs

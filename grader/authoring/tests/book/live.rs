@@ -263,7 +263,7 @@ impl Reader<'_> {
             pictures::assert_step_is_on_screen(&mut self.browser, "figure");
         }
         self.assert_shows(".chart .item.locked", "1: empty");
-        self.assert_shows(".move", "holds a lock on key 1");
+        self.assert_shows(".more", "holds a lock on key 1");
         self.assert_shows(".chart .item.firm", "0: ana1");
         self.assert_shows(".chart .item.wrong", "read 1: empty");
         self.assert_shows(

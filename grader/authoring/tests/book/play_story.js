@@ -18,6 +18,8 @@ async (/** @type {HTMLElement} */ figure) => {
     find("[data-key=next]")[0].click();
     await isIdle;
     marks += find(".live .fork").length;
+    const [summary] = texts(".live .move");
+    if (summary.split(". ").length > 2) throw new Error(`This step has more than two sentences: ${summary}`);
     const scene = Number(texts(".live .scene")[0].split(" ")[1]);
     scenes[scene - 1] = find(".state").map((node) => [
       texts("button", node)[0],

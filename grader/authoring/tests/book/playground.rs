@@ -181,23 +181,29 @@ impl Visitor<'_> {
 
         self.open(&format!("index.html{}", link.as_str().unwrap()), "reduce");
         self.wait("document.querySelector('.found .ring')");
+        let is_listed = "document.querySelector('.found li').getBoundingClientRect().top > 0";
+        assert_eq!(
+            self.browser.eval(is_listed),
+            true,
+            "the link shows the list"
+        );
         for _ in 0..steps.as_u64().unwrap() {
             assert_eq!(
                 self.browser
-                    .eval("document.querySelector('.found .finding.broken')"),
+                    .eval("document.querySelector('.replay .finding.broken')"),
                 Value::Null
             );
             self.browser
                 .click("document.querySelector('.found [data-key=next]')");
             self.wait("!document.querySelector('.found [aria-busy=true]')");
-            pictures::assert_step_is_on_screen(self.browser, "document.querySelector('.found')");
+            pictures::assert_step_is_on_screen(self.browser, "document.querySelector('.replay')");
             pictures::assert_labels_are_free(self.browser, "document.querySelector('.found')");
         }
-        let finding = "document.querySelector('.found .finding.broken')?.textContent.includes('every later leader')";
+        let finding = "document.querySelector('.replay .finding.broken')?.textContent.includes('every later leader')";
         assert_eq!(self.browser.eval(finding), true, "after {steps} steps");
         self.browser
             .click("document.querySelector('.found [data-key=switch]')");
-        self.wait("!document.querySelector('.found .finding.broken')");
+        self.wait("!document.querySelector('.replay .finding.broken')");
         self.follows_the_link_to_the_lesson("When is an entry safe?");
     }
 
@@ -252,10 +258,10 @@ impl Visitor<'_> {
         let link = "#run=found%0Atwo-of-four%0Anodes+1+2+3+4%0Atimeout+3+election%3B+deliver+3+1%3B+deliver+1+3%3B+drop\
                     %0Atimeout+4+election%3B+deliver+4+2%3B+deliver+2+4&step=2";
         self.open(&format!("index.html{link}"), "reduce");
-        self.wait("document.querySelector('.found :is(.finding, .problem)')");
+        self.wait("document.querySelector('.replay :is(.finding, .problem)')");
         let text = self
             .browser
-            .eval("document.querySelector('.found :is(.finding, .problem)').textContent");
+            .eval("document.querySelector('.replay :is(.finding, .problem)').textContent");
         assert!(
             text.to_string().contains("members 3 and 4 both led term 1"),
             "{text}"

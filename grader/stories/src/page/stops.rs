@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 
 use super::outline::Step;
-use crate::caption::Meaning;
 use crate::command::{Command, Origin};
 use crate::game::{Game, Played, Start};
 use crate::guard::{TIME_LIMIT, within};
+use crate::meaning::Meaning;
 use crate::steered::Protocol;
 
 const NOTHING: &str = "Nothing happens.";
@@ -25,6 +25,8 @@ pub(super) struct Stop {
     lines: Vec<String>,
     /// What has happened since the stop before.
     sentence: String,
+    /// The part of `sentence` that the step's summary shows.
+    opening: String,
     #[serde(flatten)]
     meaning: Meaning,
     /// Where that begins in the timeline. None after a step that fails.
@@ -34,7 +36,8 @@ pub(super) struct Stop {
 /// The moves between two stops.
 pub(super) struct Passage {
     lines: Vec<String>,
-    pub(super) sentence: String,
+    /// Describes the moves. It is never empty.
+    pub(super) sentences: Vec<String>,
     meaning: Meaning,
     first_entry: usize,
 }
@@ -53,18 +56,19 @@ pub(super) fn of_story(
     game.iter_mut().for_each(Game::start_captions);
     let mut stops: Vec<Stop> = Vec::new();
     for (index, step) in steps.iter().enumerate() {
-        let whole = |sentence: &str, first_entry| Stop {
+        let whole = |sentences: &[String], first_entry| Stop {
             scene: step.scene,
             step: index + 1,
             last_step: index + 1,
             lines: Vec::new(),
-            sentence: sentence.to_owned(),
+            sentence: sentences.join(" "),
+            opening: sentences[0].clone(),
             meaning: Meaning::default(),
             first_entry,
         };
         let Some(mut passages) = game.as_mut().and_then(|game| play(game, step)) else {
             game = None;
-            stops.push(whole(&step.sentence, None));
+            stops.push(whole(std::slice::from_ref(&step.sentence), None));
             continue;
         };
         if let Some(last) = passages.pop() {
@@ -76,17 +80,20 @@ pub(super) fn of_story(
                     last_step: index,
                     lines: lines.clone(),
                     meaning: passage.meaning,
-                    ..whole(&passage.sentence, Some(passage.first_entry))
+                    ..whole(&passage.sentences, Some(passage.first_entry))
                 });
             }
             stops.push(Stop {
                 meaning: last.meaning,
-                ..whole(&last.sentence, Some(last.first_entry))
+                ..whole(&last.sentences, Some(last.first_entry))
             });
         } else if let Some(last) = stops.last_mut().filter(|it| it.scene == step.scene) {
             last.last_step = index + 1;
         } else if steps.get(index + 1).is_none_or(|it| it.scene != step.scene) {
-            stops.push(whole(NOTHING, game.as_ref().map(|it| it.timeline.len())));
+            stops.push(whole(
+                &[NOTHING.to_owned()],
+                game.as_ref().map(|it| it.timeline.len()),
+            ));
         }
     }
     Ok(stops)
@@ -128,7 +135,7 @@ pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
         {
             passages.push(Passage {
                 lines: effective.iter().map(|it| it.source.text.clone()).collect(),
-                sentence,
+                sentences: vec![sentence],
                 meaning: Meaning::default(),
                 first_entry: effective[0].first_entry,
             });
@@ -136,24 +143,21 @@ pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
         }
         for (index, one) in effective.iter().enumerate() {
             let line = one.source.text.clone();
-            let sentence = wording.of_command(&one.source.command, &one.events);
+            let sentences = wording.of_played(&one.source.command, &one.events);
             let ends_exchange = index > 0 && matches!(one.source.command, Command::Drop(_));
             let continues_tick = is_tick(&effective[..index], &effective[index..]);
-            match passages
-                .last_mut()
-                .filter(|_| ends_exchange || continues_tick)
-            {
+            match passages.last_mut() {
                 Some(last) if continues_tick => {
                     last.lines.push(line);
-                    TIME_PASSES.clone_into(&mut last.sentence);
+                    last.sentences = vec![TIME_PASSES.to_owned()];
                 }
-                Some(last) => {
+                Some(last) if ends_exchange => {
                     last.lines.push(line);
-                    last.sentence += &format!(" {sentence}");
+                    last.sentences.extend(sentences);
                 }
-                None => passages.push(Passage {
+                _ => passages.push(Passage {
                     lines: vec![line],
-                    sentence,
+                    sentences,
                     meaning: Meaning::default(),
                     first_entry: one.first_entry,
                 }),

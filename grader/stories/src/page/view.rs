@@ -9,6 +9,7 @@ use crate::game::{Game, Played, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
 use crate::last_pictures::LastPictures;
 use crate::lines::MAX_LINES;
+use crate::meaning::Meaning;
 use crate::picture::Picture;
 use crate::sentence::capitalised;
 use crate::session::PASSES;
@@ -30,8 +31,10 @@ pub(super) struct View {
     guarantees: Vec<String>,
     /// What the last move has done.
     sentence: String,
-    /// What the last move means, sentence by sentence.
-    meaning: Vec<String>,
+    /// The part of `sentence` that the move's summary shows.
+    opening: String,
+    #[serde(flatten)]
+    meaning: Meaning,
     /// Why the last move had no effect.
     notes: Vec<String>,
     /// As a hunt counts them.
@@ -121,6 +124,7 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         Vec::from_iter((0..game.names.len()).filter_map(|node| game.picture(node).cloned()))
     });
     let messages = |list: &[Message]| Vec::from_iter(list.iter().map(|it| message(&game, it)));
+    let sentences = describe_moves(&game, &last_played);
     Ok(View {
         nodes: Vec::from_iter((0..game.names.len()).map(|index| node(protocol, &game, index))),
         pictures,
@@ -131,12 +135,11 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
             is_released: game.released.contains(name),
         })),
         cut_links: Vec::from_iter(game.cut_links.iter().copied()),
-        meaning: game
-            .meaning(first_entries.last().map_or(0, |it| *it)..game.timeline.len())
-            .sentences,
+        meaning: game.meaning(first_entries.last().map_or(0, |it| *it)..game.timeline.len()),
         first_entries,
         findings,
-        sentence: in_words(&game, &last_played),
+        sentence: sentences.join(" "),
+        opening: sentences.first().cloned().unwrap_or_default(),
         move_count: game.move_count,
         guarantees: game.guarantees,
         notes: game.notes,
@@ -145,15 +148,15 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
 }
 
 /// Of a loop, the first moves.
-fn in_words(game: &Game, played: &[Played]) -> String {
+fn describe_moves(game: &Game, played: &[Played]) -> Vec<String> {
     const MAX_PASSAGES: usize = 3;
     let passages = stops::passages(game, played);
     let first = passages.iter().take(MAX_PASSAGES);
-    let mut sentences = Vec::from_iter(first.map(|it| it.sentence.as_str()));
+    let mut sentences = Vec::from_iter(first.flat_map(|passage| passage.sentences.clone()));
     if passages.len() > MAX_PASSAGES {
-        sentences.push("The timeline has the rest.");
+        sentences.push("The timeline has the rest.".to_owned());
     }
-    sentences.join(" ")
+    sentences
 }
 
 fn node(protocol: &Protocol, game: &Game, index: usize) -> NodeView {

@@ -2,12 +2,12 @@
 
 use serde::Serialize;
 
-use crate::caption::Meaning;
 use crate::command::Command;
 use crate::game::{Game, Played, Start};
 use crate::guard::{TIME_LIMIT, within};
 use crate::lines::MAX_LINES;
-use crate::sentence::{capitalised, enumeration};
+use crate::meaning::Meaning;
+use crate::sentence::{duration, enumeration};
 use crate::steered::{Message, Protocol};
 use crate::words::with_plain_spaces;
 
@@ -31,6 +31,8 @@ pub(crate) struct Narrated {
 struct Step {
     /// What begins the step: a timer, an input, a fault or a late message.
     sentence: String,
+    /// The sentence with which the step's summary begins.
+    opening: String,
     #[serde(flatten)]
     meaning: Meaning,
 }
@@ -68,22 +70,20 @@ pub(crate) fn narrate(
             let first_entry = game.timeline.len();
             past.first_entries.push(first_entry);
             let outcome = game.play_and_list(line);
-            let (sentence, meaning) = match &outcome {
-                Ok(played) => (
-                    past.beginning(&game, played),
-                    meaning(&game, played, first_entry),
-                ),
-                Err(stop) => (
-                    game.wording().of_line(line)?,
-                    Meaning {
-                        sentences: vec![stop.to_string()],
-                        ..Meaning::default()
-                    },
-                ),
+            let step = match &outcome {
+                Ok(played) => past.describe(&game, played, meaning(&game, played, first_entry)),
+                Err(stop) => {
+                    let sentence = game.wording().of_line(line)?;
+                    Step {
+                        opening: sentence.clone(),
+                        sentence,
+                        meaning: Meaning::of_sentence(stop.to_string()),
+                    }
+                }
             };
-            let [text, line] = [&sentence, line].map(|text| with_plain_spaces(text));
-            story += &format!("\n> {text}\n{line}");
-            steps.push(Step { sentence, meaning });
+            let text = with_plain_spaces(&step.sentence);
+            story += &format!("\n> {text}\n{}", with_plain_spaces(line));
+            steps.push(step);
             if outcome.is_err() {
                 break;
             }
@@ -113,25 +113,45 @@ struct Past {
 
 impl Past {
     /// Describes the timers, inputs, faults and late messages of a step. The captions describe all other messages.
-    fn beginning(&mut self, game: &Game, played: &[Played]) -> String {
-        let mut sentences = Vec::new();
+    fn describe(&mut self, game: &Game, played: &[Played], meaning: Meaning) -> Step {
+        let mut causes = Vec::new();
         for step in played {
-            match &step.source.command {
+            let command = &step.source.command;
+            match command {
                 Command::Keep(..) | Command::Drop(_) => {}
                 Command::Deliver(_) | Command::Release(_) => {
-                    let late = step
-                        .delivered
-                        .iter()
-                        .filter_map(|it| self.arrival(game, it));
-                    sentences.extend(late);
+                    for message in &step.delivered {
+                        causes.extend(self.arrival(game, message).map(|text| (command, text)));
+                    }
                 }
-                command => sentences.push(game.wording().of_command(command, &step.events)),
+                _ => causes.push((command, game.wording().of_command(command))),
             }
         }
-        if sentences.is_empty() {
-            return "No message arrives.".to_owned();
+
+        let lead_up = meaning
+            .headline
+            .as_ref()
+            .and_then(|headline| headline.lead_up.as_ref());
+        let opening = match (causes.as_slice(), lead_up) {
+            ([], _) => "No message arrives.".to_owned(),
+            // What a node does says more than the timer that made it act.
+            ([(Command::Timeout(..), _), ..], Some(lead_up)) => lead_up.clone(),
+            ([(Command::Wait(time), _), (_, next), ..], _) => {
+                format!("After {}: {next}", duration(*time))
+            }
+            ([(_, first), ..], _) => first.clone(),
+        };
+        let sentences: Vec<_> = causes.into_iter().map(|(_, text)| text).collect();
+        let sentence = if sentences.is_empty() {
+            opening.clone()
+        } else {
+            sentences.join(" ")
+        };
+        Step {
+            sentence,
+            opening,
+            meaning,
         }
-        sentences.join(" ")
     }
 
     /// Notes that a message has arrived, and describes it if it is late or a duplicate.
@@ -176,8 +196,8 @@ fn meaning(game: &Game, played: &[Played], first_entry: usize) -> Meaning {
         } else {
             "the messages"
         };
-        let text = format!("the network delays {noun} {}.", enumeration(delayed));
-        meaning.sentences.push(capitalised(&text));
+        let text = format!("The network delays {noun} {}.", enumeration(delayed));
+        meaning.sentences.push(text);
     }
     meaning
 }

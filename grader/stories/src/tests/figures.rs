@@ -47,6 +47,7 @@ impl<const TIGHT: bool> Playable for Register<TIGHT> {
     const INPUTS: &[(&str, &str)] = &[("write VALUE [NODE…]", "write")];
     const SHORTHANDS: &[(&str, &str, &str)] = &[("reboot NODE", "reboot", "crash $1; restart $1")];
     const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 write $2 @1", "@1 keeps $2 to itself."),
         ("do @1 write $2 @*", "@1 writes $2 to @*."),
         ("reboot @1", "@1 reboots."),
     ];
@@ -88,7 +89,12 @@ impl<const TIGHT: bool> Playable for Register<TIGHT> {
     }
 
     fn buttons(node: &str, _: &[String]) -> Vec<(&'static str, String)> {
-        Vec::from_iter((node == "1").then(|| ("Write", "write v# [nodes=1|2|3]".to_owned())))
+        Vec::from_iter((node == "1").then(|| {
+            (
+                "Write",
+                format!("write v# {}", crate::pick_many("nodes", 1..=3)),
+            )
+        }))
     }
 
     fn title(name: &str) -> String {
@@ -143,6 +149,8 @@ fn a_move_has_the_sentence_of_the_protocol_or_a_general_one() {
     let game = game_after::<Register<true>>("");
     for (line, expected) in [
         ("do 1 write x 2 3", "Copy 1 writes x to copy 2 and copy 3."),
+        ("do 1 write x 1", "Copy 1 keeps x to itself."),
+        ("do 1 write x 2", "Copy 1 writes x to copy 2."),
         ("do 1 write x", "Copy 1 gets the input `write x`."),
         (
             "reboot 2; wait 10m",
