@@ -90,7 +90,7 @@ impl Playable for Node {
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {
         // For each place in the order of execution: the first replica to reach it, and what it executed.
-        let mut order: Vec<(u64, String)> = Vec::new();
+        let mut order: Vec<(u64, operation::Entry)> = Vec::new();
         world.invariant(caption::AGREEMENT, move |world| {
             for (id, node) in world.nodes() {
                 let Node::Correct(replica) = node else {
@@ -102,9 +102,10 @@ impl Playable for Node {
                         Some((_, first)) if first == entry => {}
                         Some((other, first)) => {
                             return Err(format!(
-                                "replica {} executes {entry} where replica {other} has \
-                                 executed {first}",
-                                id - 1
+                                "replica {} executes {}, but replica {other} has executed {}",
+                                id - 1,
+                                entry.describe(),
+                                first.describe()
                             ));
                         }
                     }

@@ -43,6 +43,10 @@ impl Playable for Phone {
         ("do @1 add $2", "@1 puts $2 on the list."),
         ("do @1 remove $2", "@1 takes $2 off the list."),
         ("do @1 clock $2", "The clock of @1 is set to $2."),
+        (
+            "do @1 send @1",
+            "@1 sends out its state, and the network echoes it back.",
+        ),
         ("do @1 send @2", "@1 sends its state to @2."),
         ("sync @1 @2", "@1 sends its state to @2, which merges it."),
     ];

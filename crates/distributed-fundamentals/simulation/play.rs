@@ -134,6 +134,10 @@ impl Playable for Node {
         "charge"
     }
 
+    fn message_text(message: &Message) -> String {
+        message.describe(message::short_key)
+    }
+
     fn input(&self, words: &[&str], _: &[String]) -> Result<Input, String> {
         match self {
             Self::Shop(shop) => shop.parse(words),
@@ -184,7 +188,7 @@ impl Playable for Node {
     }
 
     fn caption(&self, step: &mut Step<'_, Self>) {
-        caption::of(step);
+        caption::of(self, step);
     }
 
     fn picture(&self, _: Viewpoint<'_>) -> Picture {

@@ -116,9 +116,7 @@ impl Playable for Node {
         if ["service", "store"].contains(&name) {
             return format!("the {name}");
         }
-        let mut letters = name.chars();
-        let initial = letters.next().into_iter().flat_map(char::to_uppercase);
-        initial.chain(letters).collect()
+        promises::capitalised(name)
     }
 
     fn playground() -> Playground {

@@ -2,6 +2,7 @@
 
 mod caption;
 mod picture;
+mod verdict;
 
 use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground, Scenario, Step, letters, list, parse_command, with_letters};
@@ -76,7 +77,16 @@ impl Playable for Node {
     }
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {
-        for property in PROPERTIES {
+        let completeness = Property {
+            rule: verdict::leaders_are_complete,
+            ..LEADER_COMPLETENESS
+        };
+        for property in [
+            ELECTION_SAFETY,
+            LOG_MATCHING,
+            completeness,
+            STATE_MACHINE_SAFETY,
+        ] {
             let mut rule = (property.rule)();
             world.invariant(property.name, move |world| {
                 rule(world).map_err(with_letters)

@@ -1,25 +1,9 @@
 //! Cycles among transactions, with the names from A. Adya, "Weak Consistency", 1999.
 
+use super::evidence::Evidence;
+pub(crate) use super::evidence::{Edge, Reason};
 use super::history::{Operation, label};
 use super::violation::{Outcome, SERIALIZABLE, Violation};
-use crate::{Key, Version};
-
-/// Why one transaction must come before another. The version is the one that the first wrote or read.
-#[derive(Debug, Clone, Copy)]
-pub(crate) enum Reason {
-    WriteWrite(Key, Version),
-    WriteRead(Key, Version),
-    ReadWrite(Key, Version),
-    RealTime,
-}
-
-/// Between two places in the history.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Edge {
-    pub(crate) from: usize,
-    pub(crate) to: usize,
-    pub(crate) reason: Reason,
-}
 
 impl Edge {
     /// The lightest cycle shows the most basic anomaly.
@@ -144,7 +128,7 @@ fn name(cycle: &[Edge]) -> &'static str {
     }
 }
 
-pub(crate) fn draw(name: &str, cycle: &[Edge]) -> Violation {
+pub(crate) fn draw(name: &'static str, cycle: &[Edge]) -> Violation {
     let mut text =
         format!("{name}: each of these must come before the next, which no order allows");
     for (place, edge) in cycle.iter().enumerate() {
@@ -153,5 +137,9 @@ pub(crate) fn draw(name: &str, cycle: &[Edge]) -> Violation {
     }
     text += "\n└───┘";
     let operations = Vec::from_iter(cycle.iter().map(|edge| edge.from));
-    Violation::new(SERIALIZABLE, text, &operations)
+    Violation::new(SERIALIZABLE, text, &operations).with_evidence(Evidence::Cycle {
+        anomaly: name,
+        edges: cycle.to_vec(),
+        witnesses: Vec::new(),
+    })
 }

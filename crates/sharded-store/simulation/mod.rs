@@ -10,6 +10,7 @@ pub(crate) mod availability;
 pub(crate) mod checker;
 pub(crate) mod costs;
 pub(crate) mod drawn;
+pub(crate) mod evidence;
 pub(crate) mod history;
 pub(crate) mod layout;
 pub(crate) mod network;

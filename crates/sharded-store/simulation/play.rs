@@ -1,6 +1,7 @@
 //! How stories and the prompt steer the store. They see only what clients are told, so they fit any design.
 
 mod caption;
+mod commands;
 mod marker;
 mod picture;
 mod probe;
@@ -11,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{Playable, Playground, Step, list, node_named};
+use stories::{Playable, Playground, Step, list, node_named, pick_many, pick_one};
 use testbed::{Boot, Cluster, World, ms};
 
 use crate::simulation::history::History;
@@ -41,54 +42,9 @@ impl Playable for Node {
         of key 0. Try `do ana write 0 1`, and then `finish ana`.";
     const KINDS: &[&str] = &["message", "log"];
     const TIMERS: &[&str] = &["tick"];
-    const INPUTS: &[(&str, &str)] = &[
-        ("write KEY…", "Ana or Ben writes a new value to these keys"),
-        ("read KEY…", "Ana or Ben reads these keys"),
-        ("move SHARD GROUP", "ops moves a shard"),
-        (
-            "depose NODE",
-            "a group gets a new leader, but this node goes on talking to the old one",
-        ),
-        ("dismiss", "the group's old leader steps down"),
-    ];
-    const SHORTHANDS: &[(&str, &str, &str)] = &[
-        (
-            "tick",
-            "give every node a tick",
-            "timeout ctl; timeout g1; timeout g2; timeout g3; timeout ana; timeout ben; timeout ops",
-        ),
-        // Unlike `settle`, this also ends for a design that asks again as soon as it is refused.
-        (
-            "talk",
-            "deliver six rounds of messages and proposals",
-            "deliver; deliver; deliver; deliver; deliver; deliver",
-        ),
-        (
-            "finish CLIENT",
-            "let the nodes talk and tick until this client has its answer, for 100 ticks at most",
-            "until $1 state = idle: talk; talk; tick; talk; tick; talk; tick; talk; tick; talk; tick",
-        ),
-    ];
-    const SENTENCES: &[(&str, &str)] = &[
-        ("do @1 write $2", "@1 writes to key $2."),
-        (
-            "do @1 write $*",
-            "@1 writes to the keys $* in one transaction.",
-        ),
-        ("do @1 read $2", "@1 reads key $2."),
-        ("do @1 read $*", "@1 reads the keys $* in one transaction."),
-        ("do @1 move $2 @3", "@1 asks to move shard $2 to @3."),
-        (
-            "do @1 depose @2",
-            "@1 gets a new leader, but @2 goes on talking to the old one.",
-        ),
-        ("do @1 dismiss", "The old leader of @1 steps down."),
-        ("tick", "Every node gets a tick."),
-        (
-            "talk",
-            "The nodes exchange messages, and log their proposals.",
-        ),
-    ];
+    const INPUTS: &[(&str, &str)] = commands::INPUTS;
+    const SHORTHANDS: &[(&str, &str, &str)] = commands::SHORTHANDS;
+    const SENTENCES: &[(&str, &str)] = commands::SENTENCES;
     const HARMS: &[(&str, &str)] = caption::HARMS;
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
@@ -124,7 +80,7 @@ impl Playable for Node {
                     if let Some(caller) = node.and_then(Host::caller) {
                         caller.wrong_reply.set(caller.replies.len().checked_sub(1));
                     }
-                    verdict::in_story_words(&violation.text, &history.operations)
+                    verdict::describe(&violation, &history.operations)
                 })
             },
         );
@@ -187,24 +143,27 @@ impl Playable for Node {
     }
 
     fn buttons(node: &str, _: &[String]) -> Vec<(&'static str, String)> {
-        let buttons: &[(&str, &str)] = match node {
-            "ana" | "ben" => &[
-                ("Write", "write [keys=0|1|2|3|4|5]"),
-                ("Read", "read [keys=0|1|2|3|4|5]"),
-            ],
-            "ops" => &[("Move", "move {shard=0|1|2|3|4|5} {to=g1|g2|g3}")],
-            _ => &[
+        match node {
+            "ana" | "ben" => {
+                let keys = pick_many("keys", 0..SHARDS);
+                vec![
+                    ("Write", format!("write {keys}")),
+                    ("Read", format!("read {keys}")),
+                ]
+            }
+            "ops" => {
+                let shard = pick_one("shard", 0..SHARDS);
+                let group = pick_one("to", GROUPS.map(|id| format!("g{id}")));
+                vec![("Move", format!("move {shard} {group}"))]
+            }
+            _ => vec![
                 (
                     "Elect a leader, and keep the old one",
-                    "depose {for=ana|ben|ops}",
+                    format!("depose {}", pick_one("for", CLIENTS)),
                 ),
-                ("Let the old leader step down", "dismiss"),
+                ("Let the old leader step down", "dismiss".to_owned()),
             ],
-        };
-        let buttons = buttons.iter();
-        buttons
-            .map(|(label, input)| (*label, (*input).to_owned()))
-            .collect()
+        }
     }
 
     fn title(name: &str) -> String {

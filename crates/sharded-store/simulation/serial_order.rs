@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::evidence::Evidence;
 use super::history::{Operation, label};
 use super::violation::{Outcome, SERIALIZABLE, Violation};
 use crate::{Key, Reply, Request, Version};
@@ -63,7 +64,8 @@ pub(crate) fn check(operations: &[Operation]) -> Outcome {
         unanswered.join(", ")
     );
     involved.push(unexplained);
-    Err(Violation::new(SERIALIZABLE, text, &involved))
+    Err(Violation::new(SERIALIZABLE, text, &involved)
+        .with_evidence(Evidence::Unexplained(unexplained)))
 }
 
 impl<'a> State<'a> {

@@ -2,6 +2,8 @@
 
 use spacetime::failure::Kind;
 
+use super::evidence::Evidence;
+
 pub(crate) const ANSWERS: &str = "Each request must get exactly one answer, and the answer must have the form \
     that this kind of request calls for. (1.4)";
 pub(crate) const SERIALIZABLE: &str = "Transactions must be strictly serializable: all answers must fit one \
@@ -32,6 +34,8 @@ pub(crate) struct Violation {
     pub(crate) text: String,
     /// The places in the history of the operations that it is about.
     pub(crate) operations: Vec<usize>,
+    /// The facts behind `text`, if the checker of transactions has found the violation.
+    pub(crate) evidence: Option<Box<Evidence>>,
 }
 
 impl Violation {
@@ -41,7 +45,13 @@ impl Violation {
             rule,
             text,
             operations: operations.to_vec(),
+            evidence: None,
         }
+    }
+
+    pub(crate) fn with_evidence(mut self, evidence: Evidence) -> Self {
+        self.evidence = Some(Box::new(evidence));
+        self
     }
 
     /// A figure is beyond its limit.

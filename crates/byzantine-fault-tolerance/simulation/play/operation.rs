@@ -1,5 +1,7 @@
 //! The requests of a game. Each is one letter, so that a digest can be shown as its request.
 
+use std::fmt;
+
 use byzantine_fault_tolerance::{PbftMessage, digest};
 
 #[derive(Debug, Clone, Copy)]
@@ -29,11 +31,32 @@ impl Operation {
     }
 }
 
-/// A request at its sequence number: `1:x`.
-pub(super) fn entry_text(seq: u64, request: [u8; 32]) -> String {
-    match (b'a'..=b'z').rfind(|&letter| digest(&Operation(letter).bytes()) == request) {
-        Some(letter) => format!("{seq}:{}", char::from(letter)),
-        None if request == digest(&[]) => format!("{seq}:null"),
-        None => format!("{seq}:unknown"),
+/// A request at its sequence number. Tables and messages show it as `1:x`.
+#[derive(Clone, PartialEq)]
+pub(super) struct Entry {
+    pub(super) seq: u64,
+    pub(super) request: String,
+}
+
+impl Entry {
+    /// Looks up the request that has this digest.
+    pub(super) fn new(seq: u64, wanted: [u8; 32]) -> Self {
+        let letter = (b'a'..=b'z').rfind(|&letter| digest(&Operation(letter).bytes()) == wanted);
+        let request = match letter {
+            Some(letter) => char::from(letter).to_string(),
+            None if wanted == digest(&[]) => "null".to_owned(),
+            None => "unknown".to_owned(),
+        };
+        Self { seq, request }
+    }
+
+    pub(super) fn describe(&self) -> String {
+        format!("request {} at position {}", self.request, self.seq)
+    }
+}
+
+impl fmt::Display for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.seq, self.request)
     }
 }

@@ -3,7 +3,6 @@
 use stories::picture::{Item, Mark, Part, Picture, Shape, Viewpoint};
 
 use super::node::{Node, Replica};
-use super::statement::request_in;
 
 fn requests(replica: &Replica) -> Part {
     let mut slots = Vec::new();
@@ -11,15 +10,12 @@ fn requests(replica: &Replica) -> Part {
     let prepared = replica.prepared.values().map(|entry| (entry, "prepared"));
     let executed = replica.executed.iter().map(|entry| (entry, "executed"));
     for (entry, stage) in voted.chain(prepared).chain(executed) {
-        let seq = entry
-            .split(':')
-            .next()
-            .and_then(|it| it.parse::<u16>().ok());
+        let seq = u16::try_from(entry.seq).ok();
         let Some(place) = seq.and_then(|seq| usize::from(seq).checked_sub(1)) else {
             continue;
         };
         slots.resize(slots.len().max(place + 1), None);
-        slots[place] = Some((request_in(entry), stage));
+        slots[place] = Some((&entry.request, stage));
     }
     Part::log("Requests in order", 0, &slots, |_, slot| match *slot {
         Some((request, "executed")) => Item::value(request).note("executed"),

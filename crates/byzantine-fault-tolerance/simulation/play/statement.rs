@@ -5,7 +5,7 @@ use stories::list;
 use stories::picture::Item;
 use testbed::NodeId;
 
-use super::operation::entry_text;
+use super::operation::Entry;
 
 /// A message of the faulty replica, in the colour of its request.
 pub(super) fn statement(message: &PbftMessage, receivers: &[NodeId]) -> Item {
@@ -18,15 +18,10 @@ pub(super) fn statement(message: &PbftMessage, receivers: &[NodeId]) -> Item {
     };
     let item = match subject.ballot() {
         Some((_, seq, digest)) => {
-            let entry = entry_text(seq, digest);
-            Item::new(format!("{verb} {entry}")).colour_of(request_in(&entry))
+            let entry = Entry::new(seq, digest);
+            Item::new(format!("{verb} {entry}")).colour_of(&entry.request)
         }
         None => Item::new(verb),
     };
     item.note(format!("to {}", list(receivers.iter().map(|id| id - 1))))
-}
-
-/// The `x` of `1:x`.
-pub(super) fn request_in(entry: &str) -> &str {
-    entry.split_once(':').map_or(entry, |(_, request)| request)
 }

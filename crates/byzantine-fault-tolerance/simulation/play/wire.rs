@@ -5,7 +5,7 @@ use std::fmt;
 use byzantine_fault_tolerance::PbftMessage;
 use stories::list;
 
-use super::operation::entry_text;
+use super::operation::Entry;
 
 #[derive(Clone)]
 pub(crate) struct Wire(pub(super) PbftMessage);
@@ -14,7 +14,7 @@ fn ballot_text(message: &PbftMessage) -> String {
     list(
         message
             .ballot()
-            .map(|(view, seq, digest)| format!("v{view} {}", entry_text(seq, digest))),
+            .map(|(view, seq, digest)| format!("v{view} {}", Entry::new(seq, digest))),
     )
 }
 
@@ -33,6 +33,20 @@ fn pre_prepares_text(
     }
 }
 
+/// Describes the prepared requests that a `ViewChange` reports.
+pub(super) fn report_text(prepared: &[PbftMessage]) -> String {
+    pre_prepares_text(prepared, |pre_prepare| {
+        let prepares = prepared.iter().filter(|it| {
+            matches!(it, PbftMessage::Prepare { .. }) && it.ballot() == pre_prepare.ballot()
+        });
+        format!(
+            "{} with {} prepares",
+            ballot_text(pre_prepare),
+            prepares.count()
+        )
+    })
+}
+
 impl fmt::Debug for Wire {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
@@ -42,17 +56,7 @@ impl fmt::Debug for Wire {
             PbftMessage::ViewChange {
                 new_view, prepared, ..
             } => {
-                let report = pre_prepares_text(prepared, |pre_prepare| {
-                    let prepares = prepared.iter().filter(|it| {
-                        matches!(it, PbftMessage::Prepare { .. })
-                            && it.ballot() == pre_prepare.ballot()
-                    });
-                    format!(
-                        "{} with {} prepares",
-                        ballot_text(pre_prepare),
-                        prepares.count()
-                    )
-                });
+                let report = report_text(prepared);
                 write!(f, "ViewChange v{new_view}, reports {report}")
             }
             PbftMessage::NewView {

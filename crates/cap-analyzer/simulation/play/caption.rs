@@ -1,5 +1,6 @@
 //! What an operation means for the replicas and for its client.
 
+use cap_analyzer::CapError;
 use stories::Step;
 
 use super::Node;
@@ -15,25 +16,30 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     (SERVICE, "A client was turned away for no reason."),
 ];
 
-pub(super) fn of(step: &mut Step<'_, Node>) {
+pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
     if let Some(tea) = step.changed("tea") {
         step.say(format!("stores {tea}"));
     }
-    let answer = step.after("answered");
+    let shop = node.shop.borrow();
+    let Some(answer) = shop.answers.get(&node.id) else {
+        return;
+    };
     let phrase = match (step.input, answer) {
-        (["write" | "half-write", client, value], "Ok") => {
+        (["write" | "half-write", client, value], Ok(_)) => {
             format!("confirms {client}'s write of {value}")
         }
-        (["write" | "half-write", client, value], "QuorumNotMet") => {
+        (["write" | "half-write", client, value], Err(CapError::QuorumNotMet { .. })) => {
             format!("refuses {client}'s write of {value} for lack of a quorum")
         }
         (["write" | "half-write", client, value], _) => {
             format!("tells {client} that the write of {value} may or may not have taken effect")
         }
-        (["read", client, level], "QuorumNotMet" | "PartitionUnavailable") => {
+        (["read", client, level], Err(_)) => {
             format!("refuses {client}'s {level} read")
         }
-        (["read", client, level], _) => format!("answers {client}'s {level} read with {answer}"),
+        (["read", client, level], Ok(value)) => {
+            format!("answers {client}'s {level} read with {value}")
+        }
         _ => return,
     };
     step.announce(phrase);

@@ -67,7 +67,7 @@ pub(super) struct Shop {
     clients: BTreeMap<String, Client>,
     register: Known,
     refused: BTreeSet<String>,
-    answers: BTreeMap<u32, String>,
+    pub(super) answers: BTreeMap<u32, Result<String, CapError>>,
     /// For the picture.
     pub(super) operations: Vec<Item>,
     pub(super) used: BTreeSet<String>,
@@ -125,10 +125,6 @@ impl Shop {
         let operation = super::picture::operation(node, &action, &answer);
         self.operations
             .extend(operation.map(|it| it.mark_if(self.damage != damage, Mark::Wrong)));
-        let answer = answer.unwrap_or_else(|error| match error {
-            CapError::QuorumNotMet { .. } => "QuorumNotMet".into(),
-            CapError::PartitionUnavailable => "PartitionUnavailable".into(),
-        });
         self.answers.insert(node, answer);
     }
 
@@ -147,10 +143,15 @@ impl Shop {
         } else {
             "up"
         };
+        let answer = self.answers.get(&node).map(|answer| match answer {
+            Ok(value) => value.clone(),
+            Err(CapError::QuorumNotMet { .. }) => "QuorumNotMet".to_owned(),
+            Err(CapError::PartitionUnavailable) => "PartitionUnavailable".to_owned(),
+        });
         vec![
             ("link", link.into()),
             ("tea", list(self.value(node))),
-            ("answered", list(self.answers.get(&node))),
+            ("answered", list(answer)),
         ]
     }
 

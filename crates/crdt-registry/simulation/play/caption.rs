@@ -43,7 +43,11 @@ pub(super) fn of(step: &mut Step<'_, Phone>) {
         phrases.extend((!items.is_empty()).then(|| format!("{verb} {items}")));
     }
     if let Some((from, _)) = step.received {
-        step.say(format!("merges the state of {}", step.title(from)));
+        if from == step.id {
+            step.say("merges a copy of its own state");
+        } else {
+            step.say(format!("merges the state of {}", step.title(from)));
+        }
         if phrases.is_empty() {
             step.say("shows the same as before");
         }

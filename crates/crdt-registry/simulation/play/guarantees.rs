@@ -44,7 +44,9 @@ fn check_likes(Phone { name, state, .. }: &Phone) -> Result<(), String> {
         .count();
     let shown = state.likes.as_ref().map_or(0, GCounter::value);
     if shown != seen as u64 {
-        return Err(format!("phone {name} counts {shown}, but has seen {seen}"));
+        return Err(format!(
+            "the counter on phone {name} shows {shown} instead of {seen}"
+        ));
     }
     Ok(())
 }

@@ -1,9 +1,10 @@
 //! What a step of the shop or the bank means for the customer's money.
 
+use distributed_fundamentals::CallError;
 use stories::Step;
 
 use super::Node;
-use super::message::Message;
+use super::message::{Message, short_key};
 
 pub(super) const ONCE: &str = "a payment is charged at most once";
 pub(super) const TRUTH: &str = "the shop tells its customer the truth";
@@ -15,20 +16,21 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     ),
 ];
 
-pub(super) fn of(step: &mut Step<'_, Node>) {
+pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
     match step.received {
         Some((_, Message::Charge { request, .. })) => {
             step.announce(match step.added("charged").first() {
-                Some(euros) => format!("charges {euros} euros for key {}", request.key),
+                Some(euros) => format!("charges {euros} euros for key {}", short_key(request.key)),
                 None => format!(
                     "repeats its response for key {} without charging again",
-                    request.key
+                    short_key(request.key)
                 ),
             })
         }
-        Some((_, Message::Paid(response))) => {
-            step.say(format!("gets the response for key {}", response.key))
-        }
+        Some((_, Message::Paid(response))) => step.say(format!(
+            "gets the response for key {}",
+            short_key(response.key)
+        )),
         None => {}
     }
     for (_, message) in step.sent {
@@ -36,21 +38,20 @@ pub(super) fn of(step: &mut Step<'_, Node>) {
             step.say(format!(
                 "asks the bank for {} euros under key {}",
                 request.body.escape_ascii(),
-                request.key
+                short_key(request.key)
             ));
         }
     }
-    // The table writes a call as EUROS:OUTCOME.
-    for (euros, outcome) in step
-        .added("calls")
-        .iter()
-        .filter_map(|it| it.split_once(':'))
+    if let Node::Shop(shop) = node
+        && step.changed("calls").is_some()
+        && let Some(order) = shop.orders.last()
+        && let Some(outcome) = order.outcome
     {
+        let euros = order.euros;
         let verdict = match outcome {
-            "waiting" => continue,
-            "paid" => "are paid",
-            "NotDone" => "were certainly not charged",
-            _ => "may or may not have been charged",
+            Ok(()) => "are paid",
+            Err(CallError::NotDone) => "were certainly not charged",
+            Err(_) => "may or may not have been charged",
         };
         step.announce(format!(
             "tells its customer that the {euros} euros {verdict}"

@@ -22,18 +22,28 @@ pub(crate) enum Message {
     Paid(Response),
 }
 
+impl Message {
+    /// Describes the message, and lets `show_key` write its key.
+    pub(super) fn describe(&self, show_key: fn(u64) -> String) -> String {
+        let (key, verb, body) = match self {
+            Self::Charge { request, .. } => (request.key, "charge ", &request.body),
+            Self::Paid(response) => (response.key, "", &response.body),
+        };
+        format!("key {}: {verb}{}", show_key(key), body.escape_ascii())
+    }
+}
+
 impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Charge { request, .. } => write!(
-                f,
-                "key {}: charge {}",
-                request.key,
-                request.body.escape_ascii()
-            ),
-            Self::Paid(response) => {
-                write!(f, "key {}: {}", response.key, response.body.escape_ascii())
-            }
-        }
+        f.write_str(&self.describe(|key| key.to_string()))
+    }
+}
+
+/// Shortens a long key to its last digits, because a reader only needs to tell keys apart.
+pub(super) fn short_key(key: u64) -> String {
+    if key < 10_000_000 {
+        key.to_string()
+    } else {
+        format!("…{:04}", key % 10_000)
     }
 }

@@ -5,7 +5,7 @@ use stories::picture::{Item, Mark, Part, Picture, Shape};
 
 use super::Node;
 use super::bank::Bank;
-use super::message::{Message, Payment};
+use super::message::{Message, Payment, short_key};
 use super::shop::{Order, Shop};
 
 /// All that belongs to one payment has one colour.
@@ -34,7 +34,7 @@ fn shop(shop: &Shop) -> Picture {
             let is_retry = previous.replace(payment) == Some(payment);
             let verb = if is_retry { "retry" } else { "pay" };
             let text = format!("{verb} €{}", request.body.escape_ascii());
-            requests.push(about(*payment, text).note(format!("key {}", request.key)));
+            requests.push(about(*payment, text).note(format!("key {}", short_key(request.key))));
         }
     }
     Picture::new(Shape::Client, "caller")

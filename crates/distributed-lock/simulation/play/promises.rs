@@ -7,6 +7,12 @@ use super::message::{Grant, Message};
 pub(super) const ONE_HOLDER: &str = "two leases of a lock never overlap";
 pub(super) const LEASES_END: &str = "a lease that has ended blocks no client and never comes back";
 
+pub(super) fn capitalised(name: &str) -> String {
+    let mut letters = name.chars();
+    let initial = letters.next().into_iter().flat_map(char::to_uppercase);
+    initial.chain(letters).collect()
+}
+
 /// A guarantee, and how it was broken.
 pub(super) type Violation = (&'static str, String);
 
@@ -25,20 +31,21 @@ impl Promises {
         self.0.take_if(|(_, grant, end)| {
             *end <= now || matches!(request, Message::Release(it) if it == grant)
         });
+        let client = capitalised(client);
         let seconds = now.as_secs_f64();
         match (response, &mut self.0) {
-            (Message::Granted(grant, end), None) => {
-                self.0 = Some((client.to_owned(), *grant, *end))
-            }
+            (Message::Granted(grant, end), None) => self.0 = Some((client, *grant, *end)),
             (Message::Granted(..), Some((holder, _, end))) => {
+                let end = end.as_secs_f64();
                 let text = format!(
-                    "{client} gets a new lease at {seconds}s, while {holder} has one until {end:?}"
+                    "{client} gets a new lease at {seconds} s, although {holder}'s earlier lease \
+                     runs until {end} s"
                 );
                 return Err((ONE_HOLDER, text));
             }
             (Message::Busy, None) => {
                 let text =
-                    format!("{client} is turned away at {seconds}s, when no lease is running");
+                    format!("{client} is turned away at {seconds} s, when no lease is running");
                 return Err((LEASES_END, text));
             }
             (Message::Renewed(renewed, Some(new_end)), Some((_, grant, end)))
@@ -47,7 +54,7 @@ impl Promises {
                 *end = *new_end
             }
             (Message::Renewed(_, Some(_)), _) => {
-                let text = format!("{client} renews a lease at {seconds}s, after it has ended");
+                let text = format!("{client} renews a lease at {seconds} s, after it has ended");
                 return Err((LEASES_END, text));
             }
             _ => {}

@@ -16,9 +16,11 @@ pub(crate) fn add(world: &mut World<Node>, names: &[String]) {
             world.get(AGENCY),
             company_in(ParticipantState::Ready, world, &names),
         ) {
-            (Some(Node::Agency(agency)), Some(name)) if agency.all_confirmed == Some(true) => Err(
-                format!("`resume` has returned `true`, but {name} still waits for the decision"),
-            ),
+            (Some(Node::Agency(agency)), Some(name)) if agency.all_confirmed == Some(true) => {
+                Err(format!(
+                    "`resume` has returned `true`, but the {name} still waits for the decision"
+                ))
+            }
             _ => Ok(()),
         },
     );
@@ -43,7 +45,7 @@ fn one_outcome(names: Vec<String>) -> impl FnMut(&World<Node>) -> Result<(), Str
             ),
         ] {
             if let Some(name) = company_in(state, world, &names) {
-                sign.get_or_insert_with(|| format!("{name} has {verb}"));
+                sign.get_or_insert_with(|| format!("the {name} has {verb}"));
             }
             if matches!(world.get(AGENCY), Some(Node::Agency(agency)) if agency.record.result.as_ref() == Some(&result))
             {
@@ -63,7 +65,7 @@ fn every_vote(names: Vec<String>) -> impl FnMut(&World<Node>) -> Result<(), Stri
         company_in(ParticipantState::Working, world, &names),
     ) {
         (Some(committed), Some(silent)) => Err(format!(
-            "{committed} has committed, but {silent} has not voted"
+            "the {committed} has committed, but the {silent} has not voted"
         )),
         _ => Ok(()),
     }

@@ -14,12 +14,14 @@ pub(super) fn suspicion_before_death(world: &mut World<Node>) {
     world.invariant(name, move |world| {
         for (observer, node) in world.nodes() {
             for member in sorted_members(node) {
-                let subject = format!("{}@{}", member.id.0, member.incarnation);
+                let subject = (member.id.clone(), member.incarnation);
                 if member.state == MemberState::Suspect {
                     suspected.insert(subject);
                 } else if member.state == MemberState::Dead && !suspected.contains(&subject) {
                     return Err(format!(
-                        "m{observer} has declared {subject} dead, and no member has suspected that incarnation"
+                        "m{observer} has declared {} dead at incarnation {}, although no member \
+                         has suspected that incarnation",
+                        member.id.0, member.incarnation
                     ));
                 }
             }
@@ -34,13 +36,20 @@ pub(super) fn refutations_last(world: &mut World<Node>) {
     world.invariant("a refuted accusation stays refuted", move |world| {
         let before = std::mem::take(&mut known);
         for (observer, node) in world.nodes() {
-            for Member { id, state, incarnation, .. } in sorted_members(node) {
+            for Member {
+                id,
+                state,
+                incarnation,
+                ..
+            } in sorted_members(node)
+            {
                 let key = (observer, id.clone());
                 let earlier = before.get(&key).unwrap_or(&0);
                 // An observer that restarts goes back to `Alive@0`, which accuses no member.
                 if *state != MemberState::Alive && incarnation < earlier {
                     return Err(format!(
-                        "m{observer} knew {} at incarnation {earlier}, and has gone back to {state:?}@{incarnation}",
+                        "m{observer} knew {} at incarnation {earlier}, but now believes an \
+                         accusation against incarnation {incarnation}",
                         id.0
                     ));
                 }

@@ -1,5 +1,7 @@
 //! What a server's step means: elections, writes to its disk, snapshots, and changes of the members.
 
+use std::collections::{BTreeSet, HashSet};
+
 use raft_consensus_deep::{Message, RaftState};
 use stories::{Step, and_list};
 
@@ -55,13 +57,16 @@ pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
             _ => {}
         }
     }
-    if let Some(members) = step.changed("members") {
-        let sets = members.split('+').map(|set| and_list(set.chars()));
-        step.announce(match Vec::from_iter(sets).as_slice() {
-            [old, new] => format!(
-                "begins to require a majority both of the members {old} and of the members {new}"
+    if step.changed("members").is_some() {
+        let members = server.member.members();
+        let names = |set: &HashSet<u64>| and_list(set.iter().collect::<BTreeSet<_>>());
+        let current = names(&members.current_config);
+        step.announce(match &members.pending_config {
+            Some(pending) => format!(
+                "begins to require a majority both of the members {current} and of the members {}",
+                names(pending)
             ),
-            sets => format!("switches to the members {}", sets.concat()),
+            None => format!("switches to the members {current}"),
         });
     }
     let applied = and_list(step.added("applied"));

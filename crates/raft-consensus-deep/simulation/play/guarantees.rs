@@ -19,7 +19,7 @@ pub(super) fn one_leader_per_term(world: &mut World<Server>) {
             let first = *leaders.entry(term).or_insert(id);
             if first != id {
                 return Err(format!(
-                    "the members {first} and {id} have both won term {term}"
+                    "members {first} and {id} have both won term {term}"
                 ));
             }
         }
@@ -39,7 +39,8 @@ pub(super) fn same_commands(world: &mut World<Server>) {
                     .or_insert_with(|| (id, command.clone()));
                 if command != expected {
                     return Err(with_letters(format!(
-                        "member {id} has applied {command} where member {first} applied {expected}"
+                        "member {id} has applied command {command} where member {first} applied \
+                         command {expected}"
                     )));
                 }
             }

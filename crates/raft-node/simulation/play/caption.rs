@@ -1,10 +1,12 @@
 //! What a server's step means for the products and for the clients.
 
+use axum::http::StatusCode;
 use stories::{Step, and_list};
 
 use super::history::{ONCE, ORDER, STRONG_READS};
 use super::message::Body;
 use super::node::Node;
+use super::sight::Answer;
 
 pub(super) const HARMS: &[(&str, &str)] = &[
     (STRONG_READS, "A read missed a confirmed product."),
@@ -12,7 +14,7 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     (ORDER, "The nodes disagree about the products."),
 ];
 
-pub(super) fn of(step: &mut Step<'_, Node>) {
+pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
     let term = step.after("term");
     let asks = step
         .sent
@@ -39,7 +41,7 @@ pub(super) fn of(step: &mut Step<'_, Node>) {
         .sent
         .iter()
         .any(|(_, it)| matches!(it.body, Body::Response(_)));
-    if responds && step.after("disk").contains("(full)") {
+    if responds && node.is_disk_full {
         let (_, response) = step.sent[0];
         step.say(format!("answers `{response:?}` while its disk is full"));
     }
@@ -48,19 +50,20 @@ pub(super) fn of(step: &mut Step<'_, Node>) {
     }
     // A new client may get the same answer as the last one.
     let is_asked = matches!(step.input, ["create" | "read", ..]);
-    let answer = step.after("answer");
     if is_asked || step.changed("answer").is_some() {
-        match (answer.strip_prefix("201 "), answer.strip_prefix('[')) {
-            _ if answer == "waiting" => step.say("lets its client wait"),
-            (Some(product), _) => {
+        match &*node.answer.borrow() {
+            Answer::NotAsked => {}
+            Answer::Waiting => step.say("lets its client wait"),
+            Answer::Creation(StatusCode::CREATED, product) => {
                 step.announce(format!("confirms to its client that {product} is created"))
             }
-            (_, Some("]")) => step.announce("answers a strong read with no products"),
-            (_, Some(names)) => {
-                let names = and_list(names.trim_end_matches(']').split(' '));
-                step.announce(format!("answers a strong read with {names}"));
+            Answer::Products(names) if names.is_empty() => {
+                step.announce("answers a strong read with no products")
             }
-            _ => step.announce(format!("turns its client away with `{answer}`")),
+            Answer::Products(names) => {
+                step.announce(format!("answers a strong read with {}", and_list(names)))
+            }
+            answer => step.announce(format!("turns its client away with `{answer}`")),
         }
     }
 }

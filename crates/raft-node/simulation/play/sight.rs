@@ -1,5 +1,7 @@
 //! What the picture keeps of a server, and of the answers that it gives.
 
+use std::fmt;
+
 use axum::http::StatusCode;
 use stories::picture::{Item, Mark};
 use testbed::NodeId;
@@ -11,6 +13,27 @@ pub(super) struct Sight {
     pub(super) term: u64,
     pub(super) stored: Vec<&'static str>,
     pub(super) applied: Vec<String>,
+}
+
+/// What a server has answered to a client.
+pub(super) enum Answer {
+    NotAsked,
+    Waiting,
+    Creation(StatusCode, &'static str),
+    Products(Vec<String>),
+    ReadRefused(StatusCode),
+}
+
+impl fmt::Display for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NotAsked => f.write_str("-"),
+            Self::Waiting => f.write_str("waiting"),
+            Self::Creation(status, product) => write!(f, "{} {product}", status.as_u16()),
+            Self::Products(names) => write!(f, "[{}]", names.join(" ")),
+            Self::ReadRefused(status) => write!(f, "{}", status.as_u16()),
+        }
+    }
 }
 
 pub(super) fn creation(node: NodeId, product: &str, status: StatusCode) -> Item {

@@ -1,6 +1,10 @@
 //! What a player can do to the shop, and how it is drawn.
 
+use std::collections::BTreeSet;
+use std::fmt;
+
 use replication_strategies::ReplicationError;
+use stories::list;
 use stories::picture::{Item, Mark};
 
 /// The first field names the client.
@@ -13,11 +17,29 @@ pub(crate) enum Action {
     Purge,
 }
 
+/// The result of an action that has succeeded.
+pub(super) enum Answer {
+    Cart(BTreeSet<String>),
+    Done,
+    Purged(usize),
+}
+
+impl fmt::Display for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Cart(values) if values.is_empty() => f.write_str("empty"),
+            Self::Cart(values) => f.write_str(&list(values)),
+            Self::Done => f.write_str("Ok"),
+            Self::Purged(count) => write!(f, "{count} purged"),
+        }
+    }
+}
+
 /// An action at `node` with its answer.
 pub(super) fn operation(
     node: &str,
     action: &Action,
-    answer: &Result<String, ReplicationError>,
+    answer: &Result<Answer, ReplicationError>,
 ) -> Item {
     let item = match (action, answer) {
         (Action::Get(client), Ok(found)) => Item::new(format!("{client} gets {found}")),

@@ -3,6 +3,7 @@
 use stories::{Step, and_list};
 
 use super::Node;
+use super::action::Answer;
 use super::shop::{GONE, HINTS, KEPT};
 
 pub(super) const HARMS: &[(&str, &str)] = &[
@@ -14,7 +15,7 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     ),
 ];
 
-pub(super) fn of(step: &mut Step<'_, Node>) {
+pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
     let [added, removed] = [step.added("cart"), step.removed("cart")].map(and_list);
     match (added.as_str(), removed.as_str()) {
         ("", "") if step.changed("seen") == Some("-") => {
@@ -33,19 +34,25 @@ pub(super) fn of(step: &mut Step<'_, Node>) {
     for target in step.removed("hints") {
         step.announce(format!("drops its hint for node {target}"));
     }
-    let answer = step.after("answered");
-    let is_refused = answer.starts_with(char::is_uppercase) && answer.contains("Quorum");
-    let phrase = match step.input {
-        ["get", client] if is_refused => format!("refuses {client}'s read for lack of a quorum"),
-        ["get", client] if answer == "empty" => format!("shows {client} an empty cart"),
-        ["get", client] => format!("shows {client} a cart with {}", and_list(answer.split(' '))),
-        ["put", client, value] if answer == "Ok" => format!("confirms {client}'s write of {value}"),
-        ["delete", client] if answer == "Ok" => format!("confirms {client}'s deletion"),
-        ["put" | "delete", client, ..] => {
-            format!("tells {client} that the write has failed with `{answer}`")
+    let shop = node.shop.borrow();
+    let Some(answer) = shop.answers.get(node.id) else {
+        return;
+    };
+    let phrase = match (step.input, answer) {
+        (["get", client], Ok(Answer::Cart(values))) if values.is_empty() => {
+            format!("shows {client} an empty cart")
         }
-        ["purge"] if answer == "0 purged" => return step.say("finds nothing that it may purge"),
-        ["purge"] => "purges the deleted cart".to_owned(),
+        (["get", client], Ok(Answer::Cart(values))) => {
+            format!("shows {client} a cart with {}", and_list(values))
+        }
+        (["get", client], Err(_)) => format!("refuses {client}'s read for lack of a quorum"),
+        (["put", client, value], Ok(_)) => format!("confirms {client}'s write of {value}"),
+        (["delete", client], Ok(_)) => format!("confirms {client}'s deletion"),
+        (["put" | "delete", client, ..], Err(error)) => {
+            format!("tells {client} that the write has failed with `{error:?}`")
+        }
+        (["purge"], Ok(Answer::Purged(0))) => return step.say("finds nothing that it may purge"),
+        (["purge"], _) => "purges the deleted cart".to_owned(),
         _ => return,
     };
     step.announce(phrase);

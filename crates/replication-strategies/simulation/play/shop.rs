@@ -8,7 +8,7 @@ use stories::picture::{Item, Mark};
 use stories::{Links, Tasks, list};
 use testbed::NodeId;
 
-use super::action::{Action, operation};
+use super::action::{Action, Answer, operation};
 
 const KEY: &str = "cart";
 pub(super) const IDS: [&str; 4] = ["a", "b", "c", "d"];
@@ -30,7 +30,7 @@ pub(super) struct Shop {
     may_be_gone: BTreeSet<String>,
     /// Values that an acknowledged write has replaced.
     gone: BTreeSet<String>,
-    answers: BTreeMap<&'static str, String>,
+    pub(super) answers: BTreeMap<&'static str, Result<Answer, ReplicationError>>,
     /// For the picture.
     pub(super) operations: Vec<Item>,
     pub(super) used: BTreeSet<String>,
@@ -103,23 +103,19 @@ impl Shop {
             Action::Put(client, value) => self.put(client, value),
             Action::Handoff => {
                 self.hand_off();
-                Ok(String::new())
+                Ok(Answer::Done)
             }
             Action::AntiEntropy => {
                 self.tasks.block_on(self.cluster.anti_entropy());
-                Ok(String::new())
+                Ok(Answer::Done)
             }
-            Action::Purge => Ok(format!(
-                "{} purged",
-                self.tasks.block_on(self.cluster.purge())
-            )),
+            Action::Purge => Ok(Answer::Purged(self.tasks.block_on(self.cluster.purge()))),
         };
         let operation = operation(node, &action, &answer);
         self.operations
             .push(operation.mark_if(self.damage != damage, Mark::Wrong));
         if !matches!(action, Action::Handoff | Action::AntiEntropy) {
-            self.answers
-                .insert(node, answer.unwrap_or_else(|error| format!("{error:?}")));
+            self.answers.insert(node, answer);
         }
     }
 
@@ -134,11 +130,15 @@ impl Shop {
             .into_iter()
             .map(|it| it.target_node)
             .collect();
+        let answer = self.answers.get(node).map(|answer| match answer {
+            Ok(answer) => answer.to_string(),
+            Err(error) => format!("{error:?}"),
+        });
         vec![
             ("cart", list(values(&record))),
             ("seen", list(seen)),
             ("hints", list(targets)),
-            ("answered", list(self.answers.get(node))),
+            ("answered", list(answer)),
         ]
     }
 
@@ -154,7 +154,7 @@ impl Shop {
             .unwrap_or_default()
     }
 
-    fn get(&mut self, client: String) -> Result<String, ReplicationError> {
+    fn get(&mut self, client: String) -> Result<Answer, ReplicationError> {
         let record = self.tasks.block_on(self.cluster.get(KEY))?;
         let found = values(&record);
         if let Some(lost) = self
@@ -163,7 +163,7 @@ impl Shop {
             .find(|it| !found.contains(*it))
         {
             self.damage
-                .insert(KEPT, format!("{client} does not find {lost}"));
+                .insert(KEPT, format!("{client} does not find {lost} in the cart"));
         }
         if let Some(back) = found.intersection(&self.gone).next() {
             self.damage
@@ -171,14 +171,10 @@ impl Shop {
         }
         self.confirmed.extend(found.clone());
         self.last_read.insert(client, record);
-        Ok(if found.is_empty() {
-            "empty".into()
-        } else {
-            list(found)
-        })
+        Ok(Answer::Cart(found))
     }
 
-    fn put(&mut self, client: String, value: Option<String>) -> Result<String, ReplicationError> {
+    fn put(&mut self, client: String, value: Option<String>) -> Result<Answer, ReplicationError> {
         let read = self.last_read.entry(client).or_default();
         self.used.extend(value.clone());
         self.may_be_gone.extend(values(read));
@@ -188,7 +184,7 @@ impl Shop {
         self.tasks.block_on(put)?;
         self.gone.extend(values(read));
         self.confirmed.extend(value);
-        Ok("Ok".into())
+        Ok(Answer::Done)
     }
 
     fn hand_off(&mut self) {
@@ -210,7 +206,7 @@ impl Shop {
             {
                 self.damage.insert(
                     HINTS,
-                    format!("d has thrown away a write that {target} lacks"),
+                    format!("node d has thrown away a write that node {target} lacks"),
                 );
             }
         }

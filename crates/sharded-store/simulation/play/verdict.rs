@@ -1,29 +1,99 @@
-//! The checker's report in the words of a story, which speaks of "Ana's write" where a grade's report says `T1`.
+//! Describes a violation for a story, which says "Ana's write" where a grade's report says `T1`.
 
 use stories::Playable;
 
 use super::CLIENTS;
 use crate::Request;
-use crate::simulation::history::{Operation, label};
+use crate::simulation::evidence::{Edge, Evidence, Reason, Source};
+use crate::simulation::history::{Operation, describe_reply, describe_value};
 use crate::simulation::node::Node;
+use crate::simulation::violation::Violation;
 
-/// Returns the report on one line, in which each transaction is named after its client.
-pub(super) fn in_story_words(report: &str, operations: &[Operation]) -> String {
-    let reword = |token: &str| {
-        let word = token.trim_end_matches([',', ';', '.', ':']);
-        let place = (0..operations.len()).find(|place| label(*place) == word);
-        let version = word.strip_prefix('v').and_then(|it| it.parse::<u64>().ok());
-        let reworded = match (place, version) {
-            (Some(place), _) => name(place, operations),
-            (_, Some(version)) => format!("version {version}"),
-            _ => word.to_owned(),
-        };
-        reworded + &token[word.len()..]
+/// Says what went wrong, on one line and without the final full stop.
+pub(super) fn describe(violation: &Violation, operations: &[Operation]) -> String {
+    let Some(evidence) = violation.evidence.as_deref() else {
+        return violation.text.lines().collect::<Vec<_>>().join("; ");
     };
-    let text = Vec::from_iter(in_one_line(report).split(' ').map(reword)).join(" ");
-    text.replace("read read ", "read found ")
-        .replace("write read ", "write found ")
-        .replace("write wrote ", "write stored ")
+    let name = |index: &usize| name(*index, operations);
+    match evidence {
+        Evidence::Cycle {
+            anomaly,
+            edges,
+            witnesses,
+        } => {
+            let mut sentences: Vec<_> = edges
+                .iter()
+                .map(|edge| describe_edge(edge, operations))
+                .collect();
+            for (writer, reader) in witnesses {
+                sentences.push(format!(
+                    "{} was never answered, but it must have committed, because {} found its value",
+                    name(writer),
+                    name(reader)
+                ));
+            }
+            format!("{}. That is {anomaly}", sentences.join(". "))
+        }
+        Evidence::BadRead {
+            reader,
+            key,
+            version,
+            value,
+            source,
+        } => {
+            let objection = match source {
+                Source::Invented => "which no client wrote".to_owned(),
+                Source::OwnWrite => "which is its own value. That is a repeated write".to_owned(),
+                Source::Refused { writer } => {
+                    format!("but {} was refused. That is a dirty read", name(writer))
+                }
+                Source::OtherVersion { writer, written } => {
+                    format!("but {} stored it as version {written}", name(writer))
+                }
+            };
+            let reader = name(reader);
+            let value = describe_value(value);
+            format!("{reader} found {value} as version {version} of key {key}, {objection}")
+        }
+        Evidence::TooManyVersions {
+            reader,
+            key,
+            version,
+        } => format!(
+            "{} found version {version} of key {key}, although the clients have not written it \
+             that often. That is a repeated write",
+            name(reader)
+        ),
+        Evidence::Unexplained(index) => format!(
+            "the answer to {} is impossible, whichever unanswered transactions took effect",
+            name(index)
+        ),
+        Evidence::BadAnswer { request, expected } => {
+            let reply = operations[*request].reply().map(describe_reply);
+            format!(
+                "{} got the answer `{}`; expected {expected}",
+                name(request),
+                reply.unwrap_or_default()
+            )
+        }
+    }
+}
+
+fn describe_edge(edge: &Edge, operations: &[Operation]) -> String {
+    let from = name(edge.from, operations);
+    let to = name(edge.to, operations);
+    match edge.reason {
+        Reason::WriteWrite(key, version) => {
+            format!("{from} stored version {version} of key {key}, and {to} overwrote it")
+        }
+        Reason::WriteRead(key, version) => {
+            format!("{from} stored version {version} of key {key}, and {to} found it")
+        }
+        Reason::ReadWrite(key, version) => {
+            format!("{from} found version {version} of key {key}, and {to} stored a later version")
+        }
+        Reason::RealTime => format!("{from} was answered before {to} began"),
+    }
 }
 
 /// Returns a name such as "Ben's read", or "Ana's second write" if she has started several.
@@ -47,29 +117,4 @@ fn name(place: usize, operations: &[Operation]) -> String {
     let first_client = super::layout().client(1);
     let client = Node::title(CLIENTS[(named.node - first_client) as usize]);
     format!("{client}'s {ordinal}{}", kind(named))
-}
-
-/// A report names the anomaly first, and draws a cycle on several lines. A finding says first what has happened.
-fn in_one_line(report: &str) -> String {
-    let (anomaly, facts, separator) = match report.split_once(": ") {
-        Some((name, rest)) if rest.starts_with("each of these") => (
-            Some(name),
-            rest.split_once('\n').map_or("", |it| it.1),
-            ". ",
-        ),
-        Some((name, rest)) if name.starts_with('a') => (Some(name), rest, "; "),
-        _ => (None, report, "; "),
-    };
-    let lines = facts.lines().filter(|line| !line.starts_with('└'));
-    let parts = lines.map(
-        |line| match line.strip_prefix("┌─▶ ").or(line.strip_prefix("│   ")) {
-            Some(edge) => edge.split_once(' ').map_or(edge, |it| it.1).trim(),
-            None => line.trim_end_matches('.'),
-        },
-    );
-    let facts = Vec::from_iter(parts).join(separator);
-    match anomaly {
-        Some(name) => format!("{facts}. That is {name}"),
-        None => facts,
-    }
 }

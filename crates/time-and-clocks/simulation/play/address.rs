@@ -92,7 +92,7 @@ impl Address {
         let limit = self.greatest_wall_ms + i128::from(MAX_AHEAD_MS);
         match self.last_stamp {
             Some(stamp) if shown_ms(stamp.wall_ms) > limit => Err(format!(
-                "{} has the timestamp {}, but its wall clock has only reached {}",
+                "{} has the timestamp {}, but its wall clock has only reached {} ms",
                 self.server,
                 format_stamp(stamp),
                 self.greatest_wall_ms

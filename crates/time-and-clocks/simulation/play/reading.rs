@@ -28,8 +28,13 @@ impl Reading {
     pub(super) fn check(&self, server: &str) -> Result<(), String> {
         match self.bounds_ms {
             Some((earliest, latest)) if !(earliest..=latest).contains(&self.true_ms) => {
+                let claim = if earliest == latest {
+                    format!("exactly {earliest}")
+                } else {
+                    format!("between {earliest} and {latest}")
+                };
                 Err(format!(
-                    "the time is {}, but {server} is sure that it is between {earliest} and {latest}",
+                    "the time is {} ms, but {server} is sure that it is {claim} ms",
                     self.true_ms
                 ))
             }
