@@ -1,5 +1,5 @@
-//! Async code as a simulated node. Its calls become messages, its clock moves only when it is told to, and a crash drops
-//! its tasks.
+//! Runs async code as a simulated node. Its remote calls become messages, its clock advances only
+//! on request, and a crash drops its tasks.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -37,7 +37,7 @@ impl Drop for Tasks {
 }
 
 impl Tasks {
-    /// Adds a task, which begins with the next run.
+    /// Adds a task, which starts the next time that the tasks are run.
     pub fn spawn(&self, task: impl Future<Output = ()> + 'static) {
         self.local.spawn_local(task);
     }
@@ -47,12 +47,13 @@ impl Tasks {
         self.local.block_on(&self.runtime, future)
     }
 
-    /// Runs until every task waits. That costs a millisecond, because the paused clock moves only then.
+    /// Runs until every task waits. That costs a millisecond, because the paused clock moves only
+    /// then.
     pub fn run_until_idle(&self) {
         self.run_for(TICK);
     }
 
-    /// Lets `time` pass, and with it all timeouts that fall into it.
+    /// Advances the clock by `time`, firing every timeout that falls due.
     pub fn run_for(&self, time: Duration) {
         self.block_on(async { tokio::time::sleep(time).await });
     }
@@ -81,7 +82,7 @@ impl<Request, Response> Clone for Calls<Request, Response> {
 }
 
 impl<Request, Response> Calls<Request, Response> {
-    /// `restarts` is that of the node's [`testbed::Boot`].
+    /// Creates an empty set of calls. Pass `restarts` from the node's [`testbed::Boot`].
     #[must_use]
     pub fn new(restarts: u64) -> Self {
         let last = CallId {
@@ -95,7 +96,7 @@ impl<Request, Response> Calls<Request, Response> {
         })))
     }
 
-    /// Sends `request` when it is first polled. If a message is lost, it never returns.
+    /// Sends `request` and waits for the response. If either is lost, the future never completes.
     pub async fn call(&self, to: NodeId, request: Request) -> Response {
         let (sender, response) = oneshot::channel();
         {
@@ -108,7 +109,7 @@ impl<Request, Response> Calls<Request, Response> {
         response.await.expect("a sender is removed only to send")
     }
 
-    /// The requests that the process has to send now, with their receivers.
+    /// Takes the requests that have yet to be sent, each with its receiver.
     #[must_use]
     pub fn take_requests(&self) -> Vec<(NodeId, CallId, Request)> {
         std::mem::take(&mut lock(&self.0).unsent)
@@ -131,10 +132,11 @@ mod tests {
 
     use super::{CallId, Calls, Tasks};
 
-    /// The result is `Some(None)` after a timeout.
+    /// Starts a call, and returns its id and a cell for its result. A timeout stores `Some(None)`.
     fn start_call(tasks: &Tasks, calls: &Calls<(), u8>) -> (CallId, Rc<Cell<Option<Option<u8>>>>) {
         let result = Rc::new(Cell::new(None));
-        let (transport, slot) = (calls.clone(), Rc::clone(&result));
+        let transport = calls.clone();
+        let slot = Rc::clone(&result);
         tasks.spawn(async move {
             slot.set(Some(
                 tokio::time::timeout(ms(500), transport.call(2, ()))
@@ -149,7 +151,8 @@ mod tests {
     #[test]
     fn a_call_gets_its_first_response_and_none_from_before_a_restart() {
         let (old, _) = start_call(&Tasks::default(), &Calls::new(0));
-        let (tasks, calls) = (Tasks::default(), Calls::new(1));
+        let tasks = Tasks::default();
+        let calls = Calls::new(1);
         let (id, result) = start_call(&tasks, &calls);
         for (id, response) in [(old, 1), (id, 2), (id, 3)] {
             calls.respond(id, response);

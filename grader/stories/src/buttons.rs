@@ -5,24 +5,24 @@ use std::fmt::Display;
 
 use serde::Serialize;
 
+use crate::command::wait_time;
 use crate::game::Game;
 use crate::letters::letters;
 use crate::steered::{Message, Protocol};
 use crate::story::Story;
-use crate::words::first_word;
 
-/// In an input, it becomes a number that is new in each move.
+/// A placeholder in an input for a number that no earlier move has used.
 const FRESH_NUMBER: char = '#';
-/// As a whole word of an input, it becomes a letter that is new in each move.
+/// A placeholder for a letter that no earlier move has used. It must be a whole word.
 const FRESH_LETTER: &str = "@";
-/// In a line, it marks the place of a choice.
+/// Marks where the reader's choice goes in a button's line.
 const GAP: &str = "…";
 
-/// A node has the same buttons in the same order, whatever has happened.
+/// A button of a node. Buttons are disabled rather than removed, so that they never move around.
 #[derive(Serialize)]
 pub(crate) struct Button {
     label: String,
-    /// The same in every view, unlike the line.
+    /// Identifies the button across views, whereas `line` contains fresh values.
     pub(crate) key: String,
     line: String,
     /// One for each [`GAP`] in the line.
@@ -37,7 +37,8 @@ struct Choice {
     is_multiple: bool,
 }
 
-/// Returns the part of a [button's input](crate::Playable::buttons) for which the reader picks one of the `options`.
+/// Returns the part of a [button's input](crate::Playable::buttons) for which the reader picks one
+/// of the `options`.
 pub fn pick_one(label: &str, options: impl IntoIterator<Item = impl Display>) -> String {
     format!("{{{label}={}}}", alternatives(options))
 }
@@ -79,15 +80,20 @@ impl Button {
     }
 
     fn for_input(game: &Game, node: usize, label: &str, input: &str) -> Self {
-        let (mut key, mut choices) = (format!("do {}", game.names[node]), Vec::new());
+        let mut key = format!("do {}", game.names[node]);
+        let mut choices = Vec::new();
         let mut examples = vec![String::new()];
         for word in input.split_whitespace() {
             let choice = Choice::parse(word);
             key += &format!(" {}", if choice.is_some() { GAP } else { word });
             let plain = [with_fresh_value(game, word)];
             let options = choice.as_ref().map_or(&plain[..], |it| &it.options);
-            let continued =
-                |start: &String| Vec::from_iter(options.iter().map(|it| format!("{start} {it}")));
+            let continued = |start: &String| {
+                options
+                    .iter()
+                    .map(|it| format!("{start} {it}"))
+                    .collect::<Vec<_>>()
+            };
             examples = examples.iter().flat_map(continued).collect();
             choices.extend(choice);
         }
@@ -100,10 +106,12 @@ impl Button {
         }
     }
 
-    /// The line that this button plays when the reader picks what `wanted` says. A fresh value may replace any word.
+    /// Returns the line that this button plays if the reader makes the same choices as in `wanted`,
+    /// or `None` if it cannot play such a line. The result may differ in its fresh values.
     pub(crate) fn line_like(&self, wanted: &str) -> Option<String> {
         let mut wanted = wanted.split_whitespace().peekable();
-        let (mut choices, mut words) = (self.choices.iter(), Vec::new());
+        let mut choices = self.choices.iter();
+        let mut words = Vec::new();
         for (pattern, word) in self.key.split(' ').zip(self.line.split(' ')) {
             if pattern == GAP {
                 let choice = choices.next()?;
@@ -129,14 +137,15 @@ fn with_fresh_value(game: &Game, text: &str) -> String {
         FRESH_LETTER => letters(count),
         _ => word.replace(FRESH_NUMBER, &count.to_string()),
     };
-    Vec::from_iter(text.split(' ').map(fill)).join(" ")
+    text.split(' ').map(fill).collect::<Vec<_>>().join(" ")
 }
 
 pub(crate) fn of_node(protocol: &Protocol, game: &Game, node: usize) -> Vec<Button> {
-    let (name, vocabulary) = (&game.names[node], &protocol.vocabulary);
+    let name = &game.names[node];
+    let vocabulary = &protocol.vocabulary;
     let is_down = game.frame.nodes[node].is_down;
     let mut buttons = Vec::new();
-    if has_own(protocol, &game.names) {
+    if are_defined(protocol, &game.names) {
         let inputs = (protocol.buttons)(name, &game.names).into_iter();
         buttons.extend(inputs.map(|(label, input)| Button::for_input(game, node, label, &input)));
     } else {
@@ -145,6 +154,7 @@ pub(crate) fn of_node(protocol: &Protocol, game: &Game, node: usize) -> Vec<Butt
             Button::plain(format!("`{input}`"), line, game.accepts(node, input))
         }));
     }
+
     let pending = game.timers(node);
     buttons.extend(vocabulary.timers.iter().map(|timer| {
         Button::plain(
@@ -153,6 +163,7 @@ pub(crate) fn of_node(protocol: &Protocol, game: &Game, node: usize) -> Vec<Butt
             !is_down && pending.iter().any(|it| it == timer),
         )
     }));
+
     let crash = format!("crash {name}");
     buttons.push(Button::plain("Crash".to_owned(), crash, !is_down));
     if vocabulary.no_restart.is_none() {
@@ -164,16 +175,18 @@ pub(crate) fn of_node(protocol: &Protocol, game: &Game, node: usize) -> Vec<Butt
 
 /// Whether a button of the page plays this line now.
 pub(crate) fn offers(protocol: &Protocol, game: &Game, waits: &[String], line: &str) -> bool {
-    let (names, mut lines) = (&game.names, waits.to_vec());
+    let names = &game.names;
+    let mut lines = waits.to_vec();
     for node in 0..names.len() {
         let buttons = of_node(protocol, game, node);
-        lines.extend(buttons.iter().filter_map(|it| it.line_like(line)));
+        lines.extend(buttons.iter().filter_map(|button| button.line_like(line)));
         for other in node + 1..names.len() {
             let is_cut = game.cut_links.contains(&(node, other));
             let verb = if is_cut { "heal" } else { "cut" };
             lines.push(format!("{verb} {} {}", names[node], names[other]));
         }
     }
+
     for message in &game.in_flight {
         let link = format!("{} {}", names[message.from], names[message.to]);
         for verb in ["deliver", "drop", "settle"] {
@@ -190,16 +203,17 @@ pub(crate) fn offers(protocol: &Protocol, game: &Game, waits: &[String], line: &
     lines.iter().any(|it| it == line)
 }
 
-/// Whether the protocol says which buttons its nodes have.
-pub(crate) fn has_own(protocol: &Protocol, names: &[String]) -> bool {
+/// Returns whether the protocol defines its own buttons, or has no inputs that would need any.
+pub(crate) fn are_defined(protocol: &Protocol, names: &[String]) -> bool {
     let has_buttons = |name: &String| !(protocol.buttons)(name, names).is_empty();
     protocol.vocabulary.inputs.is_empty() || names.iter().any(has_buttons)
 }
 
-/// A sample may alternate between two choices, or lack an input. So the next sample adds the inputs that differ by more
-/// than a number, and each input without arguments is added too.
+/// Returns the inputs to offer for a protocol without buttons of its own. One sample may not cover
+/// every kind of input, so this adds the new kinds from a second sample, and all inputs that take
+/// no arguments.
 fn sample_inputs(protocol: &Protocol, game: &Game) -> Vec<String> {
-    let without_digits = |text: &str| text.replace(|it: char| it.is_ascii_digit(), "");
+    let without_digits = |text: &str| text.replace(|c: char| c.is_ascii_digit(), "");
     let sample = |ahead| (protocol.sample_inputs)(game.input_count + ahead, &game.names);
     let mut inputs: Vec<String> = Vec::new();
     for input in sample(1) {
@@ -207,6 +221,7 @@ fn sample_inputs(protocol: &Protocol, game: &Game) -> Vec<String> {
             inputs.push(input);
         }
     }
+
     let usages = protocol.vocabulary.inputs.iter().map(|(usage, _)| *usage);
     let bare = usages.filter(|it| !it.contains(' ')).map(str::to_owned);
     for input in sample(2).into_iter().chain(bare) {
@@ -223,8 +238,8 @@ pub(crate) fn selector(game: &Game, message: &Message) -> String {
     selector_among(&game.in_flight, &game.names, message)
 }
 
-/// What selects this message alone among those `in_flight`, after `deliver`, `drop` or `keep`. A link keeps its meaning
-/// when the same moves run on other code, and a number may not. So the number comes last.
+/// Returns the arguments of `deliver`, `drop` or `keep` that select only this message. The
+/// message's number is a last resort, because it may change when the same moves run on other code.
 pub(crate) fn selector_among<'a>(
     in_flight: impl IntoIterator<Item = &'a Message>,
     names: &[String],
@@ -234,8 +249,8 @@ pub(crate) fn selector_among<'a>(
     let link = format!("{} {}", names[from], names[to]);
     let on_link = in_flight
         .into_iter()
-        .filter(|it| (it.from, it.to) == (from, to));
-    let kinds = Vec::from_iter(on_link.map(|it| it.kind));
+        .filter(|message| (message.from, message.to) == (from, to));
+    let kinds: Vec<_> = on_link.map(|message| message.kind).collect();
     match (kinds.len(), kinds.iter().filter(|it| **it == kind).count()) {
         (1, _) => link,
         (_, 1) => format!("{link} only {kind}"),
@@ -243,18 +258,13 @@ pub(crate) fn selector_among<'a>(
     }
 }
 
-/// The moves with which the stories let time pass, the shortest first. There are none if the protocol reads no clock.
+/// Returns the distinct `wait` commands of these stories, shortest first.
 pub(crate) fn waits(stories: &[Story]) -> Vec<String> {
-    let lines = Vec::from_iter(stories.iter().flat_map(Story::lines));
+    let lines: Vec<_> = stories.iter().flat_map(Story::lines).collect();
     let commands = lines
         .iter()
         .flat_map(|line| line.split([';', ':']))
         .map(str::trim);
-    let times = commands
-        .filter(|it| first_word(it) == "wait")
-        .filter_map(|it| {
-            let time = humantime::parse_duration(&it["wait".len()..].replace(' ', "")).ok()?;
-            Some((time, it.to_owned()))
-        });
-    BTreeMap::from_iter(times).into_values().collect()
+    let times = commands.filter_map(|command| Some((wait_time(command)?, command.to_owned())));
+    times.collect::<BTreeMap<_, _>>().into_values().collect()
 }

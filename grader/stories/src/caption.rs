@@ -1,5 +1,6 @@
-//! Captions say what an event means, such as "Member 2 wins the election for term 6". A protocol derives them from the
-//! change in a node's state, so they also fit the runs that a search finds, and a learner's own code.
+//! Captions say what an event means, such as "Member 2 wins the election for term 6". A protocol
+//! derives them from the change in a node's state, so they also fit the runs that a search finds,
+//! and a learner's own code.
 
 use std::fmt::Display;
 
@@ -8,7 +9,8 @@ use testbed::{NodeId, Process, World};
 use crate::sentence::{capitalised, enumeration};
 use crate::words::shorten;
 
-/// The maximum number of captions in one step of a figure. The timeline shows every event of a longer step.
+/// The maximum number of captions in one step of a figure. The timeline shows every event of a
+/// longer step.
 const MAX_CAPTIONS: usize = 10;
 const MAX_HEADLINE_PHRASES: usize = 2;
 /// The value of a fact that is empty, as [`list`](crate::list) writes it.
@@ -16,8 +18,8 @@ const EMPTY: &str = "-";
 
 pub(crate) type Facts = Vec<(&'static str, String)>;
 
-/// What one event has done to one node. [`Playable::caption`](crate::Playable::caption) reads it, and adds phrases that
-/// describe it.
+/// What one event has done to one node. [`Playable::caption`](crate::Playable::caption) reads it,
+/// and adds phrases that describe it.
 #[non_exhaustive]
 pub struct Step<'a, P: Process> {
     /// The node that the caption is about.
@@ -34,28 +36,30 @@ pub struct Step<'a, P: Process> {
     pub(crate) before: &'a Facts,
     pub(crate) after: &'a Facts,
     pub(crate) phrases: Vec<String>,
-    /// Those of the phrases that a running playground reports.
+    /// The subset of `phrases` that describes main events.
     pub(crate) main_phrases: Vec<String>,
-    /// Those of the phrases that a main event of the same node makes unnecessary.
+    /// The subset of `phrases` that is left out if the node goes on to a main event.
     pub(crate) progress_phrases: Vec<String>,
 }
 
 impl<'a, P: Process> Step<'a, P> {
-    /// Adds a phrase that follows the node's name, such as "votes for member 2". It must begin with a verb of action,
-    /// so that "Member 3 does the same" can follow it.
+    /// Adds a phrase that follows the node's name, such as "votes for member 2". It must begin with
+    /// a verb of action, so that "Member 3 does the same" can follow it.
     pub fn say(&mut self, phrase: impl Into<String>) {
         self.phrases.push(phrase.into());
     }
 
-    /// Adds a phrase like [`Step::say`], for a main event. A step of a figure is summed up by its last main event, and a running playground reports nothing else.
+    /// Adds a phrase like [`Step::say`], for a main event. A step of a figure is summed up by its
+    /// last main event, and a running playground reports nothing else.
     pub fn announce(&mut self, phrase: impl Into<String>) {
         let phrase = phrase.into();
         self.main_phrases.push(phrase.clone());
         self.say(phrase);
     }
 
-    /// Adds a phrase like [`Step::say`], for progress towards a main event, such as a count of votes. A step of a figure
-    /// leaves the phrase out if the node goes on to announce an event in that step.
+    /// Adds a phrase like [`Step::say`], for progress towards a main event, such as a count of
+    /// votes. A step of a figure leaves the phrase out if the node goes on to announce an event in
+    /// that step.
     pub fn say_progress(&mut self, phrase: impl Into<String>) {
         let phrase = phrase.into();
         self.progress_phrases.push(phrase.clone());
@@ -134,7 +138,7 @@ fn value<'a>(facts: &'a Facts, fact: &str) -> &'a str {
 
 /// Returns the items of `list` that `other` lacks. An item that is repeated counts each time.
 fn difference<'a>(list: &'a str, other: &str) -> Vec<&'a str> {
-    let mut items = Vec::from_iter(list.split(' ').filter(|item| *item != EMPTY));
+    let mut items: Vec<_> = list.split(' ').filter(|item| *item != EMPTY).collect();
     for known in other.split(' ') {
         if let Some(place) = items.iter().position(|item| *item == known) {
             items.remove(place);
@@ -168,11 +172,11 @@ pub fn and_list(items: impl IntoIterator<Item = impl Display>) -> String {
 #[derive(Clone)]
 pub(crate) struct Caption {
     pub(crate) subject: String,
-    /// There is at least one.
+    /// What the node does. This is never empty.
     phrases: Vec<String>,
-    /// Those of the phrases that a running playground reports.
+    /// The subset of `phrases` that describes main events.
     main_phrases: Vec<String>,
-    /// Those of the phrases that a main event of the same node makes unnecessary.
+    /// The subset of `phrases` that is left out if the node goes on to a main event.
     progress_phrases: Vec<String>,
     pub(crate) changes_facts: bool,
 }
@@ -251,10 +255,12 @@ impl Caption {
     }
 }
 
-/// Leaves out the progress of each node that goes on to a main event, such as the count of votes before a win.
+/// Leaves out the progress of each node that goes on to a main event, such as the count of votes
+/// before a win.
 pub(crate) fn without_outdated_progress(captions: &[&Caption]) -> Vec<Caption> {
     let shortened = captions.iter().enumerate().map(|(index, &caption)| {
-        let is_outcome = |it: &&Caption| it.subject == caption.subject && it.is_main_event();
+        let is_outcome =
+            |other: &&Caption| other.subject == caption.subject && other.is_main_event();
         let mut shortened = caption.clone();
         if !caption.progress_phrases.is_empty() && captions[index..].iter().any(is_outcome) {
             shortened
@@ -263,15 +269,17 @@ pub(crate) fn without_outdated_progress(captions: &[&Caption]) -> Vec<Caption> {
         }
         shortened
     });
-    shortened.filter(|it| !it.phrases.is_empty()).collect()
+    shortened
+        .filter(|other| !other.phrases.is_empty())
+        .collect()
 }
 
-/// Writes captions as sentences. Nodes that do the same thing one after another share a sentence. If there are too
-/// many captions, the main events stay.
+/// Writes captions as sentences. Nodes that do the same thing one after another share a sentence.
+/// If there are too many captions, the main events stay.
 pub(crate) fn sentences<'a>(captions: impl IntoIterator<Item = &'a Caption>) -> Vec<String> {
-    let captions = Vec::from_iter(captions);
+    let captions: Vec<_> = captions.into_iter().collect();
     let is_alike = |one: &&Caption, next: &&Caption| one.phrases == next.phrases;
-    let mut groups = Vec::from_iter(captions.chunk_by(is_alike));
+    let mut groups: Vec<_> = captions.chunk_by(is_alike).collect();
     let is_cut_short = groups.len() > MAX_CAPTIONS;
     while groups.len() > MAX_CAPTIONS {
         let detail = groups
@@ -279,7 +287,7 @@ pub(crate) fn sentences<'a>(captions: impl IntoIterator<Item = &'a Caption>) -> 
             .rposition(|group| group[0].main_phrases.is_empty());
         groups.remove(detail.unwrap_or(MAX_CAPTIONS));
     }
-    let mut sentences = Vec::from_iter(groups.into_iter().map(sentence));
+    let mut sentences: Vec<_> = groups.into_iter().map(sentence).collect();
     if is_cut_short {
         sentences.push("The timeline has the rest.".to_owned());
     }
@@ -304,7 +312,7 @@ mod tests {
     use super::*;
 
     fn caption(subject: &str, phrases: &[&str], is_main: bool) -> Caption {
-        let phrases = Vec::from_iter(phrases.iter().map(|it| (*it).to_owned()));
+        let phrases: Vec<_> = phrases.iter().map(|it| (*it).to_owned()).collect();
         let main = if is_main { phrases.clone() } else { Vec::new() };
         Caption::new(subject.to_owned(), phrases, main).unwrap()
     }
@@ -347,7 +355,7 @@ mod tests {
     #[test]
     fn a_long_step_keeps_its_main_events() {
         let count = |number| caption("node 1", &[&format!("counts {number}")], number == 29);
-        let text = sentences(&Vec::from_iter((0..30).map(count)));
+        let text = sentences(&(0..30).map(count).collect::<Vec<_>>());
         let expected = [
             "Node 1 counts 8.",
             "Node 1 counts 29.",

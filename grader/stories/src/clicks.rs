@@ -1,31 +1,33 @@
-//! Turns a story into a short run that breaks a guarantee, and in which each move is a button of the page.
+//! Turns a story into a short run that breaks a guarantee, and in which each move is a button of
+//! the page.
 
 use spacetime::story::Finding;
 
 use crate::buttons;
-use crate::command::{Command, link};
+use crate::command::{Command, link, wait_time};
 use crate::game::{Game, Start};
 use crate::guard::{TIME_LIMIT, within};
 use crate::steered::{Message, Protocol};
 use crate::story::Story;
 use crate::words::first_word;
 
-/// A click that keeps its meaning when earlier ones are left out, although the messages then have other numbers.
+/// A click that keeps its meaning when earlier ones are left out, although the messages then have
+/// other numbers.
 #[derive(Clone)]
 enum Click {
-    /// A line like that of one of this node's buttons.
+    /// Presses the button of this node that can play such a line.
     AtNode(usize, String),
     /// A button that is always there: it waits, or cuts or heals a link.
     Always(String),
     Deliver(Message),
     Hold(Message),
-    /// If the message is not held, it is delivered.
+    /// Releases a held message, or simply delivers it if it is still in flight.
     Release(Message),
     /// `deliver` or `settle`, for all messages or for a link that has one in flight.
     Several(&'static str, Option<(usize, usize)>),
 }
 
-/// It ends with the move that breaks a guarantee.
+/// A run whose last click breaks a guarantee.
 #[derive(Clone)]
 struct ClickedRun {
     clicks: Vec<Click>,
@@ -38,7 +40,8 @@ struct Search<'a> {
     waits: Vec<String>,
 }
 
-/// It plays the story hundreds of times. The error says why the buttons are not enough. `all` are the stories of the exercise.
+/// Searches for the fewest clicks that break a guarantee, by playing the story hundreds of times.
+/// `all` holds every story of the exercise. The error says why the buttons are not enough.
 pub(crate) fn shortest_run(
     protocol: &Protocol,
     story: &Story,
@@ -57,7 +60,9 @@ pub(crate) fn shortest_run(
             None => "the buttons' values break no guarantee".to_owned(),
         });
     };
-    // Messages that are not needed may arrive among others for free, or be in the way.
+
+    // Try both orders. A message that the run does not need may do no harm when it is delivered
+    // along with others, but it may also prevent the failure.
     let combined = search.shorten(search.combine(run.clone()));
     let thinned = search.shorten(run);
     Ok(std::cmp::min_by_key(thinned, combined, |it| it.lines.len()).lines)
@@ -68,7 +73,8 @@ impl Search<'_> {
         Game::new(self.protocol, self.start).ok()?
     }
 
-    /// A message that the story loses or holds back just stays in flight, unless it arrives twice.
+    /// Translates a story into clicks. Losing or delaying a message needs no click, because it can
+    /// just stay in flight. Only a message that arrives twice has to be held.
     fn clicks_of(&self, story: &Story) -> Result<Vec<Click>, String> {
         let mut game = self.open().ok_or("the story does not begin")?;
         let mut played = Vec::new();
@@ -78,10 +84,12 @@ impl Search<'_> {
                 break;
             }
         }
-        let arrivals = Vec::from_iter(played.iter().flat_map(|it| &it.delivered));
+
+        let arrivals: Vec<_> = played.iter().flat_map(|played| &played.delivered).collect();
         let mut clicks = Vec::new();
-        for step in played.iter().filter(|it| it.has_effect) {
-            let (text, names) = (step.source.text.clone(), &game.names);
+        for step in played.iter().filter(|played| played.has_effect) {
+            let text = step.source.text.clone();
+            let names = &game.names;
             match &step.source.command {
                 Command::Input(node, _) | Command::Crash(node) | Command::Restart(node) => {
                     clicks.push(Click::AtNode(*node, text));
@@ -91,11 +99,10 @@ impl Search<'_> {
                     clicks.push(Click::AtNode(*node, line));
                 }
                 Command::Wait(time) => {
-                    let is_as_long = |line: &&String| {
-                        let words = line["wait".len()..].replace(' ', "");
-                        humantime::parse_duration(&words) == Ok(*time)
-                    };
-                    let line = self.waits.iter().find(is_as_long);
+                    let line = self
+                        .waits
+                        .iter()
+                        .find(|line| wait_time(line) == Some(*time));
                     clicks.extend(line.cloned().map(Click::Always));
                 }
                 Command::Cut(links) | Command::Heal(links) => {
@@ -107,14 +114,19 @@ impl Search<'_> {
                 }
                 _ => {}
             }
+
             for message in &step.delivered {
-                let copies = arrivals.iter().filter(|it| it.number == message.number);
+                let copies = arrivals
+                    .iter()
+                    .filter(|other| other.number == message.number);
                 if copies.count() == 1 {
                     clicks.push(Click::Deliver(message.clone()));
                     continue;
                 }
-                let is_held =
-                    |it: &Click| matches!(it, Click::Hold(held) if held.number == message.number);
+                let is_held = |click: &Click| match click {
+                    Click::Hold(held) => held.number == message.number,
+                    _ => false,
+                };
                 if !clicks.iter().any(is_held) {
                     clicks.push(Click::Hold(message.clone()));
                 }
@@ -124,16 +136,18 @@ impl Search<'_> {
         Ok(clicks)
     }
 
-    /// Clicks without a button are skipped, and those at nodes are noted in `missing`.
+    /// Plays the clicks until a guarantee breaks. A click is skipped if its button is unavailable,
+    /// and added to `missing` if that button belongs to a node.
     fn play(&self, wanted: &[Click], missing: &mut Vec<String>) -> Option<ClickedRun> {
         within(TIME_LIMIT, "the story of this hunt", || {
-            self.play_to_breach(wanted, missing)
+            self.play_until_broken(wanted, missing)
         })
     }
 
-    fn play_to_breach(&self, wanted: &[Click], missing: &mut Vec<String>) -> Option<ClickedRun> {
+    fn play_until_broken(&self, wanted: &[Click], missing: &mut Vec<String>) -> Option<ClickedRun> {
         let mut game = self.open()?;
-        let (mut clicks, mut lines) = (Vec::new(), Vec::new());
+        let mut clicks = Vec::new();
+        let mut lines = Vec::new();
         for click in wanted {
             let Some((click, line)) = self.find_button(&game, click) else {
                 if let Click::AtNode(_, line) = click {
@@ -151,13 +165,13 @@ impl Search<'_> {
         None
     }
 
-    /// The click as it is made in this game, and the line of its button.
+    /// Adapts a click to the current state of the game, and returns it with the line that it plays.
     fn find_button(&self, game: &Game, click: &Click) -> Option<(Click, String)> {
-        let in_flight = |wanted| most_alike(game.in_flight.iter(), wanted);
+        let in_flight = |wanted| best_match(game.in_flight.iter(), wanted);
         Some(match click {
             Click::AtNode(node, wanted) => {
                 let offered = buttons::of_node(self.protocol, game, *node);
-                let line = offered.iter().find_map(|it| it.line_like(wanted))?;
+                let line = offered.iter().find_map(|button| button.line_like(wanted))?;
                 (click.clone(), line)
             }
             Click::Always(line) => (click.clone(), line.clone()),
@@ -172,7 +186,7 @@ impl Search<'_> {
                 let line = format!("keep {selector} as held{}", message.number);
                 (Click::Hold(message.clone()), line)
             }
-            Click::Release(wanted) => match most_alike(game.kept.values().flatten(), wanted) {
+            Click::Release(wanted) => match best_match(game.kept.values().flatten(), wanted) {
                 Some(held) => (
                     Click::Release(held.clone()),
                     format!("release held{}", held.number),
@@ -185,7 +199,7 @@ impl Search<'_> {
             }
             Click::Several(verb, Some((from, to))) => {
                 let mut messages = game.in_flight.iter();
-                messages.find(|it| (it.from, it.to) == (*from, *to))?;
+                messages.find(|message| (message.from, message.to) == (*from, *to))?;
                 let line = format!("{verb} {} {}", game.names[*from], game.names[*to]);
                 (click.clone(), line)
             }
@@ -195,7 +209,7 @@ impl Search<'_> {
     fn shorten(&self, mut run: ClickedRun) -> ClickedRun {
         loop {
             let length = run.lines.len();
-            run = self.combine(self.thin_out(run));
+            run = self.combine(self.remove_needless_clicks(run));
             if run.lines.len() == length {
                 return run;
             }
@@ -203,7 +217,7 @@ impl Search<'_> {
     }
 
     /// Leaves out the clicks that the run does not need.
-    fn thin_out(&self, mut run: ClickedRun) -> ClickedRun {
+    fn remove_needless_clicks(&self, mut run: ClickedRun) -> ClickedRun {
         testbed::minimise(run.clicks.clone(), &mut |clicks| {
             let shorter = self.play(clicks, &mut Vec::new());
             Some(shorter.map(|shorter| run = shorter).is_some())
@@ -211,7 +225,7 @@ impl Search<'_> {
         run
     }
 
-    /// Lets one click deliver several messages: also those of later clicks, or of an earlier one.
+    /// Tries to replace several deliveries with a single click that makes them all.
     fn combine(&self, mut run: ClickedRun) -> ClickedRun {
         for index in 0..run.clicks.len() {
             let link = match run.clicks.get(index) {
@@ -219,7 +233,8 @@ impl Search<'_> {
                 Some(Click::Several(_, link)) => *link,
                 _ => continue,
             };
-            let is_delivery = |it: &Click| matches!(it, Click::Deliver(_) | Click::Several(..));
+            let is_delivery =
+                |click: &Click| matches!(click, Click::Deliver(_) | Click::Several(..));
             let earlier = run.clicks[..index].iter().rposition(is_delivery);
             let original = run.clicks.clone();
             for link in [None, link] {
@@ -246,12 +261,15 @@ impl Search<'_> {
     }
 }
 
-/// Among the messages of the same link and kind, the oldest of those that are most like `wanted`.
-fn most_alike<'a>(
+/// Finds the best match for `wanted` among the messages of its link and kind. Ties go to the
+/// oldest.
+fn best_match<'a>(
     messages: impl Iterator<Item = &'a Message>,
     wanted: &Message,
 ) -> Option<&'a Message> {
     messages
-        .filter(|it| (it.from, it.to, it.kind) == (wanted.from, wanted.to, wanted.kind))
-        .min_by_key(|it| (it.text != wanted.text, it.number != wanted.number))
+        .filter(|message| {
+            (message.from, message.to, message.kind) == (wanted.from, wanted.to, wanted.kind)
+        })
+        .min_by_key(|message| (message.text != wanted.text, message.number != wanted.number))
 }

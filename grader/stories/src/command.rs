@@ -1,11 +1,11 @@
-//! The commands that stories and the prompt share.
+//! Parses the commands that stories and the prompt share.
 
 use std::time::Duration;
 
 use crate::lines;
 use crate::words::{Vocabulary, first_word, position, with_plain_spaces};
 
-/// Usage and help.
+/// The usage and the help text of each built-in command.
 const COMMANDS: &[(&str, &str)] = &[
     ("do NODE INPUT", "give a node one of the inputs below"),
     (
@@ -45,14 +45,15 @@ const COMMANDS: &[(&str, &str)] = &[
     ("given CONDITION", "check what only sets the scene"),
 ];
 
-pub(crate) const NOTATION: &str = "MESSAGES are numbers such as `#3 #4`, or `FROM TO [only KIND]`, where `*` is any node; by \
-    default, all in flight. A CONDITION is `NODE FACT = VALUE` or `NODE FACT != VALUE`, where a fact is a column of the table.";
+pub(crate) const NOTATION: &str = "MESSAGES are numbers such as `#3 #4`, or `FROM TO [only \
+    KIND]`, where `*` is any node; by default, all in flight. A CONDITION is `NODE FACT = VALUE` \
+    or `NODE FACT != VALUE`, where a fact is a column of the table.";
 
 /// The simulated clock counts microseconds, and must not overflow in a long game.
 const MAX_WAIT: Duration = Duration::from_secs(365 * 24 * 3_600);
 
-/// Of `until` and shorthands within each other. Each level takes room on the stack.
-const DEEPEST_NESTING: usize = 8;
+/// Limits how deeply `until` and shorthands can nest, so that parsing cannot overflow the stack.
+const MAX_NESTING: usize = 8;
 
 /// A command, and where it comes from.
 #[derive(Clone)]
@@ -71,7 +72,7 @@ pub(crate) enum Origin {
     InShorthand,
 }
 
-/// Nodes are indices into the list of names.
+/// A parsed command. It refers to nodes by their index in the list of names.
 #[derive(Clone)]
 pub(crate) enum Command {
     Input(usize, String),
@@ -94,12 +95,12 @@ pub(crate) enum Command {
 /// Both directions between two nodes.
 pub(crate) type Link = (usize, usize);
 
-/// With the lower index first, as a game keeps it.
+/// Returns the link between two nodes in canonical form, with the lower index first.
 pub(crate) fn link(one: usize, other: usize) -> Link {
     (one.min(other), one.max(other))
 }
 
-/// A filter on the messages in flight. An empty list allows all.
+/// A filter on the messages in flight. An empty list matches everything.
 #[derive(Clone, Default)]
 pub(crate) struct Selection {
     pub(crate) numbers: Vec<usize>,
@@ -117,24 +118,36 @@ pub(crate) struct Condition {
 }
 
 pub(crate) fn names(vocabulary: &Vocabulary) -> Vec<&'static str> {
-    let shorthands = vocabulary.shorthands.iter().map(|it| it.0);
+    let shorthands = vocabulary.shorthands.iter().map(|&(usage, ..)| usage);
     COMMANDS
         .iter()
-        .map(|it| it.0)
+        .map(|&(usage, ..)| usage)
         .chain(shorthands)
         .map(first_word)
         .collect()
 }
 
-/// Usage and help of the moves that these nodes allow.
+/// Returns the usage and the help text of each move that this protocol allows.
 pub(crate) fn moves(vocabulary: &Vocabulary) -> Vec<(&'static str, &'static str)> {
     let is_allowed = |usage| vocabulary.no_restart.is_none() || first_word(usage) != "restart";
     let common = COMMANDS
         .iter()
         .copied()
         .filter(|(usage, _)| is_allowed(usage));
-    let shorthands = vocabulary.shorthands.iter().map(|it| (it.0, it.1));
+    let shorthands = vocabulary
+        .shorthands
+        .iter()
+        .map(|&(usage, help, _)| (usage, help));
     common.chain(shorthands).collect()
+}
+
+/// Returns how long a story's command waits, or `None` if it is not a valid `wait`.
+pub(crate) fn wait_time(command: &str) -> Option<Duration> {
+    let mut words = command.split_whitespace();
+    if words.next()? != "wait" {
+        return None;
+    }
+    humantime::parse_duration(&words.collect::<String>()).ok()
 }
 
 fn mark_as_shorthand(moves: &mut [Move]) {
@@ -152,16 +165,18 @@ pub(crate) struct Parser<'a> {
 }
 
 impl Parser<'_> {
-    /// Commands are separated by `;`. The rest of the line belongs to an `until`.
+    /// Parses a line of commands separated by `;`. An `until` takes the rest of the line as its
+    /// body.
     pub(crate) fn line(&self, line: &str) -> Result<Vec<Move>, String> {
         lines::check_length(line)?;
         self.nested(&with_plain_spaces(line), 0)
     }
 
     fn nested(&self, mut line: &str, depth: usize) -> Result<Vec<Move>, String> {
-        if depth > DEEPEST_NESTING {
+        if depth > MAX_NESTING {
             return Err(format!(
-                "`until` and shorthands are nested more than {DEEPEST_NESTING} deep, which is the limit; use several lines"
+                "`until` and shorthands are nested more than {MAX_NESTING} deep, which is the \
+                 limit; use several lines"
             ));
         }
         let mut commands = Vec::new();
@@ -192,15 +207,19 @@ impl Parser<'_> {
     fn expand(&self, name: &str, arguments: &[&str], depth: usize) -> Result<Vec<Move>, String> {
         let index = position("command", name, &names(self.vocabulary))?;
         let written = [&[name], arguments].concat().join(" ");
-        // An exercise's own shorthand keeps its meaning when a common command of that name is added.
+        // An exercise's own shorthand keeps its meaning when a common command of that name is
+        // added.
         let mut shorthands = self.vocabulary.shorthands.iter();
-        let Some((usage, _, meaning)) = shorthands.find(|it| first_word(it.0) == name) else {
+        let Some((usage, _, meaning)) = shorthands.find(|(usage, ..)| first_word(usage) == name)
+        else {
             return Ok(vec![Move {
                 command: self.command(name, arguments, COMMANDS[index].0)?,
                 text: written,
                 origin: Origin::Written,
             }]);
         };
+
+        // Fill in the arguments, and parse the expansion as a line of its own.
         let mut text = meaning.replace("$*", &arguments.join(" "));
         for (number, argument) in (1..).zip(arguments) {
             text = text.replace(&format!("${number}"), argument);
@@ -273,29 +292,37 @@ impl Parser<'_> {
     }
 
     fn nodes(&self, names: &[&str]) -> Result<Vec<usize>, String> {
-        match names.contains(&"*") {
-            true => Ok(Vec::new()),
-            false => names.iter().map(|name| self.node(name)).collect(),
+        if names.contains(&"*") {
+            Ok(Vec::new())
+        } else {
+            names.iter().map(|name| self.node(name)).collect()
         }
     }
 
-    /// From each node of one side to each of the other. A second side `*` has all other nodes.
+    /// Parses two sets of nodes, and returns all links between them. As the second set, `*` means
+    /// all other nodes.
     fn links(&self, words: &[&str], usage: &str) -> Result<Vec<Link>, String> {
         let sides = match words {
-            [_, _] => Vec::from_iter(words.chunks(1)),
-            _ => Vec::from_iter(words.split(|word| *word == "|")),
+            [_, _] => words.chunks(1).collect::<Vec<_>>(),
+            _ => words.split(|word| *word == "|").collect::<Vec<_>>(),
         };
         let [first @ [_, ..], second @ [_, ..]] = sides[..] else {
             return Err(format!("expected `{usage}`"));
         };
-        let (first, mut second) = (self.nodes(first)?, self.nodes(second)?);
+        let first = self.nodes(first)?;
+        let mut second = self.nodes(second)?;
         if second.is_empty() {
             second.extend((0..self.nodes.len()).filter(|node| !first.contains(node)));
         }
         if first.is_empty() || second.is_empty() || first.iter().any(|it| second.contains(it)) {
             return Err("expected two different nodes".to_owned());
         }
-        let from = |one: &usize| Vec::from_iter(second.iter().map(|other| (*one, *other)));
+        let from = |one: &usize| {
+            second
+                .iter()
+                .map(|other| (*one, *other))
+                .collect::<Vec<_>>()
+        };
         Ok(first.iter().flat_map(from).collect())
     }
 
@@ -303,7 +330,8 @@ impl Parser<'_> {
         &self,
         words: &'w [&'w str],
     ) -> Result<(&'w [&'w str], Selection), String> {
-        let (mut selection, kinds) = (Selection::default(), self.vocabulary.kinds);
+        let mut selection = Selection::default();
+        let kinds = self.vocabulary.kinds;
         let end = words
             .iter()
             .position(|word| *word == "only")

@@ -1,4 +1,4 @@
-//! Where the lines of a game come from: a terminal, or a script.
+//! Feeds a game with lines from a terminal or a script.
 
 use std::error::Error;
 use std::io::Write;
@@ -24,8 +24,8 @@ fn explain(stop: &Stop) -> String {
     }
 }
 
-/// Plays a script, and prints it as if it were typed. The exit code is 2 after an invalid line, and 1 if the code failed
-/// or a hunt was not won.
+/// Plays a script, and prints it as if it were typed. The exit code is 2 after an invalid line, and
+/// 1 if the code failed or a hunt was not won.
 pub(crate) fn play_script(
     mut session: Session<'_>,
     mut script: Script,

@@ -1,5 +1,5 @@
-//! Writes and reads the text of a broken guarantee. Recordings and exams store the guarantee and the
-//! details as a single string, so that is the form in which a [`Finding`] carries them.
+//! Writes and reads the text of a broken guarantee. Recordings and exams store the guarantee and
+//! the details as a single string, so that is the form in which a [`Finding`] carries them.
 
 use spacetime::story::Finding;
 use testbed::Broken;

@@ -1,4 +1,4 @@
-//! Carries out commands on a world, and notes what happens.
+//! Runs commands on a simulated cluster, and records what happens.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -20,9 +20,9 @@ use crate::tracer::Tracer;
 use crate::words::{self, Vocabulary, position};
 
 const MAX_NODES: usize = 9;
-/// Of one `until`.
+/// The number of rounds after which an `until` gives up.
 const MAX_ROUNDS: usize = 20;
-/// Of one `settle`.
+/// The number of deliveries after which a `settle` gives up.
 const MAX_DELIVERIES: usize = 2_000;
 
 /// The state in which a game begins.
@@ -75,7 +75,7 @@ impl std::fmt::Display for Stop {
     }
 }
 
-/// A move with what it has done.
+/// A move that has been played, and its effects.
 pub(crate) struct Played {
     pub(crate) source: Move,
     /// The index in the timeline at which its events begin.
@@ -83,10 +83,12 @@ pub(crate) struct Played {
     pub(crate) events: Vec<Event>,
     /// The messages that have reached a running node.
     pub(crate) delivered: Vec<Message>,
-    /// False for an `until` too, whose rounds follow it.
+    /// Whether the move changed anything. This is false for an `until`, whose moves are listed
+    /// separately.
     pub(crate) has_effect: bool,
 }
 
+/// A cluster in which the player decides what happens next, together with its history.
 pub(crate) struct Game {
     vocabulary: Vocabulary,
     world: Box<dyn Steered>,
@@ -97,18 +99,20 @@ pub(crate) struct Game {
     pub(crate) released: BTreeSet<String>,
     pub(crate) cut_links: BTreeSet<Link>,
     pub(crate) timeline: Vec<Entry>,
-    /// The nodes now, and the events and findings since the last [`Game::take_frame`].
+    /// The current state of the nodes, with the events and findings since the last
+    /// [`Game::take_frame`].
     pub(crate) frame: Frame,
     /// Why commands of the last line had no effect.
     pub(crate) notes: Vec<String>,
     pub(crate) tracer: Option<Tracer>,
-    /// Only a game for the web page draws its nodes.
+    /// The nodes' pictures. This is `None` unless the game is shown in the web page.
     pub(crate) last_pictures: Option<LastPictures>,
     pub(crate) guarantees: Vec<String>,
-    /// A loop or a shorthand counts as the moves that it has played, and checks are free.
+    /// The player's score in a hunt. Every move inside a loop or a shorthand counts, but checks do
+    /// not.
     pub(crate) move_count: usize,
     pub(crate) input_count: usize,
-    /// Only during [`Game::play_and_list`].
+    /// Collects the moves while [`Game::play_and_list`] is running.
     played: Option<Vec<Played>>,
 }
 
@@ -121,7 +125,7 @@ fn stall(text: String) -> Result<(), Stop> {
 }
 
 impl Game {
-    /// None if there is no failure to start before.
+    /// Starts a game. Returns `None` if `start` names a seed whose run does not fail.
     pub(crate) fn new(protocol: &Protocol, start: &Start) -> Result<Option<Self>, Stop> {
         guarded(|| match start {
             Start::Nodes(names) => {
@@ -130,11 +134,11 @@ impl Game {
                     .map_err(Stop::Invalid)?;
                 Ok(Some(Self::in_world(protocol, world, names.clone())))
             }
-            Start::BeforeFailure(seed) => Ok((protocol.open_failure)(*seed).map(|it| {
+            Start::BeforeFailure(seed) => Ok((protocol.open_failure)(*seed).map(|failure| {
                 forget_panics();
-                let mut game = Self::in_world(protocol, it.world, it.names);
-                let warning = format!("This run is about to fail: {}.", it.broken);
-                let next = it.next.map(|event| game.describe_next(&event));
+                let mut game = Self::in_world(protocol, failure.world, failure.names);
+                let warning = format!("This run is about to fail: {}.", failure.broken);
+                let next = failure.next.map(|event| game.describe_next(&event));
                 game.notes
                     .extend([warning].into_iter().chain(next).map(words::shorten));
                 game
@@ -150,6 +154,7 @@ impl Game {
             node.name.clone_from(name);
             frame.nodes.push(node);
         }
+
         let mut game = Self {
             vocabulary: protocol.vocabulary,
             guarantees: world.guarantees(),
@@ -174,10 +179,10 @@ impl Game {
     }
 
     fn describe_next(&self, event: &testbed::Event) -> String {
-        let is_next = |it: &&Message| {
+        let is_next = |other: &&Message| {
             matches!(&event.what, testbed::What::Received { from, message, .. }
-                if (it.from as u64 + 1, it.to as u64 + 1) == (*from, event.node)
-                    && self.world.debug_text(it.number) == words::shorten(message.clone()))
+                if (other.from as u64 + 1, other.to as u64 + 1) == (*from, event.node)
+                    && self.world.debug_text(other.number) == words::shorten(message.clone()))
         };
         match self.in_flight.iter().find(is_next) {
             Some(message) => format!("Its next move is `deliver #{}`.", message.number),
@@ -185,7 +190,7 @@ impl Game {
         }
     }
 
-    /// After an error the game may be in the middle of a step.
+    /// Plays a line. After an error, the game may be left in the middle of a step.
     pub(crate) fn play(&mut self, line: &str) -> Result<(), Stop> {
         self.notes.clear();
         let parser = Parser {
@@ -211,7 +216,7 @@ impl Game {
         }
     }
 
-    /// Makes the events from now on get captions.
+    /// Turns on captions for all later events.
     pub(crate) fn start_captions(&mut self) {
         self.world.start_captions();
     }
@@ -261,12 +266,13 @@ impl Game {
             });
         }
         if let Command::Until(..) | Command::Expect(_) | Command::Given(_) = source.command {
-            return self.carry_out(&source.command);
+            return self.execute(&source.command);
         }
+
         self.move_count += 1;
         let network = |game: &Self| [game.in_flight.len(), game.kept.len(), game.cut_links.len()];
         let before = network(self);
-        self.carry_out(&source.command)?;
+        self.execute(&source.command)?;
         let has_changed_network = network(self) != before;
         if let Some(played) = self.played.as_mut().and_then(|list| list.last_mut()) {
             let entries = self.timeline[first_entry..].iter();
@@ -276,7 +282,7 @@ impl Game {
         Ok(())
     }
 
-    fn carry_out(&mut self, command: &Command) -> Result<(), Stop> {
+    fn execute(&mut self, command: &Command) -> Result<(), Stop> {
         match command {
             Command::Input(node, text) => {
                 self.input_count += 1;
@@ -300,15 +306,17 @@ impl Game {
                     )),
                 }
             }
-            Command::Deliver(selection) => self
-                .take(selection)
-                .into_iter()
-                .for_each(|it| self.deliver(it)),
+            Command::Deliver(selection) => {
+                for message in self.take(selection) {
+                    self.deliver(message);
+                }
+            }
             Command::Settle(selection) => self.settle(selection)?,
-            Command::Drop(selection) => self
-                .take(selection)
-                .into_iter()
-                .for_each(|it| self.lose(it)),
+            Command::Drop(selection) => {
+                for message in self.take(selection) {
+                    self.lose(message);
+                }
+            }
             Command::Cut(links) => self.set_links(links, true),
             Command::Heal(links) => {
                 let is_cut = |(one, other): &Link| self.cut_links.contains(&link(*one, *other));
@@ -326,14 +334,13 @@ impl Game {
                 position(
                     "name of kept messages",
                     name,
-                    &Vec::from_iter(self.kept.keys()),
+                    &self.kept.keys().collect::<Vec<_>>(),
                 )
                 .map_err(Stop::Invalid)?;
                 self.released.insert(name.clone());
-                self.kept[name]
-                    .clone()
-                    .into_iter()
-                    .for_each(|it| self.deliver(it));
+                for message in self.kept[name].clone() {
+                    self.deliver(message);
+                }
             }
             Command::Crash(node) if !self.frame.nodes[*node].is_down => {
                 self.picture(*node);
@@ -384,7 +391,11 @@ impl Game {
     fn settle(&mut self, selection: &Selection) -> Result<(), Stop> {
         self.note_if_none(selection);
         for _ in 0..MAX_DELIVERIES {
-            let Some(index) = self.in_flight.iter().position(|it| selects(selection, it)) else {
+            let Some(index) = self
+                .in_flight
+                .iter()
+                .position(|message| selects(selection, message))
+            else {
                 return Ok(());
             };
             let message = self.in_flight.remove(index);
@@ -396,27 +407,34 @@ impl Game {
     }
 
     fn note_if_none(&mut self, selection: &Selection) {
-        if self.notes.is_empty() && !self.in_flight.iter().any(|it| selects(selection, it)) {
-            let note = match self.in_flight.is_empty() {
-                true => "No message is in flight. An input or a timer may make a node send one.",
-                false => "No such message is in flight.",
+        if self.notes.is_empty()
+            && !self
+                .in_flight
+                .iter()
+                .any(|message| selects(selection, message))
+        {
+            let note = if self.in_flight.is_empty() {
+                "No message is in flight. An input or a timer may make a node send one."
+            } else {
+                "No such message is in flight."
             };
             self.notes.push(note.to_owned());
         }
     }
 
-    /// Messages that are selected by number come in the order of those numbers.
+    /// Takes the selected messages out of the network. If they are selected by number, they are
+    /// returned in the order given.
     fn take(&mut self, selection: &Selection) -> Vec<Message> {
         self.note_if_none(selection);
         let mut taken: Vec<Message> = self
             .in_flight
-            .extract_if(.., |it| selects(selection, it))
+            .extract_if(.., |message| selects(selection, message))
             .collect();
-        taken.sort_by_key(|it| {
+        taken.sort_by_key(|message| {
             selection
                 .numbers
                 .iter()
-                .position(|number| *number == it.number)
+                .position(|number| *number == message.number)
         });
         taken
     }
@@ -461,9 +479,12 @@ impl Game {
     }
 
     fn lose_messages_on_cut_links(&mut self) {
-        let is_cut = |it: &mut Message| self.cut_links.contains(&link(it.from, it.to));
-        let lost = Vec::from_iter(self.in_flight.extract_if(.., is_cut));
-        lost.into_iter().for_each(|it| self.lose(it));
+        let is_cut =
+            |message: &mut Message| self.cut_links.contains(&link(message.from, message.to));
+        let lost: Vec<_> = self.in_flight.extract_if(.., is_cut).collect();
+        for message in lost {
+            self.lose(message);
+        }
     }
 
     fn deliver(&mut self, message: Message) {
@@ -500,6 +521,8 @@ impl Game {
             self.frame.findings.push(finding);
             self.world.continue_unchecked();
         }
+
+        // Attach the new messages and captions to the event that caused them.
         let mut sent = self.world.take_messages();
         for message in &mut sent {
             message.sent_in = self.timeline.len().checked_sub(1);
@@ -512,6 +535,8 @@ impl Game {
             entry.has_sent = !sent.is_empty();
             entry.captions.extend(self.world.take_captions(&self.names));
         }
+
+        // Any node may have changed, because some protocols share their state.
         if let Some(links) = self.world.links() {
             self.cut_links = links.cut_links();
         }
@@ -525,6 +550,7 @@ impl Game {
             }
             node.facts = facts;
         }
+
         if let Some(tracer) = &mut self.tracer {
             tracer.note(&self.frame, delivered, &sent);
         }
@@ -532,7 +558,7 @@ impl Game {
         self.lose_messages_on_cut_links();
     }
 
-    /// How the state differs from the condition; none if the condition holds.
+    /// Returns `None` if the condition holds, or else a description of the mismatch.
     fn unmet(&self, condition: &Condition) -> Result<Option<String>, Stop> {
         let Condition {
             node,
@@ -541,7 +567,7 @@ impl Game {
             value,
         } = condition;
         let node = &self.frame.nodes[*node];
-        let known = Vec::from_iter(node.facts.iter().map(|(name, _)| name));
+        let known: Vec<_> = node.facts.iter().map(|(name, _)| name).collect();
         let (_, found) = &node.facts[position("fact", fact, &known).map_err(Stop::Invalid)?];
         let expected = if *is_equal {
             format!("`{value}`")
@@ -580,7 +606,7 @@ pub(crate) fn check_names(names: &[String]) -> Result<(), String> {
                 "two nodes are called `{name}`; give each its own name"
             ));
         }
-        if name == "only" || !name.chars().all(|it| it.is_alphanumeric() || it == '-') {
+        if name == "only" || !name.chars().all(|c| c.is_alphanumeric() || c == '-') {
             return Err(format!(
                 "`{name}` cannot name a node; use another word of letters and digits"
             ));

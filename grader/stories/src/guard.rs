@@ -1,4 +1,4 @@
-//! Running code that may panic or never return.
+//! Runs code that may panic or never return.
 
 use std::cell::{Cell, RefCell};
 use std::panic::{self, AssertUnwindSafe};
@@ -10,7 +10,7 @@ use testbed::rerun;
 
 use crate::{prints, words};
 
-/// A move takes milliseconds. The rest is for a busy machine.
+/// How long a move may take. It needs only milliseconds, but the machine may be busy.
 pub(crate) const TIME_LIMIT: Duration = Duration::from_secs(10);
 
 thread_local! {
@@ -18,13 +18,14 @@ thread_local! {
     static FIRST_PANIC: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
-/// The error has the place and the message of the first panic on this thread, even if an async runtime has caught it.
+/// Runs `work`, and returns the location and the message of the first panic on this thread as an
+/// error, even if an async runtime has caught that panic.
 pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     static HOOK: Once = Once::new();
     HOOK.call_once(|| {
         let usual = panic::take_hook();
-        panic::set_hook(Box::new(move |info| match IS_CATCHING.get() {
-            true => {
+        panic::set_hook(Box::new(move |info| {
+            if IS_CATCHING.get() {
                 let text = info
                     .to_string()
                     .replacen("panicked ", "", 1)
@@ -34,8 +35,9 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
                 if rerun::is_shown() || cfg!(target_family = "wasm") {
                     usual(info);
                 }
+            } else {
+                usual(info)
             }
-            false => usual(info),
         }));
     });
     IS_CATCHING.set(true);
@@ -47,7 +49,8 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     }
 }
 
-/// For work that a run can do without. A [`catch_panic`] around it does not learn of its panic.
+/// Runs optional work, such as drawing a node. If it panics, this returns `None`, and an enclosing
+/// [`catch_panic`] reports nothing.
 pub(crate) fn unless_it_panics<T>(work: impl FnOnce() -> T) -> Option<T> {
     let was_catching = IS_CATCHING.get();
     let earlier = FIRST_PANIC.take();
@@ -57,13 +60,14 @@ pub(crate) fn unless_it_panics<T>(work: impl FnOnce() -> T) -> Option<T> {
     result.ok()
 }
 
-/// Keeps [`catch_panic`] from reporting the panics so far: a simulation has caught them, and is a step before them again.
+/// Keeps [`catch_panic`] from reporting earlier panics. Call this after rewinding a simulation to
+/// the step before it panicked.
 pub(crate) fn forget_panics() {
     FIRST_PANIC.take();
 }
 
-/// Ends the process if `work` takes longer than `limit`, since a thread in an endless loop cannot be stopped. `context`
-/// completes "It was running …".
+/// Ends the process if `work` takes longer than `limit`, since a thread in an endless loop cannot
+/// be stopped. `context` completes "It was running …".
 pub(crate) fn within<T>(limit: Duration, context: &str, work: impl FnOnce() -> T) -> T {
     // WebAssembly has no threads. There, the page ends the worker.
     if rerun::is_shown() || cfg!(target_family = "wasm") {
@@ -74,7 +78,8 @@ pub(crate) fn within<T>(limit: Duration, context: &str, work: impl FnOnce() -> T
         scope.spawn(move || {
             if has_ended.recv_timeout(limit) == Err(RecvTimeoutError::Timeout) {
                 prints::report_error(&format!(
-                    "error: the code has not returned for {limit:?}; look for an endless loop or a deadlock.\nIt was running {context}"
+                    "error: the code has not returned for {limit:?}; look for an endless loop or \
+                     a deadlock.\nIt was running {context}"
                 ));
                 std::process::exit(1);
             }

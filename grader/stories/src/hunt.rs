@@ -1,4 +1,5 @@
-//! `hunt`: the nodes have the mistake of one story. The player breaks a guarantee, and then names the missing rule.
+//! `hunt`: the nodes have the mistake of one story. The player breaks a guarantee, and then names
+//! the missing rule.
 
 use serde::Serialize;
 use spacetime::story::{Finding, Narration, wrap};
@@ -25,8 +26,8 @@ pub(crate) struct Hunt {
     exercise: String,
     /// The rules of all stories, of which the player chooses one.
     rules: Vec<String>,
-    /// The other rules that also fit a winning run. The page does not offer them. The prompt accepts them instead, so that
-    /// each rule has the same number in all hunts.
+    /// The other rules that also fit a winning run. The page does not offer them. The prompt
+    /// accepts them instead, so that each rule has the same number in all hunts.
     also_fitting: Vec<String>,
     hints: Vec<String>,
     hints_shown: usize,
@@ -40,7 +41,7 @@ pub(crate) struct Hunt {
     pub(crate) is_won: Option<bool>,
 }
 
-/// A hunt for the page, which keeps the score itself.
+/// Everything that the web page needs to run a hunt and keep its score.
 #[derive(Serialize)]
 pub(crate) struct Sheet {
     par: usize,
@@ -49,12 +50,12 @@ pub(crate) struct Sheet {
     section_hint: usize,
     rules: Vec<String>,
     shortest: Vec<String>,
-    /// The same run in words.
+    /// Describes the moves of `shortest` in English.
     sentences: Vec<String>,
 }
 
 /// A run that breaks a guarantee with its last move.
-struct Breach {
+struct WinningRun {
     game: Game,
     lines: Vec<String>,
     sentences: Vec<String>,
@@ -63,7 +64,7 @@ struct Breach {
     typed: Option<String>,
 }
 
-impl Breach {
+impl WinningRun {
     fn play(
         protocol: &Protocol,
         story: &Story,
@@ -71,7 +72,9 @@ impl Breach {
         lines: Vec<String>,
     ) -> Result<Self, String> {
         let mut game = open(protocol, story)?;
-        let (waits, mut sentences, mut typed) = (buttons::waits(all), Vec::new(), None);
+        let waits = buttons::waits(all);
+        let mut sentences = Vec::new();
+        let mut typed = None;
         for line in &lines {
             if !game.frame.findings.is_empty() {
                 return Err(format!("a guarantee is broken before `{line}`"));
@@ -81,13 +84,14 @@ impl Breach {
             }
             let played = within(TIME_LIMIT, CONTEXT, || game.play_and_list(line));
             let played = played.map_err(|stop| format!("`{line}` is not possible: {stop}"))?;
-            let effective = played.iter().filter(|it| it.has_effect);
-            sentences.extend(effective.map(|it| {
+            let effective = played.iter().filter(|played| played.has_effect);
+            sentences.extend(effective.map(|played| {
                 game.wording()
-                    .of_played(&it.source.command, &it.events)
+                    .describe_played(&played.source.command, &played.events)
                     .join(" ")
             }));
         }
+
         let finding = game
             .frame
             .findings
@@ -102,7 +106,7 @@ impl Breach {
         })
     }
 
-    /// The story's `par:`, or else the shortest run that a search finds.
+    /// Plays the story's `par:` line. If that does not win, it searches for a short run that does.
     fn shortest(protocol: &Protocol, story: &Story, all: &[Story]) -> Result<Self, String> {
         let play = |lines| Self::play(protocol, story, all, lines);
         play(story.par.clone()).or_else(|_| {
@@ -122,10 +126,10 @@ fn open(protocol: &Protocol, story: &Story) -> Result<Game, String> {
 }
 
 fn has_buttons(protocol: &Protocol, story: &Story) -> bool {
-    matches!(&story.start, Start::Nodes(names) if buttons::has_own(protocol, names))
+    matches!(&story.start, Start::Nodes(names) if buttons::are_defined(protocol, names))
 }
 
-/// The moves of the story, with its loops unrolled, and without those that the breach does not need.
+/// Returns the moves of the story that are needed to break a guarantee, with loops unrolled.
 fn typed_run(protocol: &Protocol, story: &Story) -> Result<Vec<String>, String> {
     let mut game = open(protocol, story)?;
     let mut moves = Vec::new();
@@ -133,12 +137,15 @@ fn typed_run(protocol: &Protocol, story: &Story) -> Result<Vec<String>, String> 
         let Ok(played) = within(TIME_LIMIT, CONTEXT, || game.play_and_list(&line)) else {
             break;
         };
-        let effective = played.into_iter().filter(|it| it.has_effect);
-        moves.extend(effective.map(|it| it.source.text));
+        let effective = played.into_iter().filter(|played| played.has_effect);
+        moves.extend(effective.map(|played| played.source.text));
     }
     let failure = random::replay(protocol, &story.start, moves, CONTEXT)
         .filter(|(_, finding)| finding.is_broken_guarantee())
-        .ok_or("the story of this hunt breaks no guarantee; `cargo xtask verify` in the course says why")?;
+        .ok_or(
+            "the story of this hunt breaks no guarantee; `cargo xtask verify` in the course \
+            says why",
+        )?;
     Ok(random::shrink(protocol, &story.start, failure, CONTEXT).0)
 }
 
@@ -148,34 +155,36 @@ fn also_fitting(story: &Story, all: &[Story]) -> Result<Vec<String>, String> {
     let rule_of = |name: &String| match story::named(all, name) {
         Ok(other) if other.narration.rule != own.rule => Ok(other.narration.rule.clone()),
         _ => Err(format!(
-            "`also-fits:` in {}.story names `{name}`; expected the name of another story of this exercise",
+            "`also-fits:` in {}.story names `{name}`; expected the name of another story of this \
+             exercise",
             own.name
         )),
     };
     story.also_fits.iter().map(rule_of).collect()
 }
 
-/// The story's `par:` must win the hunt with the page's buttons. If the protocol has buttons of its own, the story must
-/// have that line, since the search for it would keep a reader waiting. The error says what to write.
+/// Checks that the story's `par:` line wins the hunt using only the page's buttons. The line is
+/// required if the protocol has buttons of its own, because searching for it would keep a reader
+/// waiting. The error suggests a line.
 pub(crate) fn check_buttons(
     protocol: &Protocol,
     story: &Story,
     all: &[Story],
 ) -> Result<(), String> {
     also_fitting(story, all)?;
-    let fault = match Breach::play(protocol, story, all, story.par.clone()) {
+    let error = match WinningRun::play(protocol, story, all, story.par.clone()) {
         _ if story.par.is_empty() && !has_buttons(protocol, story) => return Ok(()),
         _ if story.par.is_empty() => "The story has no line `par:`".to_owned(),
-        Ok(Breach { typed: None, .. }) => return Ok(()),
-        Ok(Breach {
+        Ok(WinningRun { typed: None, .. }) => return Ok(()),
+        Ok(WinningRun {
             typed: Some(line), ..
         }) => format!("In `par:`, no button plays `{line}`"),
-        Err(fault) => format!("In `par:`, {fault}"),
+        Err(error) => format!("In `par:`, {error}"),
     };
     Err(match clicks::shortest_run(protocol, story, all) {
-        Ok(lines) => format!("{fault}. This line would do:\npar: {}", lines.join("; ")),
+        Ok(lines) => format!("{error}. This line would do:\npar: {}", lines.join("; ")),
         Err(reason) => {
-            format!("{fault}. In the story itself, {reason}; add to `Playable::buttons`.")
+            format!("{error}. In the story itself, {reason}; add to `Playable::buttons`.")
         }
     })
 }
@@ -187,15 +196,15 @@ impl Hunt {
         story: &Story,
         all: &[Story],
     ) -> Result<Self, String> {
-        let Breach {
+        let WinningRun {
             game,
             lines,
             sentences,
             finding,
             ..
-        } = Breach::shortest(protocol, story, all)?;
+        } = WinningRun::shortest(protocol, story, all)?;
         let narration = story.narration.clone();
-        let plot = Vec::from_iter(narration.scenes.iter().map(|it| it.text.as_str()));
+        let plot: Vec<_> = narration.scenes.iter().map(|it| it.text.as_str()).collect();
         Ok(Self {
             hints: vec![
                 format!("The shortest known run ends like this. {finding}"),
@@ -204,7 +213,10 @@ impl Hunt {
             ],
             narration,
             exercise: exercise.to_owned(),
-            rules: all.iter().map(|it| it.narration.rule.clone()).collect(),
+            rules: all
+                .iter()
+                .map(|story| story.narration.rule.clone())
+                .collect(),
             also_fitting: also_fitting(story, all)?,
             hints_shown: 0,
             par: game.move_count,
@@ -235,15 +247,16 @@ impl Hunt {
         );
         text.extend(self.guarantees.iter().map(|it| wrap("  - ", it)));
         let advice = format!(
-            "Then say which rule is missing. Par, the shortest run that the course knows, is {} moves. If you are stuck, \
-             type `hint`.",
+            "Then say which rule is missing. Par, the shortest run that the course knows, is {} \
+             moves. If you are stuck, type `hint`.",
             self.par
         );
         text + &wrap("", &advice)
     }
 
-    /// What to print when the last of `count` moves has broken a guarantee.
-    pub(crate) fn note_breach(&mut self, count: usize) -> String {
+    /// Records that the player has broken a guarantee in `count` moves, and returns the text to
+    /// print.
+    pub(crate) fn note_broken_guarantee(&mut self, count: usize) -> String {
         let par = self.par;
         self.best = Some(self.best.map_or(count, |best| best.min(count)));
         let mut text = format!("\nYou have broken a guarantee in {count} moves; par is {par}.\n");
@@ -282,16 +295,17 @@ impl Hunt {
                 self.rules.len()
             )
         })?;
+
         let also_fits = self.also_fitting.contains(rule);
-        let mut verdict = match self
-            .is_won
-            .insert(also_fits || *rule == self.narration.rule)
-        {
-            true => format!(
+        let is_right = also_fits || *rule == self.narration.rule;
+        self.is_won = Some(is_right);
+        let mut verdict = if is_right {
+            format!(
                 "✓ Right. Moves: {best}, par: {}, hints: {}.\n",
                 self.par, self.hints_shown
-            ),
-            false => "✗ No, another rule is missing.\n".to_owned(),
+            )
+        } else {
+            "✗ No, another rule is missing.\n".to_owned()
         };
         if also_fits {
             verdict += "  That rule fits the run too. This is the exact mistake in the code:\n";

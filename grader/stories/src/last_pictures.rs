@@ -6,12 +6,13 @@ use crate::guard::unless_it_panics;
 use crate::picture::Picture;
 use crate::steered::Steered;
 
-/// A node keeps its last picture while it is down, and while the code that is played panics when it is drawn.
+/// Remembers each node's picture, to show it while the node is down or panics on being drawn.
 #[derive(Default, Clone)]
 pub(crate) struct LastPictures(BTreeMap<usize, Picture>);
 
 impl LastPictures {
-    /// The node's picture now. Call this before a crash too.
+    /// Redraws the node if possible, and returns its latest picture. Call this just before a crash
+    /// too.
     pub(crate) fn update(
         &mut self,
         world: &dyn Steered,

@@ -1,17 +1,19 @@
-//! Letters for the commands in a replicated log, so that a reader cannot confuse them with terms, indexes or nodes.
+//! Letters for the commands in a replicated log, so that a reader cannot confuse them with terms,
+//! indexes or nodes.
 //!
-//! The code that is played still gets a number. Each name from A to ZZZ stands for one number above four billion.
+//! The code that is played still gets a number. Each name from A to ZZZ stands for one number above
+//! four billion.
 
 use std::fmt::Display;
 
-/// The number that A stands for is one greater.
+/// The names stand for the numbers after this one, so A is `BASE + 1`.
 const BASE: u32 = 4_000_000_000;
 const MAX_LETTERS: usize = 3;
 /// The position of ZZZ in the sequence A, B, … Z, AA, AB, ….
 const MAX_POSITION: u32 = 26 + 26 * 26 + 26 * 26 * 26;
 
-/// Returns a name for the command with this number, counted from 1: A, B, … Z, AA, AB, and so on. The names leave out
-/// I and O, which look like digits.
+/// Returns a name for the command with this number, counted from 1: A, B, … Z, AA, AB, and so on.
+/// The names leave out I and O, which look like digits.
 #[must_use]
 pub fn letters(number: usize) -> String {
     name_at(number, b"ABCDEFGHJKLMNPQRSTUVWXYZ")
@@ -38,14 +40,16 @@ pub fn parse_command(word: &str) -> Option<u32> {
     Some(BASE + digits.fold(0, |position, digit| 26 * position + digit))
 }
 
-/// Returns the text with letters in place of each number that [`parse_command`] has made from letters.
+/// Returns the text with letters in place of each number that [`parse_command`] has made from
+/// letters.
 #[must_use]
 pub fn with_letters(text: impl Display) -> String {
     let text = text.to_string();
-    let (mut result, mut rest) = (String::new(), text.as_str());
-    while let Some(start) = rest.find(|it: char| it.is_ascii_digit()) {
+    let mut result = String::new();
+    let mut rest = text.as_str();
+    while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
         result += &rest[..start];
-        let after = rest[start..].trim_start_matches(|it: char| it.is_ascii_digit());
+        let after = rest[start..].trim_start_matches(|c: char| c.is_ascii_digit());
         let digits = &rest[start..rest.len() - after.len()];
         let number = digits.parse::<u32>().ok();
         match number.and_then(|number| number.checked_sub(BASE)) {

@@ -1,11 +1,11 @@
-//! The lines of a script or a story, however it was saved, and the limits on its size.
+//! Reads the lines of a script or a story, whichever editor saved it, and limits its size.
 
 use std::io::BufRead;
 
-/// In bytes, for a script, a story, or a request of the page. `page/link.js` repeats this limit and the next.
-pub(crate) const LARGEST_TEXT: usize = 1 << 20;
+/// The maximum size of a script, a story or a request from the page. `page/link.js` repeats this
+/// limit and the next.
+pub(crate) const MAX_TEXT_BYTES: usize = 1 << 20;
 pub(crate) const MAX_LINES: usize = 10_000;
-/// In bytes.
 const MAX_LINE_BYTES: usize = 10_000;
 
 /// Word processors end lines with these. A comment must not hide the commands after it.
@@ -14,8 +14,8 @@ const RARE_LINE_ENDS: [char; 5] = ['\u{b}', '\u{c}', '\u{85}', '\u{2028}', '\u{2
 const INVISIBLE: [char; 2] = ['\u{feff}', '\u{200b}'];
 const ESCAPE: char = '\u{1b}';
 
-/// Calls `on_line` with the number and the trimmed text of each line, as soon as that line has ended. The errors call
-/// the input `name`.
+/// Calls `on_line` with the number and the trimmed text of each line, as soon as that line has
+/// ended. The errors call the input `name`.
 pub(crate) fn read(
     name: &str,
     input: impl BufRead,
@@ -38,11 +38,13 @@ pub(crate) fn read(
         }
         Ok(())
     };
+
+    // Read byte by byte, so that a lone carriage return ends a line without waiting for more input.
     let mut line = Vec::new();
     let mut is_after_return = false;
     for (offset, byte) in input.bytes().enumerate() {
         let byte = byte.map_err(|error| format!("cannot read {name}: {error}"))?;
-        if offset == LARGEST_TEXT {
+        if offset == MAX_TEXT_BYTES {
             return Err(format!("{}; shorten it", too_large(name)));
         }
         match byte {
@@ -61,7 +63,7 @@ pub(crate) fn read(
 pub(crate) fn too_large(name: &str) -> String {
     format!(
         "{name} is larger than {} MiB, which is the limit",
-        LARGEST_TEXT >> 20
+        MAX_TEXT_BYTES >> 20
     )
 }
 
@@ -86,7 +88,7 @@ fn decode<'a>(name: &str, number: usize, line: &'a [u8]) -> Result<&'a str, Stri
         .map_err(|_| format!("{name}:{number}: this line is not UTF-8; save the file as UTF-8"))
 }
 
-/// A line that was copied from a terminal's log has colour codes, such as `ESC [ 1 ; 32 m`.
+/// Removes invisible characters, and the colour codes in a line that was copied from a terminal.
 fn visible_text(line: &str) -> String {
     let mut parts = line.split(ESCAPE);
     let mut text = parts.next().unwrap_or_default().to_owned();

@@ -1,4 +1,4 @@
-//! What an exercise chooses about its playground.
+//! The settings of a playground.
 
 use std::time::Duration;
 
@@ -14,8 +14,8 @@ pub struct Playground {
 }
 
 impl Playground {
-    /// With these names, separated by spaces. A message takes 100 ms, a real second shows 200 ms, and clients have 40
-    /// turns, one every 500 ms.
+    /// Creates settings for the nodes with these names, separated by spaces. By default, a message
+    /// takes 100 ms, one real second shows 200 ms, and clients get 40 turns, one every 500 ms.
     pub fn new(nodes: &'static str) -> Self {
         Self {
             nodes,
@@ -26,32 +26,34 @@ impl Playground {
         }
     }
 
-    /// How long a message takes in calm weather, give or take a fifth.
+    /// Sets how long a message takes without faults. The actual time varies by up to a fifth.
     pub fn latency(mut self, time: Duration) -> Self {
         self.latency = millis(time).max(1);
         self
     }
 
-    /// How much time passes in one real second at the usual speed. The eye follows a message well at twice the latency.
+    /// Sets how much time passes in one real second at normal speed. About twice the latency makes
+    /// messages easy to follow.
     pub fn pace(mut self, time: Duration) -> Self {
         self.pace = millis(time).max(1);
         self
     }
 
-    /// The time between two turns of the clients; see [`Playable::client_inputs`](crate::Playable::client_inputs).
+    /// Sets the time between two turns of the clients; see
+    /// [`Playable::client_inputs`](crate::Playable::client_inputs).
     pub fn clients_every(mut self, time: Duration) -> Self {
         self.client_interval = millis(time).max(1);
         self
     }
 
-    /// After so many turns, a cluster without faults begins afresh.
+    /// Sets the number of turns after which a fault-free cluster starts again from scratch.
     pub fn turns(mut self, count: usize) -> Self {
         self.turns = count;
         self
     }
 }
 
-/// Rounded up, so that no timer fires early.
+/// Converts a time to milliseconds, rounding up so that no timer fires early.
 pub(crate) fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_micros().div_ceil(1_000)).unwrap_or(u64::MAX)
 }

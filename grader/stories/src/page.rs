@@ -1,8 +1,9 @@
-//! What the web page asks of a simulation. Its own files are in the folder `page` of this package.
+//! Answers the requests of the web page, whose own files are in this package's `page` folder.
 //!
-//! Each request names its whole run, so the page holds the only state, and code that panics or never returns loses one
-//! request and nothing else. A story is played from its start, by a fresh process or WebAssembly instance. A playground
-//! asks the same one again and again, whose [`Service`] goes on from the last frame.
+//! Each request describes its whole run, so the page holds all state, and code that panics or hangs
+//! loses only one request. A story is replayed from its start in a new process or WebAssembly
+//! instance. A playground keeps asking the same one, whose [`Service`] continues from the last
+//! frame.
 
 mod outline;
 #[cfg(not(target_family = "wasm"))]
@@ -19,18 +20,19 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::hunt::Hunt;
-use crate::lines::{self, LARGEST_TEXT};
+use crate::lines::{self, MAX_TEXT_BYTES};
 use crate::playground::{self, Run, Runner};
 use crate::steered::Protocol;
 use crate::story::{self, Story};
 
-/// The name and the text of each story. The book sends them, since WebAssembly has no files to read.
+/// The name and the text of each story. The book sends them, since WebAssembly has no files to
+/// read.
 type Texts = Option<Vec<(String, String)>>;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case", tag = "ask")]
 enum Request {
-    /// The stories, and the words of the protocol.
+    /// Lists the stories and the protocol's commands.
     Outline { stories: Texts },
     /// The failing run of a seed, as a story.
     Failure { seed: String },
@@ -41,7 +43,8 @@ enum Request {
     },
     /// The state after these moves. `start` is the first line of a saved game.
     View { start: String, moves: Vec<String> },
-    /// Par, hints and solution. The code must have the mistake of this story.
+    /// Returns the par, the hints and the solution of a hunt. The code must contain this story's
+    /// mistake.
     Hunt { story: String, stories: Texts },
     /// A playground at this millisecond of its run.
     Frame { run: Run, at: u64 },
@@ -53,8 +56,8 @@ enum Request {
     Narrate { start: String, moves: Vec<String> },
 }
 
-/// Reads a request, and writes its answer or `{"error": …}` as the last line: the code that is played may print too.
-/// Returns the exit code, which is 2 for a request that is too large.
+/// Reads a request, and writes the answer or `{"error": …}`. The answer is the last line, because
+/// the simulated code may print too. Returns the exit code, which is 2 if the request is too large.
 pub(crate) fn respond(
     protocol: &Protocol,
     folder: &Path,
@@ -70,7 +73,7 @@ pub(crate) const END_OF_ANSWER: &str = "\u{4}end of answer";
 /// Answers any number of requests.
 pub(crate) struct Service {
     protocol: Protocol,
-    /// Of the stories.
+    /// The folder that holds the stories.
     folder: PathBuf,
     runner: Runner,
 }
@@ -84,7 +87,7 @@ impl Service {
         }
     }
 
-    /// As [`respond`].
+    /// Answers one request, in the same way as [`respond`].
     pub(crate) fn respond(
         &mut self,
         input: &mut dyn BufRead,
@@ -92,9 +95,9 @@ impl Service {
     ) -> io::Result<u8> {
         let mut request = Vec::new();
         input
-            .take(LARGEST_TEXT as u64 + 1)
+            .take(MAX_TEXT_BYTES as u64 + 1)
             .read_to_end(&mut request)?;
-        if request.len() > LARGEST_TEXT {
+        if request.len() > MAX_TEXT_BYTES {
             writeln!(
                 out,
                 "{}",
@@ -105,7 +108,8 @@ impl Service {
         let answer = serde_json::from_slice(&request)
             .map_err(|error| {
                 format!(
-                    "The page has sent a request that this version does not know ({error}); reload it."
+                    "The page has sent a request that this version does not know ({error}); \
+                     reload it."
                 )
             })
             .and_then(|request| self.answer(request));
@@ -114,7 +118,7 @@ impl Service {
         Ok(0)
     }
 
-    /// Takes each line for a request, until the input ends.
+    /// Answers one request per line, until the input ends.
     pub(crate) fn respond_to_lines(
         &mut self,
         input: &mut dyn BufRead,

@@ -13,18 +13,25 @@ use crate::steered::Protocol;
 use crate::{story, words};
 
 const RUNS: u64 = 24;
-/// Before the network splits, so that the nodes have some state and messages are in flight.
+/// The number of moves before the partition. They give the nodes some state, and put messages in
+/// flight.
 const MOVES_BEFORE: usize = 12;
 const MOVES_AFTER: usize = 40;
-/// The numbers in inputs begin here, so that no count of a protocol is taken for one.
+/// The first number used in inputs after the partition. It is large, so that no counter of a
+/// protocol is mistaken for a leaked value.
 const FIRST_NUMBER: usize = 7_001;
 
-/// Splits the nodes into two sides, and plays random moves. The error describes a run in which a move on one side has
-/// changed a node on the other, or in which a node shows a value that only the other side was given.
+/// Splits the nodes into two sides, and plays random moves. The error describes a run in which a
+/// move on one side has changed a node on the other, or in which a node shows a value that only the
+/// other side was given.
 pub(crate) fn check(protocol: &Protocol) -> Result<(), String> {
     let names = words::split(protocol.vocabulary.nodes);
     let start = Start::Nodes(names.clone());
-    for seed in (0..RUNS).filter(|_| names.len() > 1) {
+    if names.len() < 2 {
+        return Ok(());
+    }
+
+    for seed in 0..RUNS {
         let mut run = Run {
             protocol,
             random: Random::from_seed(seed),
@@ -57,16 +64,23 @@ impl Run<'_> {
         let side = |node: usize| bits >> node & 1;
         let members = |wanted| {
             let nodes = (0..names.len()).filter(|node| side(*node) == wanted);
-            Vec::from_iter(nodes.map(|node| names[node].as_str())).join(" ")
+            nodes
+                .map(|node| names[node].as_str())
+                .collect::<Vec<_>>()
+                .join(" ")
         };
         let cut = format!("cut {} | {}", members(0), members(1));
+
         for number in 0..MOVES_BEFORE {
             self.play_random_move(number);
         }
         self.play_line(&cut);
+
+        // A side's secrets are the values that only its own nodes have been given.
         let mut secrets = [BTreeSet::new(), BTreeSet::new()];
         for number in (FIRST_NUMBER..).take(MOVES_AFTER) {
-            let (before, first_entry) = (self.game.frame.nodes.clone(), self.game.timeline.len());
+            let before = self.game.frame.nodes.clone();
+            let first_entry = self.game.timeline.len();
             let writes = self.game.shared_links().map(Links::writes);
             self.play_random_move(number);
             if writes != self.game.shared_links().map(Links::writes) {
@@ -74,6 +88,8 @@ impl Run<'_> {
                 self.play_line(&cut);
                 continue;
             }
+
+            // Find out on which sides the move took place.
             let mut has_acted = [false; 2];
             for entry in &self.game.timeline[first_entry..] {
                 match &entry.event {
@@ -89,6 +105,9 @@ impl Run<'_> {
                     _ => {}
                 }
             }
+
+            // A side that did not act must be unchanged, and neither may know the secrets of the
+            // other.
             for (index, node) in self.game.frame.nodes.iter().enumerate() {
                 if !has_acted[side(index)] && *node != before[index] {
                     return Err(format!("{} has changed across a cut link", node.name));
@@ -106,7 +125,7 @@ impl Run<'_> {
         self.play_line(&line);
     }
 
-    /// A move that is refused is skipped, and failures of the code are for other checks.
+    /// Plays a line and ignores errors, since other checks report failures of the code.
     fn play_line(&mut self, line: &str) {
         if self.game.play(line).is_ok() {
             self.moves.push(line.to_owned());

@@ -1,7 +1,9 @@
-//! The vocabulary in which a simulation describes how the web page draws a node. The page knows no protocol.
+//! The vocabulary in which a simulation describes how the web page draws a node. The page knows no
+//! protocol.
 //!
-//! A [`Picture`] has the node's own look, and [`Part`]s that are drawn beside the cluster. Parts with the same title
-//! form one chart, with a row for each node, so that the reader can compare the nodes.
+//! A [`Picture`] has the node's own look, and [`Part`]s that are drawn beside the cluster. Parts
+//! with the same title form one chart, with a row for each node, so that the reader can compare the
+//! nodes.
 
 mod item;
 mod part;
@@ -22,7 +24,7 @@ pub use part::{Ballot, Lane, Opinion, Part, Span};
 pub struct Viewpoint<'a> {
     /// The node that is drawn.
     pub id: NodeId,
-    /// Of all nodes. The first has the id 1.
+    /// The names of all nodes, in the order of their ids, which start at 1.
     pub names: &'a [String],
     /// The true time since the game began.
     pub now: Duration,
@@ -49,7 +51,8 @@ pub enum Shape {
     /// A circle.
     #[default]
     Server,
-    /// A filled circle with a crown. Two leaders of one term and one group are marked as a conflict.
+    /// A filled circle with a crown. Two leaders of one term and one group are marked as a
+    /// conflict.
     Leader,
     /// A circle with the outline of a crown.
     Candidate,
@@ -67,8 +70,8 @@ pub enum Shape {
 
 /// How one node is drawn. The default is a circle with its name, linked to all other nodes.
 ///
-/// The size of a figure follows from the first pictures of a run. So keep the tier and the links for the whole run, and
-/// add each part from the start, even while it is empty.
+/// The size of a figure follows from the first pictures of a run. So keep the tier and the links
+/// for the whole run, and add each part from the start, even while it is empty.
 ///
 /// A story's figure leaves out any `items`, `bars`, `intervals` or `offsets` part that is still
 /// empty when the story ends.
@@ -102,13 +105,14 @@ struct Votes {
     of: usize,
 }
 
-/// The page counts nodes from 0.
+/// Converts an id to the index that the page uses.
 fn index(id: NodeId) -> usize {
     id.saturating_sub(1) as usize
 }
 
 impl Picture {
-    /// `role` is a word or two below the node, such as `follower`. It may be empty.
+    /// Creates a picture. `role` is a word or two to show below the node, such as `follower`, and
+    /// may be empty.
     pub fn new(shape: Shape, role: impl Into<String>) -> Self {
         Self {
             shape,
@@ -117,13 +121,14 @@ impl Picture {
         }
     }
 
-    /// Colours the node like the items with [`Item::colour`] of this number. `word` is `term`, `view` or the like.
+    /// Shows the node's term, in the colour that [`Item::colour`] gives this number. `word` is the
+    /// protocol's name for a term, such as `view`.
     pub fn term(mut self, word: &'static str, number: u64) -> Self {
         self.term = Some((word, number));
         self
     }
 
-    /// A dot for each of `possible` votes, filled for those that the node has.
+    /// Draws a dot for each of the `possible` votes, and fills those that the node has won.
     pub fn votes(mut self, voters: impl IntoIterator<Item = NodeId>, possible: usize) -> Self {
         self.votes = Some(Votes {
             from: voters.into_iter().map(index).collect(),
@@ -132,31 +137,34 @@ impl Picture {
         self
     }
 
-    /// An arc around the node, which shrinks as this one of [`Playable::TIMERS`](crate::Playable::TIMERS) runs down.
+    /// Draws an arc around the node, which shrinks as a timer runs down. `name` is one of
+    /// [`Playable::TIMERS`](crate::Playable::TIMERS).
     pub fn timer(mut self, name: &'static str) -> Self {
         self.timer = Some(name);
         self
     }
 
-    /// A label on the node, in the place of its votes: its value, its state, or with [`Mark::Locked`] its lease.
+    /// Labels the node with what it holds, such as a value or a lease. The label replaces its
+    /// votes.
     pub fn holds(mut self, item: impl Into<Option<Item>>) -> Self {
         self.holds = item.into();
         self
     }
 
-    /// Puts the node into a row, counted from the top. Without tiers, the nodes stand in a circle.
+    /// Puts the node into a row, counted from the top. Without tiers, the nodes form a circle.
     pub fn tier(mut self, row: u8) -> Self {
         self.tier = Some(row);
         self
     }
 
-    /// The nodes of one tier and one group stand in a frame with this name.
+    /// Puts the node into a named frame, which it shares with the nodes of the same tier and group.
     pub fn group(mut self, name: impl Into<String>) -> Self {
         self.group = name.into();
         self
     }
 
-    /// The only nodes with which this one ever talks. A link is drawn, and can be cut, unless one of its ends omits it.
+    /// Limits the node's links to these peers. A link is drawn, and can be cut, only if both of its
+    /// ends allow it.
     pub fn links(mut self, peers: impl IntoIterator<Item = NodeId>) -> Self {
         self.links = Some(peers.into_iter().map(index).collect());
         self

@@ -10,50 +10,62 @@ use crate::pacing::Playground;
 use crate::picture::{Picture, Viewpoint};
 use crate::words;
 
-/// A process that stories and the prompt can steer. A message is shown in its `Debug` form, so keep that short.
+/// A process that stories and the prompt can steer. A message is shown in its `Debug` form, so keep
+/// that short.
 pub trait Playable: Process + 'static {
-    /// The names of the nodes in a new game and in random runs, separated by spaces. The first has the id 1.
+    /// The names of the nodes in a new game and in random runs, separated by spaces. The first has
+    /// the id 1.
     const NODES: &str;
-    /// A few sentences for `help`: what the nodes are, how to read their states, and a first move to try.
+    /// A few sentences for `help`: what the nodes are, how to read their states, and a first move
+    /// to try.
     const INTRODUCTION: &str;
-    /// For exam sheets: all that a reader needs beside the handout to judge a run, such as settings and notation.
+    /// The settings and notation that an exam sheet explains, so that a reader who has the handout
+    /// can judge a run.
     const LEGEND: &str = Self::INTRODUCTION;
     /// The kinds of messages. A request and its response are of one kind.
     const KINDS: &[&str];
     /// The names of the timers. `timeout NODE` fires the first.
     const TIMERS: &[&str] = &[];
-    /// What may follow `do NODE`, and what it does: `("propose COMMAND", "a client proposes a command")`.
+    /// The usage and the help text of everything that may follow `do NODE`, such as
+    /// `("propose COMMAND", "a client proposes a command")`.
     const INPUTS: &[(&str, &str)];
-    /// Further commands: usage, help, and the commands that it stands for. In these, `$1` is the first argument, and `$*`
-    /// is all of them.
+    /// Extra commands, each with its usage, its help text and its expansion. In the expansion, `$1`
+    /// is the first argument, and `$*` is all of them.
     const SHORTHANDS: &[(&str, &str, &str)] = &[];
     /// Why a node that has crashed must stay down, if it must.
     const NO_RESTART: Option<&str> = None;
-    /// How the page words inputs, timers and shorthands: `("do @1 propose $2", "A client proposes $2 to @1.")`. The first
-    /// pattern that fits a move is used. `$1` stands for a word, `@1` for the name of a node, and `$*` or `@*` for all
-    /// remaining ones. If `@1` appears twice in a pattern, it must be the same node. A shorthand without a sentence is shown command by command.
+    /// How the page words inputs, timers and shorthands:
+    /// `("do @1 propose $2", "A client proposes $2 to @1.")`. The first pattern that fits a move is
+    /// used. `$1` stands for a word, `@1` for the name of a node, and `$*` or `@*` for all
+    /// remaining ones. If `@1` appears twice in a pattern, it must be the same node. A shorthand
+    /// without a sentence is shown command by command.
     const SENTENCES: &[(&str, &str)] = &[];
-    /// For each guarantee, the sentence with which the page's verdict begins when that guarantee breaks, such as
-    /// `("no write is lost", "A confirmed write was lost.")`.
+    /// For each guarantee, the sentence with which the page's verdict begins when that guarantee
+    /// breaks, such as `("no write is lost", "A confirmed write was lost.")`.
     const HARMS: &[(&str, &str)] = &[];
-    /// A few sentences above a counterexample, which explain the protocol's terms to a reader who does not know it.
+    /// A few sentences above a counterexample, which explain the protocol's terms to a reader who
+    /// does not know it.
     const BACKGROUND: &str = "";
 
-    /// A cluster with one node for each name. The error says which nodes the protocol needs.
+    /// Creates a cluster with one node for each name. The error says which nodes the protocol
+    /// needs.
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String>;
 
-    /// Adds the guarantees with [`World::invariant`]. No sequence of commands may break them on a correct solution.
+    /// Adds the guarantees with [`World::invariant`]. No sequence of commands may break them on a
+    /// correct solution.
     fn guarantees(world: &mut World<Self>, names: &[String]);
 
-    /// One of [`Playable::KINDS`].
+    /// Returns the kind of a message, which must be one of [`Playable::KINDS`].
     fn kind(message: &Self::Message) -> &'static str;
 
-    /// Returns the text that stories and games show for a message. The default is its `Debug` form, which exam sheets always use.
+    /// Returns the text that stories and games show for a message. The default is its `Debug` form,
+    /// which exam sheets always use.
     fn message_text(message: &Self::Message) -> String {
         format!("{message:?}")
     }
 
-    /// One of [`Playable::TIMERS`]. By default, the first word of the timer's `Debug` form, in lower case.
+    /// Returns the name of a timer, which must be one of [`Playable::TIMERS`]. The default is the
+    /// first word of its `Debug` form, in lower case.
     fn timer_name(timer: &Self::Timer) -> String {
         format!("{timer:?}")
             .to_lowercase()
@@ -62,28 +74,31 @@ pub trait Playable: Process + 'static {
             .collect()
     }
 
-    /// Parses what follows `do NODE`; the first word is that of one of [`Playable::INPUTS`]. It also refuses an input
-    /// that no correct caller would give to this node now.
+    /// Parses the words after `do NODE`, the first of which names one of [`Playable::INPUTS`]. It
+    /// should also refuse an input that no correct caller would give this node in its current
+    /// state.
     fn input(&self, words: &[&str], names: &[String]) -> Result<Self::Input, String>;
 
-    /// Inputs from which a random run chooses, as they would follow `do NODE`. Those that [`Playable::input`] refuses are
-    /// skipped. `unique` is another number in each move.
+    /// Returns the inputs from which a random run chooses, written as they would follow `do NODE`.
+    /// Any that [`Playable::input`] refuses are skipped. `unique` differs in every move.
     fn sample_inputs(unique: usize, names: &[String]) -> Vec<String>;
 
-    /// How the cluster runs by itself in the web page.
+    /// Returns the settings with which the cluster runs by itself in the web page.
     fn playground() -> Playground {
         Playground::new(Self::NODES)
     }
 
-    /// What a client in the playground may ask of this node now, as it would follow `do NODE`. In each turn, one input
-    /// is chosen among those of all nodes. `turn` counts from 1.
+    /// What a client in the playground may ask of this node now, as it would follow `do NODE`. In
+    /// each turn, one input is chosen among those of all nodes. `turn` counts from 1.
     fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
         Self::sample_inputs(turn, names)
     }
 
-    /// The label and the input of each button that the page has for this node. They must suffice to win every hunt. In
-    /// an input, `#` becomes a number that is new in each move, and the word `@` a letter. `{label=a|b}` lets the reader
-    /// pick one word, and `[label=a|b]` one or more; [`pick_one`](crate::pick_one) and [`pick_many`](crate::pick_many) write these. If no node has a button, the page offers [`Playable::sample_inputs`].
+    /// The label and the input of each button that the page has for this node. They must suffice to
+    /// win every hunt. In an input, `#` becomes a number that is new in each move, and the word `@`
+    /// a letter. `{label=a|b}` lets the reader pick one word, and `[label=a|b]` one or more;
+    /// [`pick_one`](crate::pick_one) and [`pick_many`](crate::pick_many) write these. If no node
+    /// has a button, the page offers [`Playable::sample_inputs`].
     ///
     /// A node's buttons never change, but each is disabled while `input` would refuse it.
     fn buttons(_node: &str, _names: &[String]) -> Vec<(&'static str, String)> {
@@ -99,17 +114,19 @@ pub trait Playable: Process + 'static {
         }
     }
 
-    /// A cut link loses messages. Nodes that share their state instead of sending messages return the same [`Links`]
-    /// here, and let nothing pass where it has a cut.
+    /// Returns the cut links, for nodes that share their state instead of sending messages. All
+    /// nodes must return the same [`Links`], and must let nothing cross a cut.
     fn links(&self) -> Option<Links> {
         None
     }
 
-    /// The node's row in the table, which is also all that a story can ask about it. A fact's name is one word.
+    /// Returns the names and values in the node's row of the table. Stories can check only these
+    /// facts. Each name must be a single word.
     fn facts(&self) -> Vec<(&'static str, String)>;
 
-    /// Says what the last event means for this node. The page calls it for the node that has taken the step, and for
-    /// any other node whose facts have changed. It must not change the node. By default, it lists the changed facts.
+    /// Says what the last event means for this node. The page calls it for the node that has taken
+    /// the step, and for any other node whose facts have changed. It must not change the node. By
+    /// default, it lists the changed facts.
     ///
     /// A restart always gets the default caption. This method must not panic, because in the book a
     /// panic ends the simulation.
@@ -127,7 +144,8 @@ pub trait Playable: Process + 'static {
         Picture::default()
     }
 
-    /// The simulations whose seeds stand in grades. Without any, a seed selects a run of random moves.
+    /// Returns the simulations whose seeds appear in grade reports. If there are none, a seed
+    /// selects a run of random moves.
     fn scenarios() -> Vec<Scenario<Self>> {
         Vec::new()
     }
@@ -143,7 +161,7 @@ pub struct Scenario<P: Process> {
 }
 
 impl<P: Process> Scenario<P> {
-    /// `name` completes "fails with …".
+    /// Creates a scenario. `name` completes the phrase "fails with …" in a report.
     pub fn new(
         name: impl Into<String>,
         cluster: Cluster<P>,
@@ -157,7 +175,8 @@ impl<P: Process> Scenario<P> {
     }
 }
 
-/// The value of a fact that is a list or optional: the items with spaces between them, or `-` for none.
+/// Formats a list or an option as the value of a fact: the items separated by spaces, or `-` if
+/// there are none.
 pub fn list(items: impl IntoIterator<Item = impl Display>) -> String {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     if items.is_empty() {
@@ -167,7 +186,7 @@ pub fn list(items: impl IntoIterator<Item = impl Display>) -> String {
     }
 }
 
-/// The id of the node that an input names.
+/// Returns the id of the node with this name. The error suggests valid names.
 pub fn node_named(name: &str, names: &[String]) -> Result<NodeId, String> {
     words::position("node", name, names).map(|index| index as NodeId + 1)
 }

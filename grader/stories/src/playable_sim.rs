@@ -1,4 +1,5 @@
-//! Makes any [`Sim`] playable. The names of its requests, messages and timers come from their `Debug` forms.
+//! Makes any [`Sim`] playable. The names of its requests, messages and timers come from their
+//! `Debug` forms.
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
@@ -16,15 +17,17 @@ use crate::playable::{Playable, list};
 use crate::steered::{Interrupted, Protocol};
 use crate::words::{self, Vocabulary, first_word};
 
-/// The name of a message or a timer that has no name in its `Debug` form, or that the trial run did not see.
+/// The name of a message or a timer that has no name in its `Debug` form, or that the trial run did
+/// not see.
 const OTHER: &str = "other";
 const TRIAL_STEPS: u64 = 600;
-/// In a failed run that the player has taken over, this is added to the number of each new request. It keeps the new
-/// requests from counting as retries of the run's own.
+/// In a failed run that the player has taken over, this is added to the number of each new request.
+/// It keeps the new requests from counting as retries of the run's own.
 const TAKEOVER_OFFSET: u64 = 1_000;
 
 thread_local! {
-    /// The `Sim` that is played, with its vocabulary. [`Playable`] has no `self` in which to keep them.
+    /// The `Sim` that is played, with its vocabulary. [`Playable`] has no `self` in which to keep
+    /// them.
     static PLAYED: RefCell<Option<(Rc<dyn Any>, Vocabulary)>> = const { RefCell::new(None) };
     static REQUEST_OFFSET: Cell<u64> = const { Cell::new(0) };
 }
@@ -44,21 +47,30 @@ pub(crate) fn protocol<S: Service>(sim: Sim<S>) -> Protocol {
     let mut protocol = Protocol::new::<Hosted<S>>();
     let vocabulary = &mut protocol.vocabulary;
     vocabulary.nodes = list(sim.cluster().steer(0).ids()).leak();
-    let (mut kinds, mut timers) = (BTreeSet::new(), BTreeSet::new());
+
+    let mut kinds = BTreeSet::new();
+    let mut timers = BTreeSet::new();
     // If a node panics, the names so far will do. The player sees the panic in the game.
     within(TIME_LIMIT, "a trial run with random moves.", || {
         unless_it_panics(|| collect_names(&sim, &mut kinds, &mut timers))
     });
     let [kinds, timers] = [kinds, timers].map(|mut names| {
         names.remove(OTHER);
-        Vec::from_iter(names.into_iter().map(|name| &*name.leak()).chain([OTHER])).leak()
+        names
+            .into_iter()
+            .map(|name| &*name.leak())
+            .chain([OTHER])
+            .collect::<Vec<_>>()
+            .leak()
     });
     (vocabulary.kinds, vocabulary.timers) = (kinds, timers);
+
     vocabulary.inputs = inputs(&sim).leak();
     vocabulary.no_restart = sim
         .is_crash_stop()
         .then_some("crashes are permanent, because the `Sim` uses `crash_stop`");
     PLAYED.set(Some((Rc::new(sim), *vocabulary)));
+
     protocol.after_saving = "`cargo xtask check` now runs it, and `play --web` offers it.";
     // This says only that a seed selects a run of the `Sim`, and not a run of random moves.
     protocol.replay = || Some(Replay::default());
@@ -105,8 +117,10 @@ fn collect_names<S: Service>(
     kinds: &mut BTreeSet<String>,
     timers: &mut BTreeSet<String>,
 ) -> Check {
-    let (mut world, mut random) = (sim.cluster().steer(0), Random::from_seed(0));
-    let (nodes, mut in_flight) = (Vec::from_iter(world.ids()), Vec::new());
+    let mut world = sim.cluster().steer(0);
+    let mut random = Random::from_seed(0);
+    let nodes: Vec<_> = world.ids().collect();
+    let mut in_flight = Vec::new();
     world.boot()?;
     for step in 1..=TRIAL_STEPS {
         for envelope in world.take_messages() {
@@ -114,7 +128,8 @@ fn collect_names<S: Service>(
             in_flight.push(envelope);
         }
         let node = random.pick(&nodes);
-        let (pending, requests) = (world.timers(node), sim.sample_requests(step));
+        let pending = world.timers(node);
+        let requests = sim.sample_requests(step);
         timers.extend(pending.iter().filter_map(name_of));
         match random.below(8) {
             0 if !requests.is_empty() => {
@@ -135,8 +150,9 @@ fn collect_names<S: Service>(
 #[doc(hidden)]
 impl<S: Service> Playable for Hosted<S> {
     const NODES: &str = "";
-    const INTRODUCTION: &str = "These nodes run your protocol. Each client request needs a new number, and the same \
-        request with the same number is a retry. You can cause any fault here, even one that your `Sim` rules out.";
+    const INTRODUCTION: &str = "These nodes run your protocol. Each client request needs a new \
+        number, and the same request with the same number is a retry. You can cause any fault \
+        here, even one that your `Sim` rules out.";
     const KINDS: &[&str] = &[];
     const INPUTS: &[(&str, &str)] = &[];
     const SENTENCES: &[(&str, &str)] = &[("do @1 $2 $3", "A client sends a `$2` request to @1.")];
@@ -177,7 +193,8 @@ impl<S: Service> Playable for Hosted<S> {
         Ok(Numbered(id, sim.sample_requests(id).swap_remove(kind)))
     }
 
-    /// The numbers count from 101, so that they differ from those of the buttons when a player continues a found run.
+    /// The numbers count from 101, so that they differ from those of the buttons when a player
+    /// continues a found run.
     fn sample_inputs(unique: usize, _: &[String]) -> Vec<String> {
         let names = played::<S>().1.input_names().into_iter();
         names
@@ -190,7 +207,8 @@ impl<S: Service> Playable for Hosted<S> {
         names.map(|name| (name, format!("{name} #"))).collect()
     }
 
-    /// With a latency below 5 ms, the playground reorders no messages until the player asks for faults.
+    /// With a latency below 5 ms, the playground reorders no messages until the player asks for
+    /// faults.
     fn playground() -> Playground {
         let playground = Playground::new(played::<S>().1.nodes);
         playground.latency(ms(4)).pace(ms(10)).clients_every(ms(30))

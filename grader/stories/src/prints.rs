@@ -1,7 +1,8 @@
 //! Limits how much of its own output the student's code shows in `play` and `why`.
 //!
-//! The code runs in this process, and prints to the same terminal as the game. So while it runs, both output streams lead
-//! into a pipe, and a thread passes the first lines on. This works only on Unix. Other systems show everything.
+//! The code runs in this process, and prints to the same terminal as the game. So while it runs,
+//! both output streams lead into a pipe, and a thread passes the first lines on. This works only on
+//! Unix. Other systems show everything.
 
 use std::fs::File;
 use std::io::{self, Write};
@@ -41,9 +42,11 @@ mod unix {
     const MAX_LINES: usize = 40;
     const MAX_LINE_BYTES: u64 = 500;
     const MAX_BYTES: usize = 4_000;
-    const NOTE: &str = "… Your code prints more than is shown here. `cargo xtask replay` keeps the whole output of a story or a saved game.";
+    const NOTE: &str = "… Your code prints more than is shown here. `cargo xtask replay` keeps \
+        the whole output of a story or a saved game.";
 
-    /// Makes [`limited`] take effect. Only a program may call this, because the tests of a package share their streams.
+    /// Makes [`limited`] take effect. Only a program may call this, because the tests of a package
+    /// share their streams.
     pub(crate) fn enable_limit() {
         let copy = |stream: BorrowedFd<'_>| stream.try_clone_to_owned().map(File::from);
         if let (Ok(stdout), Ok(stderr)) = (copy(io::stdout().as_fd()), copy(io::stderr().as_fd())) {
@@ -60,7 +63,7 @@ mod unix {
             scope.spawn(move || {
                 let mut reader = BufReader::new(reader);
                 // If the terminal is gone, the game's next output reports it.
-                let _ = pass_on_beginning(&mut reader, stdout);
+                let _ = forward_first_lines(&mut reader, stdout);
                 let _ = io::copy(&mut reader, &mut io::sink());
             });
             redirect([writer.as_fd(); 2]);
@@ -86,15 +89,17 @@ mod unix {
             fn dup2(from: i32, to: i32) -> i32;
         }
         let _ = io::stdout().flush();
-        // SAFETY: all four descriptors are open, and `dup2` replaces a standard stream without ever leaving it closed.
+        // SAFETY: all four descriptors are open, and `dup2` replaces a standard stream without ever
+        // leaving it closed.
         unsafe {
             dup2(stdout.as_raw_fd(), io::stdout().as_raw_fd());
             dup2(stderr.as_raw_fd(), io::stderr().as_raw_fd());
         }
     }
 
-    fn pass_on_beginning(prints: &mut impl BufRead, mut out: impl Write) -> io::Result<()> {
-        let (mut lines, mut bytes) = (0, 0);
+    fn forward_first_lines(prints: &mut impl BufRead, mut out: impl Write) -> io::Result<()> {
+        let mut lines = 0;
+        let mut bytes = 0;
         while !prints.fill_buf()?.is_empty() {
             if lines == MAX_LINES || bytes >= MAX_BYTES {
                 return writeln!(out, "{NOTE}");

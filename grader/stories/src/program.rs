@@ -1,4 +1,5 @@
-//! The command line of a `simulation` package. `cargo xtask` calls it for `play`, `why`, `replay` and `check`.
+//! The command line of a `simulation` package. `cargo xtask` calls it for `play`, `why`, `replay`
+//! and `check`.
 
 use std::error::Error;
 use std::io::{self, BufRead, IsTerminal, Write};
@@ -21,9 +22,11 @@ const COMMANDS: [&str; 12] = [
     "page", "frames", "play", "hunt", "vary", "trace", "why", "test", "record", "random", "cuts",
     "buttons",
 ];
-const USAGE: &str = "expected `play [--seed SEED] [--web [--port PORT]]`, `why [SECTION|STORY]`, `test [STORY]`, or a seed to replay";
+const USAGE: &str = "expected `play [--seed SEED] [--web [--port PORT]]`, `why [SECTION|STORY]`, \
+    `test [STORY]`, or a seed to replay";
 
-/// The exit code: 0, or 1 if the code that is played has failed. An error exits with 2.
+/// The exit code, which is 1 if the simulated code has failed and 0 otherwise. An error exits with
+/// 2.
 type Outcome = Result<u8, Box<dyn Error>>;
 
 /// The program of one exercise.
@@ -40,15 +43,15 @@ pub(crate) struct Console<'a> {
     pub(crate) is_terminal: bool,
 }
 
-/// For the checks of `verify`, which are silent if they pass.
+/// Reports the result of a check for `verify`, which prints nothing if it passes.
 fn report(check: Result<(), String>, out: &mut dyn Write) -> Outcome {
-    let Err(fault) = check else { return Ok(0) };
-    writeln!(out, "{fault}")?;
+    let Err(error) = check else { return Ok(0) };
+    writeln!(out, "{error}")?;
     Ok(1)
 }
 
 impl Program {
-    /// `package` is the folder `simulation` of the exercise.
+    /// Creates the program of an exercise. `package` is the exercise's `simulation` folder.
     #[must_use]
     pub fn new<P: Playable>(package: &Path) -> Self {
         let exercise = package.parent().unwrap_or(package);
@@ -64,7 +67,8 @@ impl Program {
         }
     }
 
-    /// Makes a program that belongs to no exercise. It is named after its executable, and saves games in its `package`.
+    /// Makes a program that belongs to no exercise. It is named after its executable, and saves
+    /// games in its `package`.
     pub(crate) fn standalone(protocol: Protocol, package: Option<PathBuf>) -> Self {
         let executable = std::env::current_exe().unwrap_or_default();
         Self {
@@ -75,7 +79,7 @@ impl Program {
         }
     }
 
-    /// Does what the arguments of the process ask for.
+    /// Runs the command given by the process's arguments.
     #[must_use]
     pub fn main(&self) -> ExitCode {
         let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -87,6 +91,7 @@ impl Program {
         {
             return replay.main();
         }
+
         prints::enable_limit();
         let console = Console {
             // Not locked, since the line editor may read it too.
@@ -109,7 +114,7 @@ impl Program {
     ///
     /// # Panics
     ///
-    /// If one fails or cannot be read.
+    /// Panics if a story fails or cannot be read.
     #[track_caller]
     pub fn assert_stories_pass(&self) {
         let (all_pass, report) = self.test().unwrap_or_else(|error| (false, error));
@@ -135,12 +140,11 @@ impl Program {
                 service.respond_to_lines(&mut console.input, console.out)?;
                 Ok(0)
             }
-            ["why"] => Ok(write!(
-                console.out,
-                "{}",
-                why::list(&self.exercise, &self.stories()?)
-            )
-            .map(|()| 0)?),
+            ["why"] => {
+                let list = why::list(&self.exercise, &self.stories()?);
+                write!(console.out, "{list}")?;
+                Ok(0)
+            }
             ["why", wanted] => self.why(wanted, console),
             ["test"] => {
                 let (all_pass, report) = self.test()?;
@@ -157,7 +161,7 @@ impl Program {
                 Ok(u8::from(finding.is_some()))
             }
             ["hunt", story] => self.hunt(story, console),
-            ["cuts"] | ["buttons", _] if !self.is_made_for_clicks()? => Ok(0),
+            ["cuts"] | ["buttons", _] if !self.uses_buttons()? => Ok(0),
             ["cuts"] => report(partition::check(&self.protocol), console.out),
             ["buttons", name] => {
                 let stories = self.stories()?;
@@ -192,8 +196,9 @@ impl Program {
         story::read_all(&self.stories, &self.protocol.vocabulary)
     }
 
-    /// An exercise with neither buttons nor a `par:` may be older than both, so `verify` asks nothing new of it.
-    fn is_made_for_clicks(&self) -> Result<bool, String> {
+    /// Returns whether the exercise has buttons or a `par:` line. If not, it may have been written
+    /// before those existed, so `verify` skips their checks.
+    fn uses_buttons(&self) -> Result<bool, String> {
         let names = words::split(self.protocol.vocabulary.nodes);
         let has_button = |name: &String| !(self.protocol.buttons)(name, &names).is_empty();
         let has_par = |story: &Story| !story.par.is_empty();
@@ -240,6 +245,7 @@ impl Program {
             }
             Err(stop) => return Err(stop.to_string().into()),
         };
+
         let introduction = if seed.is_none() {
             protocol.vocabulary.introduction
         } else {
@@ -287,8 +293,9 @@ impl Program {
     fn why(&self, wanted: &str, mut console: Console<'_>) -> Outcome {
         let stories = self.stories()?;
         let wanted = wanted.trim_end_matches(".story");
-        let is_wanted = |it: &&Story| {
-            it.narration.name == wanted || it.narration.sections.iter().any(|it| it == wanted)
+        let is_wanted = |story: &&Story| {
+            story.narration.name == wanted
+                || story.narration.sections.iter().any(|story| story == wanted)
         };
         let chosen: Vec<&Story> = stories.iter().filter(is_wanted).collect();
         if chosen.is_empty() {
@@ -298,6 +305,7 @@ impl Program {
             )
             .into());
         }
+
         let mut narrator = Narrator {
             out: console.out,
             keys: console.is_terminal.then_some(&mut *console.input),
@@ -308,10 +316,10 @@ impl Program {
                 narrator.pause("\nPress Enter for the next story of this section.")?;
             }
             if let Some(recording) = why::read_recording(&self.stories, &story.narration.name)? {
-                narrator.tell_recording(&recording)?;
+                narrator.show_recording(&recording)?;
             }
             let frames = prints::limited(|| run::run(&self.protocol, story))?;
-            narrator.tell_own_run(&story.narration, &frames)?;
+            narrator.show_own_run(&story.narration, &frames)?;
             has_failed |= main_finding(&frames).is_some();
         }
         Ok(u8::from(has_failed))
@@ -332,7 +340,8 @@ impl Program {
         let Some(found) = found else {
             writeln!(
                 out,
-                "Every guarantee holds in {passed}.\nA grade tries other runs, with seeds of its own."
+                "Every guarantee holds in {passed}.\nA grade tries other runs, with seeds of its \
+                 own."
             )?;
             return Ok(0);
         };

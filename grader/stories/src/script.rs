@@ -1,7 +1,8 @@
 //! The script on the standard input of `play` or `hunt`.
 //!
-//! A thread reads ahead, so that a file that must be refused is refused before its first move. The game cannot wait
-//! for the end of the input instead, since a program may send each line only after the answer to the last one.
+//! A thread reads ahead, so that a file that must be refused is refused before its first move. The
+//! game cannot wait for the end of the input instead, since a program may send each line only after
+//! the answer to the last one.
 
 use std::collections::VecDeque;
 use std::io::BufRead;
@@ -38,7 +39,7 @@ impl Script {
         Ok(Self { incoming, unplayed })
     }
 
-    /// None at the end of the script.
+    /// Waits for the next line, or returns `None` at the end of the script.
     pub(crate) fn next_line(&mut self) -> Result<Option<String>, String> {
         for line in self.incoming.try_iter() {
             self.unplayed.push_back(line?);

@@ -1,4 +1,5 @@
-//! Moves in words. The protocol words its inputs, timers and shorthands, and all else is worded here.
+//! Describes moves in English. A protocol can supply its own sentences for inputs, timers and
+//! shorthands.
 
 use std::time::Duration;
 
@@ -7,7 +8,7 @@ use spacetime::story::Event;
 use crate::command::{Command, Condition, Link, Move, Origin, Parser, Selection};
 use crate::words::Vocabulary;
 
-/// In letters. A longer message is read in the timeline.
+/// Longer messages are not quoted in a sentence, and appear only in the timeline.
 const MAX_QUOTED_CHARS: usize = 60;
 
 pub(crate) struct Wording<'a> {
@@ -16,54 +17,55 @@ pub(crate) struct Wording<'a> {
 }
 
 impl Wording<'_> {
-    /// What a line does, without playing it. A check has no words.
-    pub(crate) fn of_line(&self, line: &str) -> Result<String, String> {
+    /// Describes a line without playing it. Checks are left out.
+    pub(crate) fn describe_line(&self, line: &str) -> Result<String, String> {
         let parser = Parser {
             vocabulary: self.vocabulary,
             nodes: self.names,
         };
-        Ok(self.of_moves(&parser.line(line)?))
+        Ok(self.describe_moves(&parser.line(line)?))
     }
 
-    fn of_moves(&self, moves: &[Move]) -> String {
+    fn describe_moves(&self, moves: &[Move]) -> String {
         let mut sentences = Vec::new();
         for group in moves.chunk_by(|_, next| next.origin == Origin::InShorthand) {
             let own = match &group[0].origin {
-                Origin::OpensShorthand(text) => self.of_protocol(text),
+                Origin::OpensShorthand(text) => self.custom_sentence(text),
                 _ => None,
             };
             match own {
                 Some(sentence) => sentences.push(sentence),
-                None => sentences.extend(group.iter().map(|it| self.of_command(&it.command))),
+                None => sentences.extend(group.iter().map(|it| self.describe_command(&it.command))),
             }
         }
         sentences.retain(|it| !it.is_empty());
         sentences.join(" ")
     }
 
-    /// Describes a command that has been played and has caused these `events`. The result has at least one sentence.
-    pub(crate) fn of_played(&self, command: &Command, events: &[Event]) -> Vec<String> {
-        match (command, self.of_few_messages(events)) {
+    /// Describes a command that has been played and has caused these `events`. The result has at
+    /// least one sentence.
+    pub(crate) fn describe_played(&self, command: &Command, events: &[Event]) -> Vec<String> {
+        match (command, self.quote_messages(events)) {
             (Command::Deliver(_) | Command::Drop(_) | Command::Settle(_), Some(quotes)) => quotes,
             (Command::Release(_), Some(quotes)) => {
-                [vec![self.of_command(command)], quotes].concat()
+                [vec![self.describe_command(command)], quotes].concat()
             }
-            _ => vec![self.of_command(command)],
+            _ => vec![self.describe_command(command)],
         }
     }
 
     /// Describes a command without playing it.
-    pub(crate) fn of_command(&self, command: &Command) -> String {
+    pub(crate) fn describe_command(&self, command: &Command) -> String {
         capitalised(&match command {
             Command::Input(node, text) => self
-                .of_protocol(&format!("do {} {text}", self.names[*node]))
+                .custom_sentence(&format!("do {} {text}", self.names[*node]))
                 .unwrap_or_else(|| format!("{} gets the input `{text}`.", self.title(*node))),
             Command::Timeout(node, timer) => self
-                .of_protocol(&format!("timeout {} {timer}", self.names[*node]))
+                .custom_sentence(&format!("timeout {} {timer}", self.names[*node]))
                 .unwrap_or_else(|| format!("the {timer} timer of {} fires.", self.title(*node))),
             Command::Deliver(selection) => format!("{} arrive.", self.messages(selection)),
             Command::Drop(selection) => format!("{} are lost.", self.messages(selection)),
-            Command::Settle(selection) => self.of_exchange(selection),
+            Command::Settle(selection) => self.describe_exchange(selection),
             Command::Keep(selection, _) => {
                 format!("the network holds back {}.", self.messages(selection))
             }
@@ -83,16 +85,16 @@ impl Wording<'_> {
             Command::Wait(time) => format!("the clock moves on by {}.", duration(*time)),
             Command::Until(goal, body) => format!(
                 "{} This repeats until {}.",
-                self.of_moves(body),
+                self.describe_moves(body),
                 self.condition(goal)
             ),
             Command::Expect(_) | Command::Given(_) => String::new(),
         })
     }
 
-    /// The sentence of the first pattern in `Playable::SENTENCES` that fits this move.
-    pub(crate) fn of_protocol(&self, text: &str) -> Option<String> {
-        let words = Vec::from_iter(text.split_whitespace());
+    /// Describes a move with the first matching pattern in `Playable::SENTENCES`.
+    pub(crate) fn custom_sentence(&self, text: &str) -> Option<String> {
+        let words: Vec<_> = text.split_whitespace().collect();
         let mut sentences = self.vocabulary.sentences.iter();
         sentences.find_map(|(pattern, sentence)| self.fill(pattern, sentence, &words))
     }
@@ -124,8 +126,8 @@ impl Wording<'_> {
         words.is_empty().then(|| capitalised(&sentence))
     }
 
-    /// None unless one or two messages have arrived, or a single one is lost.
-    fn of_few_messages(&self, events: &[Event]) -> Option<Vec<String>> {
+    /// Quotes the messages if one or two have arrived, or if a single one was lost.
+    fn quote_messages(&self, events: &[Event]) -> Option<Vec<String>> {
         let quoted = |text: &str| match text.chars().count() {
             ..=MAX_QUOTED_CHARS => format!("“{text}”"),
             _ => "a message".to_owned(),
@@ -134,11 +136,13 @@ impl Wording<'_> {
         for event in events {
             let sentence = match event {
                 Event::Delivered(from, to, text) => {
-                    let (sender, receiver) = (self.title(*from), self.title(*to));
+                    let sender = self.title(*from);
+                    let receiver = self.title(*to);
                     format!("{receiver} receives {} from {sender}.", quoted(text))
                 }
                 Event::Lost(from, to, text) if events.len() == 1 => {
-                    let (sender, receiver) = (self.title(*from), self.title(*to));
+                    let sender = self.title(*from);
+                    let receiver = self.title(*to);
                     format!("{} from {sender} does not reach {receiver}.", quoted(text))
                 }
                 _ => continue,
@@ -148,7 +152,7 @@ impl Wording<'_> {
         (1..=2).contains(&sentences.len()).then_some(sentences)
     }
 
-    fn of_exchange(&self, selection: &Selection) -> String {
+    fn describe_exchange(&self, selection: &Selection) -> String {
         let kinds = kinds(selection);
         match selection.from.as_slice() {
             [] => format!("all {kinds}messages arrive, and so do the responses."),
@@ -157,7 +161,7 @@ impl Wording<'_> {
         }
     }
 
-    /// A noun in the plural.
+    /// Describes a selection as a plural noun phrase, such as "the messages from node 1".
     fn messages(&self, selection: &Selection) -> String {
         let mut text = format!("the {}messages", kinds(selection));
         let Selection {
@@ -178,10 +182,10 @@ impl Wording<'_> {
         text
     }
 
-    /// The nodes at the first ends of these links, and those at the second ends.
+    /// Names the nodes on each side of these links.
     fn sides(&self, links: &[Link]) -> (String, String) {
         let side = |end: fn(&Link) -> usize| {
-            let mut nodes = Vec::from_iter(links.iter().map(end));
+            let mut nodes: Vec<_> = links.iter().map(end).collect();
             nodes.sort_unstable();
             nodes.dedup();
             self.titles(&nodes)
@@ -200,7 +204,8 @@ impl Wording<'_> {
         (self.vocabulary.title)(&self.names[node])
     }
 
-    /// Returns the noun with which all titles begin, such as "member", if the nodes are all of one kind.
+    /// Returns the noun with which all titles begin, such as "member", if the nodes are all of one
+    /// kind.
     pub(crate) fn common_noun(&self) -> Option<String> {
         let mut nouns = self.names.iter().map(|name| {
             let title = (self.vocabulary.title)(name);
@@ -217,7 +222,7 @@ impl Wording<'_> {
     }
 }
 
-/// With a space behind them, if there are any.
+/// Joins the selected kinds of message, with a trailing space unless there are none.
 fn kinds(selection: &Selection) -> String {
     match selection.kinds.as_slice() {
         [] => String::new(),

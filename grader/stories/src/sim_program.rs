@@ -1,4 +1,5 @@
-//! The command line of a [`Sim`]. It searches and replays by itself, and leaves `play` to [`Program`].
+//! The command line of a [`Sim`]. It searches and replays by itself, and leaves `play` to
+//! [`Program`].
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -23,18 +24,21 @@ This program tests a protocol on a simulated cluster. It takes these arguments:
 
 Exit codes: 0 no failure was found; 1 a run failed; 2 the arguments are wrong.";
 
-/// Turns a [`Sim`] into a program that searches for a failing run, replays a seed, and offers `play` in the terminal and
-/// in the browser. Start the program with `--help` to see its arguments.
+/// Turns a [`Sim`] into a program that searches for a failing run, replays a seed, and offers
+/// `play` in the terminal and in the browser. Start the program with `--help` to see its arguments.
 ///
 /// The whole program can be `fn main() -> ExitCode { stories::run(my_crate::sim) }`.
 pub fn run<S: Service>(sim: impl FnOnce() -> Sim<S>) -> ExitCode {
     let arguments = std::env::args_os().skip(1);
-    let arguments = Vec::from_iter(arguments.map(|it| it.to_string_lossy().into_owned()));
-    let arguments = Vec::from_iter(arguments.iter().map(String::as_str));
+    let arguments: Vec<_> = arguments
+        .map(|it| it.to_string_lossy().into_owned())
+        .collect();
+    let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
     if let ["play" | "frames" | "test" | "why", ..] = arguments[..]
         && !asks_for_help(&arguments)
     {
-        // Cargo sets this variable. Without it, `play --web` cannot rebuild the program when the page is reloaded.
+        // Cargo sets this variable. Without it, `play --web` cannot rebuild the program when the
+        // page is reloaded.
         let package = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
         return Program::standalone(playable_sim::protocol(sim()), package).main();
     }
@@ -55,7 +59,7 @@ fn asks_for_help(arguments: &[&str]) -> bool {
 
 /// Returns the exit code and the output for any command other than `play`.
 pub(crate) fn answer<S: Service>(sim: &Sim<S>, arguments: &[&str]) -> (u8, String) {
-    let words = Vec::from_iter(arguments.iter().filter(|it| **it != "--all"));
+    let words: Vec<_> = arguments.iter().filter(|it| **it != "--all").collect();
     let search = match words[..] {
         _ if asks_for_help(arguments) => return (0, HELP.to_owned()),
         [] => Search::default(),

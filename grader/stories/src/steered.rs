@@ -1,4 +1,5 @@
-//! A world behind an interface without type parameters. Only this file is compiled anew with the student's code.
+//! Hides a protocol's types behind a trait object, so that only this module has to be compiled
+//! again when the student's code changes.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -13,13 +14,14 @@ use crate::picture::{Picture, Viewpoint};
 use crate::playable::{Playable, Scenario};
 use crate::words::{Vocabulary, first_word, shorten};
 
-/// Stories have no chance in them, so any fixed seed serves for what the nodes draw.
+/// The seed of the nodes' random numbers. Stories do not depend on chance, so any fixed value will
+/// do.
 const SEED: u64 = 1;
 
-/// Nodes are indices, from 0.
+/// A message as a game shows it. `from` and `to` are indices of nodes, starting at 0.
 #[derive(Clone)]
 pub(crate) struct Message {
-    /// Counted from 1, in the order of sending.
+    /// Messages are numbered from 1, in the order in which they were sent.
     pub(crate) number: usize,
     pub(crate) from: usize,
     pub(crate) to: usize,
@@ -29,7 +31,7 @@ pub(crate) struct Message {
     pub(crate) sent_in: Option<usize>,
 }
 
-/// A message without its text, which takes longer to write than the message to deliver.
+/// A message without its text, since formatting a message is slower than delivering it.
 #[derive(Clone, Copy)]
 pub(crate) struct Sent {
     pub(crate) number: usize,
@@ -44,7 +46,7 @@ pub(crate) trait Steered {
     fn message(&self, number: usize) -> Message;
     /// Returns the `Debug` form of the message with this number.
     fn debug_text(&self, number: usize) -> String;
-    /// As [`Steered::take_sent`], with their kinds and texts.
+    /// Like [`Steered::take_sent`], but includes each message's kind and text.
     fn take_messages(&mut self) -> Vec<Message> {
         let sent = self.take_sent();
         sent.iter().map(|sent| self.message(sent.number)).collect()
@@ -57,9 +59,9 @@ pub(crate) trait Steered {
     /// When the node's earliest timer is due.
     fn next_deadline(&self, node: usize) -> Option<Duration>;
     fn postpone_timers(&mut self, node: usize, time: Duration);
-    /// `index` is a place in [`Steered::timers`].
+    /// Fires the timer that has this index in [`Steered::timers`].
     fn fire_timer(&mut self, node: usize, index: usize) -> Check;
-    /// The outer error is a refused input.
+    /// Gives the node an input. The outer error says why the node has refused it.
     fn input(&mut self, node: usize, text: &str, names: &[String]) -> Result<Check, String>;
     fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool;
     /// Those of [`Playable::client_inputs`] that the node accepts.
@@ -67,20 +69,22 @@ pub(crate) trait Steered {
     fn crash(&mut self, node: usize);
     fn restart(&mut self, node: usize) -> Check;
     fn wait(&mut self, time: Duration);
-    /// None while the node is down.
+    /// Returns the node's facts, or `None` while it is down.
     fn facts(&self, node: usize) -> Option<Vec<(&'static str, String)>>;
-    /// None while the node is down.
+    /// Draws the node, or returns `None` while it is down.
     fn picture(&self, node: usize, names: &[String]) -> Option<Picture>;
     /// Notes the facts of all nodes, so that later events get captions.
     fn start_captions(&mut self);
-    /// Returns the captions of the last event, if [`Steered::start_captions`] was called. Take its messages first.
+    /// Returns the captions of the last event, if [`Steered::start_captions`] was called. Take its
+    /// messages first.
     fn take_captions(&mut self, names: &[String]) -> Vec<Caption>;
     fn continue_unchecked(&mut self);
-    /// Their names. None are left after [`Steered::continue_unchecked`].
+    /// Returns the names of the guarantees that are still being checked.
     fn guarantees(&self) -> Vec<String>;
-    /// Tells nodes that share their state. The caller loses the messages on a cut link.
+    /// Cuts or heals a link between nodes that share their state. Dropping the messages on a cut
+    /// link is the caller's job.
     fn set_link(&mut self, one: usize, other: usize, is_cut: bool);
-    /// Those of nodes that share their state, where an input may cut a link too.
+    /// Returns the links of nodes that share their state. An input may have changed them.
     fn links(&self) -> Option<&Links>;
 }
 
@@ -108,7 +112,7 @@ impl Interrupted {
 
 type Opened = Result<Box<dyn Steered>, String>;
 
-/// A [`Playable`] as a value.
+/// The constants and functions of a [`Playable`], without its type.
 #[derive(Clone, Copy)]
 pub(crate) struct Protocol {
     pub(crate) vocabulary: Vocabulary,
@@ -119,7 +123,7 @@ pub(crate) struct Protocol {
     pub(crate) playground: fn() -> Playground,
     pub(crate) open: fn(&[String]) -> Opened,
     pub(crate) open_failure: fn(u64) -> Option<Interrupted>,
-    /// None if the exercise has no graded simulations.
+    /// Returns the graded simulations, if the exercise has any.
     pub(crate) replay: fn() -> Option<Replay>,
     pub(crate) sample_inputs: fn(usize, &[String]) -> Vec<String>,
     pub(crate) buttons: fn(&str, &[String]) -> Vec<Button>,
@@ -153,9 +157,11 @@ impl Protocol {
                 Ok(Box::new(Typed::new(world)))
             },
             open_failure: |seed| {
-                let failure = scenarios::<P>()
-                    .iter()
-                    .find_map(|it| it.cluster.steer_before_failure(seed, &it.script))?;
+                let failure = scenarios::<P>().iter().find_map(|scenario| {
+                    scenario
+                        .cluster
+                        .steer_before_failure(seed, &scenario.script)
+                })?;
                 Some(Interrupted::new(failure))
             },
             replay: || {
@@ -188,7 +194,8 @@ struct Typed<P: Playable> {
     links: Option<Links>,
     /// The facts of each node at its last caption. It is `None` while no captions are wanted.
     captioned: Option<Vec<Facts>>,
-    /// The last event until it has its captions: the node, the cause, and the length of `sent` before the event.
+    /// The last event, if it has no captions yet: its node, its cause, and the earlier length of
+    /// `sent`.
     last_event: Option<(usize, Cause, usize)>,
 }
 
@@ -217,7 +224,7 @@ impl<P: Playable> Typed<P> {
         self.last_event = Some((node, cause, self.sent.len()));
     }
 
-    /// Returns the caption of a node that was `before` and is `after`. `event` is set if the node has taken the step.
+    /// Describes how a node's facts have changed. `event` is set if this node took the step itself.
     fn caption(
         &self,
         node: usize,
@@ -227,8 +234,12 @@ impl<P: Playable> Typed<P> {
     ) -> Option<Caption> {
         let cause = event.map(|(cause, _)| cause);
         let sent = event.map_or(&[][..], |(_, first)| &self.sent[first..]);
-        let sent = Vec::from_iter(sent.iter().map(|it| (it.link().1, &it.message)));
-        let (mut input, mut received) = (Vec::new(), None);
+        let sent: Vec<_> = sent
+            .iter()
+            .map(|envelope| (envelope.link().1, &envelope.message))
+            .collect();
+        let mut input = Vec::new();
+        let mut received = None;
         match cause {
             Some(Cause::Input(text)) => input.extend(text.split(' ')),
             Some(Cause::Message(number)) => received = self.sent.get(number - 1),
@@ -237,7 +248,7 @@ impl<P: Playable> Typed<P> {
         let mut step = Step {
             id: id(node),
             input: &input,
-            received: received.map(|it| (it.link().0, &it.message)),
+            received: received.map(|envelope| (envelope.link().0, &envelope.message)),
             sent: &sent,
             world: &self.world,
             names,
@@ -345,7 +356,7 @@ impl<P: Playable> Steered for Typed<P> {
     }
 
     fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool {
-        let words = Vec::from_iter(text.split(' '));
+        let words: Vec<_> = text.split(' ').collect();
         let process = self.world.get(id(node));
         process.is_some_and(|it| it.input(&words, names).is_ok())
     }

@@ -1,4 +1,4 @@
-//! Reading `.story` files.
+//! Reads `.story` files.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -13,17 +13,19 @@ use crate::words::{self, Vocabulary, first_word};
 
 pub(crate) const EXTENSION: &str = "story";
 
-/// Begins a line that cuts or heals links, in a story whose other moves lose the same messages without it.
+/// Begins a line that cuts or heals links, in a story whose other moves lose the same messages
+/// without it.
 pub(crate) const LINKS: &str = "links:";
 
 pub(crate) struct Story {
     pub(crate) narration: Narration,
     pub(crate) start: Start,
-    /// False after `exam: no`.
+    /// Whether exams may use the story. The line `exam: no` turns this off.
     pub(crate) is_examined: bool,
     /// The moves after `par:`.
     pub(crate) par: Vec<String>,
-    /// The stories after `also-fits:`. A player could fairly blame their rules for this story's mistake.
+    /// The stories after `also-fits:`. A player could fairly blame their rules for this story's
+    /// mistake.
     pub(crate) also_fits: Vec<String>,
     /// For each scene, its commands with their line numbers.
     pub(crate) moves: Vec<Vec<(usize, String)>>,
@@ -57,7 +59,7 @@ impl Story {
         Ok(story)
     }
 
-    /// The plot, from which exams and hunts are made. It needs none of the lines that begin with [`LINKS`].
+    /// Returns the commands from which exams and hunts are made, which exclude the [`LINKS`] lines.
     pub(crate) fn lines(&self) -> Vec<String> {
         self.moves
             .iter()
@@ -150,14 +152,14 @@ fn append(text: &mut String, more: &str) {
     text.push_str(more);
 }
 
-/// The file of a story without narration.
+/// Writes moves as a story without narration.
 pub(crate) fn script(start: &Start, moves: &[String]) -> String {
     let first = start.line() + "\n";
     moves.iter().fold(first, |text, line| text + line + "\n")
 }
 
 pub(crate) fn named<'a>(stories: &'a [Story], name: &str) -> Result<&'a Story, String> {
-    let story = stories.iter().find(|it| it.narration.name == name);
+    let story = stories.iter().find(|story| story.narration.name == name);
     story.ok_or_else(|| format!("there is no story `{name}`"))
 }
 
@@ -198,7 +200,7 @@ pub(crate) fn read_any(folder: &Path, vocabulary: &Vocabulary) -> Result<Vec<Sto
     Ok(sorted(stories))
 }
 
-/// The stories with these names and texts, in the order of [`sorted`].
+/// Parses stories from their names and texts, and returns them in the order of [`sorted`].
 pub(crate) fn parse_all(
     texts: &[(String, String)],
     vocabulary: &Vocabulary,
@@ -209,7 +211,7 @@ pub(crate) fn parse_all(
     parsed.collect::<Result<_, _>>().map(sorted)
 }
 
-/// In the order of the handout; saved games come last.
+/// Sorts stories by their section of the handout. Saved games come last.
 fn sorted(mut stories: Vec<Story>) -> Vec<Story> {
     stories.sort_by_cached_key(|Story { narration, .. }| {
         let numbers = narration

@@ -1,4 +1,5 @@
-//! Every event of a game since its start, with its cause and its effects: what the page draws as a space-time picture.
+//! Every event of a game since its start, with its cause and its effects: what the page draws as a
+//! space-time picture.
 
 use serde::Serialize;
 use spacetime::story::{Event, Node};
@@ -8,7 +9,8 @@ use crate::caption::Caption;
 #[derive(Serialize)]
 pub(crate) struct Entry {
     pub(crate) event: Event,
-    /// The index of the entry that sent the message; none for other events, and for a message sent at boot.
+    /// The index of the entry that sent the message; none for other events, and for a message sent
+    /// at boot.
     pub(crate) sent_in: Option<usize>,
     pub(crate) changes: Vec<Change>,
     /// The finding of the guarantee that this event has broken.

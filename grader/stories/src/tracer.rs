@@ -1,4 +1,4 @@
-//! Notes each step of a game with its effects.
+//! Records each step of a game with its effects, for exam sheets.
 
 use std::collections::BTreeMap;
 
@@ -23,16 +23,20 @@ impl Tracer {
         else {
             return;
         };
-        let (index, mut step) = (self.trace.steps.len(), Step::new(event.clone()));
+        let index = self.trace.steps.len();
+        let mut step = Step::new(event.clone());
         step.sent_in = delivered.and_then(|number| self.senders.get(&number).copied());
-        step.sent = sent.iter().map(|it| (it.to, it.text.clone())).collect();
+        step.sent = sent
+            .iter()
+            .map(|message| (message.to, message.text.clone()))
+            .collect();
         for (node, old) in self.trace.before(index).into_iter().enumerate() {
             if *old != frame.nodes[node] {
                 step.changed.push((node, frame.nodes[node].clone()));
             }
         }
         self.senders
-            .extend(sent.iter().map(|it| (it.number, index)));
+            .extend(sent.iter().map(|message| (message.number, index)));
         self.trace.steps.push(step);
     }
 }

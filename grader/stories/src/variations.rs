@@ -1,4 +1,5 @@
-//! For exams: changes stories at random, and traces them. The caller decides which of the runs make a question.
+//! Makes random variations of stories for exams, and traces their runs. The caller decides which
+//! runs become questions.
 
 use spacetime::story::{Finding, Trace, Variations, main_finding};
 use testbed::Random;
@@ -11,8 +12,8 @@ use crate::story::{self, Story};
 use crate::words::first_word;
 
 const PER_STORY: usize = 80;
-/// Moves after the story's end, so that the decisive step is not always the last.
-const TAIL: usize = 3;
+/// The number of moves added after a story's end, so that the decisive step is not always the last.
+const TRAILING_MOVES: usize = 3;
 
 pub(crate) fn draw(
     protocol: &Protocol,
@@ -22,7 +23,7 @@ pub(crate) fn draw(
     let mut random = Random::from_seed(seed);
     let mut variations = Variations::default();
     protocol.legend.clone_into(&mut variations.legend);
-    for story in stories.iter().filter(|it| it.is_examined) {
+    for story in stories.iter().filter(|story| story.is_examined) {
         let mut scripts = vec![story::script(&story.start, &story.lines())];
         for _ in 0..PER_STORY {
             scripts.push(within(TIME_LIMIT, &story.narration.name, || {
@@ -44,28 +45,39 @@ fn open(protocol: &Protocol, story: &Story) -> Result<Game, String> {
     })
 }
 
-/// Lets two equal nodes swap their parts, may leave out a move, and adds some.
+/// Returns the script of one random variation. Stored exams depend on the order of the draws.
 fn vary(protocol: &Protocol, story: &Story, random: &mut Random) -> Result<String, String> {
-    let (mut game, mut plot) = (open(protocol, story)?, story.lines());
+    let mut game = open(protocol, story)?;
+    let mut plot = story.lines();
+
+    // Let two nodes swap roles, if they start in the same state.
     let [one, other] = [(); 2].map(|()| &game.frame.nodes[random.below(game.names.len())]);
     if one.facts == other.facts {
         for line in &mut plot {
             *line = swap(line, &one.name, &other.name);
         }
     }
+
+    // Leave out a move about half of the time.
     let left_out = random.below(2 * plot.len());
-    if plot.get(left_out).is_some_and(|it| !story::is_check(it)) {
+    if plot
+        .get(left_out)
+        .is_some_and(|line| !story::is_check(line))
+    {
         plot.remove(left_out);
     }
+
+    // Add empty slots, which will be filled with random moves.
     let mut verbs = vec!["do", "deliver", "timeout"];
     verbs.extend(plot.iter().map(|line| first_word(line)));
     let mut slots: Vec<Option<&String>> = plot.iter().map(Some).collect();
     for _ in 0..1 + random.below(3) {
         slots.insert(random.below(slots.len().max(1)), None);
     }
-    slots.extend([None; TAIL]);
+    slots.extend([None; TRAILING_MOVES]);
+
     let mut moves = Vec::new();
-    // The stories' own values are smaller.
+    // Start above the values that the stories use, so that the new ones are unique.
     for (unique, slot) in (31 + random.below(40)..).zip(slots) {
         if let Some(line) = slot {
             moves.push(line.clone());

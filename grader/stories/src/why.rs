@@ -9,16 +9,18 @@ use spacetime::story::{Finding, Frame, Narration, RECORDED, Recording, main_find
 use crate::run::{events_text, fails_earlier};
 use crate::story::Story;
 
-/// In bytes.
-const LARGEST_RECORDING: u64 = 16 << 20;
+const MAX_RECORDING_BYTES: u64 = 16 << 20;
 
 pub(crate) fn list(exercise: &str, stories: &[Story]) -> String {
     let width = stories
         .iter()
-        .map(|it| it.narration.name.len())
+        .map(|story| story.narration.name.len())
         .max()
         .unwrap_or(0);
-    let mut text = if stories.iter().all(|it| it.narration.sections.is_empty()) {
+    let mut text = if stories
+        .iter()
+        .all(|story| story.narration.sections.is_empty())
+    {
         format!("The stories of {exercise}:\n")
     } else {
         format!("The stories of {exercise}, by section of the handout:\n")
@@ -36,18 +38,18 @@ pub(crate) fn list(exercise: &str, stories: &[Story]) -> String {
     )
 }
 
-/// None for a story of the student's own.
+/// Reads the recorded runs of a story. Returns `None` for a saved game, which has none.
 pub(crate) fn read_recording(stories: &Path, name: &str) -> Result<Option<Recording>, String> {
     let path = stories.join(RECORDED).join(format!("{name}.json"));
     let read = || -> io::Result<Recording> {
         let mut bytes = Vec::new();
         File::open(&path)?
-            .take(LARGEST_RECORDING + 1)
+            .take(MAX_RECORDING_BYTES + 1)
             .read_to_end(&mut bytes)?;
-        if bytes.len() as u64 > LARGEST_RECORDING {
+        if bytes.len() as u64 > MAX_RECORDING_BYTES {
             return Err(io::Error::other(format!(
                 "it is larger than {} MiB, which is the limit",
-                LARGEST_RECORDING >> 20
+                MAX_RECORDING_BYTES >> 20
             )));
         }
         Ok(serde_json::from_slice(&bytes)?)
@@ -63,7 +65,7 @@ pub(crate) fn read_recording(stories: &Path, name: &str) -> Result<Option<Record
 
 pub(crate) struct Narrator<'a> {
     pub(crate) out: &'a mut dyn Write,
-    /// The keyboard, if a reader sits at it.
+    /// The input to wait on between scenes, or `None` if it is not a terminal.
     pub(crate) keys: Option<&'a mut dyn BufRead>,
 }
 
@@ -91,25 +93,17 @@ impl Narrator<'_> {
         write!(self.out, "\n{}", wrap(&format!("{}. ", index + 1), text))
     }
 
-    pub(crate) fn tell_recording(&mut self, recording: &Recording) -> io::Result<()> {
+    pub(crate) fn show_recording(&mut self, recording: &Recording) -> io::Result<()> {
         let Recording {
             narration,
             without_rule,
             with_rule,
             ..
         } = recording;
-        writeln!(
-            self.out,
-            "{}",
-            wrap(
-                "",
-                &format!(
-                    "{} (handout, {})",
-                    narration.title,
-                    narration.sections.join(", ")
-                )
-            )
-        )?;
+        let sections = narration.sections.join(", ");
+        let title = format!("{} (handout, {sections})", narration.title);
+        writeln!(self.out, "{}", wrap("", &title))?;
+
         self.heading("Without the rule", &narration.mistake)?;
         for (index, (scene, frame)) in narration.scenes.iter().zip(without_rule).enumerate() {
             self.scene_text(narration, index)?;
@@ -126,6 +120,8 @@ impl Narrator<'_> {
             )?;
         }
         self.pause("\nPress Enter for the same run with the rule.")?;
+
+        // With the rule, skip the scenes that both runs share.
         let same = with_rule
             .iter()
             .zip(without_rule)
@@ -144,8 +140,9 @@ impl Narrator<'_> {
         self.pause("\nPress Enter for the same run on your code.")
     }
 
-    /// Shows the last state of a run that passes. A run that fails is shown whole, with the events of its failing scenes.
-    pub(crate) fn tell_own_run(
+    /// Shows the last state of a run that passes. A run that fails is shown whole, with the events
+    /// of its failing scenes.
+    pub(crate) fn show_own_run(
         &mut self,
         narration: &Narration,
         frames: &[Frame],
@@ -156,11 +153,11 @@ impl Narrator<'_> {
                 write!(self.out, "{}", frame.state_text(|_| true))
             });
         }
-        let summary = match fails_earlier(frames) {
-            true => {
-                "It stops early, so it says nothing about this rule yet. Another part of your code is missing or wrong."
-            }
-            false => "It fails.",
+        let summary = if fails_earlier(frames) {
+            "It stops early, so it says nothing about this rule yet. Another part of your code is \
+             missing or wrong."
+        } else {
+            "It fails."
         };
         self.heading("Your code", summary)?;
         for (index, frame) in frames.iter().enumerate() {

@@ -1,10 +1,9 @@
 //! The words that a protocol understands, and suggestions for mistyped ones.
 
-/// In bytes. Comparing two words takes time and memory in proportion to the product of their lengths.
+/// Words with more bytes than this get no suggestion, because comparing them takes quadratic time.
 const MAX_COMPARED_LEN: usize = 100;
-/// The maximum number of characters that are shown of a message, a fact or a panic of the code that is played.
+/// Limits how much of a message, a fact or a panic is shown.
 const MAX_SHOWN_CHARS: usize = 500;
-/// The maximum number of lines that are shown of such a text.
 const MAX_SHOWN_LINES: usize = 10;
 
 /// The constants of a `Playable`, for code that is compiled once for all exercises.
@@ -42,12 +41,13 @@ pub(crate) fn split(text: &str) -> Vec<String> {
     text.split_whitespace().map(str::to_owned).collect()
 }
 
-/// Without tabs and no-break spaces, which text from a web page or a slide has.
+/// Replaces tabs and no-break spaces, which are common in text copied from a web page or a slide.
 pub(crate) fn with_plain_spaces(text: &str) -> String {
     text.replace(char::is_whitespace, " ")
 }
 
-/// The index of `word` in `known`, which are all things of the sort `what`.
+/// Returns the index of `word` in `known`. The error calls it an unknown `what`, and suggests
+/// alternatives.
 pub(crate) fn position(what: &str, word: &str, known: &[impl AsRef<str>]) -> Result<usize, String> {
     let known: Vec<&str> = known.iter().map(AsRef::as_ref).collect();
     known.iter().position(|it| *it == word).ok_or_else(|| {
@@ -72,16 +72,17 @@ pub(crate) fn seed(text: &str) -> Result<u64, String> {
     })
 }
 
-/// Shortens a text that comes from the code that is played. A long one loses its line breaks and its middle.
+/// Shortens a text that comes from the code that is played. A long one loses its line breaks and
+/// its middle.
 pub(crate) fn shorten(text: String) -> String {
     if text.len() <= MAX_SHOWN_CHARS && text.lines().count() <= MAX_SHOWN_LINES {
         return text;
     }
-    let mut characters = Vec::from_iter(text.replace('\n', " ").chars());
+    let mut characters: Vec<_> = text.replace('\n', " ").chars().collect();
     if characters.len() > MAX_SHOWN_CHARS {
         let middle = MAX_SHOWN_CHARS / 2..characters.len() - MAX_SHOWN_CHARS / 4;
         let note = format!(" … (cut: {} characters) … ", middle.len());
         characters.splice(middle, note.chars());
     }
-    String::from_iter(characters)
+    characters.into_iter().collect()
 }

@@ -1,4 +1,4 @@
-//! What the page needs before the first move: the stories in steps, and the words of the protocol.
+//! What the page needs before the first move: the steps of each story, and the protocol's commands.
 
 use serde::{Deserialize, Serialize};
 use spacetime::story::Narration;
@@ -8,7 +8,7 @@ use crate::command;
 use crate::game::Start;
 use crate::random;
 use crate::sentence::Wording;
-use crate::session::PASSES;
+use crate::session::SEED_PASSES;
 use crate::steered::Protocol;
 use crate::story::{self, Story};
 use crate::words;
@@ -18,7 +18,7 @@ pub(super) struct Outline {
     legend: &'static str,
     /// The start of a game without a story.
     start: String,
-    /// Usage and help of all that can be typed.
+    /// The usage and the help text of each command.
     commands: Vec<(String, &'static str)>,
     notation: &'static str,
     waits: Vec<String>,
@@ -35,13 +35,13 @@ pub(super) struct Plot {
     steps: Vec<Step>,
 }
 
-/// A line of the plot, the checks around it, and the links that are cut or healed before it. The address of a run counts
-/// these steps, so their number must stay the same.
+/// A line of the plot, the checks around it, and the links that are cut or healed before it. The
+/// address of a run counts these steps, so their number must stay the same.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Step {
     pub(super) scene: usize,
     pub(super) lines: Vec<String>,
-    /// Without the story's `links:`.
+    /// The same as `lines`, except for the story's `links:` lines.
     plot_lines: Vec<String>,
     pub(super) sentence: String,
 }
@@ -68,7 +68,7 @@ fn plot(protocol: &Protocol, story: &Story) -> Plot {
     let mut steps: Vec<Step> = Vec::new();
     for (scene, moves) in story.moves.iter().enumerate() {
         for (number, line) in moves {
-            let has_move = |step: &Step| !step.plot_lines.iter().all(|it| story::is_check(it));
+            let has_move = |step: &Step| !step.plot_lines.iter().all(|line| story::is_check(line));
             let joins =
                 |step: &Step| step.scene == scene && (story::is_check(line) || !has_move(step));
             if !steps.last().is_some_and(joins) {
@@ -97,8 +97,9 @@ impl Plot {
             },
         };
         for step in &mut steps {
-            let in_words = |line: &String| wording.of_line(line).unwrap_or(format!("`{line}`"));
-            let sentences = Vec::from_iter(step.lines.iter().map(in_words));
+            let in_words =
+                |line: &String| wording.describe_line(line).unwrap_or(format!("`{line}`"));
+            let sentences: Vec<_> = step.lines.iter().map(in_words).collect();
             sentences.join(" ").trim().clone_into(&mut step.sentence);
         }
         Self {
@@ -109,13 +110,14 @@ impl Plot {
     }
 }
 
-/// A graded simulation starts just before its failure, and has no steps. A run of random moves fails in its last step.
+/// Turns the failing run of a seed into a plot. For a graded simulation, the plot starts just
+/// before the failure and has no steps. For random moves, it ends with the step that fails.
 pub(super) fn of_failure(protocol: &Protocol, seed: &str) -> Result<Plot, String> {
     let seed = words::seed(seed)?;
     let (start, moves) = if (protocol.replay)().is_some() {
         (Start::BeforeFailure(seed), Vec::new())
     } else {
-        let found = random::try_seed(protocol, seed).ok_or(PASSES)?;
+        let found = random::try_seed(protocol, seed).ok_or(SEED_PASSES)?;
         (found.start, found.moves)
     };
     let steps = moves.into_iter().map(|line| Step {

@@ -1,4 +1,5 @@
-//! The places at which a reader stops in a story. They depend on the code, since that decides how often a loop runs.
+//! The places at which a reader stops in a story. They depend on the code, since that decides how
+//! often a loop runs.
 
 use std::collections::BTreeSet;
 
@@ -19,9 +20,9 @@ pub(super) struct Stop {
     scene: usize,
     /// How many steps of the story have been played to their end.
     step: usize,
-    /// Greater if steps follow that have no effect. They are played along with this stop.
+    /// The same as `step`, plus any steps without effect that follow and are played along with it.
     last_step: usize,
-    /// What has been played of the step after those.
+    /// The moves of the next step that have already been played.
     lines: Vec<String>,
     /// What has happened since the stop before.
     sentence: String,
@@ -29,7 +30,7 @@ pub(super) struct Stop {
     opening: String,
     #[serde(flatten)]
     meaning: Meaning,
-    /// Where that begins in the timeline. None after a step that fails.
+    /// The index of this stop's first entry in the timeline, or `None` once a step has failed.
     first_entry: Option<usize>,
 }
 
@@ -42,7 +43,8 @@ pub(super) struct Passage {
     first_entry: usize,
 }
 
-/// A step that the code cannot play is one stop, and so is each after it. The view of such a stop says what is wrong.
+/// Plays a story and returns its stops. Once the code fails to play a step, each remaining step
+/// becomes a single stop, whose view reports the problem.
 pub(super) fn of_story(
     protocol: &Protocol,
     start: &str,
@@ -54,6 +56,7 @@ pub(super) fn of_story(
     });
     let mut game = game.ok().flatten();
     game.iter_mut().for_each(Game::start_captions);
+
     let mut stops: Vec<Stop> = Vec::new();
     for (index, step) in steps.iter().enumerate() {
         let whole = |sentences: &[String], first_entry| Stop {
@@ -71,6 +74,8 @@ pub(super) fn of_story(
             stops.push(whole(std::slice::from_ref(&step.sentence), None));
             continue;
         };
+
+        // Each passage becomes a stop. A step without any joins a neighbour in its scene.
         if let Some(last) = passages.pop() {
             let mut lines = Vec::new();
             for passage in passages {
@@ -87,9 +92,12 @@ pub(super) fn of_story(
                 meaning: last.meaning,
                 ..whole(&last.sentences, Some(last.first_entry))
             });
-        } else if let Some(last) = stops.last_mut().filter(|it| it.scene == step.scene) {
+        } else if let Some(last) = stops.last_mut().filter(|other| other.scene == step.scene) {
             last.last_step = index + 1;
-        } else if steps.get(index + 1).is_none_or(|it| it.scene != step.scene) {
+        } else if steps
+            .get(index + 1)
+            .is_none_or(|other| other.scene != step.scene)
+        {
             stops.push(whole(
                 &[NOTHING.to_owned()],
                 game.as_ref().map(|it| it.timeline.len()),
@@ -110,31 +118,36 @@ fn play(game: &mut Game, step: &Step) -> Option<Vec<Passage>> {
     Some(passages(game, &played))
 }
 
-/// Returns whether the end of `before` and the start of `after` form one series of timeouts on three or more nodes.
+/// Returns whether the end of `before` and the start of `after` form one series of timeouts on
+/// three or more nodes.
 fn is_tick(before: &[&Played], after: &[&Played]) -> bool {
-    let node = |it: &&Played| match it.source.command {
+    let node = |played: &&Played| match played.source.command {
         Command::Timeout(node, _) => Some(node),
         _ => None,
     };
-    let earlier = Vec::from_iter(before.iter().rev().map_while(node));
-    let later = Vec::from_iter(after.iter().map_while(node));
-    let nodes = BTreeSet::from_iter(earlier.iter().chain(&later));
+    let earlier: Vec<_> = before.iter().rev().map_while(node).collect();
+    let later: Vec<_> = after.iter().map_while(node).collect();
+    let nodes: BTreeSet<_> = earlier.iter().chain(&later).collect();
     !earlier.is_empty() && !later.is_empty() && nodes.len() >= 3
 }
 
-/// One for each move that has an effect. A shorthand that the protocol words stays together, and a `drop` stays with
-/// the exchange that it ends. The timers that a shorthand fires on many nodes in a row stay together too.
+/// Groups moves into passages, normally one for each move that has an effect. Moves stay together
+/// if they form a shorthand with a sentence of its own, an exchange that ends in a `drop`, or a
+/// shorthand's series of timeouts on many nodes.
 pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
     let wording = game.wording();
     let mut passages: Vec<Passage> = Vec::new();
     for group in played.chunk_by(|_, next| next.source.origin == Origin::InShorthand) {
-        let effective = Vec::from_iter(group.iter().filter(|it| it.has_effect));
+        let effective: Vec<_> = group.iter().filter(|played| played.has_effect).collect();
         if let Origin::OpensShorthand(text) = &group[0].source.origin
-            && let Some(sentence) = wording.of_protocol(text)
+            && let Some(sentence) = wording.custom_sentence(text)
             && effective.len() > 1
         {
             passages.push(Passage {
-                lines: effective.iter().map(|it| it.source.text.clone()).collect(),
+                lines: effective
+                    .iter()
+                    .map(|played| played.source.text.clone())
+                    .collect(),
                 sentences: vec![sentence],
                 meaning: Meaning::default(),
                 first_entry: effective[0].first_entry,
@@ -143,7 +156,7 @@ pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
         }
         for (index, one) in effective.iter().enumerate() {
             let line = one.source.text.clone();
-            let sentences = wording.of_played(&one.source.command, &one.events);
+            let sentences = wording.describe_played(&one.source.command, &one.events);
             let ends_exchange = index > 0 && matches!(one.source.command, Command::Drop(_));
             let continues_tick = is_tick(&effective[..index], &effective[index..]);
             match passages.last_mut() {
@@ -164,6 +177,8 @@ pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
             }
         }
     }
+
+    // A passage's events end where those of the next one begin.
     let mut end = game.timeline.len();
     for passage in passages.iter_mut().rev() {
         passage.meaning = game.meaning(passage.first_entry..end);

@@ -7,7 +7,8 @@ use crate::steered::Protocol;
 use crate::tests::{Correct, RETRY, TWICE, Wrong};
 
 fn ask<P: Playable>(request: &Value) -> Value {
-    let (request, mut out) = (request.to_string(), Vec::new());
+    let request = request.to_string();
+    let mut out = Vec::new();
     super::respond(
         &Protocol::new::<P>(),
         Path::new("no folder"),
@@ -32,7 +33,8 @@ fn column(list: &Value, field: &str) -> Value {
 
 #[test]
 fn a_step_of_a_story_is_one_move_with_its_checks() {
-    let story = "> One.\ngiven shop receipts = 0\nbuy tea\nexpect shop receipts = 1\nlinks: cut shop bank\nwait 2s; wait 500ms\n> Two.\nexpect bank charged = tea";
+    let story = "> One.\ngiven shop receipts = 0\nbuy tea\nexpect shop receipts = 1\nlinks: cut \
+        shop bank\nwait 2s; wait 500ms\n> Two.\nexpect bank charged = tea";
     let outline = ask::<Correct>(&json!({ "ask": "outline", "stories": [["tea", story]] }));
     let steps = &outline["plots"][0]["steps"];
     let expected = json!([
@@ -67,7 +69,8 @@ fn a_loop_has_a_stop_with_a_sentence_for_each_move_that_has_an_effect() {
         "The retry timer of node shop fires.",
         "Node bank receives “Charge(\"tea\")” from node shop.",
         "The retry timer of node shop fires.",
-        "Node shop receives “Paid” from node bank. Node bank receives “Charge(\"tea\")” from node shop.",
+        "Node shop receives “Paid” from node bank. Node bank receives “Charge(\"tea\")” from node \
+         shop.",
     ]);
     assert_eq!(column(&stops, "sentence"), expected);
     assert_eq!(
@@ -141,7 +144,8 @@ fn a_message_is_selected_by_its_number_only_if_its_link_and_kind_are_not_enough(
 #[test]
 fn a_node_keeps_its_buttons_and_enables_those_that_it_can_use_now() {
     let nodes = &view::<Correct>(&["do shop pay tea", "crash bank"])["nodes"];
-    let (shop, bank) = (&nodes[0]["buttons"], &nodes[1]["buttons"]);
+    let shop = &nodes[0]["buttons"];
+    let bank = &nodes[1]["buttons"];
     let lines = [
         "do shop pay item2",
         "timeout shop retry",
@@ -218,19 +222,21 @@ fn the_failing_run_of_a_seed_breaks_a_guarantee_in_its_last_step() {
     let found = crate::random::search(&Protocol::new::<Wrong>()).unwrap();
     let request = json!({ "ask": "failure", "seed": format!("{:#x}", found.seed) });
     let plot = ask::<Wrong>(&request);
-    let moves = Vec::from_iter(
-        plot["steps"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|it| it["lines"][0].as_str().unwrap()),
-    );
+    let moves: Vec<_> = plot["steps"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| it["lines"][0].as_str().unwrap())
+        .collect();
     assert_eq!(
         column(&view::<Wrong>(&moves)["findings"], "after"),
         json!([moves.len() - 1]),
         "{request}"
     );
-    assert_eq!(ask::<Correct>(&request)["error"], crate::session::PASSES);
+    assert_eq!(
+        ask::<Correct>(&request)["error"],
+        crate::session::SEED_PASSES
+    );
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::lines::MAX_LINES;
 use crate::meaning::Meaning;
 use crate::picture::Picture;
 use crate::sentence::capitalised;
-use crate::session::PASSES;
+use crate::session::SEED_PASSES;
 use crate::steered::{Message, Protocol};
 use crate::timeline::Entry;
 
@@ -37,14 +37,14 @@ pub(super) struct View {
     meaning: Meaning,
     /// Why the last move had no effect.
     notes: Vec<String>,
-    /// As a hunt counts them.
+    /// The number of moves, as counted for the score of a hunt.
     move_count: usize,
 }
 
 #[derive(Serialize)]
 struct NodeView {
     state: Node,
-    /// As it begins a sentence.
+    /// The node's title, capitalised.
     title: String,
     buttons: Vec<Button>,
 }
@@ -57,7 +57,7 @@ struct MessageView {
     kind: &'static str,
     text: String,
     sent_in: Option<usize>,
-    /// What selects this message alone, after `deliver`, `drop` or `keep`.
+    /// The arguments of `deliver`, `drop` or `keep` that select only this message.
     selector: String,
 }
 
@@ -78,7 +78,7 @@ struct FindingView {
     is_broken_guarantee: bool,
 }
 
-/// The error says why a move cannot be made. The page then keeps the view before it.
+/// Plays the moves and returns the resulting view. The error says why a move is not possible.
 pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Result<View, String> {
     if moves.len() > MAX_LINES {
         return Err(format!(
@@ -90,23 +90,24 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
     let game = within(TIME_LIMIT, "the start of the game.", || {
         Game::new(protocol, &start)
     });
-    let mut game = game.map_err(|stop| stop.to_string())?.ok_or(PASSES)?;
+    let mut game = game.map_err(|stop| stop.to_string())?.ok_or(SEED_PASSES)?;
     game.last_pictures = Some(LastPictures::default());
     game.start_captions();
-    let (mut first_entries, mut findings) = (Vec::new(), Vec::new());
-    let mut note_findings = |after, game: &mut Game| {
-        findings.extend(
-            game.take_frame()
-                .findings
-                .iter()
-                .map(|it: &Finding| FindingView {
+
+    // Play the moves, and note which of them causes each finding.
+    let mut first_entries = Vec::new();
+    let mut findings = Vec::new();
+    let mut note_findings =
+        |after, game: &mut Game| {
+            findings.extend(game.take_frame().findings.iter().map(|finding: &Finding| {
+                FindingView {
                     after,
-                    text: it.to_string(),
-                    verdict: protocol.vocabulary.verdict(it),
-                    is_broken_guarantee: it.is_broken_guarantee(),
-                }),
-        );
-    };
+                    text: finding.to_string(),
+                    verdict: protocol.vocabulary.verdict(finding),
+                    is_broken_guarantee: finding.is_broken_guarantee(),
+                }
+            }));
+        };
     note_findings(0, &mut game);
     let mut last_played = Vec::new();
     for (index, line) in moves.iter().enumerate() {
@@ -120,21 +121,30 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         }
         note_findings(index, &mut game);
     }
+
     let pictures = within(TIME_LIMIT, "the pictures of the nodes.", || {
-        Vec::from_iter((0..game.names.len()).filter_map(|node| game.picture(node).cloned()))
+        (0..game.names.len())
+            .filter_map(|node| game.picture(node).cloned())
+            .collect::<Vec<_>>()
     });
-    let messages = |list: &[Message]| Vec::from_iter(list.iter().map(|it| message(&game, it)));
+    let messages = |list: &[Message]| list.iter().map(|it| message(&game, it)).collect::<Vec<_>>();
     let sentences = describe_moves(&game, &last_played);
     Ok(View {
-        nodes: Vec::from_iter((0..game.names.len()).map(|index| node(protocol, &game, index))),
+        nodes: (0..game.names.len())
+            .map(|index| node(protocol, &game, index))
+            .collect(),
         pictures,
         in_flight: messages(&game.in_flight),
-        kept: Vec::from_iter(game.kept.iter().map(|(name, kept)| KeptView {
-            name: name.clone(),
-            messages: messages(kept),
-            is_released: game.released.contains(name),
-        })),
-        cut_links: Vec::from_iter(game.cut_links.iter().copied()),
+        kept: game
+            .kept
+            .iter()
+            .map(|(name, kept)| KeptView {
+                name: name.clone(),
+                messages: messages(kept),
+                is_released: game.released.contains(name),
+            })
+            .collect(),
+        cut_links: game.cut_links.iter().copied().collect(),
         meaning: game.meaning(first_entries.last().map_or(0, |it| *it)..game.timeline.len()),
         first_entries,
         findings,
@@ -147,12 +157,14 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
     })
 }
 
-/// Of a loop, the first moves.
+/// Describes the moves of one line. A long loop is cut short.
 fn describe_moves(game: &Game, played: &[Played]) -> Vec<String> {
     const MAX_PASSAGES: usize = 3;
     let passages = stops::passages(game, played);
     let first = passages.iter().take(MAX_PASSAGES);
-    let mut sentences = Vec::from_iter(first.flat_map(|passage| passage.sentences.clone()));
+    let mut sentences: Vec<_> = first
+        .flat_map(|passage| passage.sentences.clone())
+        .collect();
     if passages.len() > MAX_PASSAGES {
         sentences.push("The timeline has the rest.".to_owned());
     }

@@ -4,7 +4,8 @@ use std::fmt::Display;
 
 use serde::Serialize;
 
-/// The state of an [`Item`]. Each has an outline or a sign of its own, so that none depends on colour.
+/// The state of an [`Item`]. Each has an outline or a sign of its own, so that none depends on
+/// colour.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -46,7 +47,7 @@ pub struct Item {
 }
 
 impl Item {
-    /// A grey box with [`Mark::Firm`].
+    /// Creates a grey box with [`Mark::Firm`].
     pub fn new(text: impl Display) -> Self {
         Self {
             text: text.to_string(),
@@ -56,30 +57,32 @@ impl Item {
         }
     }
 
-    /// A box whose colour follows from its text, so that a value has the same colour on every node.
+    /// Creates a box whose colour depends on its text, so that a value looks the same on every
+    /// node.
     pub fn value(text: impl Display) -> Self {
         Self::new(&text).colour_of(&text)
     }
 
-    /// An entry of a log, with the colour and the number of its term.
+    /// Creates a log entry, which shows the colour and the number of its term.
     pub fn entry(text: impl Display, term: u64, is_committed: bool) -> Self {
         let entry = Self::new(text).colour(term).note(format!("t{term}"));
         entry.mark_if(!is_committed, Mark::Tentative)
     }
 
-    /// Small print after the text, such as a tag or a timestamp.
+    /// Adds small print after the text, such as a tag or a timestamp.
     pub fn note(mut self, note: impl Display) -> Self {
         self.note = note.to_string();
         self
     }
 
-    /// Equal numbers have the same colour, and neighbouring numbers have different ones.
+    /// Colours the box. Equal numbers get the same colour, and consecutive numbers get different
+    /// ones.
     pub fn colour(mut self, number: u64) -> Self {
         self.colour = Some(number);
         self
     }
 
-    /// The colour that [`Item::value`] gives this text.
+    /// Gives the box the colour that [`Item::value`] would choose for this text.
     pub fn colour_of(self, text: impl Display) -> Self {
         self.colour(text.to_string().bytes().map(u64::from).sum())
     }

@@ -6,7 +6,8 @@ use serde::Serialize;
 
 use super::Item;
 
-/// Of a list that grows. The page has room for fewer, and a picture must not grow with the length of a run.
+/// Limits lists, so that a picture does not grow with the length of a run. The page shows even
+/// fewer items.
 const MAX_ITEMS: usize = 24;
 
 /// A node's share of the chart with this title.
@@ -80,7 +81,8 @@ pub struct Ballot {
 }
 
 impl Ballot {
-    /// `number` is the round and the proposer. Without a vote, the voter has only promised.
+    /// Creates a ballot. `number` holds the round and the proposer. Without a `vote`, the voter has
+    /// only made a promise.
     #[must_use]
     pub fn new(number: (u64, u64), vote: Option<Item>) -> Self {
         Self { number, vote }
@@ -97,7 +99,7 @@ pub struct Span {
 }
 
 impl Span {
-    /// The item gives the bar its text, its colour and its mark.
+    /// Creates a bar that takes its text, colour and mark from `item`.
     #[must_use]
     pub fn new(from: i64, to: i64, item: Item) -> Self {
         Self { from, to, item }
@@ -113,19 +115,19 @@ pub struct Lane {
 }
 
 impl Lane {
-    /// Of many spans, the last ones are kept.
+    /// Creates a row. If there are too many spans, only the last ones are kept.
     #[must_use]
     pub fn new(name: impl Display, spans: impl IntoIterator<Item = Span>) -> Self {
         Self {
             name: name.to_string(),
-            spans: last_of(spans).1,
+            spans: keep_last(spans).1,
         }
     }
 }
 
-/// How many are left out, and the rest.
-fn last_of<T>(all: impl IntoIterator<Item = T>) -> (usize, Vec<T>) {
-    let mut all = Vec::from_iter(all);
+/// Keeps the last [`MAX_ITEMS`] items. Returns the number of omitted items, and the kept ones.
+fn keep_last<T>(all: impl IntoIterator<Item = T>) -> (usize, Vec<T>) {
+    let mut all: Vec<_> = all.into_iter().collect();
     let omitted = all.len().saturating_sub(MAX_ITEMS);
     (omitted, all.split_off(omitted))
 }
@@ -139,8 +141,9 @@ impl Part {
         }
     }
 
-    /// Boxes in numbered columns, of which the end is shown. `entries` follow a snapshot up to the index `snapshot`,
-    /// which may be 0, and `draw` gets each with its index. Firm entries that differ in a column are marked as a conflict.
+    /// Shows the end of a log in numbered columns. `entries` start after the index `snapshot`,
+    /// which is 0 if there is no snapshot, and `draw` is called with each entry and its index. Firm
+    /// entries that differ between nodes are marked as a conflict.
     pub fn log<T>(
         title: impl Display,
         snapshot: u64,
@@ -159,8 +162,8 @@ impl Part {
         Self::new(title, content)
     }
 
-    /// If `condition` holds, this log must have every firm entry of the nodes whose term is not newer, as a leader's
-    /// must. The page marks those that it lacks.
+    /// If `condition` holds, this log must have every firm entry of the nodes whose term is not
+    /// newer, as a leader's must. The page marks those that it lacks.
     pub fn complete_if(mut self, condition: bool) -> Self {
         if let Content::Log { is_complete, .. } = &mut self.content {
             *is_complete = condition;
@@ -168,19 +171,19 @@ impl Part {
         self
     }
 
-    /// Boxes side by side, such as the members of a set. Of many, the last ones are shown.
+    /// Shows boxes side by side, such as the members of a set. A long list loses its beginning.
     pub fn items(title: impl Display, items: impl IntoIterator<Item = Item>) -> Self {
-        let (omitted, items) = last_of(items);
+        let (omitted, items) = keep_last(items);
         Self::new(title, Content::Items { omitted, items })
     }
 
-    /// A fixed number of columns, of which the node fills some, such as the shards that a group has.
+    /// Shows a fixed number of columns that the node may fill, such as the shards of a group.
     pub fn slots(title: impl Display, slots: impl IntoIterator<Item = Option<Item>>) -> Self {
         let slots = slots.into_iter().collect();
         Self::new(title, Content::Slots { slots })
     }
 
-    /// A count for each name, such as a vector clock.
+    /// Shows a bar for each named count, such as the entries of a vector clock.
     pub fn bars(title: impl Display, bars: impl IntoIterator<Item = (impl Display, u64)>) -> Self {
         let bars = bars.into_iter();
         let bars = bars.map(|(name, count)| (name.to_string(), count));
@@ -188,7 +191,8 @@ impl Part {
         Self::new(title, Content::Bars { bars })
     }
 
-    /// What the node thinks of each node, in the order of their ids; none of one that it does not know.
+    /// Shows what the node thinks of every node, in the order of their ids. Use `None` for one that
+    /// it does not know.
     pub fn opinions(
         title: impl Display,
         opinions: impl IntoIterator<Item = Option<(Opinion, Item)>>,
@@ -197,18 +201,19 @@ impl Part {
         Self::new(title, Content::Opinions { opinions })
     }
 
-    /// A column for each round. A value with `quorum` votes in a column is marked as chosen, and two such values as a
-    /// conflict.
+    /// Shows a column for each round. A value with `quorum` votes in one column is marked as
+    /// chosen, and two chosen values are marked as a conflict.
     pub fn ballots(
         title: impl Display,
         quorum: usize,
         ballots: impl IntoIterator<Item = Ballot>,
     ) -> Self {
-        let ballots = last_of(ballots).1;
+        let ballots = keep_last(ballots).1;
         Self::new(title, Content::Ballots { quorum, ballots })
     }
 
-    /// A ring on which each position colours the arc that ends at it, with keys inside. Places go clockwise from 0 to 1.
+    /// Shows a hash ring with keys inside. Positions run clockwise from 0 to 1, and each colours
+    /// the arc that ends at it.
     pub fn ring(
         title: impl Display,
         positions: impl IntoIterator<Item = (f64, Item)>,
@@ -221,7 +226,7 @@ impl Part {
         Self::new(title, content)
     }
 
-    /// Intervals on a time axis, with a line at `now`, in milliseconds.
+    /// Shows intervals on a time axis, with a line at `now`. Times are in milliseconds.
     pub fn intervals(title: impl Display, now: i64, lanes: impl IntoIterator<Item = Lane>) -> Self {
         let content = Content::Axis {
             is_logarithmic: false,
@@ -231,8 +236,8 @@ impl Part {
         Self::new(title, content)
     }
 
-    /// Intervals around a line at 0, which is called `zero`. The axis is logarithmic, so that it shows both a millisecond
-    /// and an hour.
+    /// Shows intervals around a line labelled `zero`. The axis is logarithmic, so that both a
+    /// millisecond and an hour are visible.
     pub fn offsets(
         title: impl Display,
         zero: impl Display,
@@ -246,7 +251,8 @@ impl Part {
         Self::new(title, content)
     }
 
-    /// The part belongs to the whole cluster, as the clients' history does. It is drawn once, from a node that is up.
+    /// Marks the part as belonging to the whole cluster, like the clients' history. It is drawn
+    /// only once, from a node that is up.
     pub fn common(mut self) -> Self {
         self.is_common = true;
         self

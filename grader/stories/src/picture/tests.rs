@@ -121,7 +121,7 @@ fn a_panic_of_the_run_is_still_reported_after_one_of_a_picture() {
 
 #[test]
 fn a_part_has_only_the_end_of_a_long_list() {
-    let commands = Vec::from_iter(1..=1000);
+    let commands: Vec<_> = (1..=1000).collect();
     let log = json!(Part::log("log", 50, &commands, |index, command| {
         Item::entry(command, 3, index < 1050)
     }));

@@ -1,4 +1,4 @@
-//! A story for moves that no author has written: what happens in each line, and what it means.
+//! Turns the moves of a counterexample into a story.
 
 use serde::Serialize;
 
@@ -21,7 +21,8 @@ pub(crate) struct Narrated {
     steps: Vec<Step>,
     /// Each step as one text.
     sentences: Vec<String>,
-    /// The text of a story with a scene for each move. It leaves out the meaning, which differs with the rule.
+    /// The text of a story with a scene for each move. It leaves out the meaning, which differs
+    /// with the rule.
     story: String,
     /// Says which guarantee the moves break, if they break one.
     verdict: Option<String>,
@@ -48,7 +49,7 @@ impl Step {
     }
 }
 
-/// The narration ends with the first move that the code cannot make.
+/// Plays the moves and describes each one. It stops after the first move that the code cannot make.
 pub(crate) fn narrate(
     protocol: &Protocol,
     start: &str,
@@ -64,16 +65,18 @@ pub(crate) fn narrate(
         let game = Game::new(protocol, &start).map_err(|stop| stop.to_string())?;
         let mut game = game.ok_or("expected `nodes NAME…` before the moves")?;
         game.start_captions();
-        let (mut steps, mut story) = (Vec::new(), start.line());
-        let mut past = Past::default();
+
+        let mut steps = Vec::new();
+        let mut story = start.line();
+        let mut history = History::default();
         for line in moves {
             let first_entry = game.timeline.len();
-            past.first_entries.push(first_entry);
+            history.first_entries.push(first_entry);
             let outcome = game.play_and_list(line);
             let step = match &outcome {
-                Ok(played) => past.describe(&game, played, meaning(&game, played, first_entry)),
+                Ok(played) => history.describe(&game, played, meaning(&game, played, first_entry)),
                 Err(stop) => {
-                    let sentence = game.wording().of_line(line)?;
+                    let sentence = game.wording().describe_line(line)?;
                     Step {
                         opening: sentence.clone(),
                         sentence,
@@ -88,9 +91,14 @@ pub(crate) fn narrate(
                 break;
             }
         }
+
         let findings = game.take_frame().findings;
         let count = game.names.len();
-        let noun = game.wording().common_noun().filter(|_| count > 1);
+        let noun = if count > 1 {
+            game.wording().common_noun()
+        } else {
+            None
+        };
         Ok(Narrated {
             background: protocol.background,
             size: noun.map(|noun| format!("The cluster has {count} {noun}s.")),
@@ -102,17 +110,18 @@ pub(crate) fn narrate(
     })
 }
 
-/// What is needed to say where a late message comes from.
+/// Remembers earlier steps, in order to say where a late message comes from.
 #[derive(Default)]
-struct Past {
+struct History {
     /// For each step, the index of its first entry in the timeline.
     first_entries: Vec<usize>,
     /// The numbers of the messages that have arrived.
     delivered: Vec<usize>,
 }
 
-impl Past {
-    /// Describes the timers, inputs, faults and late messages of a step. The captions describe all other messages.
+impl History {
+    /// Describes the timers, inputs, faults and late messages of a step. The captions describe all
+    /// other messages.
     fn describe(&mut self, game: &Game, played: &[Played], meaning: Meaning) -> Step {
         let mut causes = Vec::new();
         for step in played {
@@ -124,7 +133,7 @@ impl Past {
                         causes.extend(self.arrival(game, message).map(|text| (command, text)));
                     }
                 }
-                _ => causes.push((command, game.wording().of_command(command))),
+                _ => causes.push((command, game.wording().describe_command(command))),
             }
         }
 
@@ -158,11 +167,10 @@ impl Past {
     fn arrival(&mut self, game: &Game, message: &Message) -> Option<String> {
         let is_duplicate = self.delivered.contains(&message.number);
         self.delivered.push(message.number);
+
         let has_begun = |first: &usize| Some(*first) <= message.sent_in;
-        let (origin, present) = (
-            self.first_entries.partition_point(has_begun),
-            self.first_entries.len(),
-        );
+        let origin = self.first_entries.partition_point(has_begun);
+        let present = self.first_entries.len();
         let [from, to] = [message.from, message.to].map(|node| game.wording().title(node));
         let when = match origin {
             0 => "at the start".to_owned(),
@@ -187,7 +195,11 @@ fn meaning(game: &Game, played: &[Played], first_entry: usize) -> Meaning {
             && !game.released.contains(name)
         {
             let kept = game.kept.get(name).into_iter().flatten();
-            delayed.extend(kept.map(|it| format!("from {} to {}", title(it.from), title(it.to))));
+            delayed.extend(
+                kept.map(|message| {
+                    format!("from {} to {}", title(message.from), title(message.to))
+                }),
+            );
         }
     }
     if !delayed.is_empty() {

@@ -47,9 +47,12 @@ impl News {
 
     /// Reports those captions of one event that are main events.
     pub(super) fn note_captions(&mut self, at: u64, captions: &[Caption]) {
-        let main = sentences(&Vec::from_iter(
-            captions.iter().filter_map(Caption::main_event),
-        ));
+        let main = sentences(
+            &captions
+                .iter()
+                .filter_map(Caption::main_event)
+                .collect::<Vec<_>>(),
+        );
         if !main.is_empty() {
             self.push(at, main.join(" "));
         }

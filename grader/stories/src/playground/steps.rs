@@ -1,4 +1,5 @@
-//! A run as the list of its steps, without their times. Unlike a run, such a list can be played with steps left out.
+//! A run as the list of its steps, without their times. Unlike a run, such a list can be played
+//! with steps left out.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -8,25 +9,25 @@ use crate::command::{Link, link};
 use crate::guard::catch_panic;
 use crate::steered::{Protocol, Sent, Steered};
 
-/// Nodes are indices.
+/// One event of a run. It refers to nodes by index.
 #[derive(Clone)]
 pub(super) enum Step {
     Deliver(MessageId),
-    /// With the name of the timer.
+    /// Fires the node's timer with this name.
     Timeout(usize, String),
     Input(usize, String),
     Crash(usize),
     Restart(usize),
-    /// With whether the link is cut.
+    /// Cuts the link if the flag is set, and heals it otherwise.
     SetLink(Link, bool),
-    /// In milliseconds.
+    /// Advances the clock by this many milliseconds.
     Wait(u64),
 }
 
-/// Unlike the number of a message, this keeps its meaning when other steps are left out.
+/// Identifies a message in a way that stays valid when other steps are removed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct MessageId {
-    /// The index of the step that has sent it; none for the start of the nodes.
+    /// The index of the step that sent the message, or `None` if it was sent at boot.
     pub(super) sent_in: Option<usize>,
     to: usize,
     /// How many messages that step had sent to the same receiver before.
@@ -34,7 +35,7 @@ pub(super) struct MessageId {
 }
 
 impl MessageId {
-    /// For all messages of one step.
+    /// Gives an id to each message that one step has sent.
     pub(super) fn assign(step: Option<usize>, sent: Vec<Sent>) -> Vec<(Sent, Self)> {
         let id = |(index, message): (usize, &Sent)| {
             let earlier = sent[..index].iter().filter(|other| other.to == message.to);
@@ -49,7 +50,7 @@ impl MessageId {
     }
 }
 
-/// The steps of a run, if they are wanted.
+/// Records the steps of a run. It can be turned off, which makes a search faster.
 pub(super) struct Log(Option<Vec<Step>>);
 
 impl Log {
@@ -79,7 +80,7 @@ impl Log {
 /// Plays some of the steps of a run on new nodes.
 pub(super) struct Replay {
     pub(super) world: Box<dyn Steered>,
-    /// All that have been sent, but for those that a cut has lost.
+    /// Every message sent so far, except those lost on a cut link.
     pub(super) messages: BTreeMap<MessageId, Sent>,
     cut_links: BTreeSet<Link>,
     /// The indices of the steps that were possible.
@@ -126,7 +127,7 @@ impl Replay {
         true
     }
 
-    /// None if the step is not possible.
+    /// Plays a step, or returns `None` if it is not possible.
     fn attempt(&mut self, step: &Step, names: &[String]) -> Option<testbed::Check> {
         match step {
             Step::Deliver(id) => return Some(self.world.deliver(self.messages.get(id)?.number)),
@@ -154,7 +155,8 @@ impl Replay {
     }
 }
 
-/// The timer, input or other step from which the step with this index descends through messages.
+/// Follows a chain of messages back to the timer, input or fault that started it, and returns the
+/// index of that step.
 pub(super) fn origin(steps: &[Step], mut index: usize) -> usize {
     while let Step::Deliver(MessageId {
         sent_in: Some(sender),

@@ -14,7 +14,8 @@ pub(crate) enum Wire {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Retry(String);
 
-/// A correct bank remembers what it has charged. A graded one has a simulation, whose item repeats `tea` `TEAS` times.
+/// A shop or a bank. Only a correct bank remembers what it has charged. The graded variant has a
+/// simulation, in which the item's name is `tea` repeated `TEAS` times.
 pub(crate) struct Bank<const CORRECT: bool, const GRADED: bool = false, const TEAS: usize = 1> {
     charged: Vec<String>,
     receipts: u32,
@@ -133,6 +134,6 @@ impl<const CORRECT: bool, const GRADED: bool, const TEAS: usize> Playable
             world.input(1, "tea".repeat(TEAS))?;
             world.run_for(ms(10_000))
         });
-        Vec::from_iter(GRADED.then_some(scenario))
+        GRADED.then_some(scenario).into_iter().collect()
     }
 }

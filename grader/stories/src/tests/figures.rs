@@ -12,14 +12,15 @@ use crate::steered::Protocol;
 use crate::story::Story;
 use crate::{Links, Playable, buttons, hunt, partition, words};
 
-/// A write reaches the nodes that it names, or else all. One that is not `TIGHT` ignores cut links.
-struct Register<const TIGHT: bool> {
+/// A register whose writes reach the named nodes, or all nodes by default. Unless `RESPECTS_CUTS`
+/// is set, they also cross cut links.
+struct Register<const RESPECTS_CUTS: bool> {
     id: NodeId,
     values: Rc<RefCell<[String; 3]>>,
     links: Links,
 }
 
-impl<const TIGHT: bool> Process for Register<TIGHT> {
+impl<const RESPECTS_CUTS: bool> Process for Register<RESPECTS_CUTS> {
     type Message = Infallible;
     type Timer = ();
     type Input = (String, Vec<NodeId>);
@@ -31,7 +32,7 @@ impl<const TIGHT: bool> Process for Register<TIGHT> {
 
     fn on_input(&mut self, (value, nodes): Self::Input, _: &mut Effects<Self>) {
         for to in nodes {
-            if !(TIGHT && self.links.is_cut(self.id, to)) {
+            if !(RESPECTS_CUTS && self.links.is_cut(self.id, to)) {
                 self.values.borrow_mut()[to as usize - 1].clone_from(&value);
             }
         }
@@ -40,7 +41,7 @@ impl<const TIGHT: bool> Process for Register<TIGHT> {
     fn persist(self) {}
 }
 
-impl<const TIGHT: bool> Playable for Register<TIGHT> {
+impl<const RESPECTS_CUTS: bool> Playable for Register<RESPECTS_CUTS> {
     const NODES: &str = "1 2 3";
     const INTRODUCTION: &str = "Three copies of a value.";
     const KINDS: &[&str] = &[];
@@ -53,7 +54,8 @@ impl<const TIGHT: bool> Playable for Register<TIGHT> {
     ];
 
     fn cluster(_: &[String]) -> Result<Cluster<Self>, String> {
-        let (values, links) = (Rc::default(), Links::default());
+        let values = Rc::default();
+        let links = Links::default();
         Ok(Cluster::new(3, move |boot: Boot<()>| Self {
             id: boot.id,
             values: Rc::clone(&values),
@@ -89,12 +91,15 @@ impl<const TIGHT: bool> Playable for Register<TIGHT> {
     }
 
     fn buttons(node: &str, _: &[String]) -> Vec<(&'static str, String)> {
-        Vec::from_iter((node == "1").then(|| {
-            (
-                "Write",
-                format!("write v# {}", crate::pick_many("nodes", 1..=3)),
-            )
-        }))
+        (node == "1")
+            .then(|| {
+                (
+                    "Write",
+                    format!("write v# {}", crate::pick_many("nodes", 1..=3)),
+                )
+            })
+            .into_iter()
+            .collect::<Vec<_>>()
     }
 
     fn title(name: &str) -> String {
@@ -126,11 +131,16 @@ fn check_buttons<P: Playable>(text: &str) -> Result<(), String> {
 #[test]
 fn nodes_that_share_their_state_learn_of_cut_links() {
     let game = game_after::<Register<true>>("cut 1 *; heal 3 1; do 1 write x");
-    let values = Vec::from_iter(game.frame.nodes.iter().map(|it| it.facts[0].1.as_str()));
+    let values: Vec<_> = game
+        .frame
+        .nodes
+        .iter()
+        .map(|it| it.facts[0].1.as_str())
+        .collect();
     assert_eq!(values, ["x", "", "x"]);
-    assert_eq!(Vec::from_iter(game.cut_links), [(0, 1)]);
+    assert_eq!(game.cut_links.into_iter().collect::<Vec<_>>(), [(0, 1)]);
     let split = game_after::<Register<true>>("cut 3 | 1 2").cut_links;
-    assert_eq!(Vec::from_iter(split), [(0, 2), (1, 2)]);
+    assert_eq!(split.into_iter().collect::<Vec<_>>(), [(0, 2), (1, 2)]);
 }
 
 #[test]
@@ -169,7 +179,7 @@ fn a_move_has_the_sentence_of_the_protocol_or_a_general_one() {
             "Copy 2 crashes. This repeats until `value` of copy 1 is not `x`.",
         ),
     ] {
-        assert_eq!(game.wording().of_line(line).unwrap(), expected);
+        assert_eq!(game.wording().describe_line(line).unwrap(), expected);
     }
 }
 
@@ -194,13 +204,13 @@ fn a_button_plays_what_its_choices_allow_with_a_fresh_value() {
 
 #[test]
 fn par_must_win_the_hunt_with_buttons() {
-    let fault = |text: &str| {
+    let error = |text: &str| {
         check_buttons::<Register<true>>(text)
             .err()
             .unwrap_or_default()
     };
     let story = "reboot 3\ndo 1 write x 2";
-    assert_eq!(fault(&format!("par: do 1 write v1 1\n{story}")), "");
+    assert_eq!(error(&format!("par: do 1 write v1 1\n{story}")), "");
     for (par, expected) in [
         ("", "The story has no line `par:`"),
         (
@@ -214,11 +224,11 @@ fn par_must_win_the_hunt_with_buttons() {
         ),
     ] {
         assert_eq!(
-            fault(&format!("{par}\n{story}")),
+            error(&format!("{par}\n{story}")),
             format!("{expected}. This line would do:\npar: do 1 write v1 2")
         );
     }
-    let missing = fault("do 2 write x 2");
+    let missing = error("do 2 write x 2");
     assert!(
         missing.contains("no button plays `do 2 write x 2`; add to"),
         "{missing}"

@@ -18,9 +18,10 @@ use bank::Bank;
 pub(crate) type Correct = Bank<true>;
 pub(crate) type Wrong = Bank<false>;
 
-pub(crate) const RETRY: &str = "title: Tea for two\nsections: 1.5\nmistake: The bank forgets.\nrule: The bank remembers.\n\n\
-    > The receipt\n> is lost.\ndo shop pay tea\ndeliver; drop\n\n\
-    > The shop retries.\n? What is charged?\n! Two teas.\nuntil shop receipts = 1: timeout shop; settle\n";
+pub(crate) const RETRY: &str = "title: Tea for two\nsections: 1.5\nmistake: The bank \
+    forgets.\nrule: The bank remembers.\n\n> The receipt\n> is lost.\ndo shop pay tea\ndeliver; \
+    drop\n\n> The shop retries.\n? What is charged?\n! Two teas.\nuntil shop receipts = 1: \
+    timeout shop; settle\n";
 pub(crate) const TWICE: &str =
     "Broken guarantee: an item is charged once. Here, tea is charged twice.";
 
@@ -38,7 +39,8 @@ impl Exercise {
         self.0.path().join("payments").join(inside)
     }
 
-    /// Checks the exit code, and that the output has these `parts` in order, wherever its lines break.
+    /// Checks the exit code, and that the output has these `parts` in order, wherever its lines
+    /// break.
     #[track_caller]
     fn expect<P: Playable>(
         &self,
@@ -54,7 +56,7 @@ impl Exercise {
             is_terminal: false,
         };
         let outcome = Program::new::<P>(&self.path("simulation"))
-            .run(&Vec::from_iter(arguments.split_whitespace()), console);
+            .run(&arguments.split_whitespace().collect::<Vec<_>>(), console);
         let (found, text) = outcome.map_or_else(
             |error| (2, error.to_string()),
             |code| (code, String::from_utf8(out).unwrap()),
@@ -100,7 +102,8 @@ fn a_stalled_plot_and_a_faulty_story_are_not_blamed_on_the_rule() {
         (
             "until bank charged = tea: settle",
             1,
-            "not about its rule The plot stalls: after 20 rounds, `charged` of bank is `-`, expected `tea`",
+            "not about its rule The plot stalls: after 20 rounds, `charged` of bank is `-`, \
+             expected `tea`",
         ),
         ("given bank receipts != 0", 1, "not about its rule"),
         ("buy echo", 1, "still answer each other after 2000 messages"),
@@ -142,7 +145,8 @@ fn messages_can_be_reordered_selected_and_duplicated() {
 
 #[test]
 fn a_crash_loses_memory_timers_and_messages_but_not_the_disk() {
-    let script = "buy a\ncrash bank\nbuy b\nrestart bank; expect bank charged = a\ncrash shop; restart shop; timeout shop; expect shop receipts = 0";
+    let script = "buy a\ncrash bank\nbuy b\nrestart bank; expect bank charged = a\ncrash shop; \
+        restart shop; timeout shop; expect shop receipts = 0";
     play::<Correct>(
         script,
         0,
@@ -157,7 +161,8 @@ fn a_crash_loses_memory_timers_and_messages_but_not_the_disk() {
 #[test]
 fn the_clock_moves_to_a_timer_and_never_back() {
     play::<Correct>(
-        "buy a; timeout shop; expect shop clock = 100; wait 2s; timeout shop; expect shop clock = 2100",
+        "buy a; timeout shop; expect shop clock = 100; wait 2s; timeout shop; expect shop clock = \
+         2100",
         0,
         &[],
     );
@@ -472,7 +477,7 @@ fn a_trace_links_a_late_message_to_the_step_that_sent_it() {
     let script = "do shop pay tea\nkeep as slow\ntimeout shop\ndrop\nrelease slow";
     let trace = crate::variations::trace(&Protocol::new::<Correct>(), script).unwrap();
     assert_eq!(
-        Vec::from_iter(trace.steps.iter().map(|it| it.sent_in)),
+        trace.steps.iter().map(|it| it.sent_in).collect::<Vec<_>>(),
         [None, None, Some(0)]
     );
     assert_eq!(trace.before(3)[1].facts[0].1, "tea");

@@ -51,23 +51,25 @@ fn sim() -> Sim<Counter> {
         .request(|_, _| Word::Increment)
         .request(|_, _| Word::Read);
     sim.invariant(RULE, |view| {
-        match view.nodes().any(|(_, node)| node.0 > view.history().len()) {
-            true => Err("a count is above the number of requests".to_owned()),
-            false => Ok(()),
+        if view.nodes().any(|(_, node)| node.0 > view.history().len()) {
+            Err("a count is above the number of requests".to_owned())
+        } else {
+            Ok(())
         }
     })
 }
 
 /// Returns the output, or the error, of a program whose package is an empty folder.
 fn run(sim: Sim<Counter>, arguments: &str, input: &str) -> String {
-    let (package, mut out) = (tempfile::tempdir().unwrap(), Vec::new());
+    let package = tempfile::tempdir().unwrap();
+    let mut out = Vec::new();
     let console = Console {
         input: Box::new(std::io::Cursor::new(input.to_owned())),
         out: &mut out,
         is_terminal: false,
     };
     let program = Program::standalone(playable_sim::protocol(sim), Some(package.path().into()));
-    let outcome = program.run(&Vec::from_iter(arguments.split(' ')), console);
+    let outcome = program.run(&arguments.split(' ').collect::<Vec<_>>(), console);
     outcome.map_or_else(
         |error| error.to_string(),
         |_| String::from_utf8(out).unwrap(),
@@ -98,7 +100,7 @@ fn a_seed_repeats_the_report_of_the_search_and_opens_its_run() {
     let lines = report
         .lines()
         .filter(|line| !line.starts_with("found in run"));
-    let expected = String::from_iter(lines.map(|line| format!("{line}\n")));
+    let expected: String = lines.map(|line| format!("{line}\n")).collect();
     assert_eq!(sim_program::answer(&sim(), &[seed]), (1, expected));
     assert_has(
         &sim_program::answer(&sim(), &[seed, "--all"]).1,
@@ -135,7 +137,8 @@ fn the_command_line_explains_itself() {
 
 #[test]
 fn the_prompt_knows_the_requests_messages_timers_and_guarantees() {
-    let moves = "do 1 increment 1\ntimeout 1\nkeep 1 2 only increment as it\nrelease it\nrelease it\nsave twice\n";
+    let moves = "do 1 increment 1\ntimeout 1\nkeep 1 2 only increment as it\nrelease it\nrelease \
+        it\nsave twice\n";
     assert_has(
         &run(sim(), "play", moves),
         &["#1: Increment #1: 1", RULE, "twice.story", "now runs it"],

@@ -1,25 +1,29 @@
-//! Which requests the server answers: those of its own page, also through a forwarded port.
+//! Decides which requests to answer. Only the server's own page is allowed, but it may connect
+//! through a forwarded port.
 
 use super::http::Request;
 
-/// A foreign name that has been pointed at loopback is none of these.
+/// The accepted host names. Refusing all others prevents DNS rebinding.
 const LOOPBACK_NAMES: [&str; 3] = ["127.0.0.1", "localhost", "[::1]"];
 
-/// The rest of the request's path after the `secret`. The error tells the user why the request is refused.
+/// Returns the part of the request's path after the `secret`, or the reason for refusing it.
 pub(super) fn requested_file<'a>(
     request: &'a Request,
     secret: &str,
 ) -> Result<&'a str, &'static str> {
     if !request.header("host").is_some_and(is_loopback) {
         return Err(
-            "The page opens only as 127.0.0.1, localhost or [::1]. From another computer, forward a port, as `ssh -L` does.",
+            "The page opens only as 127.0.0.1, localhost or [::1]. From another computer, forward \
+             a port, as `ssh -L` does.",
         );
     }
     let path = request.path.split('?').next().unwrap_or_default();
     let file = path.strip_prefix(&format!("/{secret}/")).ok_or(
-        "This address lacks the secret. After the port, add the rest of the address that `play --web` has printed, with its last `/`.",
+        "This address lacks the secret. After the port, add the rest of the address that `play \
+         --web` has printed, with its last `/`.",
     )?;
-    // A forwarder's login page, or an editor in the browser, leads here from another site. That site learns nothing.
+    // A port forwarder's login page or a web-based editor may link here. That is safe, because the
+    // linking site cannot read the response.
     let opens_the_page = request.method == "GET"
         && file.is_empty()
         && request.header("sec-fetch-mode") == Some("navigate");
@@ -27,12 +31,13 @@ pub(super) fn requested_file<'a>(
         Ok(file)
     } else {
         Err(
-            "This request comes from another site. Only the page of `play --web` may use this server.",
+            "This request comes from another site. Only the page of `play --web` may use this \
+             server.",
         )
     }
 }
 
-/// A tunnel may have any port at the browser's end.
+/// Ignores the port, because a tunnel may use any port at the browser's end.
 fn is_loopback(host: &str) -> bool {
     let name = match host.rsplit_once(':') {
         Some((name, port)) if port.parse::<u16>().is_ok() => name,
@@ -42,7 +47,8 @@ fn is_loopback(host: &str) -> bool {
 }
 
 fn is_from_another_origin(request: &Request) -> bool {
-    // The browser's own comparison stays right when a forwarder rewrites `Host` or `Origin`. No page can set this header.
+    // The browser's own comparison stays right when a forwarder rewrites `Host` or `Origin`. No
+    // page can set this header.
     if let Some(site) = request.header("sec-fetch-site") {
         return site != "same-origin" && site != "none";
     }

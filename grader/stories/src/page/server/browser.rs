@@ -1,8 +1,8 @@
-//! Opening the page in the user's browser.
+//! Opens the page in the user's browser.
 
 use std::process::{Command, Stdio};
 
-/// Without a browser, the user still has the address.
+/// Tries to open the address. Errors are ignored, because the address has been printed too.
 pub(super) fn open(address: &str) {
     let (program, arguments): (_, &[&str]) = match std::env::consts::OS {
         "macos" => ("open", &[]),
@@ -14,7 +14,8 @@ pub(super) fn open(address: &str) {
     std::thread::spawn(move || command.status().ok());
 }
 
-/// `xdg-open` may become the browser itself, which the Ctrl-C that stops the server must not reach.
+/// Prepares a command in its own process group. `xdg-open` may turn into the browser itself, which
+/// must survive the Ctrl-C that stops the server.
 fn detached(program: &str) -> Command {
     let mut command = Command::new(program);
     command

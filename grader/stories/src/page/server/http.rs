@@ -1,15 +1,15 @@
-//! One request and one response on a connection, which is all that the page needs of HTTP.
+//! A minimal HTTP server side, with one request and one response per connection.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Shutdown, TcpStream};
 use std::time::Duration;
 
-use crate::lines::{self, LARGEST_TEXT};
+use crate::lines::{self, MAX_TEXT_BYTES};
 
-/// In bytes. A browser sends the cookies of all other servers on loopback too.
+/// This is generous, because a browser also sends the cookies of all other servers on loopback.
 const MAX_HEAD_BYTES: usize = 64 << 10;
 const MAX_HEADERS: usize = 100;
-/// In bytes, of a request that has been refused.
+/// How much of a refused request is read before the connection is closed.
 const MAX_DISCARDED_BYTES: u64 = 64 << 20;
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -30,12 +30,13 @@ impl Request {
     }
 }
 
-/// The inner error is the response to a request that is malformed or too large.
+/// Reads a request. If it is malformed or too large, the inner error is the response to send.
 pub(super) fn read(connection: &TcpStream) -> io::Result<Result<Request, Response>> {
     connection.set_read_timeout(Some(READ_TIMEOUT))?;
     let mut input = BufReader::new(connection).take(MAX_HEAD_BYTES as u64);
     let mut head = Vec::new();
     while !head.ends_with(b"\r\n\r\n") && input.read_until(b'\n', &mut head)? > 0 {}
+
     let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
     let mut parsed = httparse::Request::new(&mut headers);
     match parsed.parse(&head) {
@@ -44,10 +45,11 @@ pub(super) fn read(connection: &TcpStream) -> io::Result<Result<Request, Respons
         _ if head.len() == MAX_HEAD_BYTES => return Ok(Err(head_too_large())),
         _ => return Ok(Err(malformed())),
     }
-    let header = |it: &httparse::Header<'_>| {
+
+    let header = |header: &httparse::Header<'_>| {
         (
-            it.name.to_owned(),
-            String::from_utf8_lossy(it.value).into_owned(),
+            header.name.to_owned(),
+            String::from_utf8_lossy(header.value).into_owned(),
         )
     };
     let mut request = Request {
@@ -56,10 +58,11 @@ pub(super) fn read(connection: &TcpStream) -> io::Result<Result<Request, Respons
         headers: parsed.headers.iter().map(header).collect(),
         body: Vec::new(),
     };
+
     let Ok(length) = request.header("content-length").unwrap_or("0").parse() else {
         return Ok(Err(malformed()));
     };
-    if length > LARGEST_TEXT as u64 {
+    if length > MAX_TEXT_BYTES as u64 {
         let reason = format!("{}.", lines::too_large("The request"));
         return Ok(Err(Response::refusal("413 Content Too Large", &reason)));
     }
@@ -77,7 +80,8 @@ fn malformed() -> Response {
 
 fn head_too_large() -> Response {
     let reason = format!(
-        "A request may have {MAX_HEADERS} headers, and {} KiB before its body. Delete your cookies for this address.",
+        "A request may have {MAX_HEADERS} headers, and {} KiB before its body. Delete your \
+         cookies for this address.",
         MAX_HEAD_BYTES >> 10
     );
     Response::refusal("431 Request Header Fields Too Large", &reason)
@@ -125,10 +129,10 @@ impl Response {
             body,
         } = self;
         let text = format!(
-            "HTTP/1.1 {status}\r\nContent-Type: {media_type}; charset=utf-8\r\nContent-Length: {}\r\n\
-             Content-Security-Policy: default-src 'self'; img-src data:; frame-ancestors 'none'\r\n\
-             X-Content-Type-Options: nosniff\r\nReferrer-Policy: same-origin\r\nCache-Control: no-store\r\n\
-             Connection: close\r\n\r\n{body}",
+            "HTTP/1.1 {status}\r\nContent-Type: {media_type}; charset=utf-8\r\nContent-Length: \
+             {}\r\nContent-Security-Policy: default-src 'self'; img-src data:; frame-ancestors \
+             'none'\r\nX-Content-Type-Options: nosniff\r\nReferrer-Policy: \
+             same-origin\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n{body}",
             body.len()
         );
         connection.write_all(text.as_bytes())

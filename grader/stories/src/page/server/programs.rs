@@ -1,4 +1,4 @@
-//! The processes behind the server: cargo, and the simulation as cargo has last built it.
+//! Runs the server's child processes: Cargo, and the simulation that it builds.
 
 use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, PipeReader, Write};
@@ -12,21 +12,24 @@ use testbed::lock;
 use crate::page::END_OF_ANSWER;
 use crate::words::shorten;
 
-/// Of a process that has failed. The lines before them are the prints of the code that is played.
-const LINES_KEPT: usize = 3;
-/// The environment variable in which a student's workspace passes the path of the program with its commands.
+/// How many final lines of a failed process are shown. Earlier ones are the student's own output.
+const MAX_ERROR_LINES: usize = 3;
+/// The environment variable in which a student's workspace passes the path of the program with its
+/// commands.
 const COMMANDS_VARIABLE: &str = "SPLITBRAIN_WORKSPACE_COMMANDS";
 
 pub(super) struct Programs {
     manifest: PathBuf,
-    /// Where cargo writes the simulation. On Windows, the server runs as a copy beside it. Windows cannot replace a
-    /// program that is running, so a build and the requests of another tab wait for each other.
+    /// Where cargo writes the simulation. On Windows, the server runs as a copy beside it. Windows
+    /// cannot replace a program that is running, so a build and the requests of another tab wait
+    /// for each other.
     simulation: RwLock<PathBuf>,
-    /// The process in which the playground lives on between its frames.
+    /// The process that keeps the playground's state between frames.
     playground: Mutex<Option<Process>>,
 }
 
-/// Returns the name that cargo has for this executable. A running copy on Windows is called `NAME.PID.exe`.
+/// Returns the name that cargo has for this executable. A running copy on Windows is called
+/// `NAME.PID.exe`.
 pub(crate) fn target_name(executable: &Path) -> String {
     let name = executable.file_name().unwrap_or_default().to_string_lossy();
     name.split('.').next().unwrap_or_default().to_owned()
@@ -41,8 +44,9 @@ impl Programs {
         })
     }
 
-    /// Builds the simulation again. Cargo inherits the working folder and the environment of the build that made this program,
-    /// so it finds the same target folder. The error has the compiler's messages. A program without a manifest stays as it is.
+    /// Builds the simulation again. Cargo inherits the working folder and the environment of the
+    /// build that made this program, so it finds the same target folder. The error has the
+    /// compiler's messages. A program without a manifest stays as it is.
     pub(super) fn build(&self, exercise: &str) -> Result<(), String> {
         if !self.manifest.is_file() {
             return Ok(());
@@ -66,11 +70,14 @@ impl Programs {
             .is_some_and(|it| it.ends_with("examples"));
         cargo.arg(if is_example { "--example" } else { "--bin" });
         cargo.arg(target_name(&simulation));
-        // Cargo alone would miss a file that was replaced by an older one. A workspace's `why` notices that, builds the
-        // simulation, and only lists the stories. If it fails, cargo reports the same error below.
+
+        // Cargo alone would miss a file that was replaced by an older one. A workspace's `why`
+        // notices that, builds the simulation, and only lists the stories. If it fails, cargo
+        // reports the same error below.
         if let Some(commands) = std::env::var_os(COMMANDS_VARIABLE) {
             let _ = Command::new(commands).args(["why", exercise]).output();
         }
+
         let output = cargo.stdin(Stdio::null()).output();
         let output = output.map_err(|error| {
             format!("cargo does not start: {error}; check your installation of Rust")
@@ -83,7 +90,7 @@ impl Programs {
         Ok(())
     }
 
-    /// The process ends itself if the code does not return in time.
+    /// Sends a request to a new process, which ends itself if the code hangs.
     pub(super) fn ask(&self, request: &[u8]) -> Result<String, String> {
         let program = self
             .simulation
@@ -93,7 +100,7 @@ impl Programs {
         answer.unwrap_or_else(|error| Err(cannot_run(&program, &error)))
     }
 
-    /// As [`Self::ask`], but the process stays for the next frame.
+    /// Like [`Self::ask`], but keeps the process for the next frame.
     pub(super) fn ask_for_frame(&self, request: &[u8]) -> Result<String, String> {
         let program = self
             .simulation
@@ -118,10 +125,11 @@ fn cannot_run(program: &Path, error: &io::Error) -> String {
     )
 }
 
-/// A simulation that answers one request after another. It ends when this is dropped, or with the server.
+/// A simulation that answers one request after another. It ends when this is dropped, or with the
+/// server.
 struct Process {
     child: Child,
-    /// Both of its streams.
+    /// The child's standard output and standard error, combined.
     output: BufReader<PipeReader>,
 }
 
@@ -138,27 +146,35 @@ impl Process {
         Ok(Self { child, output })
     }
 
-    /// The inner error has the last lines of a process that has ended without an answer.
+    /// Sends a request and waits for the answer. If the process ends instead, the inner error holds
+    /// its last lines.
     fn ask(&mut self, request: &[u8]) -> io::Result<Result<String, String>> {
-        // In JSON, a line break means no more than a space.
+        // A request must fit on one line, and JSON does not need its line breaks.
         let mut line = request.to_vec();
         line.retain(|byte| *byte != b'\n');
         line.push(b'\n');
-        // It reads the whole line before it prints. If it has ended, its output says why.
+        // This cannot deadlock, because the child reads the whole line before it prints. If the
+        // write fails, the child has ended, and its output says why.
         let input = self.child.stdin.as_mut().expect("it is piped");
         let _ = input.write_all(&line);
+
+        // The answer is the last line before the end marker.
         let mut lines = VecDeque::new();
         for line in (&mut self.output).split(b'\n') {
             let line = String::from_utf8_lossy(&line?).into_owned();
             if line == END_OF_ANSWER {
                 return Ok(Ok(lines.pop_back().unwrap_or_default()));
             }
-            if lines.len() == LINES_KEPT {
+            if lines.len() == MAX_ERROR_LINES {
                 lines.pop_front();
             }
             lines.push_back(line);
         }
-        let lines = Vec::from_iter(lines.into_iter().map(shorten)).join("\n");
+        let lines = lines
+            .into_iter()
+            .map(shorten)
+            .collect::<Vec<_>>()
+            .join("\n");
         Ok(Err(format!("The simulation has ended.\n{lines}")))
     }
 }

@@ -6,7 +6,8 @@ use super::*;
 const OWN: &str = "Host: 127.0.0.1:7";
 const NAVIGATION: &str = "Sec-Fetch-Site: cross-site\nSec-Fetch-Mode: navigate";
 
-/// Checks that the response to a request with this method and path, and these headers, has all `parts`.
+/// Checks that the response to a request with this method and path, and these headers, has all
+/// `parts`.
 #[track_caller]
 fn expect(target: &str, headers: &str, body: &[u8], parts: &[&str]) {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
