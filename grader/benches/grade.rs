@@ -1,5 +1,5 @@
-//! What grading costs beside the bare work: one warm, sandboxed grade of a submission against
-//! `rustc --test` and one run of the test binary on the same sources, in turn, in one run.
+//! Measures the overhead of grading. It alternates between a warm, sandboxed grade of a submission
+//! and a plain `rustc --test` and test run of the same sources.
 //!
 //! `cargo bench -p grader` measures the first exercise; `cargo bench -p grader -- <exercise>...`
 //! others. With cargo-mutants installed it also tells what a mutant costs beside it.
@@ -14,7 +14,7 @@ use grader::sandbox::{self, Profile};
 use grader::submission::Submission;
 use grader::verify;
 
-/// How many pairs are measured, after one that is not.
+/// The number of pairs to measure after the warm-up.
 const PAIRS: usize = 9;
 
 fn main() {
@@ -50,7 +50,7 @@ fn options(course: &Course) -> Options {
     }
 }
 
-/// Prints the cost of a grade beside the bare work.
+/// Prints how long a grade takes, compared with just compiling and running the tests.
 fn overhead(course: &Course, name: &str) {
     let exercise = course.exercise(name).expect("a known exercise");
     let prepared = Prepared::of(course, &exercise).expect("a sound exercise");
@@ -85,7 +85,7 @@ fn overhead(course: &Course, name: &str) {
     );
 }
 
-/// The same sources and hidden tests as a plain test crate.
+/// A plain test crate with the same sources and hidden tests that are graded.
 struct Bare<'a> {
     prepared: &'a Prepared,
     folder: tempfile::TempDir,
@@ -137,8 +137,8 @@ impl<'a> Bare<'a> {
     }
 }
 
-/// Prints what a mutant costs in the kill matrix, where every mutant meets every test, and beside
-/// it what cargo-mutants needs for a mutant of the same crate, if it is installed.
+/// Prints the time per mutant when every mutant runs with every test. If cargo-mutants is
+/// installed, it also prints that tool's time on the same crate.
 fn mutants(course: &Course, name: &str) {
     let grading = Options {
         profile: Profile::Off,

@@ -128,8 +128,8 @@ impl Pool {
         Ok(pool)
     }
 
-    /// Up to three functions of a submission to ask about. It parses the code, so call it on a deep
-    /// stack.
+    /// Picks up to three functions of a submission to ask about. It parses the code, so call it on
+    /// a deep stack.
     #[must_use]
     pub fn places_in(&self, submission: &rules::source::Files) -> Vec<Place> {
         oral::places(&self.landmarks, submission)

@@ -223,7 +223,7 @@ impl Version {
         }
     }
 
-    /// What the program prints, if `command` fails.
+    /// Runs `command`, and returns its output if it fails.
     pub(crate) fn failure_of(
         &self,
         command: &str,
@@ -257,7 +257,7 @@ fn root_manifest(course: &Path) -> Result<String, Box<dyn Error>> {
     ))
 }
 
-/// An unchanged file keeps its time, so that cargo does not compile it again.
+/// Writes the file unless it already has these contents, so that cargo does not compile it again.
 pub(crate) fn write_if_changed(path: &Path, bytes: &[u8]) -> Result<(), String> {
     if fs::read(path).is_ok_and(|old| old == bytes) {
         return Ok(());

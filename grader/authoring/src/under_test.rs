@@ -96,7 +96,7 @@ pub(crate) struct PreparedMutant {
     pub(crate) files: Files,
     /// What it changes in [`ExerciseUnderTest::sources`].
     pub(crate) fit: Fit,
-    /// Its number in the folded sources, if it is in them.
+    /// The mutant's number in the folded sources, if they include it.
     pub(crate) number: Option<u32>,
 }
 

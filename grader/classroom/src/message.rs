@@ -2,7 +2,7 @@
 
 use grader::report::sanitize::{self, Limit};
 
-/// Only quoted text can make a message this long.
+/// The maximum length of a message. Only quoted text can make one this long.
 const MAX_MESSAGE_CHARS: usize = 2_000;
 
 /// Shortens a name or a path from a user's file, so that it can be quoted in a message.

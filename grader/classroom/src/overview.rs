@@ -174,7 +174,7 @@ fn add_undecided(exercise: &mut page::Exercise, person: &Person, why: &str) {
     }
 }
 
-/// A correction for a student without a submission.
+/// Returns the page's entry for a student who has a correction but no submission.
 fn corrected(absent: &Absent) -> Option<page::HandIn> {
     let correction = absent.correction.as_ref()?;
     Some(page::HandIn {

@@ -273,7 +273,7 @@ pub fn csv_of_gradebook(
     ))
 }
 
-/// `ungraded` has a map for each of the `standings`.
+/// Formats the grades as CSV. `ungraded` has a map for each of the `standings`.
 fn csv_with(
     standings: &[Standings],
     ungraded: &[BTreeMap<StudentKey, Ungraded>],

@@ -16,7 +16,7 @@ use crate::store::Gradebook;
 pub struct Delivery<'a> {
     /// The people who submitted it.
     pub members: &'a [Person],
-    /// Its results, one for each exercise that it contains.
+    /// The results, one for each exercise that was submitted.
     pub handed_in: &'a [HandedIn],
 }
 

@@ -19,7 +19,7 @@ pub enum GradebookError {
     Newer {
         /// The file.
         path: PathBuf,
-        /// Its format.
+        /// The version of the file's format.
         found: i64,
     },
     /// The disk is full.
@@ -46,7 +46,7 @@ pub enum GradebookError {
     Ambiguous {
         /// The id.
         id: String,
-        /// Their names.
+        /// The students' names.
         names: String,
     },
     /// A stored report cannot be read.

@@ -12,11 +12,11 @@ use crate::store::{Gradebook, variant_name};
 /// A student as the gradebook knows them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Student {
-    /// Their number in this gradebook.
+    /// The student's number in this gradebook.
     pub key: StudentKey,
-    /// Their name and ids on the latest roster that listed them.
+    /// The student's name and ids on the latest roster that listed them.
     pub person: Person,
-    /// Their ids from earlier rosters, unless another student has taken them over.
+    /// The student's ids from earlier rosters, unless another student has taken them over.
     pub former: Vec<Id>,
     /// Whether they are on the latest roster.
     pub is_listed: bool,

@@ -16,7 +16,7 @@ pub enum Ungraded {
     OtherShard,
     /// The instructor has to decide something, or the course or the machine failed.
     NoVerdict,
-    /// It is a draft, or has no files.
+    /// The submission is a draft, or has no files.
     LeftAside,
 }
 

@@ -1,4 +1,4 @@
-//! What a runner is to run: the compiled submission, and one test of it at a time.
+//! The inputs of a runner: a compiled submission, and requests to run its tests.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::limits::Limits;
 use super::profile::Profile;
 
-/// What a [`Runner`](super::Runner) is to run, and how.
+/// The configuration of a [`Runner`](super::Runner).
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RunnerSpec {
     /// How strictly the tests are confined.
@@ -17,20 +17,20 @@ pub struct RunnerSpec {
     pub binary: PathBuf,
     /// What each test may consume.
     pub limits: Limits,
-    /// The environment of each test, which has nothing else in it.
+    /// The complete environment of each test.
     pub environment: Vec<(String, String)>,
     /// Whether tests may open TCP and UDP sockets. Under [`Profile::Full`] these reach a private
     /// loopback and nothing else; under [`Profile::Contained`], whatever the container reaches.
     pub loopback: bool,
 }
 
-/// One test to run.
+/// A request to run one test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ask {
     /// The test's number in the binary.
     pub id: u64,
-    /// The mutant that the binary shall be; 0 is none.
+    /// The number of the mutant to activate, or 0 for none.
     pub mutant: u64,
-    /// When the test is killed.
+    /// The time after which the test is killed.
     pub deadline: Duration,
 }

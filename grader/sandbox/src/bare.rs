@@ -93,7 +93,7 @@ fn watch(
         .process_group(group.id());
     let step = format!("starting {}", command.get_program().display());
     let mut child = command.spawn().during(&step)?;
-    // Their end of the channel must not stay open in this process.
+    // The child's end of the channel must not stay open in this process.
     command.stdin(Stdio::null());
     let (Some(stdout), Some(stderr)) = (child.stdout.take(), child.stderr.take()) else {
         return Err(Trouble::new(&step, "its stdout or stderr was not captured"));
@@ -117,8 +117,9 @@ fn watch(
 
 /// A process group that does not outlive the grader, however the grader ends.
 ///
-/// A terminal sends Ctrl-C only to the grader's own group, and a killed grader cannot clean up. So this group is led by a
-/// shell that waits for the end of a pipe from the grader, and then kills the group.
+/// A terminal sends Ctrl-C only to the grader's own group, and a killed grader cannot clean up. So
+/// this group is led by a shell that waits for the end of a pipe from the grader, and then kills
+/// the group.
 struct Group(Child);
 
 impl Group {
@@ -139,7 +140,7 @@ impl Group {
     }
 
     fn kill(&self) {
-        // A group whose processes have all ended is no error to us.
+        // This fails harmlessly if all processes in the group have already ended.
         let _ = killpg(Pid::from_raw(self.id()), Signal::SIGKILL);
     }
 }

@@ -1,4 +1,4 @@
-//! One command, and what it may use.
+//! A builder for a sandboxed command.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use super::limits::Limits;
 
-/// One command to be run, with standard input empty and nothing in its environment, files or
-/// folders but what is named.
+/// A command to run in the sandbox. Its standard input is empty, and it gets only the environment
+/// variables, files and folders that are added here.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Command {
     pub(super) program: PathBuf,
@@ -23,8 +23,8 @@ pub struct Command {
 }
 
 impl Command {
-    /// The command `program`, by its absolute path, in the root folder, with the limits of a
-    /// compiler and two minutes of time.
+    /// Creates a command for `program`, which must be an absolute path. By default it runs in the
+    /// root folder, with a compiler's limits and a deadline of two minutes.
     #[must_use]
     pub fn new(program: impl Into<PathBuf>) -> Self {
         Self {
@@ -54,7 +54,7 @@ impl Command {
         self
     }
 
-    /// Sets a variable of the environment.
+    /// Sets an environment variable.
     #[must_use]
     pub fn env(mut self, name: impl Into<String>, value: impl Into<String>) -> Self {
         self.environment.push((name.into(), value.into()));
@@ -68,15 +68,14 @@ impl Command {
         self
     }
 
-    /// Makes a file or folder visible, to be read and executed. What does not exist is left out.
+    /// Lets the command read and execute a file or folder. A path that does not exist is ignored.
     #[must_use]
     pub fn readable(mut self, path: impl Into<PathBuf>) -> Self {
         self.readable.push(path.into());
         self
     }
 
-    /// Makes the folders visible that hold the system's programs and libraries: what a compiler
-    /// and a linker need besides the toolchain.
+    /// Exposes the system's programs and libraries, which a compiler and a linker need.
     #[must_use]
     pub fn system(self) -> Self {
         [
@@ -93,15 +92,15 @@ impl Command {
         .fold(self, Self::readable)
     }
 
-    /// Makes the one folder visible that may be written to.
+    /// Sets the only folder that the command may write to.
     #[must_use]
     pub fn writable(mut self, path: impl Into<PathBuf>) -> Self {
         self.writable = Some(path.into());
         self
     }
 
-    /// Goes without a private `/proc`, as where the kernel refuses one. The compiler then has to be
-    /// told where its own parts are.
+    /// Runs without a private `/proc`, as if the kernel had refused one. The compiler then cannot
+    /// find its own installation unless it is given the path.
     #[must_use]
     pub fn without_proc(mut self) -> Self {
         self.private_proc = false;
@@ -115,7 +114,7 @@ impl Command {
         self
     }
 
-    /// Sets the time after which it is killed.
+    /// Sets the time after which the command is killed.
     #[must_use]
     pub fn deadline(mut self, deadline: Duration) -> Self {
         self.deadline = deadline;

@@ -1,4 +1,4 @@
-//! What can go wrong with the sandbox itself. None of it is ever charged to a student.
+//! Errors of the sandbox itself. They never count against a student.
 
 use std::fmt;
 use std::io;
@@ -9,10 +9,11 @@ use serde::{Deserialize, Serialize};
 use super::profile::Profile;
 use crate::tools::command;
 
-/// The sandbox failed: our fault or the machine's, never the submission's.
+/// A failure of the sandbox, caused by the grader or the machine and never by the submission.
 #[derive(Debug, thiserror::Error)]
 pub enum SandboxError {
-    /// The program did not call `become_worker_if_asked`, so the sandbox cannot start it as a worker.
+    /// The program did not call `become_worker_if_asked`, so the sandbox cannot start it as a
+    /// worker.
     #[error(
         "this program cannot start a sandbox: its `main` must first call \
          `grader::sandbox::become_worker_if_asked()`"
@@ -31,9 +32,9 @@ pub enum SandboxError {
     /// The binary of the tests is not usable.
     #[error("the tests' binary {} cannot be used: {error}", path.display())]
     Binary {
-        /// Where it should be.
+        /// The binary's path.
         path: PathBuf,
-        /// Why not.
+        /// The reason why the binary cannot be used.
         error: io::Error,
     },
     /// A step of the sandbox failed that works elsewhere.
@@ -62,7 +63,7 @@ pub struct Trouble {
 }
 
 impl Trouble {
-    /// A failure that has no system error behind it.
+    /// Creates a failure without a system error number.
     pub(super) fn new(step: &str, cause: impl fmt::Display) -> Self {
         Self {
             step: step.to_owned(),
@@ -80,7 +81,7 @@ impl fmt::Display for Trouble {
 
 /// Names the step during which a system call failed.
 pub(super) trait During<T> {
-    /// The same, with the step's name.
+    /// Converts the error to a [`Trouble`] that names `step`.
     fn during(self, step: &str) -> Result<T, Trouble>;
 }
 

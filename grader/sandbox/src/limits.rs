@@ -1,30 +1,31 @@
-//! What a confined process may consume.
+//! Resource limits.
 
 use serde::{Deserialize, Serialize};
 
-/// What one confined process may consume.
+/// The resource limits of one confined process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limits {
     /// Address space, in MiB.
     pub memory_mib: u64,
     /// Processor time, in seconds.
     pub cpu_seconds: u64,
-    /// The largest file it may write, in MiB.
+    /// The maximum size of a file that the process writes, in MiB.
     pub file_mib: u64,
-    /// The private temporary folder, in MiB; 0 is none at all. Only [`Profile::Full`] has one.
+    /// The size of the private temporary folder in MiB, or 0 for none. Only [`Profile::Full`] has
+    /// one.
     ///
     /// [`Profile::Full`]: crate::Profile::Full
     pub scratch_mib: u64,
-    /// How many files and sockets it may hold open.
+    /// The maximum number of open files and sockets.
     pub open_files: u64,
-    /// How many threads and processes it may have.
+    /// The maximum number of threads and processes.
     pub threads: u64,
-    /// How much of each of its two outputs is kept, in KiB.
+    /// How much is kept of standard output and of standard error, in KiB each.
     pub output_kib: u64,
 }
 
 impl Limits {
-    /// Limits fit for one run of the compiler.
+    /// Returns suitable limits for one run of the compiler.
     #[must_use]
     pub fn for_compiler() -> Self {
         Self {
@@ -40,7 +41,7 @@ impl Limits {
 }
 
 impl Default for Limits {
-    /// Limits fit for one test.
+    /// Returns suitable limits for one test.
     fn default() -> Self {
         Self {
             memory_mib: 1024,

@@ -5,18 +5,18 @@ use std::sync::atomic::{AtomicBool, Ordering};
 #[cfg(target_os = "linux")]
 use super::error::SandboxError;
 
-/// Whether `main` called `become_worker_if_asked`. If it did not, a copy of this program started as a
-/// worker would do the program's own work again.
+/// Whether `main` called `become_worker_if_asked`. If it did not, a copy of this program started as
+/// a worker would do the program's own work again.
 static DONE: AtomicBool = AtomicBool::new(false);
 
-/// Records the call.
+/// Records that `main` has called `become_worker_if_asked`.
 pub(super) fn record() {
     DONE.store(true, Ordering::Relaxed);
 }
 
 /// # Errors
 ///
-/// [`SandboxError::NotPrepared`] without that call.
+/// Returns [`SandboxError::NotPrepared`] if `main` has not called `become_worker_if_asked`.
 #[cfg(target_os = "linux")]
 pub(super) fn check() -> Result<(), SandboxError> {
     if DONE.load(Ordering::Relaxed) {

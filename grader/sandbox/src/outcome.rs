@@ -1,7 +1,7 @@
-//! What was seen of a process that ran.
+//! The results of running a process.
 //!
-//! Everything in here that is text came from the process, and is untrusted: it is bounded and
-//! valid UTF-8, but whoever shows it must make it harmless.
+//! All text in these types comes from the process and is untrusted. It is valid UTF-8 of limited
+//! length, but must be sanitised before it is shown.
 
 use std::time::Duration;
 
@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 /// How a process ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ending {
-    /// By itself, with this status.
+    /// It exited with this status.
     Exited(i32),
-    /// By this signal.
+    /// It was terminated by this signal.
     Signalled(i32),
     /// It was killed because its deadline had passed.
     TimedOut,
@@ -20,14 +20,14 @@ pub enum Ending {
     CpuExhausted,
     /// It aborted because it was refused more memory.
     OutOfMemory,
-    /// It was killed because it wrote without end.
+    /// It was killed because it wrote too much output.
     Flooded,
 }
 
-/// What is kept of an output: the end of a test's, and the beginning of a command's.
+/// The retained part of an output stream: the end for a test, and the beginning for a command.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Captured {
-    /// The text, invalid UTF-8 replaced.
+    /// The text, with invalid UTF-8 replaced.
     pub text: String,
     /// Whether there was more than was kept.
     pub truncated: bool,
@@ -45,24 +45,24 @@ impl Captured {
 /// A panic, as the test's process reported it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PanicReport {
-    /// Whether it is located in a hidden file: an assertion of ours, not the student's code.
+    /// Whether the panic occurred in a hidden test file, as opposed to the student's code.
     pub hidden: bool,
-    /// The file it is located in.
+    /// The file in which the panic occurred.
     pub file: String,
     /// The line, from 1.
     pub line: u32,
     /// The column, from 1.
     pub column: u32,
-    /// What it said.
+    /// The panic message.
     pub message: String,
 }
 
-/// What was seen of one run of a test.
+/// The result of running one test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Observation {
     /// How the process ended.
     pub ending: Ending,
-    /// Whether it sent the proof of completion: once, right, and with nothing after it.
+    /// Whether the test sent exactly one valid proof of completion, and nothing after it.
     pub proof: bool,
     /// The number that the proof gave for the test's negative control, if it gave one.
     pub control_id: Option<u64>,
@@ -74,37 +74,37 @@ pub struct Observation {
     pub control_ended: bool,
     /// The panics, in order.
     pub panics: Vec<PanicReport>,
-    /// What it wrote to its standard output.
+    /// The test's standard output.
     pub stdout: Captured,
-    /// What it wrote to its standard error.
+    /// The test's standard error.
     pub stderr: Captured,
-    /// How long it ran.
+    /// How long the test ran.
     pub elapsed: Duration,
 }
 
 impl Observation {
-    /// Whether this is what a passed test looks like.
+    /// Whether the observation shows that the test passed.
     #[must_use]
     pub fn proves_completion(&self) -> bool {
         self.ending == Ending::Exited(0) && self.proof && !self.garbled && !self.swallowed
     }
 }
 
-/// What was seen of one run of a command.
+/// The result of running one command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Output {
     /// How the process ended.
     pub ending: Ending,
-    /// What it wrote to its standard output.
+    /// The command's standard output.
     pub stdout: Captured,
-    /// What it wrote to its standard error.
+    /// The command's standard error.
     pub stderr: Captured,
-    /// How long it ran.
+    /// How long the command ran.
     pub elapsed: Duration,
 }
 
 impl Output {
-    /// Whether it ended by itself with status 0.
+    /// Whether the command exited with status 0.
     #[must_use]
     pub fn success(&self) -> bool {
         self.ending == Ending::Exited(0)

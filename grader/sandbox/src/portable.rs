@@ -1,7 +1,8 @@
 //! Profile `off` on Windows, which has neither socket pairs nor `poll` for pipes.
 //!
-//! Each stream of the process is a temporary file. A test reads its request from the file that is its standard input, and
-//! writes its frames behind it. Nothing here depends on the system, so the tests run on Unix.
+//! Each stream of the process is a temporary file. A test reads its request from the file that is
+//! its standard input, and writes its frames behind it. Nothing here depends on the system, so the
+//! tests run on Unix.
 
 use std::fs::File;
 use std::hash::{BuildHasher, RandomState};
@@ -51,7 +52,8 @@ impl Bench {
     }
 }
 
-/// The command keeps this process's environment, by which the compiler finds Visual Studio's linker.
+/// Runs a command as a plain process. It inherits our environment, which the compiler needs to find
+/// Visual Studio's linker.
 pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxError> {
     let mut command = Command::new(&wanted.program);
     command.args(&wanted.arguments).current_dir(&wanted.folder);
@@ -75,12 +77,12 @@ fn watch(mut command: Command, request: &[u8], bounds: Bounds) -> io::Result<Wat
     let started = Instant::now();
     let ending = wait(&mut child, [&channel, &stdout, &stderr], bounds.deadline);
     let elapsed = started.elapsed();
-    // It has ended already, unless it has passed a bound.
+    // The process is still running only if it has exceeded a limit.
     let _ = child.kill();
     child.wait()?;
     let capture = |file: &File| -> io::Result<Captured> {
         let excess = (file.metadata()?.len() as usize).saturating_sub(bounds.output_bytes);
-        // Only a test has a request, and of its output the end is kept.
+        // Keep the end of a test's output. Only tests have a request.
         let offset = if request.is_empty() { 0 } else { excess };
         let kept = read(file, offset, bounds.output_bytes)?;
         Ok(Captured::new(&kept, excess > 0))
@@ -98,7 +100,8 @@ fn wait(child: &mut Child, streams: [&File; 3], deadline: Duration) -> io::Resul
     let started = Instant::now();
     loop {
         if let Some(status) = child.try_wait()? {
-            // Windows gives a crashed process a negative status, such as 0xC00000FD for a stack overflow.
+            // Windows gives a crashed process a negative status, such as 0xC00000FD for a stack
+            // overflow.
             let code = status.code().filter(|code| *code >= 0);
             return Ok(code.map_or(Ending::Signalled(ABORTED), Ending::Exited));
         }

@@ -9,21 +9,21 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Profile {
-    /// Not at all: plain processes, on any system. For our own code only.
+    /// Runs plain processes without confinement, on any system. Use it only for trusted code.
     Off,
-    /// Where namespaces are refused, as in most containers: Landlock, seccomp and limits, a process
-    /// per test.
+    /// Uses Landlock, seccomp, resource limits and one process per test. It works where namespaces
+    /// are unavailable, as in most containers.
     Contained,
-    /// Linux namespaces for users, mounts, processes, network, IPC, host name and control groups,
-    /// and all that [`Profile::Contained`] has. For code that nobody trusts.
+    /// Adds to [`Profile::Contained`] the Linux namespaces for users, mounts, processes, network,
+    /// IPC, host name and control groups. Use it for untrusted code.
     Full,
 }
 
 impl Profile {
-    /// All of them, the strictest first.
+    /// All profiles, the strictest first.
     pub const ALL: [Self; 3] = [Self::Full, Self::Contained, Self::Off];
 
-    /// Whether code that nobody trusts may run under it.
+    /// Whether untrusted code may run under this profile.
     #[must_use]
     pub fn confines(self) -> bool {
         self != Self::Off
@@ -40,7 +40,7 @@ impl fmt::Display for Profile {
     }
 }
 
-/// A name that no profile has.
+/// The error for an unknown profile name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("unknown sandbox profile `{0}`; expected `full`, `contained` or `off`")]
 pub struct UnknownProfile(String);

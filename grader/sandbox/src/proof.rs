@@ -1,4 +1,4 @@
-//! The proof protocol, seen from the grader.
+//! The grader's side of the protocol by which a test proves that it ran to completion.
 //!
 //! Descriptor 0 of a test's process is one end of a socket pair, or on Windows a file:
 //!
@@ -12,7 +12,8 @@
 //!   |<--------------------------------------|   at most once, and last
 //! ```
 //!
-//! In 'D', a `u64` may follow the nonce: the number of the test's negative control, which stands only in the test's code.
+//! In 'D', a `u64` may follow the nonce. It is the number of the test's negative control, which
+//! appears only in the test's code.
 //!
 //! Integers are little endian. All that the test sends is untrusted.
 
@@ -37,12 +38,13 @@ const FRAME_BYTES_MAX: usize = 64 * 1024;
 /// The length of a nonce.
 pub(super) const NONCE_BYTES: usize = 32;
 
-/// The 48 bytes that a test is started with.
+/// Encodes the 48-byte request that starts a test.
 pub(super) fn request(id: u64, mutant: u64, nonce: &[u8; NONCE_BYTES]) -> Vec<u8> {
     [&id.to_le_bytes()[..], &mutant.to_le_bytes(), nonce].concat()
 }
 
-/// A fresh channel that holds the request for `ask`: the grader's end, the test's end, and the nonce.
+/// Opens a channel and writes the request for `ask` to it. Returns the grader's end, the test's
+/// end, and the nonce.
 #[cfg(unix)]
 pub(super) fn open_channel(
     urandom: &mut File,
@@ -51,13 +53,13 @@ pub(super) fn open_channel(
     let mut nonce = [0; NONCE_BYTES];
     urandom.read_exact(&mut nonce).during("drawing a nonce")?;
     let (mut ours, theirs) = UnixStream::pair().during("making the channel of the proof")?;
-    // The channel's buffer holds it whole.
+    // The request fits into the channel's buffer, so writing it cannot block.
     let request = request(ask.id, ask.mutant, &nonce);
     ours.write_all(&request).during("asking for a test")?;
     Ok((ours, theirs, nonce))
 }
 
-/// What was seen of a test and what it said, together.
+/// Combines a test's ending and output with the frames that it sent.
 pub(super) fn observation(watched: Watched, nonce: &[u8; NONCE_BYTES]) -> Observation {
     let said = read(&watched.channel, nonce);
     Observation {
@@ -74,7 +76,7 @@ pub(super) fn observation(watched: Watched, nonce: &[u8; NONCE_BYTES]) -> Observ
     }
 }
 
-/// What a test said on the channel.
+/// The decoded frames that a test sent on the channel.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(super) struct Statement {
     pub(super) proof: bool,
@@ -98,7 +100,7 @@ pub(super) fn read(mut bytes: &[u8], nonce: &[u8; NONCE_BYTES]) -> Statement {
             break;
         };
         bytes = rest;
-        // A conclusion is the last word: whatever follows it was not sent by the harness.
+        // The harness sends nothing after its concluding frame.
         statement.garbled |= concluded;
         concluded |= kind != b'P';
         match (kind, payload) {

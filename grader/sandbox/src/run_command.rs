@@ -13,14 +13,14 @@ use super::portable as bare;
 use super::profile::Profile;
 
 impl Command {
-    /// Runs it to its end, and sweeps up after it.
+    /// Runs the command to completion, and kills any processes that it leaves behind.
     ///
     /// Under [`Profile::Off`] every file of the machine is visible and no limit holds but those on
     /// time and output.
     ///
     /// # Errors
     ///
-    /// [`SandboxError`]: the sandbox failed, not the command.
+    /// Returns an error only if the sandbox itself fails.
     pub fn run(&self, profile: Profile) -> Result<Output, SandboxError> {
         match profile {
             Profile::Off => bare::run_command(self),

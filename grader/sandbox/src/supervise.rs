@@ -1,7 +1,7 @@
-//! Watches one process until it ends or must be ended: its outputs, its channel, its deadline.
+//! Collects a process's output until it exits or has to be killed.
 //!
-//! One thread, one `poll`: the process may write to all of its streams as fast as it likes and
-//! neither blocks for ever nor makes the watcher keep more than the bounds allow.
+//! A single thread polls all streams, so the process never blocks on one for long. Output beyond
+//! the limits is discarded.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -16,7 +16,7 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use super::outcome::{Captured, Ending};
 use super::watched::{Bounds, FLOOD_BYTES, Watched};
 
-/// How often to look whether the process has ended, where the system cannot tell.
+/// How often to check whether the process has ended, on systems that cannot notify us.
 const TICK: Duration = Duration::from_millis(5);
 
 /// How a process ended by itself.
@@ -28,9 +28,9 @@ pub(super) enum Ended {
 
 /// A process that was started.
 pub(super) trait Process {
-    /// How it ended, if it has.
+    /// Returns how the process ended, or `None` if it is still running.
     fn try_wait(&mut self) -> io::Result<Option<Ended>>;
-    /// Kills it and whatever it left behind, and reaps it.
+    /// Kills the process and any that it left behind, and reaps it.
     fn sweep(&mut self) -> io::Result<()>;
 }
 
@@ -42,11 +42,11 @@ pub(super) struct Streams<'a> {
     pub(super) stderr: OwnedFd,
     /// Becomes readable when the process ends.
     pub(super) exit: Option<OwnedFd>,
-    /// Hangs up when whoever asked is gone.
+    /// The connection to the grader, which hangs up when the grader is gone.
     pub(super) owner: Option<BorrowedFd<'a>>,
 }
 
-/// Watches `process` to its end, then sweeps up after it.
+/// Watches `process` until it ends, and then kills any processes that it left behind.
 ///
 /// # Errors
 ///
@@ -83,7 +83,7 @@ pub(super) fn supervise(
     let elapsed = started.elapsed();
     process.sweep()?;
     let end = end?;
-    // Nobody writes any more: what is left in the pipes is all there will ever be.
+    // All writers are gone, so read what is left in the pipes.
     for sink in &mut sinks {
         while sink.stream.is_some() && !sink.flooded() && sink.drain()? {}
     }
@@ -97,7 +97,8 @@ pub(super) fn supervise(
     })
 }
 
-/// A descriptor that becomes readable when a child of ours ends, where the system has such.
+/// Returns a descriptor that becomes readable when the child `pid` ends, if the kernel supports
+/// that.
 #[cfg(target_os = "linux")]
 #[allow(unsafe_code)]
 pub(super) fn exit_of(pid: i32) -> Option<OwnedFd> {
@@ -109,7 +110,7 @@ pub(super) fn exit_of(pid: i32) -> Option<OwnedFd> {
     Some(unsafe { OwnedFd::from_raw_fd(fd) })
 }
 
-/// A descriptor that becomes readable when a child of ours ends, where the system has such.
+/// Returns `None`, because only Linux has process descriptors.
 #[cfg(not(target_os = "linux"))]
 pub(super) fn exit_of(_pid: i32) -> Option<OwnedFd> {
     None
@@ -147,7 +148,7 @@ fn watch(
     }
 }
 
-/// Waits until something happens, and takes in what the process wrote.
+/// Waits for an event, and reads what the process wrote.
 fn wait(
     sinks: &mut [Sink; 3],
     exit: &Option<OwnedFd>,
@@ -238,7 +239,7 @@ impl Sink {
         self.seen > self.flood
     }
 
-    /// Takes in one piece; false when there is none for now. Closes the stream at its end.
+    /// Reads one chunk, and returns false if none is available. Closes the stream at its end.
     fn drain(&mut self) -> io::Result<bool> {
         let Some(stream) = &mut self.stream else {
             return Ok(false);

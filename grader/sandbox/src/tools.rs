@@ -1,4 +1,4 @@
-//! Other programs, asked what they are, and what this one is called.
+//! Queries other programs, and stores the name of this one for messages.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -7,18 +7,19 @@ use std::sync::OnceLock;
 
 static COMMAND: OnceLock<&str> = OnceLock::new();
 
-/// What the user types to run this program, for the commands that messages name.
+/// Returns the command that starts this program, such as `cargo xtask`, for use in messages.
 #[must_use]
 pub fn command() -> &'static str {
     COMMAND.get().copied().unwrap_or("cargo xtask")
 }
 
-/// Says what the user types. The first word counts.
+/// Sets the value that [`command()`] returns. Only the first call has an effect.
 pub fn is_called(command: &'static str) {
     let _ = COMMAND.set(command);
 }
 
-/// The first line that a program prints, run in `folder`; none if it is missing, fails or is silent.
+/// Runs a program in `folder`, and returns the first line that it prints. Returns `None` if the
+/// program is missing, fails or prints nothing.
 pub fn first_line(program: impl AsRef<OsStr>, arguments: &[&str], folder: &Path) -> Option<String> {
     let output = Command::new(program)
         .args(arguments)

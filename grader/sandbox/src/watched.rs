@@ -1,17 +1,17 @@
-//! The bounds of a watched process, and what was seen of it.
+//! The limits and the results of a supervised process.
 
 use std::time::Duration;
 
 use super::limits::Limits;
 use super::outcome::{Captured, Ending, Output};
 
-/// A process that writes more than this to one stream never means to stop.
+/// A process is killed if it writes more than this to one stream.
 pub(super) const FLOOD_BYTES: u64 = 64 * 1024 * 1024;
 
-/// The most that a test may send in all.
+/// The maximum number of bytes that a test may send on its channel.
 pub(super) const CHANNEL_BYTES_MAX: usize = 1024 * 1024;
 
-/// How far a process may go.
+/// The limits that the supervisor enforces.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Bounds {
     pub(super) deadline: Duration,
@@ -29,7 +29,7 @@ impl Bounds {
     }
 }
 
-/// What was seen.
+/// The raw results of a supervised process.
 pub(super) struct Watched {
     pub(super) ending: Ending,
     pub(super) channel: Vec<u8>,
@@ -39,7 +39,7 @@ pub(super) struct Watched {
 }
 
 impl Watched {
-    /// What a command has: it has no channel.
+    /// Converts these results to a command's output, which has no channel.
     pub(super) fn into_output(self) -> Output {
         Output {
             ending: self.ending,

@@ -1,4 +1,4 @@
-//! What the grader and its worker say to each other: JSON, each message after its length.
+//! The messages between the grader and its worker, encoded as length-prefixed JSON.
 
 use std::io::{self, Read, Write};
 
@@ -11,24 +11,24 @@ use super::error::Trouble;
 use super::outcome::{Observation, Output};
 use super::profile::Profile;
 
-/// The longest message that is believed.
+/// The maximum length of a message that we accept.
 const MESSAGE_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// What a worker is started for.
+/// The task of a worker.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Job {
-    /// To find out what works here.
+    /// Find out which features this machine supports.
     Probe,
-    /// To run tests, one for each [`Ask`](super::ask::Ask) that follows.
+    /// Run one test for each [`Ask`](super::ask::Ask) that follows.
     Tests(RunnerSpec),
-    /// To run one command.
+    /// Run one command.
     Command(Profile, Box<Command>),
 }
 
-/// What a worker answers.
+/// A message from a worker to the grader.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Reply {
-    /// What the machine has of the things that need no namespaces.
+    /// The machine's support for the features that need no namespaces.
     Host {
         landlock_abi: i32,
         seccomp: bool,
@@ -36,7 +36,7 @@ pub(super) enum Reply {
         /// What a test could reach without namespaces, or why that could not be tried.
         open: Option<Trouble>,
     },
-    /// The sandbox stands.
+    /// The sandbox is set up.
     Ready { private_proc: bool },
     /// A test ran.
     Observed(Box<Observation>),
@@ -46,7 +46,7 @@ pub(super) enum Reply {
     NoBinary { errno: i32 },
     /// The sandbox could not be set up.
     Refused(Trouble),
-    /// It could, but something failed later.
+    /// The sandbox failed after it was set up.
     Failed(Trouble),
 }
 

@@ -37,7 +37,7 @@ pub(crate) struct Hunt {
     sentences: Vec<String>,
     /// The fewest moves in which the player has broken a guarantee.
     best: Option<usize>,
-    /// None until the player has answered or given up.
+    /// Whether the player has won, or `None` until they have answered or given up.
     pub(crate) is_won: Option<bool>,
 }
 

@@ -240,7 +240,7 @@ impl<S: Service> Playable for Hosted<S> {
     }
 }
 
-/// A request and its response get the same colour.
+/// Draws a request or its response, both in the same colour.
 fn item(numbered: &Numbered<impl Debug>) -> Item {
     Item::new(text_of(numbered)).colour(numbered.0)
 }

@@ -1,5 +1,5 @@
-//! Delivered messages a second, on one core, with a process that does next to nothing; and states a
-//! second.
+//! Measures how many messages the simulator delivers per second on one core, using trivial nodes,
+//! and how many states it explores per second.
 //!
 //! `cargo bench -p testbed`
 
@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use testbed::{Boot, Bounds, Cluster, Effects, Network, NodeId, Process, Steps, every_state, ms};
 
-/// Passes every token on to a node that its number leads to.
+/// Forwards each token to a node that depends on the token's number.
 struct Relay {
     tokens: u64,
 }
@@ -157,7 +157,7 @@ fn towers() {
     );
 }
 
-/// The most memory that this process has had, where the system says it.
+/// Returns this process's peak memory use, if the system reports it.
 fn peak() -> Option<String> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));

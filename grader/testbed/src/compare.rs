@@ -328,7 +328,8 @@ type StrategySource<C> = Box<dyn FnOnce(&mut dyn FnMut(&dyn Draw<Vec<C>>)) + Sen
 type Differs<C> = Box<dyn Fn(&[C]) -> Result<(), Difference> + Send>;
 type Recorder<C> = fn(&[C]) -> Option<Recording>;
 
-/// Compiled once for each type of calls.
+/// Runs a comparison. Its arguments are boxed, so that it is compiled only once for each type of
+/// call.
 #[track_caller]
 fn compare_boxed<C: Clone + Debug + Send + 'static>(
     name: &str,

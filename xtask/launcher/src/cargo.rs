@@ -50,7 +50,8 @@ impl fmt::Display for LaunchError {
     }
 }
 
-/// Builds the programs with these `names` in the checkout at `root`, and returns the first one's path.
+/// Builds the programs with these `names` in the checkout at `root`, and returns the first one's
+/// path.
 pub fn build_in_checkout(root: &Path, names: &[&str]) -> Result<PathBuf, LaunchError> {
     build(root, &CHECKOUT_PROGRAMS, names)
 }

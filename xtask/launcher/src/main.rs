@@ -65,7 +65,7 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
     }
 }
 
-/// Once the real program exists, it gives the better help: in colour, and as wide as the terminal.
+/// Whether the real program exists. Its help is better, since it has colours and fits the terminal.
 fn is_xtask_built(root: &Path) -> bool {
     let program = format!("target/xtask/xtask{}", std::env::consts::EXE_SUFFIX);
     root.join(program).is_file()
@@ -118,6 +118,7 @@ fn ignore_ctrl_c() {
     extern "system" fn ignore(_event: u32) -> i32 {
         1
     }
-    // SAFETY: the handler has the signature that Windows expects, touches nothing, and lives as long as the process.
+    // SAFETY: the handler has the signature that Windows expects, touches nothing, and lives as
+    // long as the process.
     unsafe { SetConsoleCtrlHandler(ignore, 1) };
 }

@@ -1,4 +1,5 @@
-//! Runs the real `cargo xtask grade` on one exercise: its reference solution, its starter and one of its mutants.
+//! Runs the real `cargo xtask grade` on one exercise: its reference solution, its starter and one
+//! of its mutants.
 
 // Grading a submission needs the sandbox.
 #![cfg(target_os = "linux")]
@@ -17,7 +18,8 @@ fn xtask() -> Command {
     command
 }
 
-/// Grades `submission`, or the reference solution. Naming known mistakes would build a further program.
+/// Grades `submission`, or the reference solution. Naming known mistakes would build a further
+/// program.
 fn grade(submission: Option<&Path>) -> Output {
     let mut command = xtask();
     command.args(["grade", "vector-clock", "--no-diagnosis"]);

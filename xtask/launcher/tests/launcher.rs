@@ -1,5 +1,5 @@
-//! The launcher with a shell in place of cargo, and in place of the programs that cargo builds. The shell takes its first
-//! argument for a script, so the files `build`, `start` and `check` say what these calls do.
+//! Tests the launcher with `sh` in place of cargo and of the programs that cargo builds. Since
+//! `sh build` runs the file `build`, a script named after each subcommand defines what it does.
 #![cfg(unix)]
 
 use std::fs;
@@ -14,7 +14,7 @@ struct Machine {
 }
 
 impl Machine {
-    /// With a checkout, and a workspace as `start` writes it.
+    /// Creates a checkout, and a workspace like the one that `start` writes.
     fn new() -> Self {
         let machine = Self {
             folder: tempfile::tempdir().unwrap(),
@@ -80,14 +80,15 @@ impl Machine {
             .unwrap()
     }
 
-    /// Where cargo was called since the last time, each with the programs that it was asked for.
+    /// Returns and clears the log of builds. Each line has cargo's folder and the requested
+    /// programs.
     fn take_builds(&self) -> Vec<String> {
         let text = fs::read_to_string(self.path("builds")).unwrap_or_default();
         self.write("builds", "");
         text.lines().map(str::to_owned).collect()
     }
 
-    /// The builds that a command in the workspace causes.
+    /// Runs `check` in the workspace, and returns the builds that it caused.
     #[track_caller]
     fn check(&self) -> Vec<String> {
         let output = self.run("workspace", &["check", "raft-core"]);

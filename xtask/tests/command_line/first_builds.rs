@@ -1,4 +1,5 @@
-//! What cargo compiles on a learner's way to the first grade. One more feature of `serde` could double the wait.
+//! What cargo compiles on a learner's way to the first grade. One more feature of `serde` could
+//! double the wait.
 //!
 //! `start`, `student` and `xtask-start` must not turn on extra features in a library that they
 //! share with `xtask`, except for `commands`. The feature `rules/sandbox` must stay off in all
@@ -8,10 +9,11 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
-/// As the launcher names them.
+/// The packages that the launcher passes to cargo.
 const PROGRAMS: [&str; 3] = ["--package=start", "--package=student", "--package=xtask"];
 
-/// One tree for each package that `flags` name. A line has a package, its version, and behind a `|` its features.
+/// Returns the dependency trees of the packages that `flags` select. Each line has a package, its
+/// version, a `|` and its features.
 fn trees(flags: &[&str]) -> String {
     let output = Command::new(env!("CARGO"))
         .args(["tree", "--edges=no-dev", "--prefix=none", "--no-dedupe"])
@@ -27,7 +29,7 @@ fn name(line: &str) -> &str {
     line.split(' ').next().unwrap()
 }
 
-/// The packages in the `first` trees that have other features in the `second`.
+/// Returns the packages whose features differ between the `first` and the `second` trees.
 fn rebuilt<'a>(first: &'a str, second: &str) -> Vec<&'a str> {
     let built: BTreeSet<&str> = second.lines().collect();
     let changed = first.lines().filter(|line| !built.contains(line));
@@ -93,14 +95,14 @@ fn the_program_for_archives_reuses_every_library_below_verdict() {
     );
 }
 
-/// The tests of a workspace have all features, so this one goes through the alias.
+/// Cargo enables all features when it tests a workspace, so this test goes through the alias.
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "needs half a minute to build the program for archives"]
 fn an_archive_is_handed_to_a_program_that_opens_it() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("archived");
     std::fs::create_dir_all(&folder).unwrap();
-    // What does not parse is graded without compiler and tests.
+    // Code with a syntax error is graded quickly, without compiling it.
     std::fs::write(folder.join("lib.rs"), "pub fn unfinished( {}").unwrap();
     let packed = Command::new("tar")
         .args(["--remove-files", "-czf", "ada.tgz", "lib.rs"])

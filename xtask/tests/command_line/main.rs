@@ -1,4 +1,4 @@
-//! The command line as its users meet it: where its output goes, and what its exit code says.
+//! Tests the output streams and exit codes of the command line.
 
 #[cfg(target_os = "linux")]
 #[path = "../../../grader/tests/gate/copy.rs"]
@@ -49,7 +49,7 @@ fn a_report_that_has_nowhere_to_go_is_told_before_anything_is_graded() {
     check(&output, 2, "reprots");
 }
 
-/// What does not parse is graded without compiler and tests.
+/// The submission has a syntax error, so that grading does not have to compile it.
 #[cfg(target_os = "linux")]
 #[test]
 fn a_run_on_github_gets_annotations_and_a_summary_after_what_the_step_wrote() {
@@ -76,7 +76,7 @@ fn a_run_on_github_gets_annotations_and_a_summary_after_what_the_step_wrote() {
     );
     let text = fs::read_to_string(&summary).unwrap();
     assert!(text.starts_with("# Tests\n\n## EX00 "), "{text}");
-    // A summary that cannot be written takes no verdict away.
+    // The verdict stands even if the summary cannot be written.
     check(&grade(place.path()), 1, "GITHUB_STEP_SUMMARY");
 }
 
@@ -86,7 +86,7 @@ fn a_full_disk_is_the_machine_s_fault() {
     for verb in [&["concepts"][..], &["generate", "--check"]] {
         let full = fs::File::options().write(true).open("/dev/full").unwrap();
         let output = xtask(verb).stdout(full).output().unwrap();
-        // Nothing to print is nothing that can fail.
+        // A command that prints nothing cannot fail to print.
         let silent = verb[0] == "generate";
         let (code, says) = if silent {
             (0, "")
@@ -108,7 +108,7 @@ fn whoever_stops_reading_has_seen_enough() {
     check(&child.wait_with_output().unwrap(), 0, "");
 }
 
-/// What git makes of a checkout where `core.autocrlf` is set.
+/// Git converts a checkout's line endings like this if `core.autocrlf` is set.
 #[test]
 fn line_ends_of_another_system_make_nothing_out_of_date() {
     let copy = tempfile::tempdir().unwrap();
@@ -140,7 +140,7 @@ fn line_ends_of_another_system_make_nothing_out_of_date() {
     assert_eq!((output.status.code(), said.as_str()), (Some(0), ""));
 }
 
-/// What this program leaves to the full one it still explains, and checks before anything is built.
+/// Help and argument checks must work before the full program is built.
 #[test]
 fn a_class_can_be_asked_about_without_the_full_program() {
     let help = xtask(&["grade", "--help"]).output().unwrap();
@@ -160,7 +160,7 @@ fn a_class_can_be_asked_about_without_the_full_program() {
     }
 }
 
-/// In place of cargo, a shell reads the file `run`, which says how it was called and ends as the full
+/// A shell replaces cargo. Its script `run` reports how it was called, and exits as the full
 /// program might.
 #[cfg(unix)]
 #[test]
@@ -168,7 +168,7 @@ fn a_class_is_handed_over_to_the_full_program_with_its_arguments_folder_and_exit
     let place = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
     let answer = "pwd -P; printf '<%s>' \"$@\"; exit 70";
     fs::write(place.path().join("run"), answer).unwrap();
-    // This program alone in its folder, as after a first build.
+    // Leave this program alone in its folder, as it is after a first build.
     for profile in ["xtask", "debug"] {
         fs::create_dir(place.path().join(profile)).unwrap();
     }

@@ -1,4 +1,5 @@
-//! The README follows one bug through a student's tests, a grade and `verify`. These tests keep its quotations current.
+//! The README follows one bug through a student's tests, a grade and `verify`. These tests keep its
+//! quotations current.
 
 use std::fs;
 use std::path::Path;
@@ -12,7 +13,8 @@ fn read(path: &str) -> String {
     fs::read_to_string(checkout().join(path)).unwrap()
 }
 
-/// Returns whether `actual` consists of the lines of `quotation`, in which a line `…` replaces any number of lines.
+/// Returns whether `actual` consists of the lines of `quotation`, in which a line `…` replaces any
+/// number of lines.
 fn is_quoted(quotation: &[&str], actual: &[&str]) -> bool {
     match quotation {
         [] => actual.is_empty(),
@@ -47,7 +49,8 @@ fn stdout(command: &mut Command, code: i32) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// Fills the exercise's `folder` in a workspace with the reference solution, and applies the mutant.
+/// Fills the exercise's `folder` in a workspace with the reference solution, and applies the
+/// mutant.
 fn write_adas_solution(folder: &Path) {
     let sources = folder.join("src");
     fs::remove_dir_all(&sources).unwrap();

@@ -86,7 +86,7 @@ mod tests {
     use super::{Scope, Symptom};
     use verdict::score::{Status, TestResult};
 
-    /// Each letter is a failed test.
+    /// Chooses among the `mutants`. Each letter of a string stands for a failed test.
     fn choose<'a>(submission: &str, mutants: &[&'a str]) -> Vec<&'a str> {
         let symptoms = |tests: &str| {
             tests

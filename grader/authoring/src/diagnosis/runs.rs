@@ -17,7 +17,7 @@ use verdict::grade::{
 use verdict::score::{Status, TestResult};
 use verdict::stage::Names;
 
-/// After this time a diagnosis starts no further build or test, and names nothing.
+/// The time limit of a diagnosis. After it, no build or test starts, and no mistake is reported.
 pub(super) const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 pub(super) struct MutantRuns {

@@ -23,7 +23,7 @@ pub struct Case {
     pub forbidden: Option<String>,
 }
 
-/// What a step changes and sends, in words.
+/// Describes what a step changes and sends.
 #[must_use]
 pub fn reaction(trace: &Trace, index: usize) -> String {
     let step = &trace.steps[index];
@@ -212,7 +212,7 @@ pub(super) fn select(runs: Vec<(Trace, Vec<Trace>)>) -> (Vec<Case>, Vec<Case>) {
 mod tests {
     use spacetime::story::{Event, Finding, Node, Step, Trace};
 
-    /// A voter is asked by each candidate in turn, and sends these replies.
+    /// Builds a trace in which a voter is asked by each candidate in turn, and sends these replies.
     fn run(replies: &[(&str, &str)], is_broken: bool) -> Trace {
         let mut trace = Trace::default();
         let mut node = Node::default();

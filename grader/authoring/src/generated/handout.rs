@@ -79,7 +79,7 @@ fn table_of_facts(rows: impl Iterator<Item = (&'static str, String)>) -> String 
     format!("| | |\n|---|---|\n{}", rows.join("\n"))
 }
 
-/// What each criterion is worth, and the essential rules.
+/// Describes what each criterion is worth, and lists the essential rules.
 fn points(spec: &Spec) -> String {
     let rows = spec.criteria.iter().map(|row| {
         let whole = match row.credit {

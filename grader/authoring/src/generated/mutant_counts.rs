@@ -15,7 +15,8 @@ struct Trial {
     survivors: Vec<String>,
 }
 
-/// A file that cannot be read counts as empty. `verify` reports it.
+/// Counts the course's mutants in a Markdown table. An unreadable file counts as empty, since
+/// `verify` reports it.
 pub(super) fn table(course: &Course) -> String {
     let mut written = 0;
     let mut rejected = 0;

@@ -49,7 +49,8 @@ impl GradescopeError {
         Self::Write { path, error }
     }
 
-    /// `fault` continues a sentence that begins with the path.
+    /// Creates the error for an unusable file. `fault` continues a sentence that begins with the
+    /// path.
     pub(super) fn unusable(path: &Path, fault: String) -> Self {
         let path = path.to_owned();
         Self::Course(CourseError::Unreadable { path, fault })

@@ -85,7 +85,8 @@ fn unpack(course: &Course, exercise: &str, settings: &Settings, to: &Path) -> Pa
 
 /// Finds all members, their targets and their dependencies in the course.
 const LOAD: &[&str] = &["metadata", "--no-deps", "--format-version=1"];
-/// Also resolves the dependencies from registries, which must not change the lock file.
+/// Cargo's arguments for resolving all dependencies, including those from registries, without
+/// changing the lock file.
 const RESOLVE_LOCKED: &[&str] = &["tree", "--locked", "--package=xtask", "--depth=0"];
 
 #[track_caller]

@@ -116,7 +116,7 @@ fn messages(text: &str) -> Vec<String> {
     breaches.iter().map(ToString::to_string).collect()
 }
 
-/// With `from` replaced by `to`, the good handout has exactly one breach, which says `expect`.
+/// Replaces `from` by `to` in the good handout, and asserts that the only breach mentions `expect`.
 #[track_caller]
 fn check_edit(from: &str, to: &str, expect: &str) {
     assert!(GOOD.contains(from), "the edit {from:?} changes nothing");

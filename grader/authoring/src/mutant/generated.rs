@@ -37,7 +37,8 @@ pub struct GeneratedMutant {
 /// A mutant that is yet to be compiled and tried.
 pub(crate) struct Candidate {
     pub(crate) mutant: GeneratedMutant,
-    /// `function: change` on one line. The second change of the same wording ends in ` (2)`.
+    /// A one-line name of the form `function: change`. If it occurs twice, the second ends in
+    /// ` (2)`.
     pub(crate) name: String,
     pub(crate) site: usize,
 }

@@ -67,7 +67,7 @@ pub(super) struct Block {
     pub(super) scope: Scope,
     pub(super) file: String,
     pub(super) whole: Range<usize>,
-    /// From `impl` or `trait` to the brace.
+    /// The range from the keyword `impl` or `trait` to the opening brace.
     pub(super) header: Range<usize>,
     /// The offset of the closing brace.
     pub(super) close: usize,

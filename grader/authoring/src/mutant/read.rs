@@ -10,7 +10,7 @@ use super::patch;
 /// A parsed mutant that has not been applied to a reference yet.
 #[derive(Debug, Clone)]
 pub struct Mutant {
-    /// Its file's name without the extension, such as `commits-by-count`.
+    /// The mutant's file name without the extension, such as `commits-by-count`.
     pub name: String,
     /// Where it was read from.
     pub path: PathBuf,

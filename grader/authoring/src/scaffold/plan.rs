@@ -45,7 +45,7 @@ fn next_id(entries: &[Entry]) -> String {
     format!("EX{next:02}")
 }
 
-/// `raft-core` as a title: `Raft core`.
+/// Turns a name such as `raft-core` into the title `Raft core`.
 fn title(name: &str) -> String {
     let words = name.replace('-', " ");
     let (first, rest) = words.split_at(1);

@@ -19,15 +19,15 @@ const PROPTEST: [(&str, &str); 3] = [
     ("PROPTEST_MAX_SHRINK_ITERS", "0"),
     ("PROPTEST_DISABLE_FAILURE_PERSISTENCE", "1"),
 ];
-/// Each open sandbox holds a copy of its program in memory.
+/// The maximum number of idle sandboxes. Each holds a copy of its program in memory.
 const MAX_IDLE: usize = 16;
 
 /// Whether a run may use the sandbox of an earlier one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Sandbox {
     Shared,
-    /// Each sandbox runs a single program, so traces of earlier runs, such as used ports, could
-    /// tell a test which program it is in.
+    /// A new sandbox. A shared one always runs the same program, so a test could recognise that
+    /// program by the traces of earlier runs, such as used ports.
     Fresh,
 }
 

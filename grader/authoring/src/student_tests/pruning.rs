@@ -26,7 +26,8 @@ pub(super) struct CodeError {
 struct Piece {
     range: Range<usize>,
     description: String,
-    /// Only the removal of test code is reported. Remains of the solution are removed silently.
+    /// Whether this is test code, whose removal is reported. Remains of the solution are removed
+    /// silently.
     is_test_code: bool,
 }
 

@@ -14,7 +14,8 @@ use rules::source::{Place, SourceFile, SourceTree, attributes_of};
 
 /// These rules protect the hidden tests, which are not compiled with a student's.
 const LIFTED_RULES: [&str; 4] = ["cfg-test", "main", "module-file", "thread-name"];
-/// `Location` stays refused: it would tell from which line of which version a helper is called.
+/// The attributes that tests may use although solutions may not. `Location` is still refused,
+/// because it would reveal which version calls a helper.
 const HARMLESS: [&str; 2] = ["#[track_caller]", "#![cfg]"];
 /// These functions could tell versions apart by their private fields.
 const MEASURES: [&str; 6] = [
@@ -95,7 +96,7 @@ fn permit(rule: &'static str, file: &SourceFile, code: &impl Spanned) -> Permitt
     (rule, Place::new(&file.path, start.line, start.column + 1))
 }
 
-/// `#[path]` may name another file of the crate, since that is inspected too.
+/// Permits each `#[path]` that names another file of the crate, since that file is inspected too.
 fn mounted_files(file: &SourceFile, tests: &TestCrate) -> Vec<Permitted> {
     let declarations = file.ast.items.iter();
     let declarations =

@@ -24,7 +24,7 @@ pub struct GradedTests {
 /// One test of a student.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct GradedTest {
-    /// Its name, as `file::test`.
+    /// The test's name, as `file::test`.
     pub name: String,
     /// How many mistakes it was the first to find.
     pub found: usize,
@@ -44,7 +44,7 @@ pub struct Section {
 }
 
 impl GradedTests {
-    /// Where the tests fall short, for the report of a submission.
+    /// Lists the shortcomings of the tests, for a submission's report.
     #[must_use]
     pub fn findings(&self) -> Vec<Finding> {
         let missed = self.sections.iter().filter(|it| it.found < it.mistakes);

@@ -134,9 +134,9 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// A test that reliably tells two builds of the reference apart recognises binaries, by an
-    /// address for example. Other tests of its author may do the same and have been lucky, so no
-    /// mutant with a binary of its own counts.
+    /// Leaves out the mutants that have their own binary if `test` reliably tells two builds of the
+    /// reference apart. Such a test recognises binaries, by an address for example, and the
+    /// student's other tests may do the same undetected.
     fn check_for_recognition(
         &mut self,
         test: usize,

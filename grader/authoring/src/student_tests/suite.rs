@@ -35,7 +35,7 @@ pub(super) struct Suite<'a> {
     crates: Vec<TestCrate>,
     /// The test programs by crate and library index. `None` means that nothing compiled.
     programs: BTreeMap<(usize, usize), Option<Program>>,
-    /// In the order of files and lines.
+    /// The tests, ordered by file and line.
     pub(super) tests: Vec<Test>,
     pub(super) left_out: Vec<String>,
     /// No build or test starts after this time.
@@ -205,7 +205,7 @@ impl<'a> Suite<'a> {
         Ok(failing?.concat())
     }
 
-    /// Why a test has failed, with the place in the student's files.
+    /// Explains why a test failed, and where in the student's files.
     pub(super) fn explain(&self, test: usize, seen: &Observation) -> String {
         let test = &self.tests[test];
         let sources = &self.crates[test.crate_index];

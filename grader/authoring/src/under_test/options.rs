@@ -14,7 +14,7 @@ pub struct Options {
 }
 
 impl Options {
-    /// For grading students' tests: one run, and all correct variants.
+    /// Returns the options for grading students' tests, with a single run and all correct variants.
     #[must_use]
     pub fn once(grading: grade::Options) -> Self {
         Self {

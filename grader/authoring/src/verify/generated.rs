@@ -29,7 +29,7 @@ pub struct Generated {
     pub made: usize,
     /// How many of them compile.
     pub viable: usize,
-    /// Those that pass every hidden test, with the author's explanation if there is one.
+    /// The mutants that pass every hidden test, each with the author's explanation if there is one.
     pub survivors: Vec<(GeneratedMutant, Option<String>)>,
     /// The error that kept the mutants from running, if any.
     pub trouble: Option<String>,
@@ -88,9 +88,9 @@ pub fn try_generated(
     try_exercises(course, names, options, Survivors::Retry)
 }
 
-/// As [`try_generated`], but the survivors of the last record count as survivors without being
-/// tried. They take most of the time, since each meets every test that reaches it. The result can
-/// only understate what the tests reject.
+/// Works like [`try_generated`], but assumes that the recorded survivors still survive. They would
+/// take most of the time, since each runs with every test that reaches it. The result can only
+/// understate what the tests reject.
 ///
 /// # Errors
 ///

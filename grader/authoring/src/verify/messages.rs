@@ -15,7 +15,7 @@ use verdict::stage::Names;
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Messages {
-    /// For each test: its name, the mutant, and the message as a report shows it.
+    /// A listing of each test's name, its mutant, and the message as a report shows it.
     pub text: String,
     /// Whether each test has failed on its mutant.
     pub is_complete: bool,

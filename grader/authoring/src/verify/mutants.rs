@@ -173,7 +173,8 @@ pub(super) fn spliced(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> 
     outcome
 }
 
-/// Check 4. It is enough that some mutant names each test, since check 3 proves the kill.
+/// Reports the hidden tests that no mutant's header names (check 4). Check 3 proves that the named
+/// tests do kill the mutant.
 pub(super) fn no_idle_test(
     exercise: &ExerciseUnderTest,
     vacuous_tests: &[String],

@@ -21,11 +21,11 @@ pub struct Matrix {
 pub struct MatrixRow {
     /// The mutant's name.
     pub mutant: String,
-    /// For each hidden test whether it kills the mutant.
+    /// Whether each hidden test kills the mutant.
     pub kills: Vec<bool>,
-    /// For each hidden test how it ended.
+    /// How each hidden test ended.
     pub ends: Vec<Status>,
-    /// For each hidden test whether the mutant's header names it.
+    /// Whether the mutant's header names each hidden test.
     pub named: Vec<bool>,
     /// Whether its header names a test that does not exist.
     pub names_missing_test: bool,

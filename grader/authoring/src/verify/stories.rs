@@ -15,7 +15,8 @@ use crate::simulation::{Version, Workspace, write_if_changed};
 use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 use verdict::course::SIMULATION;
 
-/// With `write`, recordings and figures that are out of date are written instead of being reported.
+/// Checks the exercise's stories. If `write` is set, it updates outdated recordings and figures
+/// instead of reporting them.
 pub(super) fn check(exercise: &ExerciseUnderTest, write: bool) -> Outcome {
     let mut outcome = Outcome::default();
     if exercise.kit.exercise.folder.join(FOLDER).is_dir()
@@ -151,7 +152,8 @@ fn check_all(
     Ok(())
 }
 
-/// Random moves show that the guarantees raise no false alarm, whatever a student types.
+/// Checks that a correct solution raises no false alarm, either in the stories or under random
+/// moves.
 fn check_correct(
     version: &Version,
     law: Law,

@@ -1,4 +1,4 @@
-//! The figures that run. These tests also need Rust's target wasm32-wasip1.
+//! Tests the book's live figures. This needs Rust's target wasm32-wasip1.
 
 use std::path::Path;
 
@@ -13,7 +13,7 @@ use crate::pictures;
 use crate::playground::Visitor;
 use test_support::browser::Browser;
 
-/// Of all that a figure loads, as a server compresses it.
+/// The maximum compressed size of everything that a figure loads.
 const MOST_BYTES: usize = 700 << 10;
 
 #[test]
@@ -83,7 +83,7 @@ impl Reader<'_> {
         ));
     }
 
-    /// Later calls are about this figure.
+    /// Waits for the figure of `run`, and selects it for later calls.
     fn wait_for_figure(&mut self, run: &str) {
         self.browser.eval(&format!(
             "void (window.figure = document.querySelector('[data-run={run}]'))"
@@ -103,7 +103,7 @@ impl Reader<'_> {
             .wait_for("!figure.querySelector('[aria-busy=true]')");
     }
 
-    /// Each key is that of a button, which for a move is its line.
+    /// Clicks the buttons with these `keys`. The key of a move is its command line.
     fn click(&mut self, keys: &[&str]) {
         for key in keys {
             self.browser
@@ -136,7 +136,8 @@ impl Reader<'_> {
         );
     }
 
-    /// `verify` checks that the recordings are what the terminal shows.
+    /// Compares each story on the page with its recording, which `verify` compares with the
+    /// terminal.
     fn sees_each_story_end_as_recorded(&mut self, exercise: &str, recorded: &Path) {
         let earlier = self.browser.requests().len();
         self.open(&format!("{exercise}-stories"), "");
@@ -186,7 +187,8 @@ impl Reader<'_> {
         );
     }
 
-    /// Presses the buttons that play each story's `par:`. They are all that `verify` assumes the page to have.
+    /// Presses the buttons that play each story's `par:`. They are all that `verify` assumes the
+    /// page to have.
     fn wins_each_hunt_with_its_buttons(&mut self, exercise: &str) {
         self.open(&format!("{exercise}-hunts"), "");
         let count = self
@@ -208,7 +210,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Of the elements that fit the selector, in the whole page.
+    /// Returns the positions of all elements on the page that match `selector`.
     fn places(&mut self, selector: &str) -> Value {
         self.browser.eval(&format!(
             "[...figure.querySelectorAll('.live {selector}')].map(it => it.getBoundingClientRect())
@@ -436,7 +438,8 @@ impl Reader<'_> {
         self.browser.wait_for(&format!("location.hash == {link}"));
     }
 
-    /// Safari focuses a clicked button only if it has a `tabindex`, and lacks `light-dark()` before version 17.5.
+    /// Safari focuses a clicked button only if it has a `tabindex`, and lacks `light-dark()` before
+    /// version 17.5.
     fn has_focus_and_colours_in_an_older_safari(&mut self) {
         self.open("raft-core-stories", "");
         self.start("two-leaders");

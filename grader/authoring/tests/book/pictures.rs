@@ -4,7 +4,7 @@ use serde_json::json;
 
 use test_support::browser::Browser;
 
-/// For a story of each protocol: what its picture shows without the rule and never with it, in the picture's own words.
+/// One story of each protocol, with a text that its picture shows only when the rule is off.
 #[rustfmt::skip]
 const POINTS: [(&str, &str, &str); 17] = [
     ("byzantine-fault-tolerance", "two-faced-primary", "The logs contradict each other at index 1."),
@@ -26,7 +26,7 @@ const POINTS: [(&str, &str, &str); 17] = [
     ("vector-clock", "two-edits", "At Lima: coffee [0, 1], tea lost (missing)."),
 ];
 
-/// The page's `figure` is at the end of this story.
+/// Checks the picture in the page's `figure`, which must be at the end of `story`.
 pub(crate) fn assert_ending(browser: &mut Browser, exercise: &str, story: &str, has_rule: bool) {
     let words = browser.eval("figure.querySelector('.picture .in-words').textContent");
     let words = words.as_str().unwrap();
@@ -46,7 +46,8 @@ pub(crate) fn assert_ending(browser: &mut Browser, exercise: &str, story: &str, 
     }
 }
 
-/// Asserts that Next, the picture, the caption and the verdict are all in sight in the element that the script `figure` finds.
+/// Asserts that Next, the picture, the caption and the verdict are all in sight in the element that
+/// the script `figure` finds.
 #[track_caller]
 pub(crate) fn assert_step_is_on_screen(browser: &mut Browser, figure: &str) {
     let hidden = browser.eval(&format!(
@@ -57,7 +58,8 @@ pub(crate) fn assert_step_is_on_screen(browser: &mut Browser, figure: &str) {
     assert_eq!(hidden, json!([]), "these are not on the screen");
 }
 
-/// Asserts that no waiting message covers a node's role in the element that the script `figure` finds.
+/// Asserts that no waiting message covers a node's role in the element that the script `figure`
+/// finds.
 #[track_caller]
 pub(crate) fn assert_labels_are_free(browser: &mut Browser, figure: &str) {
     let covered = browser.eval(&format!(

@@ -11,7 +11,7 @@ use super::printed::main_id;
 
 /// The maximum combined height of a sheet's two drawings, in SVG units.
 const MAX_HEIGHT: usize = 620;
-/// In a shorter run, students could guess the wrong step.
+/// The minimum length of a run. In a shorter one, students could guess which step is wrong.
 const MIN_STEPS: usize = 6;
 const MAX_DRAWS: usize = 2_000;
 /// How many digits of a sheet's code depend on its two runs. Older codes have only these digits.

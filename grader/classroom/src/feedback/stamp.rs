@@ -30,7 +30,7 @@ pub(super) struct Audience {
 }
 
 impl Audience {
-    /// `readers` has each student once for each exercise.
+    /// Creates a stamp for the `readers`, which list each student once per exercise.
     pub(super) fn new(label: &str, readers: &[(&str, &Student)]) -> Self {
         let is_group = readers.iter().any(|(_, it)| it.key != readers[0].1.key);
         let mut tokens = BTreeSet::new();

@@ -20,7 +20,7 @@ pub(super) fn count(count: usize, one: &str, several: &str) -> String {
     format!("{count} {}", if count == 1 { one } else { several })
 }
 
-/// `part` of `whole` in percent.
+/// Formats `part` as a percentage of `whole`.
 pub(super) fn percent(part: f64, whole: f64) -> String {
     if whole <= 0.0 {
         return "–".to_owned();

@@ -30,16 +30,16 @@ pub struct Overview {
 pub struct Student {
     /// An id that distinguishes the student from all others.
     pub key: String,
-    /// Their name; the key, if it is not known.
+    /// The student's name, or their key if the name is unknown.
     pub name: String,
 }
 
 /// One exercise of the whole class.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Exercise {
-    /// Its number in the course, such as `EX00`.
+    /// The exercise's number in the course, such as `EX00`.
     pub id: String,
-    /// Its title.
+    /// The exercise's title.
     pub title: String,
     /// The scale of its points.
     pub scale: Scale,
@@ -118,7 +118,7 @@ pub struct Criterion {
 /// How a class did in one hidden test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Test {
-    /// Its name, as `file::test`.
+    /// The test's name, as `file::test`.
     pub name: String,
     /// The criterion that it belongs to.
     pub criterion: String,

@@ -36,7 +36,7 @@ pub struct Pair(pub [Work; 2]);
 pub struct Work {
     /// The names of its students.
     pub owners: String,
-    /// Its folder in `submissions/`.
+    /// The number of the submission's folder in `submissions/`.
     pub number: usize,
     /// The percentage of its code that the other submission shares, not counting starter code.
     pub share: u8,

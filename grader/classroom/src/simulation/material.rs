@@ -15,7 +15,8 @@ use super::error::SimulationError;
 use super::functions::{self, Function};
 use super::text;
 
-/// With fewer functions to choose from, all unfinished submissions would look alike.
+/// The minimum number of functions to choose from. With fewer, all unfinished submissions would
+/// look alike.
 const MIN_FUNCTIONS: usize = 3;
 
 pub(super) struct Material {

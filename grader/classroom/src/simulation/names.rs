@@ -7,7 +7,7 @@ use super::random::Random;
 pub(super) struct Name {
     /// The whole name.
     pub(super) full: String,
-    /// As lists sort it: `Family, Given`.
+    /// The name in the form `Family, Given`.
     pub(super) sortable: String,
     /// The parts of the name in ASCII, for email addresses and logins.
     pub(super) plain: Vec<String>,

@@ -80,7 +80,8 @@ pub fn named_and_counted() {
     );
 }
 
-/// A diagnosis needs two failed tests, and the tiny course has one for each mutant.
+/// Adds a second test for each mutant of the tiny course, because a diagnosis needs two failed
+/// tests.
 fn double_tests(course: &Path) {
     for (file, check) in [
         ("decisions", "is_decided(3, 5), true"),

@@ -123,7 +123,7 @@ fn a_disguised_copy_is_found_but_no_independent_solution_and_no_starter() {
     assert!(!page::render(&overview).contains("<td>eve</td>"));
 }
 
-/// `text` as `rustfmt` lays it out with these settings.
+/// Runs `rustfmt` on `text` with these settings.
 fn formatted(text: &str, settings: &str) -> String {
     let mut rustfmt = Command::new("rustfmt");
     rustfmt.args(["--edition", "2024", "--config", settings]);

@@ -77,7 +77,7 @@ pub struct Late {
 pub(super) struct Extension {
     /// Any id of the student.
     pub(super) student: String,
-    /// `None` extends all exercises.
+    /// The exercise whose deadline is extended, or `None` for all exercises.
     pub(super) exercise: Option<String>,
     pub(super) due: toml::value::Datetime,
     /// A note for the instructor's own records.

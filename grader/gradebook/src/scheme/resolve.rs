@@ -22,7 +22,7 @@ pub struct Weighting<'a> {
 pub struct Group {
     /// The name that tables and excuses use.
     pub name: String,
-    /// Its share of the mark, relative to those of the other groups.
+    /// The group's share of the mark, relative to the other groups.
     pub weight: Exact,
     /// The plan's exercises, followed by the items that the file lists.
     pub items: Vec<Item>,

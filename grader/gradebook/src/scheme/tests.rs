@@ -15,8 +15,8 @@ fn resolved<T>(text: &str, read: impl FnOnce(&Weighting<'_>) -> T) -> Result<T, 
     Ok(read(&rules.scheme().unwrap().resolve_in(&curriculum)?))
 }
 
-/// `scores` are those in `a`, `b` and so on: a percentage, `-` for missing, `x` for excused, `?`
-/// for open, or `~` and a provisional percentage.
+/// Computes a mark from the `scores` in the exercises `a`, `b` and so on. A score is a percentage,
+/// `-` for missing, `x` for excused, `?` for open, or `~` and a provisional percentage.
 fn mark(text: &str, scores: &str) -> Mark {
     let scores: Vec<&str> = scores.split(' ').collect();
     let score = |name: &str| match scores[usize::from(name.as_bytes()[0] - b'a')] {

@@ -1,4 +1,4 @@
-//! What running a test and running a command have in common.
+//! Helpers shared by the workers that run tests and commands.
 
 use std::ffi::CString;
 use std::os::fd::{AsFd, OwnedFd};
@@ -9,7 +9,7 @@ use super::super::supervise::{Streams, supervise};
 use super::super::watched::{Bounds, Watched};
 use super::child;
 
-/// An environment as `execve` takes it.
+/// Converts environment variables to the form that `execve` takes.
 pub(crate) fn environment(variables: &[(String, String)]) -> Result<Vec<CString>, Trouble> {
     texts(
         variables
@@ -18,7 +18,7 @@ pub(crate) fn environment(variables: &[(String, String)]) -> Result<Vec<CString>
     )
 }
 
-/// Texts as `execve` takes them.
+/// Converts strings to the form that `execve` takes.
 pub(crate) fn texts(texts: impl Iterator<Item = String>) -> Result<Vec<CString>, Trouble> {
     texts
         .map(CString::new)
@@ -26,7 +26,7 @@ pub(crate) fn texts(texts: impl Iterator<Item = String>) -> Result<Vec<CString>,
         .map_err(|error| Trouble::new("passing arguments", error))
 }
 
-/// Watches a process to its end, or to the owner's.
+/// Supervises a process until it ends or the grader disconnects.
 pub(crate) fn watch(
     owner: &UnixStream,
     child: child::Child,

@@ -1,4 +1,4 @@
-//! Giving up every privilege, for good.
+//! Drops all capabilities permanently.
 
 use nix::errno::Errno;
 use nix::libc;
@@ -9,8 +9,7 @@ use super::super::error::{During, Trouble};
 /// The highest capability number that a kernel may have one day.
 const CAPABILITIES_MAX: libc::c_ulong = 63;
 
-/// Empties all capability sets of the calling process and rules out that a later `execve` fills
-/// them again.
+/// Empties all capability sets of the calling process, and prevents `execve` from restoring them.
 #[allow(unsafe_code)]
 pub(crate) fn drop_all() -> Result<(), Trouble> {
     for capability in 0..=CAPABILITIES_MAX {

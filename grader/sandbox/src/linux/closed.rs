@@ -1,4 +1,4 @@
-//! Whether the profile `contained` closes what it has to here: tried, not concluded.
+//! Tests whether the profile `contained` really confines a process on this machine.
 //!
 //! Without namespaces a test still sees the machine's files and has its network. Landlock and
 //! seccomp keep it from both, unless the kernel has them and does not enforce them. So a process
@@ -20,9 +20,9 @@ use super::seccomp::Filters;
 use super::test_worker::landlock_for_tests;
 use super::view::View;
 
-/// What may be read by anybody on any Linux.
+/// Paths that every user can read on any Linux system.
 const READABLE: [&str; 3] = ["/", "/proc/self/status", "/etc/passwd"];
-/// Where anybody may write.
+/// Folders that every user can write to.
 const WRITABLE: [&str; 2] = ["/tmp", "/var/tmp"];
 
 /// Proves that a test under `contained` can open neither files outside nor sockets.
@@ -34,7 +34,7 @@ pub(crate) fn prove() -> Result<(), Trouble> {
     let view = View::of_libraries().during("looking for libraries")?;
     let landlock_rules = landlock_for_tests(&view, false, false)?;
     let filters = Filters::for_tests(false)?;
-    // What is closed to this process anyway proves nothing.
+    // An access that already fails without the sandbox would prove nothing.
     let doors: Vec<Door> = Door::all().into_iter().filter(Door::opens).collect();
     if !doors.iter().any(|door| matches!(door, Door::Read(_))) {
         return Err(Trouble::new(STEP, "there is no file to try it with"));
@@ -49,7 +49,7 @@ pub(crate) fn prove() -> Result<(), Trouble> {
                 .and_then(|()| landlock_rules.close_behind_us())
                 .and_then(|()| filters.install())
                 .and_then(|()| doors.iter().try_for_each(Door::must_be_closed));
-            // Without a reader there is nobody left to tell.
+            // If the parent is gone, there is nowhere to report an error.
             let _ = serde_json::to_writer(File::from(theirs), &result.err());
             // SAFETY: ends this process without running what belongs to the worker.
             #[allow(unsafe_code)]
@@ -62,7 +62,7 @@ pub(crate) fn prove() -> Result<(), Trouble> {
     let mut text = Vec::new();
     File::from(said).read_to_end(&mut text).during(STEP)?;
     waitpid(child, None).during(STEP)?;
-    // Silence is no proof.
+    // A missing answer counts as a failure.
     let silent = |_| Trouble::new(STEP, "the process that tried it did not answer");
     let found: Option<Trouble> = serde_json::from_slice(&text).map_err(silent)?;
     found.map_or(Ok(()), Err)
@@ -95,7 +95,7 @@ impl Door {
     fn opens(&self) -> bool {
         match self {
             Self::Read(path) => File::open(path).is_ok(),
-            // A file without a name, of which nothing is left.
+            // An unnamed file leaves nothing behind.
             Self::Write(folder) => OpenOptions::new()
                 .write(true)
                 .custom_flags(libc::O_TMPFILE)

@@ -1,4 +1,4 @@
-//! From a process of the machine to the first process of a sandbox.
+//! Turns an ordinary process into the first process of a sandbox.
 
 use std::os::unix::net::UnixStream;
 
@@ -14,15 +14,16 @@ use super::namespace;
 use super::root::{self, RootMounts};
 use super::view::View;
 
-/// Why a worker ends: never an error, since whoever could be told is told by a reply.
+/// Signals that the worker should exit. Any error has already been sent to the grader, if it is
+/// still listening.
 pub(crate) struct Over;
 
-/// Says something to the owner.
+/// Sends a reply to the grader.
 pub(crate) fn say(owner: &mut UnixStream, reply: &Reply) -> Result<(), Over> {
     wire::send(owner, reply).map_err(|_| Over)
 }
 
-/// Hands on what there is, or tells the owner why there is nothing.
+/// Returns the value in `result`, or sends its error to the grader as a refusal.
 pub(crate) fn or_refuse<T>(owner: &mut UnixStream, result: Result<T, Trouble>) -> Result<T, Over> {
     result.or_else(|trouble| {
         say(owner, &Reply::Refused(trouble))?;
@@ -30,8 +31,8 @@ pub(crate) fn or_refuse<T>(owner: &mut UnixStream, result: Result<T, Trouble>) -
     })
 }
 
-/// Enters new namespaces and a root that shows only `view`. Returns in `init`, and says whether
-/// it has a private /proc; the worker itself stays behind and ends when `init` does.
+/// Enters new namespaces and a root that shows only `view`, and returns whether it has a private
+/// /proc. This forks, and returns only in the child, `init`. The parent exits when `init` does.
 pub(crate) fn enclose(
     owner: &mut UnixStream,
     view: &View,
@@ -69,7 +70,8 @@ pub(crate) fn enclose(
     or_refuse(owner, built)
 }
 
-/// Makes the worker what `init` is elsewhere: where orphans go, and out of its children's reach.
+/// Gives the worker the role of `init` where there are no namespaces: it adopts orphans, and its
+/// children cannot inspect it.
 pub(crate) fn become_reaper() -> Result<(), Trouble> {
     prctl::set_child_subreaper(true).during("adopting orphans")?;
     prctl::set_dumpable(false).during("hiding the worker")

@@ -1,4 +1,4 @@
-//! Landlock: what of the visible files may be touched, enforced by a second mechanism.
+//! Restricts file access with Landlock, independently of which files are mounted.
 
 use std::path::Path;
 
@@ -23,7 +23,8 @@ fn trouble(error: impl std::fmt::Display) -> Trouble {
 }
 
 impl Landlock {
-    /// Rules for the files of `view`, and the few that every process needs. Paths are opened now.
+    /// Creates rules for the files of `view`, and the few that every process needs. The paths are
+    /// opened immediately.
     pub(crate) fn new(view: &View, tcp: bool, executables: bool) -> Result<Self, Trouble> {
         let mut rules = Ruleset::default()
             .set_compatibility(CompatLevel::HardRequirement)
@@ -120,7 +121,7 @@ fn is_loader(path: &Path) -> bool {
         .is_some_and(|name| name.starts_with("ld"))
 }
 
-/// The version of Landlock that the kernel has; 0 is none.
+/// Returns the kernel's Landlock version, or 0 if it has none.
 pub(crate) fn abi() -> i32 {
     use nix::libc;
     const VERSION: libc::c_uint = 1;

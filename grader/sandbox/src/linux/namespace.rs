@@ -1,4 +1,4 @@
-//! Leaving the machine's namespaces.
+//! Moves a worker into its own namespaces.
 
 use std::fs;
 
@@ -8,18 +8,17 @@ use nix::unistd::{Gid, Uid, getgid, getpid, getuid, setgroups, setresgid, setres
 
 use super::super::error::{During, Trouble};
 
-/// The user and group that a confined process believes to be: nobody.
+/// The user and group ID that a confined process sees as its own.
 const NOBODY: u32 = 65534;
 
-/// The first of the user numbers that workers take, far from those that a system gives out.
+/// The first user ID for workers, far above those that a system assigns.
 const UID_BASE: u32 = 0x7000_0000;
 
-/// Gives up the superuser, if we are it, for a user that owns nothing.
+/// Switches from root to a user that owns nothing, and returns whether the worker now has its own
+/// user ID. It does nothing unless the process runs as root.
 ///
-/// Limits on the number of processes do not bind the superuser, and a number of its own keeps
-/// each worker's processes out of every other's reach. Where the number does not exist (a
-/// container that maps only some), "nobody" serves; where that does not either, nothing changes.
-/// True if the worker has a user of its own now.
+/// Root is exempt from process limits, and separate IDs keep workers away from each other's
+/// processes. If a container does not map the ID, we try `nobody`, and failing that stay root.
 pub(crate) fn drop_superuser() -> Result<bool, Trouble> {
     if !getuid().is_root() {
         return Ok(false);
@@ -35,7 +34,7 @@ pub(crate) fn drop_superuser() -> Result<bool, Trouble> {
         }
         let uid = Uid::from_raw(id);
         setresuid(uid, uid, uid).during("giving up the superuser")?;
-        // The change of user made our own entries under /proc the superuser's.
+        // Changing the user made root the owner of our entries in /proc.
         prctl::set_dumpable(true).during("owning the worker's /proc entries again")?;
         return Ok(true);
     }
@@ -61,7 +60,7 @@ pub(crate) fn enter() -> Result<(), Trouble> {
     fs::write("/proc/self/gid_map", format!("{NOBODY} {gid} 1")).during("mapping the group")
 }
 
-/// Brings the loopback interface of a new network namespace up: it is the only one there is.
+/// Brings up the loopback interface, the only one in a new network namespace.
 pub(crate) fn raise_loopback() -> Result<(), Trouble> {
     use std::os::fd::AsRawFd;
 

@@ -1,4 +1,4 @@
-//! A private file system, of which only chosen parts of the machine's are visible.
+//! Builds a private root file system that shows only selected files of the host.
 
 use std::ffi::CString;
 use std::fs;
@@ -16,7 +16,7 @@ use nix::unistd::{chdir, pivot_root};
 use super::super::error::{During, Trouble};
 use super::view::{Access, View};
 
-/// What else a private root has.
+/// The optional mounts of a private root.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RootMounts {
     /// A private temporary folder of this many MiB, unless 0.
@@ -44,7 +44,7 @@ pub(crate) fn build(view: &View, mounts: RootMounts) -> Result<bool, Trouble> {
     let base = base.ok_or_else(|| Trouble::new("finding a place for the root", "no /tmp"))?;
     mount_tmpfs(Path::new(base), "size=4m,nr_inodes=4096,mode=755")?;
     chdir(base).during("entering the root")?;
-    // First, since what is to be seen may lie under the machine's /tmp.
+    // Mount /tmp first, or it would hide visible paths that are below the host's /tmp.
     if mounts.scratch_mib > 0 {
         fs::create_dir_all("tmp").during("placing /tmp")?;
         mount_scratch(Path::new("tmp"), mounts.scratch_mib)?;
@@ -88,7 +88,7 @@ fn mount_proc() -> Result<(), Trouble> {
     mount(Some("proc"), "proc", Some("proc"), flags, NONE).during(step)
 }
 
-/// The few files that programs expect to find.
+/// Creates the few files that programs expect to find.
 fn furnish() -> Result<(), Trouble> {
     let step = "writing /etc";
     fs::create_dir_all("etc").during(step)?;
@@ -103,7 +103,7 @@ fn furnish() -> Result<(), Trouble> {
     Ok(())
 }
 
-/// Makes the working folder the root, and forgets the machine's.
+/// Makes the working folder the root, and unmounts the host's root.
 fn leave_old_root() -> Result<(), Trouble> {
     pivot_root(".", ".").during("changing the root")?;
     // The old root now lies over the new one.
@@ -150,7 +150,7 @@ fn place(path: &Path, tree: &OwnedFd) -> Result<(), Trouble> {
     move_mount(tree, &place).during(&step)
 }
 
-/// A copy of the mounts at `path`, attached nowhere yet, and restricted.
+/// Returns a detached copy of the mounts at `path`, restricted to `access`.
 fn clone_tree(path: &Path, access: Access) -> Result<OwnedFd, Trouble> {
     let step = format!("mounting {}", path.display());
     let tree = open_tree(path).during(&step)?;
@@ -213,7 +213,7 @@ fn restrict(folder: i32, path: &std::ffi::CStr, flags: i32, attributes: u64) -> 
         propagation: 0,
         userns_fd: 0,
     };
-    // SAFETY: the path and the structure outlive the call, which reads as much as it is told.
+    // SAFETY: the path and the structure outlive the call, which reads only the size that we pass.
     let result = unsafe {
         libc::syscall(
             libc::SYS_mount_setattr,

@@ -16,7 +16,7 @@ use super::root::RootMounts;
 use super::seccomp::Filters;
 use super::view::{Access, View};
 
-/// Runs the command and says how it went.
+/// Runs the command, and sends the result to the grader.
 pub(crate) fn serve(
     owner: &mut UnixStream,
     profile: Profile,
@@ -80,7 +80,7 @@ fn launch_of(command: &Command, view: &View, full: bool, proc: bool) -> Result<L
     let mut variables = command.environment.clone();
     let settled = full || variables.iter().any(|(name, _)| name == "TMPDIR");
     if let Some(folder) = command.writable.as_ref().filter(|_| !settled) {
-        // There is no private /tmp, and the machine's is not to be touched.
+        // There is no private /tmp, and the command may not use the host's.
         variables.push(("TMPDIR".to_owned(), folder.display().to_string()));
     }
     let program = command.program.display().to_string();

@@ -1,8 +1,7 @@
 //! Which system calls a confined process may make.
 //!
-//! A test gets a list of what it may do: everything else does not work for it, whatever kernels
-//! will add. A compiler is a large program of many helpers, and no code of the student's runs in
-//! it: it gets a list of what it may not do.
+//! Tests get an allowlist, which also blocks the calls that future kernels add. The compiler gets a
+//! denylist, because it is a large program with many helpers and runs none of the student's code.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +14,11 @@ use seccompiler::{
 
 use super::super::error::Trouble;
 
-/// An address below every mapping that a process can make for itself: the filter of a test pins the
-/// path of its one `execve` to it, and `execve` itself takes the mapping away.
+/// An address below any that a process can map for itself. A test's filter allows `execve` only
+/// with a path at this address, and the first `execve` removes the mapping.
 pub(crate) const PINNED_PATH: usize = 0x1_0000;
 
-/// Stands in a prepared filter for the number of the process that it will bind.
+/// A placeholder for the process ID, which is filled in when the filter is installed.
 const OWN_PID: u32 = 0x5eed_1d00;
 
 type Rules = BTreeMap<i64, Vec<SeccompRule>>;
@@ -38,8 +37,8 @@ impl Filters {
     pub(crate) fn for_tests(loopback: bool) -> Result<Self, Trouble> {
         let mut allowed = allowed_to_tests(loopback).map_err(trouble)?;
         let missing: Rules = MISSING.iter().map(|call| (*call, Vec::new())).collect();
-        // Of two filters the stricter decides. So the list lets pass what the other one turns away,
-        // and comes last, because it leaves no call to install another filter with.
+        // The stricter of two filters wins, so the allowlist must pass the calls that the other
+        // filter answers. It is installed last, because it forbids installing further filters.
         allowed.extend(missing.clone());
         Ok(Self {
             programs: vec![
@@ -57,7 +56,7 @@ impl Filters {
         })
     }
 
-    /// Binds the calling process, for good.
+    /// Installs the filters in the calling process, irrevocably.
     pub(crate) fn install(&self) -> Result<(), Trouble> {
         let own = std::process::id();
         for program in &self.programs {
@@ -94,7 +93,7 @@ fn rule(conditions: Vec<Built<SeccompCondition>>) -> Built<SeccompRule> {
     SeccompRule::new(conditions.into_iter().collect::<Built<_>>()?)
 }
 
-/// One rule for each value that the argument may have.
+/// Returns rules that match if the argument has one of these `values`.
 fn one_of(argument: u8, values: &[u64]) -> Built<Vec<SeccompRule>> {
     values
         .iter()
@@ -113,7 +112,7 @@ fn one_of(argument: u8, values: &[u64]) -> Built<Vec<SeccompRule>> {
 fn allowed_to_tests(loopback: bool) -> Built<Rules> {
     let mut rules: Rules = ALLOWED.iter().map(|call| (*call, Vec::new())).collect();
 
-    // Threads, but no processes.
+    // Allow new threads, but not new processes.
     let thread = libc::CLONE_THREAD as u64;
     let threads = rule(vec![SeccompCondition::new(
         0,
@@ -123,8 +122,8 @@ fn allowed_to_tests(loopback: bool) -> Built<Rules> {
     )])?;
     rules.insert(libc::SYS_clone, vec![threads]);
 
-    // The one `execve` that starts the test. Its path is an empty string in a place where no path
-    // can ever stand again.
+    // Allow the one `execve` that starts the test. Its path is an empty string at an address that
+    // cannot be mapped again.
     let exec = rule(vec![
         SeccompCondition::new(1, Len::Qword, Op::Eq, PINNED_PATH as u64),
         SeccompCondition::new(4, Len::Dword, Op::Eq, libc::AT_EMPTY_PATH as u64),
@@ -149,9 +148,9 @@ fn allowed_to_tests(loopback: bool) -> Built<Rules> {
     )])?;
     rules.insert(libc::SYS_mremap, vec![moves]);
 
-    // A process may abort, and signal nobody else.
+    // A process may signal only itself, which it needs to abort.
     rules.insert(libc::SYS_tgkill, one_of(0, &[OWN_PID.into()])?);
-    // Reading and setting its own limits; the hard ones hold.
+    // A process may read and set its own limits, within the hard limits.
     rules.insert(libc::SYS_prlimit64, one_of(0, &[0, OWN_PID.into()])?);
     let names = [
         libc::PR_SET_NAME,
@@ -175,7 +174,7 @@ fn allowed_to_tests(loopback: bool) -> Built<Rules> {
     Ok(rules)
 }
 
-/// TCP and UDP, over IPv4 and IPv6.
+/// Returns rules that allow TCP and UDP sockets over IPv4 and IPv6.
 #[allow(clippy::cast_sign_loss)]
 fn internet_sockets() -> Built<Vec<SeccompRule>> {
     let mut rules = Vec::new();
@@ -193,9 +192,9 @@ fn internet_sockets() -> Built<Vec<SeccompRule>> {
 /// Calls that programs try first and do without if the kernel does not have them.
 const MISSING: &[i64] = &[libc::SYS_clone3, libc::SYS_faccessat2, libc::SYS_openat2];
 
-/// What a test may do without conditions: what Rust's standard library and tokio need for memory,
-/// threads, time, descriptors, the sockets it has and the files it sees. Not to change permissions:
-/// under `contained`, its own binary stays out of its reach by them alone.
+/// The calls that a test may always make, which Rust's standard library and tokio need. Changing
+/// file permissions is left out, because under `contained` only they keep a test from its own
+/// binary.
 #[rustfmt::skip]
 const ALLOWED: &[i64] = &[
     // Memory.
@@ -213,7 +212,7 @@ const ALLOWED: &[i64] = &[
     libc::SYS_nanosleep, libc::SYS_clock_nanosleep, libc::SYS_clock_gettime, libc::SYS_clock_getres,
     libc::SYS_gettimeofday, libc::SYS_times, libc::SYS_timerfd_create, libc::SYS_timerfd_settime,
     libc::SYS_timerfd_gettime,
-    // Who and where it is.
+    // Information about the process and the system.
     libc::SYS_getuid, libc::SYS_geteuid, libc::SYS_getgid, libc::SYS_getegid, libc::SYS_getgroups,
     libc::SYS_uname, libc::SYS_sysinfo, libc::SYS_getrusage, libc::SYS_getrandom, libc::SYS_getcwd,
     // Descriptors.
@@ -222,19 +221,19 @@ const ALLOWED: &[i64] = &[
     libc::SYS_close, libc::SYS_close_range, libc::SYS_dup, libc::SYS_dup3, libc::SYS_fcntl,
     libc::SYS_pipe2, libc::SYS_eventfd2, libc::SYS_epoll_create1, libc::SYS_epoll_ctl,
     libc::SYS_epoll_pwait, libc::SYS_epoll_pwait2, libc::SYS_ppoll, libc::SYS_pselect6,
-    // Sockets that it has.
+    // Sockets that are already open.
     libc::SYS_bind, libc::SYS_listen, libc::SYS_accept, libc::SYS_accept4, libc::SYS_connect,
     libc::SYS_shutdown, libc::SYS_getsockname, libc::SYS_getpeername, libc::SYS_getsockopt,
     libc::SYS_setsockopt, libc::SYS_sendto, libc::SYS_recvfrom, libc::SYS_sendmsg,
     libc::SYS_recvmsg, libc::SYS_sendmmsg, libc::SYS_recvmmsg, libc::SYS_sendfile, libc::SYS_splice,
-    // Files that it sees.
+    // Visible files.
     libc::SYS_openat, libc::SYS_fstat, libc::SYS_newfstatat, libc::SYS_statx, libc::SYS_statfs,
     libc::SYS_fstatfs, libc::SYS_lseek, libc::SYS_getdents64, libc::SYS_readlinkat,
     libc::SYS_faccessat, libc::SYS_chdir, libc::SYS_ftruncate, libc::SYS_fallocate, libc::SYS_fsync,
     libc::SYS_fdatasync, libc::SYS_flock, libc::SYS_mkdirat, libc::SYS_unlinkat, libc::SYS_renameat,
     libc::SYS_renameat2, libc::SYS_utimensat, libc::SYS_umask,
     libc::SYS_copy_file_range, libc::SYS_fadvise64,
-    // The older names of some of them.
+    // Older variants of the calls above.
     #[cfg(target_arch = "x86_64")] libc::SYS_open,
     #[cfg(target_arch = "x86_64")] libc::SYS_stat,
     #[cfg(target_arch = "x86_64")] libc::SYS_lstat,
@@ -258,7 +257,7 @@ const ALLOWED: &[i64] = &[
     #[cfg(target_arch = "x86_64")] libc::SYS_getpgrp,
 ];
 
-/// What a compiler has no use for.
+/// The calls that the compiler may not make.
 #[rustfmt::skip]
 const DENIED: &[i64] = &[
     // Other processes.
@@ -300,7 +299,7 @@ pub(crate) fn map_pinned_path() -> Result<(), Trouble> {
     ))
 }
 
-/// Whether the kernel has filters of system calls, for this architecture.
+/// Whether the kernel supports seccomp filters on this architecture.
 pub(crate) fn available() -> bool {
     let action = libc::SECCOMP_RET_ERRNO;
     // SAFETY: the action outlives the call, which only reads it.

@@ -2,14 +2,14 @@
 
 use std::fs;
 
-/// A setting, the value that refuses, and the value that allows.
+/// Each setting's name, the value that forbids namespaces, and the value that allows them.
 const SETTINGS: [(&str, &str, &str); 3] = [
     ("kernel.apparmor_restrict_unprivileged_userns", "1", "0"),
     ("kernel.unprivileged_userns_clone", "0", "1"),
     ("user.max_user_namespaces", "0", "10000"),
 ];
 
-/// The commands that change those settings which refuse namespaces now; none where no setting does.
+/// Returns a command to change each setting that currently forbids namespaces.
 pub(crate) fn refusing() -> Vec<String> {
     refusing_by(|name| {
         let path = format!("/proc/sys/{}", name.replace('.', "/"));

@@ -23,7 +23,7 @@ use super::root::{self, RootMounts};
 use super::seccomp::{self, Filters};
 use super::view::View;
 
-/// Serves until the owner is gone.
+/// Runs tests on request until the grader disconnects.
 pub(crate) fn serve(owner: &mut UnixStream, tests: RunnerSpec) -> Result<(), Over> {
     let opened = File::open(&tests.binary).and_then(child::seal);
     let image = match opened {
@@ -51,7 +51,7 @@ pub(crate) fn serve(owner: &mut UnixStream, tests: RunnerSpec) -> Result<(), Ove
     }
 }
 
-/// All that a worker keeps from one test to the next.
+/// The state that a worker keeps between tests.
 struct TestWorker {
     launch: Launch,
     view: View,
@@ -60,13 +60,13 @@ struct TestWorker {
     alone: bool,
 }
 
-/// What a test may touch.
+/// Builds the Landlock rules for a test.
 pub(crate) fn landlock_for_tests(
     view: &View,
     loopback: bool,
     scratch: bool,
 ) -> Result<Landlock, Trouble> {
-    // A private network holds nothing but loopback; elsewhere ports are closed one and all.
+    // A private network has only the loopback interface. Without one, all ports are blocked.
     let landlock_rules = Landlock::new(view, loopback, false)?.allow_basics()?;
     if scratch {
         landlock_rules.allow_scratch()
@@ -136,7 +136,7 @@ impl TestWorker {
         let scratch_mib = self.launch.limits.scratch_mib;
         if self.alone && scratch_mib > 0 && holds_something(Path::new("/tmp")) {
             root::renew_scratch(scratch_mib)?;
-            // Landlock's rules hold for files, not for names.
+            // Landlock's rules refer to files and not to paths, so the new folder needs new rules.
             self.launch.landlock_rules = landlock_for_tests(&self.view, self.loopback, true)?;
         }
         Ok(proof::observation(watched, &nonce))

@@ -7,16 +7,16 @@ use std::path::{Component, Path, PathBuf};
 /// What may be done with a visible file or folder.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Access {
-    /// Read and, where the file says so, executed.
+    /// The file can be read, and executed if its permissions allow that.
     Read,
-    /// Read and written, never executed.
+    /// The file can be read and written, but never executed.
     Write,
 }
 
 /// Which of the machine's files a confined process sees, under the names that they have outside.
 #[derive(Debug, Default)]
 pub(crate) struct View {
-    /// Symbolic links to put back, so that the outside names resolve.
+    /// The symbolic links to recreate, so that the host's paths resolve in the sandbox.
     pub(crate) links: BTreeMap<PathBuf, PathBuf>,
     /// Files and folders without a link in their path. Folders come before what is inside them.
     pub(crate) mounts: BTreeMap<PathBuf, Access>,

@@ -21,7 +21,7 @@ use super::root::RootMounts;
 use super::view::View;
 use super::{child, closed, landlock_rules, namespace, run_command, seccomp, test_worker};
 
-/// The whole life of a worker, whose socket is its standard input.
+/// Runs a worker, which receives its socket as standard input.
 pub(crate) fn run() -> ! {
     // SAFETY: a worker is started with its socket as descriptor 0, which nothing else has taken.
     #[allow(unsafe_code)]

@@ -83,7 +83,8 @@ fn exported_members(earlier: &Earlier) -> Array {
 }
 
 impl Merged {
-    /// `path` is the table's key with a dot before each part, such as `.workspace.package`.
+    /// Applies the changes between `base` and `new` to the student's table `own`. `path` is the
+    /// table's key with a dot before each part, such as `.workspace.package`.
     fn merge_table(&mut self, path: &str, own: &mut Item, base: Option<&Item>, new: &Item) {
         let is_dependencies = path == ".workspace.dependencies";
         for (key, new_item) in entries(new) {
@@ -132,7 +133,8 @@ impl Merged {
     }
 }
 
-/// With `is_required`, an entry comes back even if the student has deleted it.
+/// Applies the changes between `base` and `new` to the student's list `own`. If `is_required` is
+/// set, it also restores entries that the student has deleted.
 fn merge_list(own: &mut Array, base: Option<&Array>, new: &Array, is_required: bool) {
     let is_in_base = |entry: &str| base.is_some_and(|base| position(base, entry).is_some());
     let is_withdrawn = |entry: &str| is_in_base(entry) && position(new, entry).is_none();

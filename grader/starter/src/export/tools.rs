@@ -37,8 +37,7 @@ pub(super) struct Tools {
 }
 
 impl Tools {
-    /// A course that holds only exercises, and none of the grader's packages, has no commands to
-    /// export.
+    /// Whether there are commands to export. A course without the grader's packages has none.
     pub(super) fn has_commands(&self) -> bool {
         self.packages.contains(&COMMANDS[0])
     }

@@ -15,15 +15,16 @@ pub enum Mark {
     Firm,
     /// Dashed: not committed, not confirmed, or still waiting.
     Tentative,
-    /// With a tick.
+    /// Shown with a tick.
     Good,
-    /// With a cross: refused or aborted, which breaks no guarantee.
+    /// Shown with a cross. The item was refused or aborted, which breaks no guarantee.
     Refused,
     /// Struck through: removed, replaced or expired.
     Gone,
-    /// With a padlock: a lease that is held, or data that a transaction has locked.
+    /// Shown with a padlock. The item is a lease that is held, or data that a transaction has
+    /// locked.
     Locked,
-    /// With an arrow that points away: being handed over.
+    /// Shown with an arrow that points away. The item is being handed over.
     Leaving,
     /// Dashed, with an arrow that points inwards: expected from another node.
     Arriving,

@@ -1,7 +1,9 @@
-//! Looks for bug 5 with the model checker Stateright, using the same replicas and the same invariant as the benchmark.
+//! Looks for bug 5 with the model checker Stateright, using the same replicas and the same
+//! invariant as the benchmark.
 //!
-//! Stateright clones and hashes states, which a document of yrs does not allow. So a state lists the updates that each
-//! replica has applied, and a replica is rebuilt from its list whenever it is needed.
+//! Stateright clones and hashes states, which a document of yrs does not allow. So a state lists
+//! the updates that each replica has applied, and a replica is rebuilt from its list whenever it is
+//! needed.
 
 use std::time::{Duration, Instant};
 
@@ -90,7 +92,8 @@ impl Model for SharedText {
     }
 }
 
-/// Waits for the checker that `start` starts, and prints its result. Returns the actions that lead to the bug.
+/// Waits for the checker that `start` starts, and prints its result. Returns the actions that lead
+/// to the bug.
 fn measure<C: Checker<SharedText>>(name: &str, start: impl FnOnce() -> C) -> Vec<Action> {
     let began = Instant::now();
     let checker = start().join();

@@ -15,7 +15,8 @@ pub struct Bug {
     pub title: &'static str,
     pub fault_model: FaultModel,
     pub search: fn(Plan) -> Outcome,
-    /// Searches the fixed version, or a configuration that avoids the bug. Any failure counts as a finding.
+    /// Searches the fixed version, or a configuration that avoids the bug. Any failure counts as a
+    /// finding.
     pub control: fn(Plan) -> Outcome,
 }
 
@@ -150,8 +151,8 @@ fn priorities(start_in_term_1: bool) -> Features {
     }
 }
 
-/// Recognises bug 3: a leader serves a stale read in a term in which its own `MsgTimeoutNow` has started an election.
-/// Leases also give stale reads for other reasons, and these do not count.
+/// Recognises bug 3: a leader serves a stale read in a term in which its own `MsgTimeoutNow` has
+/// started an election. Leases also give stale reads for other reasons, and these do not count.
 fn shows_lease_after_transfer(failure: &Failure) -> bool {
     let mut notes = failure
         .schedule
@@ -190,7 +191,8 @@ fn shows_repeated_read(failure: &Failure) -> bool {
         })
 }
 
-/// Has the package in `folder` make the search. It shares this program's target folder, and measures its own time.
+/// Has the package in `folder` make the search. It shares this program's target folder, and
+/// measures its own time.
 fn search_in_package(folder: &str, plan: Plan) -> Outcome {
     let program = std::env::current_exe().expect("the program has a path");
     let output = Command::new(env!("CARGO"))

@@ -1,4 +1,5 @@
-//! Group membership on the `foca` crate, which implements SWIM. The parent module chooses the version.
+//! Group membership on the `foca` crate, which implements SWIM. The parent module chooses the
+//! version.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -14,7 +15,8 @@ use super::foca_crate::{
     self as foca, BincodeCodec, Codec, Config, Foca, Header, NoCustomBroadcast,
 };
 
-/// No exchange of the protocol has more than a few messages, so one of this length is taken to be endless.
+/// No exchange of the protocol has more than a few messages, so one of this length is taken to be
+/// endless.
 const MAX_EXCHANGE: u32 = 100;
 
 /// Describes the cluster and its guarantees. There are no clients.
@@ -180,11 +182,13 @@ impl Service for Member {
         let mut output = Output::default();
         match timer {
             Timer::Library(number) => {
-                // The library returns an error if a pause has made its timers fire out of order, and recovers by itself.
+                // The library returns an error if a pause has made its timers fire out of order,
+                // and recovers by itself.
                 let timer = self.timers.remove(&number).unwrap();
                 let _ = self.foca.handle_timer(timer, &mut output);
             }
-            // The library leaves it to the application to find the other nodes, at the start and after a partition.
+            // The library leaves it to the application to find the other nodes, at the start and
+            // after a partition.
             Timer::Announce => {
                 for node in (1..=io.nodes()).filter(|node| *node != io.id()) {
                     let peer = Identity {

@@ -1,4 +1,5 @@
-//! Measures how quickly the simulator finds published bugs in real libraries. README.md has the method and the results.
+//! Measures how quickly the simulator finds published bugs in real libraries. README.md has the
+//! method and the results.
 
 #![allow(
     clippy::duplicate_mod,
@@ -122,7 +123,8 @@ fn measure(bug: &Bug, options: &Options) -> Row {
             println!("{}", finding.report);
         }
         if options.runs_controls {
-            // The control makes all batches of the search in full, so its runs include the one that showed the bug.
+            // The control makes all batches of the search in full, so its runs include the one that
+            // showed the bug.
             let control = (bug.control)(Plan {
                 max_time: Duration::MAX,
                 max_runs: outcome.batches * BATCH,

@@ -1,4 +1,5 @@
-//! The program that searches a buggy version of omnipaxos. Its argument is a `Plan`, and it prints an `Outcome`, both as JSON.
+//! The program that searches a buggy version of omnipaxos. Its argument is a `Plan`, and it prints
+//! an `Outcome`, both as JSON.
 
 mod omnipaxos;
 mod search;
@@ -38,7 +39,8 @@ fn shows_late_sync(failure: &Failure) -> bool {
         && last_message.is_some_and(|it| it.starts_with("AcceptSync"))
 }
 
-/// Recognises bug 2: the logs disagree after a node has got an `AcceptSync` that starts beyond the end of its log.
+/// Recognises bug 2: the logs disagree after a node has got an `AcceptSync` that starts beyond the
+/// end of its log.
 fn shows_misplaced_suffix(failure: &Failure) -> bool {
     let mut lengths = BTreeMap::new();
     let mut events = failure.schedule.iter();

@@ -1,4 +1,5 @@
-//! A replicated log on the `omnipaxos` crate. The feature `omnipaxos-0-2-0` selects the API of that version.
+//! A replicated log on the `omnipaxos` crate. The feature `omnipaxos-0-2-0` selects the API of that
+//! version.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -122,7 +123,8 @@ impl Server {
         }
     }
 
-    /// Sends the library's messages. The library takes its writes to be durable, so the messages wait until they are.
+    /// Sends the library's messages. The library takes its writes to be durable, so the messages
+    /// wait until they are.
     fn flush(&mut self, io: &mut Io<'_, Self>) {
         self.max_decided = self.max_decided.max(self.paxos.get_decided_idx());
         let mut messages = Vec::new();

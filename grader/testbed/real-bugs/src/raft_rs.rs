@@ -1,4 +1,5 @@
-//! A replicated register on TiKV's `raft` crate, which shows how to wrap a library for the simulator.
+//! A replicated register on TiKV's `raft` crate, which shows how to wrap a library for the
+//! simulator.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
@@ -26,7 +27,8 @@ pub struct Features {
     pub priorities: bool,
     /// A node ignores a ReadIndex request that it has seen before. This avoids a stale read.
     pub ignore_repeated_reads: bool,
-    /// A new node starts in term 1 instead of term 0. This avoids a panic when there are priorities.
+    /// A new node starts in term 1 instead of term 0. This avoids a panic when there are
+    /// priorities.
     pub start_in_term_1: bool,
 }
 
@@ -122,7 +124,8 @@ fn one_leader_per_term() -> impl FnMut(&View<'_, Server>) -> Result<(), String> 
 fn same_entries() -> impl FnMut(&View<'_, Server>) -> Result<(), String> + Clone {
     let mut terms = BTreeMap::new();
     move |view| {
-        // Two entries with the same index and term have the same entries before them, so the last one is enough.
+        // Two entries with the same index and term have the same entries before them, so the last
+        // one is enough.
         for (id, entry) in view
             .nodes()
             .filter_map(|(id, it)| Some((id, it.applied.last()?)))
@@ -195,7 +198,8 @@ impl Server {
         self.raft.raft.state == StateRole::Leader
     }
 
-    /// Does what the library asks for, following the asynchronous `Ready` loop in its documentation.
+    /// Does what the library asks for, following the asynchronous `Ready` loop in its
+    /// documentation.
     fn handle_ready(&mut self, io: &mut Io<'_, Self>) {
         while self.raft.has_ready() {
             let mut ready = self.raft.ready();
@@ -298,7 +302,8 @@ impl Service for Server {
         match timer {
             Timer::Synced => self.on_synced(io),
             Timer::Tick => {
-                // The library draws its timeouts from a global generator. Overriding them makes a run repeatable.
+                // The library draws its timeouts from a global generator. Overriding them makes a
+                // run repeatable.
                 self.raft
                     .raft
                     .set_randomized_election_timeout(self.election_ticks);

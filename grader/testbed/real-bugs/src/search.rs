@@ -29,7 +29,8 @@ pub struct FaultModel {
 }
 
 impl FaultModel {
-    /// Returns the faults that a user of `Network` and `Chaos` would choose without a particular bug in mind.
+    /// Returns the faults that a user of `Network` and `Chaos` would choose without a particular
+    /// bug in mind.
     fn independent_faults(self) -> (Network, Chaos) {
         let scaled = |millis| ms(millis * self.time_scale);
         let network = Network::new()
@@ -66,7 +67,8 @@ pub struct Finding {
     pub report: String,
 }
 
-/// Searches until a shrunk run `shows_bug`, or until a limit is reached. `shows_bug` has no influence on the runs.
+/// Searches until a shrunk run `shows_bug`, or until a limit is reached. `shows_bug` has no
+/// influence on the runs.
 pub fn search<S: Service>(mut sim: Sim<S>, plan: Plan, shows_bug: fn(&Failure) -> bool) -> Outcome {
     if let Some((network, chaos)) = plan.independent_faults.map(FaultModel::independent_faults) {
         sim = sim.independent_faults(network, chaos);

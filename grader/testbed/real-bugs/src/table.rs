@@ -40,7 +40,8 @@ impl Row {
             .any(|it| it.finding.is_some() || it.other_failures > 0)
     }
 
-    /// Returns the upper median over all seeds. A search that found nothing counts as longer than all others.
+    /// Returns the upper median over all seeds. A search that found nothing counts as longer than
+    /// all others.
     fn median<T: Ord + Copy>(&self, measure: fn(&Outcome) -> T) -> Option<T> {
         let found = self.searches.iter().filter(|it| it.finding.is_some());
         let mut values = Vec::from_iter(found.map(measure));
@@ -73,7 +74,8 @@ impl fmt::Display for Row {
     }
 }
 
-/// Describes each target that the rows miss. Up to `max_missed` bugs may go unfound, but not etcd's stale read.
+/// Describes each target that the rows miss. Up to `max_missed` bugs may go unfound, but not etcd's
+/// stale read.
 pub fn missed_targets(rows: &[Row], max_missed: usize) -> Vec<String> {
     let mut targets = Vec::new();
     let missed = rows.iter().filter(|row| !row.is_found()).count();
@@ -112,7 +114,8 @@ mod tests {
         }
     }
 
-    /// Makes a row of ten searches, of which the first `found` end with a report of this many faults.
+    /// Makes a row of ten searches, of which the first `found` end with a report of this many
+    /// faults.
     fn row(number: usize, found: u32, faults: usize) -> Row {
         let search = |seed| outcome(seed, Some(faults).filter(|_| seed <= found));
         Row {

@@ -1,4 +1,5 @@
-//! A shared text on the `yrs` crate, which implements the CRDT of Yjs. The parent module chooses the version.
+//! A shared text on the `yrs` crate, which implements the CRDT of Yjs. The parent module chooses
+//! the version.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -98,7 +99,8 @@ impl Replica {
         self.text.get_string(&self.doc.transact())
     }
 
-    /// Edits the text, and returns the update for the other replicas. There is none if there is nothing to delete.
+    /// Edits the text, and returns the update for the other replicas. There is none if there is
+    /// nothing to delete.
     pub fn edit(&mut self, id: RequestId, edit: &Edit) -> Option<Update> {
         let before = self.text();
         let mut transaction = self.doc.transact_mut();
@@ -141,7 +143,8 @@ impl Replica {
         }
     }
 
-    /// Whether the library holds back an update until an earlier one arrives. It promises nothing about the text until then.
+    /// Whether the library holds back an update until an earlier one arrives. It promises nothing
+    /// about the text until then.
     fn is_waiting(&self) -> bool {
         self.doc.transact().store().pending_update().is_some()
     }

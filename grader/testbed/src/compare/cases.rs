@@ -156,7 +156,7 @@ impl Outcomes {
         Self(RefCell::new(format!("{level} ").into_bytes()))
     }
 
-    /// A run counts as failed until it passes, since it may panic.
+    /// Records the start of a run. It counts as failed until it passes, since it may panic.
     fn begin_run(&self) {
         let mut outcomes = self.0.borrow_mut();
         rerun::start_run(&|| String::from_utf8_lossy(&outcomes).into_owned());

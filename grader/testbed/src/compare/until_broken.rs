@@ -31,7 +31,8 @@ pub fn until_broken<C>(
     run_until_broken(calls.len(), &mut |index| call(&calls[index]))
 }
 
-/// Not generic, and so compiled only once.
+/// Makes up to `count` calls, and stops at the first broken rule. It is not generic, so that it is
+/// compiled only once.
 fn run_until_broken(
     count: usize,
     call: &mut dyn FnMut(usize) -> Result<(), BrokenRule>,

@@ -125,7 +125,7 @@ impl FaultList {
     }
 }
 
-/// FNV-1a, 64 bits (Fowler, Noll, Vo).
+/// Computes the 64-bit FNV-1a hash of `text`.
 pub(crate) fn hash(text: &str) -> u64 {
     text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)

@@ -18,7 +18,7 @@ use crate::search::shrink::{self, diagnose, is_same_violation, recorded_failure,
 const SIMPLE_SIZE: usize = 10;
 /// The search for a simpler failure ends after this many runs.
 const MAX_LATER_RUNS: usize = 1_000;
-/// It also ends after this many failures.
+/// The search for a simpler failure ends after this many failures.
 const MAX_LATER_FAILURES: usize = 8;
 
 /// A run that has broken a guarantee, before it is shrunk.
@@ -79,8 +79,8 @@ impl<S: Service> Sim<S> {
         Box::new(failure)
     }
 
-    /// Some runs hardly shrink, because removing anything changes the timing of all that follows.
-    /// It is then quicker to find the same failure again.
+    /// Shrinks the `first` failure, and looks for a simpler one among the `later` runs. Some runs
+    /// hardly shrink, because removing anything changes the timing of all that follows.
     fn simplest_failure(
         &self,
         first: FailedRun,

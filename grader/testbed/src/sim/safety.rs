@@ -84,7 +84,7 @@ impl<S: Service> Linearizability<S> {
         self.model.check(&calls, &|| self.keep_alive())
     }
 
-    /// Of the responses of a step that made the history a violation, finds one that is to blame.
+    /// Finds the response to blame among those of the `step` that made the history a violation.
     fn culprit(&self, history: &History<S>, step: u64) -> Option<usize> {
         let mut calls = history.calls(&self.keys(history), step);
         let mut culprit = None;

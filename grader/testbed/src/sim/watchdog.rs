@@ -136,7 +136,8 @@ fn limit_in_seconds() -> u64 {
     })
 }
 
-/// Rust cannot stop a single thread, so an endless loop ends the whole process.
+/// Ends the process if a call has lasted more than `limit` seconds, since Rust cannot stop a single
+/// thread.
 fn exit_if_stuck(status: &mut Status, limit: u64, label: &str) {
     let Some(seed) = status.seed else { return };
     status.seconds_in_call += 1;

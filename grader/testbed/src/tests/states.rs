@@ -47,7 +47,8 @@ struct TwoPhase {
     has_said: Option<bool>,
 }
 
-/// Its actions. `early` lets it commit before it has heard all.
+/// Returns the transitions of two-phase commit. If `early` is set, the coordinator may commit
+/// before it has all votes.
 fn two_phase(early: bool) -> impl Fn(&TwoPhase, &mut Steps<TwoPhase>) -> Result<(), String> {
     move |state, steps| {
         let is = |end| state.managers.contains(&end);

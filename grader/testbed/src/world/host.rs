@@ -32,7 +32,7 @@ pub(super) enum Pending<P: Process> {
 
 /// The simulated machine on which a process runs.
 pub(super) struct Host<P: Process> {
-    /// `None` while the node is down.
+    /// The running process, or `None` while the node is down.
     pub(super) process: Option<P>,
     /// The data that survived the last crash, until a restart hands it to the new process.
     pub(super) disk: P::Durable,

@@ -263,8 +263,8 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Most often the node is cut off alone. A link fails in one direction only where any message
-    /// may be lost.
+    /// Draws a partition, which usually isolates `node`. A link fails in just one direction only if
+    /// message loss is allowed.
     fn draw_partition(
         &self,
         node: NodeId,

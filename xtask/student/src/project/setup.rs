@@ -58,9 +58,9 @@ fn optimised(root: &Path, manifest: &str, package: &str) -> String {
     }
 }
 
-/// Cargo sorts `Cargo.lock` by name, so a project and a new exercise may be inserted at the same
-/// line, which git reports as a conflict. A repository cannot ship the definition of a merge
-/// driver.
+/// Defines the merge driver for `Cargo.lock` in git's local settings, which a repository cannot
+/// ship. Without it, git reports a conflict when a project and a new exercise are inserted at the
+/// same line.
 fn define_merge_driver(root: &Path) {
     let git_config = |arguments: &[&str]| {
         let mut git = Command::new("git");

@@ -38,7 +38,7 @@ enum Kind {
 }
 
 impl Kind {
-    /// A greater value is a better result.
+    /// Creates a result of this kind. A greater `value` makes a better result.
     fn change(self, value: usize) -> Change {
         let score = Some(Score {
             passed: value,
@@ -183,7 +183,7 @@ impl History {
         });
     }
 
-    /// Both commands read before either writes.
+    /// Simulates two commands that both read before either writes.
     fn write_twice_at_once(&mut self, at: usize) {
         println!("two commands at once:");
         let known = self.received[at].clone();
@@ -199,8 +199,8 @@ impl History {
         self.computers[at].write(&first);
     }
 
-    /// One command ends before it has removed any file, and another in the middle of its temporary
-    /// file.
+    /// Simulates two crashes: one before a command removes the old files, and one while a command
+    /// writes its temporary file.
     fn write_and_crash(&mut self, at: usize) {
         println!("a crash:");
         let mut left = self.computers[at].contents();

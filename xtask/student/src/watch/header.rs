@@ -10,7 +10,7 @@ use crate::workspace::Workspace;
 
 const BAR_WIDTH: usize = 24;
 
-/// `tests` is `None` if the check ended before it could run them.
+/// Renders the header. `tests` is `None` if the check ended before it could run them.
 pub fn render(
     workspace: &Workspace,
     exercise: &Exercise,

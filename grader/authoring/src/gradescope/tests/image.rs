@@ -131,8 +131,8 @@ impl Image {
         (serde_json::from_str(&text).unwrap(), log)
     }
 
-    /// What cargo has written, and the recipes, which are recorded again whenever the grader has
-    /// called cargo.
+    /// Returns the modification times of cargo's output and of the recipes. The grader rewrites the
+    /// recipes whenever it calls cargo.
     fn built_files(&self) -> BTreeMap<PathBuf, SystemTime> {
         let folders = ["debug", "grader/deps", "grader/recipes"];
         let target = self.path("source/course/target");

@@ -7,13 +7,13 @@ use crate::lexed::{Lexed, Token, TokenKind};
 /// One line of code. A literal that spans several lines joins them into one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in crate::mutant) struct CodeLine {
-    /// Its number in its file, counted from 1.
+    /// The line number, counted from 1.
     pub(in crate::mutant) number: usize,
     /// The number of the line on which its last token ends.
     pub(in crate::mutant) last: usize,
-    /// Its tokens.
+    /// The tokens on the line.
     pub(super) tokens: Vec<CodeToken>,
-    /// Its text as the author wrote it, trimmed.
+    /// The line as the author wrote it, trimmed.
     pub(super) shown: String,
     /// Whether it holds more than punctuation.
     pub(super) words: bool,

@@ -152,7 +152,7 @@ fn check_line(line: &str, handout: &str, open: &mut BTreeSet<&str>) -> Result<Ki
     Ok(kind)
 }
 
-/// `text` on one line, without the marks for emphasis and code.
+/// Joins `text` into one line, and removes the markup for emphasis and code.
 fn plain(text: &str) -> String {
     let unmarked = text.replace(['*', '`'], "");
     unmarked.split_whitespace().collect::<Vec<_>>().join(" ")

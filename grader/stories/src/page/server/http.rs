@@ -87,7 +87,8 @@ fn head_too_large() -> Response {
     Response::refusal("431 Request Header Fields Too Large", &reason)
 }
 
-/// Closing a connection with unread input resets it, and the client would lose the response.
+/// Discards the remaining input. Closing a connection with unread input resets it, and the client
+/// would lose the response.
 pub(super) fn discard_rest(connection: &TcpStream) -> io::Result<()> {
     connection.shutdown(Shutdown::Write)?;
     io::copy(&mut connection.take(MAX_DISCARDED_BYTES), &mut io::sink()).map(drop)

@@ -65,7 +65,8 @@ pub(crate) struct RandomFaults {
 const FAULTS_PER_RUN: (f64, f64) = (0.7, 40.0);
 
 impl RandomFaults {
-    /// `baseline` has the faults that were possible at each step of a run without faults.
+    /// Draws the fault rates for one run. `baseline` lists the faults that were possible at each
+    /// step of a fault-free run.
     pub(crate) fn new(seed: u64, baseline: &[(StepName, Vec<Fault>)]) -> Self {
         let mut random = Random::from_seed(seed);
 

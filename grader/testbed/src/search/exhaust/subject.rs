@@ -114,7 +114,7 @@ impl<'a, P: Process> Subject<'a, P> {
         }
     }
 
-    /// A link that keeps order makes no copies.
+    /// Whether another message may be duplicated. Links that deliver in order never duplicate.
     fn may_duplicate(&self) -> bool {
         self.duplicates < self.bounds.duplicates && !self.bounds.in_order
     }

@@ -56,7 +56,7 @@ pub(super) struct AimedFault {
 /// The aimed faults of a run that have not struck yet.
 #[derive(Default)]
 pub(in crate::sim) struct AimedFaults {
-    /// Each has the index by which the shrinker knows it. They are sorted by time.
+    /// The faults in order of time, each with the index by which the shrinker knows it.
     waiting: Vec<(u32, AimedFault)>,
     /// The time by which every fault must be over.
     end: Duration,
