@@ -1,5 +1,5 @@
-//! Prints what a download from a learning platform holds and, with the roster of the class, whose each
-//! hand-in is.
+//! Lists the submissions in a download from a learning platform. Given a roster, it also shows
+//! which students each submission belongs to.
 //!
 //! ```console
 //! $ cargo run -p platforms --example who_handed_in -- submissions.zip worksheet.csv
@@ -23,8 +23,8 @@ fn main() -> ExitCode {
     };
     match result {
         Ok(()) => ExitCode::SUCCESS,
-        Err(fault) => {
-            eprintln!("{fault}");
+        Err(error) => {
+            eprintln!("{error}");
             ExitCode::FAILURE
         }
     }

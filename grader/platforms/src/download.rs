@@ -1,20 +1,20 @@
-//! What a learning platform hands out for a whole class: who handed in, when, and what.
+//! Reads the submissions of a whole class, as downloaded from a learning platform.
 //!
-//! A download is read as it is, packed or unpacked, from any of the platforms in [`Platform`]. What
-//! its names do not say is not guessed: a [roster](crate::roster) may know it.
+//! [`open()`] accepts a zip or a folder from any [`Platform`]. It reports only what the download
+//! itself says about each submission; a [roster](crate::roster) can supply the rest.
 
 mod blackboard;
 mod brightspace;
 mod canvas;
 mod claim;
 mod error;
-mod form;
 mod gather;
 mod gradescope;
 mod ilias;
 mod item;
 mod lay_out;
 mod moodle;
+mod naming;
 mod open;
 mod packed;
 pub(crate) mod zone;
@@ -32,16 +32,16 @@ use lay_out::Content;
 #[doc(hidden)]
 pub use DownloadError as DownloadFault;
 
-/// What a download does not say of itself.
+/// Information that helps to interpret the names in a download.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// What the names of repositories or folders begin with, such as `cs1-hw1-`.
+    /// The common prefix of the repository or folder names, such as `cs1-hw1-`.
     pub prefix: Option<String>,
-    /// Where the clocks of the platform stand, for those that write times without a zone.
+    /// The time zone for platforms that write times without one.
     pub time_zone: TimeZone,
-    /// What exercises are called: a folder with such a name is no student's.
+    /// The names of the exercises, so that their folders are not mistaken for students' folders.
     pub exercises: Vec<String>,
-    /// What students are called, by all their ids.
+    /// All known ids of the students.
     pub students: Vec<String>,
 }
 
@@ -77,9 +77,11 @@ pub enum Platform {
     Plain,
 }
 
-impl fmt::Display for Platform {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.pad(match self {
+impl Platform {
+    /// Returns the name that messages use. It is also part of the keys of stored upload records, so
+    /// it must not change.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
             Self::Moodle => "Moodle",
             Self::Canvas => "Canvas",
             Self::Blackboard => "Blackboard",
@@ -88,27 +90,33 @@ impl fmt::Display for Platform {
             Self::Ilias => "ILIAS",
             Self::Checkouts => "git repositories",
             Self::Plain => "one folder or file for each student",
-        })
+        }
+    }
+}
+
+impl fmt::Display for Platform {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.pad(self.name())
     }
 }
 
 /// Everything that was handed in for one assignment.
 #[derive(Debug, Clone)]
 pub struct Download {
-    /// What the names say that it comes from.
+    /// The platform, as detected from the file names.
     pub platform: Platform,
-    /// The hand-ins, in the order of their names.
+    /// The submissions, in the order of their names.
     pub hand_ins: Vec<HandIn>,
-    /// What belongs to no hand-in.
+    /// The files and folders that belong to no submission.
     pub left_aside: Vec<LeftAside>,
 }
 
-/// Something in a download that belongs to no hand-in.
+/// A file or folder that was skipped because it belongs to no submission.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeftAside {
     /// Its path in the download.
     pub path: String,
-    /// Why, as the end of a sentence that begins with the path.
+    /// The reason, worded to follow the path in a sentence.
     pub why: String,
 }
 
@@ -118,48 +126,49 @@ impl fmt::Display for LeftAside {
     }
 }
 
-/// What one person or group handed in.
+/// The submission of one student or group.
 #[derive(Debug, Clone)]
 pub struct HandIn {
-    /// Its place in the download, as the instructor sees it there. No two are the same.
+    /// The submission's name, which is unique within the download.
     pub label: String,
-    /// Who handed in: one person or a group, with all ids that the download tells.
+    /// The students who submitted it, with all ids that the download contains.
     pub members: Vec<Person>,
-    /// A group whose members only a roster knows.
+    /// The name of the group, whose members have to be looked up in a roster.
     pub group: Option<String>,
     /// Whether it was late, if the platform itself says so.
     pub late: Option<bool>,
     /// When it was handed in, if the platform itself says so.
     pub handed_in_at: Option<Timestamp>,
-    /// Until when the platform gave the members more time, if a roster says so.
+    /// The extended deadline that the platform granted, according to the roster.
     pub extended_until: Option<Timestamp>,
-    /// Members who handed in again later, so that this does not count for them. Only
-    /// [`attribute`](crate::roster::attribute) finds them.
+    /// The members whose later submission replaces this one. This is filled in by
+    /// [`attribute`](crate::roster::attribute).
     pub replaced: Vec<Replaced>,
-    /// The folders of single members of a team, by their ids.
+    /// The id and folder of each team member who has a folder of their own.
     pub folders: Vec<(Id, String)>,
-    /// Files that the student has uploaded again since, which the platform keeps too.
+    /// The files that are ignored because the download also has a newer upload of them.
     pub superseded: Vec<String>,
-    /// The files and folders of the download that it consists of, by their full names there.
+    /// The full names of the submission's files and folders in the download.
     pub places: Vec<String>,
-    /// The name that the platform wrote beside the id: a person's, a group's, or one for everybody.
+    /// The name beside the id: a student's, a group's, or a placeholder in anonymous assignments.
     pub(crate) title: String,
-    /// A text that ends in the username, where only a roster knows where the username begins.
+    /// The part of the name that ends in the username. Usernames may contain the separator, so it
+    /// takes a roster to tell where one begins.
     pub(crate) ends_in_username: Option<String>,
     content: Content,
 }
 
-/// A member of a hand-in who handed in again later.
+/// A member of a submission who handed in again later.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Replaced {
-    /// Their place among the members.
+    /// The member's index in [`HandIn::members`].
     pub member: usize,
-    /// The label of the hand-in that counts for them.
+    /// The label of the submission that counts for them.
     pub by: String,
 }
 
 impl HandIn {
-    /// The members for whom this hand-in counts: all who did not hand in again later.
+    /// Returns the members for whom this submission counts, because they have no later one.
     pub fn counts_for(&self) -> impl Iterator<Item = &Person> {
         let members = self.members.iter().enumerate();
         let is_replaced = |at: usize| self.replaced.iter().any(|replaced| replaced.member == at);
@@ -168,23 +177,25 @@ impl HandIn {
             .map(|(_, person)| person)
     }
 
-    /// Gives the path to grade. What lies on the disk as the student packed it stays there; the rest
-    /// is written to a folder of its own below `scratch`, under the names that the student gave. What
-    /// was written there before for this hand-in is replaced.
+    /// Returns the path to grade.
+    ///
+    /// A submission that is already on disk under the student's own file names is used in place.
+    /// Any other is extracted into its own folder in `scratch`, with those names restored. This
+    /// replaces an earlier extraction of the same submission.
     ///
     /// # Errors
     ///
-    /// If this hand-in is damaged or far too large, or `scratch` cannot be written.
+    /// If this submission is damaged or far too large, or `scratch` cannot be written.
     pub fn lay_out(&self, scratch: &Path) -> Result<PathBuf, DownloadError> {
         lay_out::lay_out(&self.label, &self.content, scratch)
     }
 }
 
-/// Reads the names in a download: a folder, or a zip as the platform made it.
+/// Lists the submissions in a folder or a platform's zip, without extracting them.
 ///
 /// # Errors
 ///
-/// If there is nothing to read, or no hand-in in it.
+/// If `path` cannot be read, or contains no submissions.
 pub fn open(path: &Path, options: &Options) -> Result<Download, DownloadError> {
     open::open(path, options)
 }

@@ -1,4 +1,4 @@
-//! Feedback files, packed so that a platform hands each to the right person.
+//! Packs feedback files so that a platform delivers each one to the right student.
 
 mod names;
 mod writer;
@@ -17,7 +17,7 @@ use crate::table::Table;
 #[doc(hidden)]
 pub use FeedbackError as FeedbackFault;
 
-/// Who shall read the feedback back.
+/// How the feedback files are named and arranged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Layout {
     /// Moodle's "Upload multiple feedback files in a zip".
@@ -26,36 +26,38 @@ pub enum Layout {
     Canvas,
     /// ILIAS's "Multi-Feedback".
     Ilias,
-    /// People: one folder for each hand-in.
+    /// One folder for each submission, for distribution by hand.
     Plain,
 }
 
-/// What one person gets to read.
+/// The feedback for one student.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Feedback {
-    /// Who gets it. Moodle needs the number that the grading worksheet gives them.
+    /// The recipient. Moodle needs their participant number from the grading worksheet.
     pub person: Person,
-    /// The hand-in's name in the download. Canvas needs the whole name of one of its files.
+    /// The submission's name in the download. Canvas needs the whole name of one of its files.
     pub label: String,
-    /// The files by name, such as `feedback.md`.
+    /// The name and content of each file, such as `feedback.md`.
     pub files: Vec<(String, Vec<u8>)>,
 }
 
 impl Feedback {
-    /// Whether its label is a folder of Moodle's download; if not, [`address`] finds out where it belongs.
+    /// Checks whether the label is a folder from Moodle's download. If not, use [`address`] to look
+    /// up the recipient.
     #[must_use]
     pub fn has_moodle_folder(&self) -> bool {
         self.label.contains(names::SUBMISSION)
     }
 
-    /// What the paths of its files begin with: a folder and `/`, or the beginning of a file name for Canvas. None if
-    /// the platform could not tell whose they are, so that they are not written.
+    /// Returns the prefix of the files' paths: a folder followed by `/` or, for Canvas, the start
+    /// of a file name. Returns `None` if the platform could not identify the recipient, in which
+    /// case the files are not written.
     #[must_use]
     pub fn prefix(&self, layout: Layout) -> Option<String> {
         names::prefix(layout, self).ok()
     }
 
-    /// Feedback on a hand-in for one of its members.
+    /// Creates the feedback for one member of a submission.
     #[must_use]
     pub fn on(
         hand_in: &HandIn,
@@ -88,23 +90,25 @@ pub struct FeedbackError {
     cause: io::Error,
 }
 
-/// Gives each person who has no folder in the download the number that the worksheet has for them, and takes
-/// away any other: Moodle would give the feedback to the student with that number.
+/// Looks up the participant number of each recipient who has no folder in Moodle's download.
+///
+/// Any number that they had before is removed. It may come from another assignment, and Moodle
+/// would then give the feedback to the wrong student.
 ///
 /// # Errors
 ///
-/// If this is no worksheet of Moodle's.
+/// If the table is not a Moodle grading worksheet.
 pub fn address(items: &mut [Feedback], worksheet: &Table) -> Result<Vec<Note>, FillError> {
     let without_folder = items.iter_mut().filter(|item| !item.has_moodle_folder());
     let mut people: Vec<&mut Person> = without_folder.map(|item| &mut item.person).collect();
     participants(worksheet, &mut people)
 }
 
-/// Writes one zip to upload, and returns what the platform will not take.
+/// Writes the feedback to a zip for uploading, and returns notes for the instructor.
 ///
 /// # Errors
 ///
-/// If the file cannot be written; one that was there before is still whole then.
+/// If the zip cannot be written. An existing file is then left intact.
 pub fn write_zip(
     layout: Layout,
     items: &[Feedback],
@@ -113,7 +117,7 @@ pub fn write_zip(
     write_all(Writer::zip(layout, to)?, items)
 }
 
-/// Writes the same files into a folder, over those of the same names.
+/// Writes the feedback to a folder, replacing files of the same names.
 ///
 /// # Errors
 ///

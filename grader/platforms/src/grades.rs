@@ -1,7 +1,11 @@
-//! Gives grades back: fills in the files that platforms hand out for it, and writes our own table.
+//! Writes grades into the files that platforms import, and into our own table of results.
 //!
-//! No platform's file is built from nothing. Importers refuse or skip what differs from their own
-//! download, so the download is filled in, and whatever they would pass over in silence is a [`Note`].
+//! Importers refuse or skip anything that differs from their own export, so we always fill in a
+//! downloaded file instead of building a new one. Whatever an importer would silently skip is
+//! reported as a [`Note`].
+//!
+//! [`fill`] writes the grades once. [`update()`] builds on it for repeated uploads, and preserves
+//! what the instructor has entered on the platform in between.
 
 mod blackboard;
 mod brightspace;
@@ -29,17 +33,17 @@ use crate::table::Table;
 #[doc(hidden)]
 pub use FillError as FillFault;
 
-/// What one person gets.
+/// The grade and comment for one student.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Grade {
-    /// Who gets it.
+    /// The student.
     pub person: Person,
-    /// On the platform's own scale; none if the person is excused or has no grade, which leaves the
-    /// platform's cell as it is.
+    /// The points on the platform's scale. `None` leaves the cell unchanged, for a student who is
+    /// excused or has no grade.
     pub points: Option<f64>,
-    /// The points that earlier runs wrote for the person: a platform's file with others was changed there.
+    /// The points that earlier runs wrote. Any other value must have been entered on the platform.
     pub previous: Vec<f64>,
-    /// Plain text, for platforms whose file has room for it. Without one, the platform's stays.
+    /// A comment in plain text, for platforms that import comments. `None` keeps the existing one.
     pub comment: Option<String>,
 }
 
@@ -48,7 +52,7 @@ pub struct Grade {
 pub struct Filled {
     /// The file to upload.
     pub bytes: Vec<u8>,
-    /// How many people's rows have their grade or comment now.
+    /// The number of rows that now contain their student's grade or comment.
     pub filled: usize,
     /// Who was not matched, what the platform will skip, and what has to be checked by hand.
     pub notes: Vec<Note>,
@@ -58,12 +62,12 @@ pub struct Filled {
 ///
 /// # Errors
 ///
-/// If this is no such worksheet, or one that Moodle would refuse whole.
+/// If the table is not a grading worksheet, or Moodle would refuse to import it.
 pub fn fill_moodle(worksheet: Table, grades: &[Grade]) -> Result<Filled, FillError> {
-    moodle::fill(worksheet, grades, &[])
+    Ok(moodle::fill(worksheet, grades, &[])?.filled)
 }
 
-/// Gives people the numbers that a worksheet of Moodle's has for them.
+/// Looks up the participant numbers of `people` in a Moodle worksheet.
 pub(crate) fn participants(
     worksheet: &Table,
     people: &mut [&mut Person],
@@ -75,7 +79,8 @@ pub(crate) fn participants(
 ///
 /// # Errors
 ///
-/// If this is no such gradebook, or does not have the column: Canvas would create an assignment.
+/// If the table is not a Canvas gradebook, or lacks the column. Adding the column would make Canvas
+/// create a new assignment.
 pub fn fill_canvas(
     gradebook: Table,
     column: &Assignment,
@@ -83,32 +88,35 @@ pub fn fill_canvas(
 ) -> Result<Filled, FillError> {
     let mut table = gradebook.header_where(canvas::is_header);
     let entry = canvas::entry(&table, Some(column))?;
-    canvas::put_right(&mut table);
+    canvas::prepare_for_import(&mut table);
     Ok(entry.fill(table, grades, &[]))
 }
 
-/// Fills in whichever platform's file this is. Gradebooks with several assignments need `column`. It may replace what
-/// an instructor has entered on the platform; [`update()`] does not.
+/// Detects the platform and fills in its file. `column` is required if the file has several
+/// assignments.
+///
+/// Unlike [`update()`], this may replace grades that the instructor entered on the platform.
 ///
 /// # Errors
 ///
-/// If no platform's file looks like this, or as the function of its platform.
+/// If the file is not recognised, the assignment is missing or ambiguous, or the platform would
+/// refuse the grades.
 pub fn fill(
     table: Table,
     column: Option<&Assignment>,
     grades: &[Grade],
 ) -> Result<Filled, FillError> {
     let Some((mut table, entry)) = gradebook(&table, column)? else {
-        return moodle::fill(table, grades, &[]);
+        return fill_moodle(table, grades);
     };
     if canvas::is_header(table.headers()) {
-        canvas::put_right(&mut table);
+        canvas::prepare_for_import(&mut table);
     }
     Ok(entry.fill(table, grades, &[]))
 }
 
-/// The most points that the platform gives for an assignment, if its file tells: the scale that
-/// [`Grade::points`] must be on.
+/// Returns the assignment's maximum points, if the file states them. [`Grade::points`] must be
+/// scaled to this maximum.
 ///
 /// # Errors
 ///
@@ -120,7 +128,8 @@ pub fn maximum(table: &Table, column: Option<&Assignment>) -> Result<Option<f64>
     }
 }
 
-/// The table under its own header, and where grades belong in it; nothing if it is Moodle's worksheet.
+/// Detects a gradebook, and returns the table with its header selected and the column to fill in.
+/// Returns `None` for a Moodle worksheet.
 fn gradebook(
     table: &Table,
     column: Option<&Assignment>,
@@ -134,7 +143,8 @@ fn gradebook(
         (brightspace::is_header, brightspace::entry),
         (blackboard::is_header, blackboard::entry),
     ];
-    // First, since students write into it.
+
+    // Try Moodle first: its worksheet contains students' text, which could imitate another header.
     if moodle::is_worksheet(table) {
         return Ok(None);
     }
@@ -145,7 +155,7 @@ fn gradebook(
             return Ok(Some((table, entry)));
         }
     }
-    if moodle::was_worksheet(table) {
+    if moodle::resembles_worksheet(table) {
         Ok(None)
     } else {
         Err(FillError::unknown(table))

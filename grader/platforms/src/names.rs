@@ -1,12 +1,13 @@
-//! Names of people, as different programs write the same one.
+//! Compares people's names, which different programs spell differently.
 
 use std::collections::BTreeSet;
 
 use unicode_normalization::UnicodeNormalization;
 
-/// A text in the one form that the same letters always have. macOS writes `é` as two characters, keyboards
-/// for Chinese and Japanese have wide digits, and copied texts hold characters without width.
-pub(crate) fn one_form(text: &str) -> String {
+/// Normalises text to NFKC and removes zero-width characters. This is needed because macOS writes
+/// `é` as two characters, Chinese and Japanese keyboards produce wide digits, and pasted text often
+/// contains invisible characters.
+pub(crate) fn normalize(text: &str) -> String {
     if text.is_ascii() {
         return text.to_owned();
     }
@@ -15,16 +16,19 @@ pub(crate) fn one_form(text: &str) -> String {
     text.nfkc().filter(has_width).collect()
 }
 
-/// Whether a text has digits and nothing else.
+/// Checks whether `text` consists of one or more ASCII digits.
 pub(crate) fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Whether two names can't be those of one person: no word of one is in the other, and both are names, not
-/// numbers. Some platforms write names without blanks: `exampleada` may be Ada Example.
+/// Checks whether two names must belong to different people, because they have no word in common.
+///
+/// A word also matches inside a longer one, since some platforms write Ada Example as `exampleada`.
+/// Returns `false` if `one` is empty or `other` has no letters.
 #[must_use]
 pub fn disagree(one: &str, other: &str) -> bool {
-    let (one, other) = (words(one), words(other));
+    let one = words(one);
+    let other = words(other);
     let is_name = |words: &BTreeSet<String>| {
         let mut letters = words.iter().flat_map(|word| word.chars());
         letters.any(char::is_alphabetic)
@@ -33,17 +37,19 @@ pub fn disagree(one: &str, other: &str) -> bool {
 }
 
 fn share_a_word(one: &BTreeSet<String>, other: &BTreeSet<String>) -> bool {
-    // Shorter ones are in many names by chance.
-    const LONG: usize = 3;
+    // Shorter words occur inside many names by chance.
+    const MIN_WORD_LEN: usize = 3;
     let is_in = |some: &BTreeSet<String>, all: &BTreeSet<String>| {
-        let mut long = some.iter().filter(|word| word.chars().count() >= LONG);
+        let mut long = some
+            .iter()
+            .filter(|word| word.chars().count() >= MIN_WORD_LEN);
         long.any(|word| all.iter().any(|other| other.contains(word.as_str())))
     };
     !one.is_disjoint(other) || is_in(one, other) || is_in(other, one)
 }
 
 fn words(name: &str) -> BTreeSet<String> {
-    let name = one_form(name);
+    let name = normalize(name);
     let words = name.split(|letter: char| !letter.is_alphanumeric());
     let words = words.filter(|word| !word.is_empty());
     words.map(str::to_lowercase).collect()

@@ -1,4 +1,4 @@
-//! What an instructor has to know about a file that was written for a platform.
+//! Messages for the instructor about a file that is to be uploaded.
 
 use std::collections::HashSet;
 use std::fmt;
@@ -10,7 +10,7 @@ use crate::person::Person;
 pub struct Note {
     /// What happened and what to do.
     pub text: String,
-    /// The people it is about, by name; none if it is about the file.
+    /// The names of the students concerned. This is empty for a note about the whole file.
     pub people: Vec<String>,
 }
 
@@ -34,7 +34,7 @@ impl Note {
     }
 }
 
-/// People sorted by what concerns them, in the order in which the causes came up.
+/// Groups students by the message that applies to them, in order of each message's first use.
 #[derive(Default)]
 pub(crate) struct Causes(Vec<(&'static str, Vec<Person>)>);
 
@@ -47,17 +47,18 @@ impl Causes {
         }
     }
 
-    /// Adds a note for each cause. A person gets an id if they share their name with another person of the `class`.
-    pub(crate) fn tell(self, class: &[Person], notes: &mut Vec<Note>) {
+    /// Adds a note for each cause. A person gets an id if they share their name with another person
+    /// of the `class`.
+    pub(crate) fn report(self, class: &[Person], notes: &mut Vec<Note>) {
         let namesakes = Namesakes::among(class);
         for (cause, people) in self.0 {
-            let names = people.iter().map(|person| namesakes.called(person));
+            let names = people.iter().map(|person| namesakes.display_name(person));
             Note::add(notes, cause, names.collect());
         }
     }
 }
 
-/// One line whatever the people are called.
+/// Writes a single line, even if a name contains line breaks.
 impl fmt::Display for Note {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.text)?;
@@ -69,24 +70,29 @@ impl fmt::Display for Note {
     }
 }
 
-/// A text in which nothing moves the cursor, ends the line or turns the writing direction.
+/// Replaces control characters, line breaks and direction marks with spaces.
 pub(crate) fn one_line(text: &str) -> String {
-    text.replace(|char| !is_seen(char), " ").trim().to_owned()
+    text.replace(|char| !is_printable(char), " ")
+        .trim()
+        .to_owned()
 }
 
-/// The beginning of a cell in one line, for a message.
+/// Shortens a cell to one line for use in a message.
 #[must_use]
 pub fn excerpt(text: &str) -> String {
-    const LETTERS: usize = 120;
-    match text.char_indices().nth(LETTERS) {
+    const MAX_CHARS: usize = 120;
+    match text.char_indices().nth(MAX_CHARS) {
         Some((end, _)) => one_line(&text[..end]) + "…",
         None => one_line(text),
     }
 }
 
-pub(crate) fn is_seen(char: char) -> bool {
-    let turns = matches!(char, '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    !char.is_control() && !turns
+pub(crate) fn is_printable(char: char) -> bool {
+    let affects_layout = matches!(
+        char,
+        '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}'
+    );
+    !char.is_control() && !affects_layout
 }
 
 /// The names that several people of a list share.
@@ -99,8 +105,9 @@ impl<'p> Namesakes<'p> {
         Self(names.filter(|name| !seen.insert(*name)).collect())
     }
 
-    /// Returns what a note calls `person`: their name, with an id if another person has the same name.
-    pub(crate) fn called(&self, person: &Person) -> String {
+    /// Returns what a note calls `person`: their name, with an id if another person has the same
+    /// name.
+    pub(crate) fn display_name(&self, person: &Person) -> String {
         let name = person.name.trim();
         match (name, person.ids.first(), person.ids.iter().min()) {
             ("", Some(id), _) => id.text.clone(),

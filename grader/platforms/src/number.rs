@@ -5,16 +5,18 @@ use std::str::FromStr;
 /// The largest number of digits, which is enough to write any `f64` without an exponent.
 const MAX_DIGITS: usize = 400;
 
-/// The digit zero of each script in which some locale writes its numbers. The other nine digits follow it.
+/// The digit zero of each script in which some locale writes its numbers. The other nine digits
+/// follow it.
 const ZEROS: [char; 14] = [
     '0', '\u{660}', '\u{6f0}', '\u{966}', '\u{9e6}', '\u{a66}', '\u{ae6}', '\u{be6}', '\u{e50}',
     '\u{ed0}', '\u{f20}', '\u{1040}', '\u{17e0}', '\u{ff10}',
 ];
 
-/// A decimal number that was read from text, such as `1,080.50`, `1 080,5`, `1'080.5` or `1.0805E+03`.
+/// A decimal number that was read from text, such as `1,080.50`, `1 080,5`, `1'080.5` or
+/// `1.0805E+03`.
 ///
-/// A single point or comma is always read as the decimal separator. [`Number::as_thousands`] gives the other reading of a
-/// spelling that has two.
+/// A single point or comma is always read as the decimal separator. [`Number::as_thousands`] gives
+/// the other reading of a spelling that has two.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Number {
     is_negative: bool,
@@ -45,7 +47,8 @@ impl Number {
         self.is_negative
     }
 
-    /// Returns the ASCII digits before and after the decimal separator. Either part may be empty, and trailing zeros are kept.
+    /// Returns the ASCII digits before and after the decimal separator. Either part may be empty,
+    /// and trailing zeros are kept.
     #[must_use]
     pub fn digits(&self) -> (&str, &str) {
         (&self.whole, &self.fraction)
@@ -59,8 +62,8 @@ impl Number {
         text.parse().expect("the text is a plain decimal")
     }
 
-    /// Returns the number that the text means if its only separator stands for thousands, as it can in `1,080` and `1.080`.
-    /// Returns `None` if the text has only one meaning.
+    /// Returns the number that the text means if its only separator stands for thousands, as it can
+    /// in `1,080` and `1.080`. Returns `None` if the text has only one meaning.
     #[must_use]
     pub fn as_thousands(&self) -> Option<Self> {
         self.is_ambiguous.then(|| Self {
@@ -76,6 +79,7 @@ impl FromStr for Number {
     type Err = NumberError;
 
     fn from_str(text: &str) -> Result<Self, NumberError> {
+        // Split off the sign and the exponent.
         let text: String = text.chars().filter_map(to_ascii).collect();
         let text = text.trim();
         let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text).trim_start();
@@ -91,6 +95,8 @@ impl FromStr for Number {
         {
             return Err(NumberError::NotANumber);
         }
+
+        // Find the decimal separator, and remove the others.
         let (whole, fraction) = split_at_decimals(mantissa);
         let is_ambiguous = exponent.is_none()
             && !mantissa.contains([';', '\'', ' '])
@@ -103,6 +109,8 @@ impl FromStr for Number {
             fraction: without_spaces(fraction).ok_or(NumberError::Grouping)?,
             is_ambiguous,
         };
+
+        // Apply the exponent by moving digits across the decimal separator.
         let exponent = exponent.unwrap_or_default();
         let places = usize::from(exponent.unsigned_abs());
         if number.whole.len() + number.fraction.len() + places > MAX_DIGITS {
@@ -121,8 +129,9 @@ impl FromStr for Number {
     }
 }
 
-/// Maps the digits, signs and separators of all locales to ASCII, and drops marks for the writing direction. The Arabic
-/// decimal separator becomes `;`, because unlike a point or a comma it never stands for thousands.
+/// Maps the digits, signs and separators of all locales to ASCII, and drops marks for the writing
+/// direction. The Arabic decimal separator becomes `;`, because unlike a point or a comma it never
+/// stands for thousands.
 fn to_ascii(char: char) -> Option<char> {
     let digit = |zero: char| char::from_digit(u32::from(char).checked_sub(zero.into())?, 10);
     Some(match char {
@@ -140,7 +149,8 @@ fn to_ascii(char: char) -> Option<char> {
     })
 }
 
-/// Splits at the decimal separator, which is the last point or comma unless the same character also appears earlier.
+/// Splits at the decimal separator, which is the last point or comma unless the same character also
+/// appears earlier.
 fn split_at_decimals(mantissa: &str) -> (&str, &str) {
     match mantissa.rsplit_once(['.', ',', ';']) {
         Some((whole, fraction)) if !whole.contains(&mantissa[whole.len()..=whole.len()]) => {
@@ -150,7 +160,8 @@ fn split_at_decimals(mantissa: &str) -> (&str, &str) {
     }
 }
 
-/// Removes the thousands separators, if they are all alike and in the right places. India groups by two digits above 1,000.
+/// Removes the thousands separators, if they are all alike and in the right places. India groups by
+/// two digits above 1,000.
 fn without_thousands(whole: &str) -> Option<String> {
     let Some(separator) = whole.chars().find(|char| !char.is_ascii_digit()) else {
         return Some(whole.to_owned());

@@ -1,31 +1,31 @@
-//! Who is who: the names that platforms, universities and code hosts give to one person.
+//! Students, and the ids that universities, platforms and code hosts give them.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// Who gave a person an id.
+/// The kind of an [`Id`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum IdKind {
-    /// The university: a student number, Moodle's `ID number`, Canvas's `SIS User ID`.
+    /// The university's student number, called `ID number` in Moodle and `SIS User ID` in Canvas.
     StudentNumber,
-    /// An address, in lower case.
+    /// An email address, in lower case.
     Email,
-    /// The name that somebody logs in with.
+    /// A login name.
     Username,
-    /// Canvas's own number of a user.
+    /// Canvas's internal user number.
     CanvasUser,
     /// The login at a code host.
     GitLogin,
-    /// Moodle's number of a participant, which belongs to one assignment.
+    /// Moodle's participant number, which is valid for only one assignment.
     MoodleParticipant,
-    /// The name of a folder or file, where nothing better is known.
+    /// The name of a submission's folder or file, used when there is no better id.
     Folder,
 }
 
 impl IdKind {
-    /// Whether the same id means somebody else in another assignment.
+    /// Checks whether such an id may refer to a different student in another assignment.
     #[must_use]
     pub fn belongs_to_one_assignment(self) -> bool {
         matches!(self, Self::MoodleParticipant | Self::Folder)
@@ -35,15 +35,14 @@ impl IdKind {
 /// One id of a person.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Id {
-    /// Who gave it.
+    /// The kind of id.
     pub kind: IdKind,
     /// The id.
     pub text: String,
 }
 
 impl Id {
-    /// An id as it is compared: without blanks around it, and in lower case where its kind does not
-    /// tell capitals apart.
+    /// Creates a normalised id. The text is trimmed, and put in lower case if `kind` ignores case.
     #[must_use]
     pub fn new(kind: IdKind, text: &str) -> Self {
         let text = text.trim();
@@ -54,7 +53,7 @@ impl Id {
         Self { kind, text }
     }
 
-    /// The id as spreadsheets leave it: they take the zeros from the front of a number.
+    /// Removes the leading zeros from a student number, as a spreadsheet would.
     #[must_use]
     pub fn without_zeros(&self) -> Self {
         let text = match self.kind {
@@ -74,10 +73,10 @@ impl fmt::Display for Id {
     }
 }
 
-/// Somebody who hands in.
+/// A student.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
-    /// The name to show; never compared.
+    /// The name to display. Students are identified by their ids, and not by this.
     pub name: String,
     /// All ids that are known, each kind at most once.
     pub ids: Vec<Id>,

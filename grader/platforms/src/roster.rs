@@ -1,7 +1,7 @@
-//! Lists of a class: who is in it, by all the ids that people and platforms give them.
+//! Reads class lists, and matches submissions to the students on them.
 //!
-//! Any table will do that has a column with ids. Moodle's grading worksheet and the grade lists of
-//! Canvas, Blackboard, Brightspace and Gradescope are read as they are downloaded.
+//! Any table with a column of ids can serve as a roster. That includes Moodle's grading worksheet
+//! and the unedited grade exports of Canvas, Blackboard, Brightspace and Gradescope.
 
 mod attribution;
 mod cells;
@@ -32,48 +32,48 @@ pub use RosterError as RosterFault;
 #[doc(hidden)]
 pub use ScoresError as ScoresFault;
 
-/// Everybody who may hand in.
+/// The students of a class.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Roster {
     /// The people, in the order of the list.
     pub people: Vec<Enrolled>,
-    /// Rows without an id, such as totals, each in one line.
+    /// A message for each row that was skipped because it has no id, such as a total.
     pub left_aside: Vec<String>,
-    /// People in several rows with different times, one line each.
+    /// A message for each student who appears in several rows with different submission times.
     pub repeated: Vec<String>,
-    /// What Moodle writes in front of a participant's number, in the language of the list.
+    /// Moodle's word for "Participant" in the roster's language.
     participant: Option<String>,
 }
 
-/// Somebody on a roster, and what the list says about their hand-in.
+/// A student on a roster, with any details that it gives about their submission.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Enrolled {
-    /// Who it is.
+    /// The student.
     pub person: Person,
     /// The group that they hand in with.
     pub group: Option<String>,
-    /// Whether their hand-in was late.
+    /// Whether their submission was late.
     pub late: Option<bool>,
     /// When they handed in.
     pub handed_in_at: Option<Timestamp>,
-    /// Until when the platform gave them more time.
+    /// The extended deadline that the platform granted them.
     pub extended_until: Option<Timestamp>,
     /// Whether what they uploaded is a draft, which was never submitted.
     pub is_draft: bool,
 }
 
 impl Roster {
-    /// Reads a list as it was saved: separators, encodings and titles above the header are found out.
-    /// Times without a zone are those of this computer's clock.
+    /// Reads a roster, detecting its separator, encoding and header row. Times without a zone are
+    /// interpreted in the system's time zone.
     ///
     /// # Errors
     ///
-    /// If the file is no table, has no column with ids, or says something that can be read in two ways.
+    /// If the file is not a table, has no column of ids, or contains an ambiguous id or date.
     pub fn read(path: &Path) -> Result<Self, RosterError> {
         Self::read_in(path, &TimeZone::system())
     }
 
-    /// Like [`Roster::read`], with times without a zone as clocks in `zone` show them.
+    /// Works like [`Roster::read`], but interprets times without a zone in `zone`.
     ///
     /// # Errors
     ///

@@ -1,7 +1,7 @@
-//! Delimited tables as people and platforms save them.
+//! Reads and edits CSV and similar tables without losing their formatting.
 //!
-//! Separator, encoding, quoting and titles above the header are found out, and kept: a table that is
-//! written again differs from the file only in the cells that were set.
+//! The separator, encoding, quoting and any title lines are detected and preserved, so a table that
+//! is written back differs only in the cells that were set.
 
 mod detect;
 mod encoding;
@@ -18,7 +18,7 @@ use std::path::Path;
 
 pub use encoding::{Encoding, text_of};
 pub use error::TableError;
-use error::{LARGEST_MB, refuse_other_formats};
+use error::{MAX_FILE_MB, refuse_other_formats};
 pub(crate) use guard::{guarded, is_formula};
 pub use records::Dialect;
 use records::{Cell, Lines, Quotes, Records, records};
@@ -27,7 +27,7 @@ use write::lengthen;
 
 #[doc(hidden)]
 pub use TableError as TableFault;
-pub(crate) use write::part_backslashes;
+pub(crate) use write::pad_backslashes;
 
 /// A table with a header.
 #[derive(Debug, Clone)]
@@ -39,20 +39,21 @@ pub struct Table {
     dialect: Dialect,
     /// Whether the file quotes cells that do not need it.
     quotes_all: bool,
-    /// Whether what a spreadsheet would change stands behind an apostrophe.
+    /// Whether to put an apostrophe before text that a spreadsheet would change.
     guarded: bool,
-    /// Where in the text the output begins: behind the titles, once they are dropped.
-    begins: usize,
+    /// The offset in `text` at which the output starts. Dropping the titles advances it.
+    output_start: usize,
     headers: Vec<String>,
-    /// All that is above the header, the header, and the rows.
+    /// All records, including the titles and the header.
     records: Vec<Vec<Cell>>,
+    /// The header's index in `records`.
     header: usize,
-    /// The places of the rows among the records. Records without any text are none.
+    /// The indices in `records` of the data rows that are not blank.
     rows: Vec<usize>,
-    /// Whether a column is written, for all that the header names.
+    /// For each column of the header, whether to write it.
     written: Vec<bool>,
-    /// Whether the cells beyond the header are written.
-    overhang: bool,
+    /// Whether to write cells that lie beyond the header's last column.
+    writes_extra_cells: bool,
 }
 
 impl Table {
@@ -60,12 +61,12 @@ impl Table {
     ///
     /// # Errors
     ///
-    /// If it is no table, with the file's name in the message.
+    /// If the file cannot be read as a table. The message includes its path.
     pub fn read(path: &Path) -> Result<Self, TableError> {
         let read = || {
             let mut bytes = Vec::new();
             File::open(path)?
-                .take((LARGEST_MB << 20) + 1)
+                .take((MAX_FILE_MB << 20) + 1)
                 .read_to_end(&mut bytes)?;
             Self::from_bytes(&bytes)
         };
@@ -79,12 +80,14 @@ impl Table {
     ///
     /// # Errors
     ///
-    /// If it is no table.
+    /// If the bytes are not a valid table, or it is too large.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, TableError> {
         refuse_other_formats(bytes)?;
         let (text, encoding) = encoding::decode(bytes)?;
         limits::check_text(&text, &detect::SEPARATORS)?;
-        let lines = Lines::of(&text);
+
+        // Split the text into records.
+        let lines = Lines::new(&text);
         let (body, separator) = match detect::separator_line(&text) {
             Some((body, separator)) => (body, Some(separator)),
             None => (0, None),
@@ -94,24 +97,27 @@ impl Table {
             list: mut records,
             excess,
         } = records(&text[body..], dialect, usize::MAX);
-        if let Some((excess, place)) = excess {
-            return Err(excess.fault(lines.number(body + place)));
+        if let Some((excess, offset)) = excess {
+            return Err(excess.into_error(lines.number(body + offset)));
         }
         let width = records.iter().map(Vec::len).max().unwrap_or_default();
         limits::check_cells(width.saturating_mul(records.len()))?;
+
+        // Make the offsets relative to the whole text, and catch stray quotes that would hide rows.
         for cell in records.iter_mut().flatten() {
-            cell.place = cell.place.start + body..cell.place.end + body;
+            cell.span = cell.span.start + body..cell.span.end + body;
             let swallows_rows = match cell.quotes {
-                Quotes::Sound => false,
-                Quotes::TextAfter => text[cell.place.clone()].contains(['\r', '\n']),
+                Quotes::Valid => false,
+                Quotes::TextAfter => text[cell.span.clone()].contains(['\r', '\n']),
                 Quotes::Open => true,
             };
             if swallows_rows {
                 return Err(TableError::OpenQuote {
-                    line: lines.number(cell.place.start),
+                    line: lines.number(cell.span.start),
                 });
             }
         }
+
         let header = detect::header(&records).ok_or(TableError::Empty)?;
         let is_binary = |char: char| char.is_control() && !char.is_whitespace();
         if records[header]
@@ -120,11 +126,12 @@ impl Table {
         {
             return Err(TableError::NotText);
         }
+
         let mut cells = records
             .iter()
             .flatten()
             .filter(|cell| !cell.text.is_empty());
-        let quotes_all = cells.all(|cell| text[cell.place.clone()].starts_with('"'));
+        let quotes_all = cells.all(|cell| text[cell.span.clone()].starts_with('"'));
         let table = Self {
             text,
             lines,
@@ -132,18 +139,18 @@ impl Table {
             dialect,
             quotes_all,
             guarded: false,
-            begins: 0,
+            output_start: 0,
             headers: Vec::new(),
             records,
             header,
             rows: Vec::new(),
             written: Vec::new(),
-            overhang: true,
+            writes_extra_cells: true,
         };
         Ok(table.with_header(header))
     }
 
-    /// The same table, in which [`guarded`] texts say what they said before.
+    /// Removes the apostrophes that [`guarded`] added.
     pub(crate) fn without_guards(mut self) -> Self {
         self.guarded = true;
         for cell in self.records.iter_mut().flatten() {
@@ -153,8 +160,8 @@ impl Table {
         self.with_header(header)
     }
 
-    /// The same table under the first record that `is_header` knows, for callers who know what a column
-    /// must be called. Without one, the header stays what it was.
+    /// Makes the first record that satisfies `is_header` the header. If there is none, the detected
+    /// header stays.
     #[must_use]
     pub fn header_where(self, is_header: impl Fn(&[String]) -> bool) -> Self {
         let found = self
@@ -165,30 +172,29 @@ impl Table {
         self.with_header(header)
     }
 
-    /// Whether any record is a header that `is_header` knows.
+    /// Checks whether any record satisfies `is_header`.
     pub(crate) fn has_header(&self, is_header: impl Fn(&[String]) -> bool) -> bool {
         self.records.iter().any(|record| is_header(&names(record)))
     }
 
     fn with_header(mut self, header: usize) -> Self {
-        let says_something =
-            |record: &Vec<Cell>| record.iter().any(|cell| !cell.text.trim().is_empty());
+        let has_text = |record: &Vec<Cell>| record.iter().any(|cell| !cell.text.trim().is_empty());
         self.header = header;
         self.headers = names(&self.records[header]);
         self.rows = (header + 1..self.records.len())
-            .filter(|&at| says_something(&self.records[at]))
+            .filter(|&at| has_text(&self.records[at]))
             .collect();
         self.written = vec![true; self.headers.len()];
         self
     }
 
-    /// The names of the columns, without blanks around them.
+    /// Returns the trimmed names of the columns.
     #[must_use]
     pub fn headers(&self) -> &[String] {
         &self.headers
     }
 
-    /// The first column that is called one of `names`, whatever their capitals.
+    /// Finds the first column with one of these names, ignoring case.
     #[must_use]
     pub fn column(&self, names: &[&str]) -> Option<usize> {
         let wanted: Vec<String> = names.iter().map(|name| name.to_lowercase()).collect();
@@ -197,12 +203,12 @@ impl Table {
             .position(|header| wanted.contains(&header.to_lowercase()))
     }
 
-    /// The rows below the header, without those that say nothing.
+    /// Returns the rows below the header, skipping blank ones.
     pub fn rows(&self) -> impl ExactSizeIterator<Item = Row<'_>> + DoubleEndedIterator + Clone {
         (0..self.rows.len()).map(|index| Row { table: self, index })
     }
 
-    /// What a cell says; empty where there is none.
+    /// Returns the text of a cell, or an empty string if there is no such cell.
     #[must_use]
     pub fn cell(&self, row: usize, column: usize) -> &str {
         let cell = self
@@ -212,8 +218,8 @@ impl Table {
         cell.map_or("", |cell| &cell.text)
     }
 
-    /// Makes a cell say `text`. Where the file's dialect has no way to write a backslash before a quote, a
-    /// blank goes between them.
+    /// Sets the text of a cell. If the dialect cannot represent a backslash before a quote, a space
+    /// is inserted between them.
     ///
     /// # Panics
     ///
@@ -225,7 +231,7 @@ impl Table {
             self.headers.len()
         );
         let text = if self.dialect.backslash {
-            part_backslashes(text)
+            pad_backslashes(text)
         } else {
             text.to_owned()
         };
@@ -233,7 +239,8 @@ impl Table {
         lengthen(record, column + 1);
         let cell = &mut record[column];
         if cell.text != text {
-            (cell.text, cell.set) = (text, true);
+            cell.text = text;
+            cell.set = true;
         }
     }
 
@@ -243,7 +250,7 @@ impl Table {
         self.encoding
     }
 
-    /// How the file's cells are told apart.
+    /// Returns the file's separator and escaping style.
     #[must_use]
     pub fn dialect(&self) -> Dialect {
         self.dialect
@@ -251,7 +258,7 @@ impl Table {
 }
 
 fn names(record: &[Cell]) -> Vec<String> {
-    // Files that were marked twice have a mark left in the first name.
+    // If the file has two byte order marks, the second ends up in the first name.
     let is_blank = |char: char| char.is_whitespace() || char == '\u{feff}';
     record
         .iter()

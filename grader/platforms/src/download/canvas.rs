@@ -1,5 +1,5 @@
-//! How Canvas names what it packs: `exampleada_LATE_812_99017_lib.rs`, with the user's number, then
-//! the file's; `anon_Ab12X_99017_lib.rs` if the assignment is anonymous.
+//! Parses Canvas's file names. In `exampleada_LATE_812_99017_lib.rs`, the first number identifies
+//! the user and the second the file. Anonymous assignments use `anon_Ab12X_99017_lib.rs`.
 
 use super::claim::Claim;
 use crate::names::is_number;
@@ -16,19 +16,19 @@ fn anonymous(name: &str) -> Option<Claim> {
     let late = name.strip_prefix("LATE_");
     let rest = late.unwrap_or(name).strip_prefix("anon_")?;
     let (code, rest) = rest.split_once('_')?;
-    // Codes have letters in them; `anon_812_99017_lib.rs` is somebody whose name is so.
+    // A code contains letters, so `anon_812_99017_lib.rs` belongs to a student called "anon".
     if is_number(code) || !code.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
         return None;
     }
     let label = name.strip_suffix(rest)?.trim_end_matches('_');
     let id = format!("{ANONYMOUS}_{code}");
-    let claim = Claim::of(label, &id, (IdKind::Folder, &id));
+    let claim = Claim::individual(label, &id, (IdKind::Folder, &id));
     with_file(claim, late.is_some(), rest)
 }
 
 fn named(name: &str) -> Option<Claim> {
-    // The first number behind the name that a file's number or a typed text follows is the user's. The
-    // name may be a number too, or empty.
+    // The student's name may be empty or contain numbers. The user id is the first number after it
+    // that is followed by a valid file part.
     let mut at = 0;
     for part in name.split('_') {
         let end = at + part.len();
@@ -37,7 +37,7 @@ fn named(name: &str) -> Option<Claim> {
             let before = name[..at].trim_end_matches('_');
             let late = before.strip_suffix(LATE);
             let title = late.unwrap_or(before).trim_end_matches('_');
-            let claim = Claim::of(&name[..end], title, (IdKind::CanvasUser, part));
+            let claim = Claim::individual(&name[..end], title, (IdKind::CanvasUser, part));
             if let Some(claim) = with_file(claim, late.is_some(), rest) {
                 return Some(claim);
             }
@@ -47,35 +47,35 @@ fn named(name: &str) -> Option<Claim> {
     None
 }
 
-/// Adds what follows the user: the file's number and name, or a text that was typed.
+/// Parses the part after the user id: either a file's number and name, or a text or link entry.
 fn with_file(claim: Claim, late: bool, rest: &str) -> Option<Claim> {
-    let (own_name, no_source) = match rest {
+    let (original_name, skip_reason) = match rest {
         "text.html" => (
             rest,
             Some("was typed into Canvas's text field and is not a source file"),
         ),
         "link.html" => (rest, Some("is a link to a web page, not a file")),
         _ => {
-            let (number, own_name) = rest.split_once('_')?;
-            if !is_number(number) || own_name.is_empty() {
+            let (number, original_name) = rest.split_once('_')?;
+            if !is_number(number) || original_name.is_empty() {
                 return None;
             }
-            (own_name, None)
+            (original_name, None)
         }
     };
     Some(Claim {
         late: Some(late),
-        own_name: own_name.to_owned(),
-        no_source,
+        original_name: original_name.to_owned(),
+        skip_reason,
         ..claim
     })
 }
 
-/// The name that a file had before Canvas numbered it: `lib-1.rs` was `lib.rs`. Archives keep theirs,
-/// since nothing refers to them.
+/// Removes the number that Canvas adds to a resubmitted file, turning `lib-1.rs` into `lib.rs`.
+/// Only the names of sources and manifests matter, so other files give `None`.
 pub(super) fn without_number(name: &str) -> Option<String> {
-    let (stem, ending) = name.rsplit_once('.')?;
+    let (stem, extension) = name.rsplit_once('.')?;
     let (stem, number) = stem.rsplit_once('-')?;
-    let refers = matches!(ending, "rs" | "toml");
-    (refers && is_number(number) && !stem.is_empty()).then(|| format!("{stem}.{ending}"))
+    let name_matters = matches!(extension, "rs" | "toml");
+    (name_matters && is_number(number) && !stem.is_empty()).then(|| format!("{stem}.{extension}"))
 }

@@ -1,37 +1,36 @@
-//! What the name of a file or folder says about the hand-in that it belongs to.
+//! The result of parsing a file or folder name in a download.
 
 use jiff::Timestamp;
 
 use crate::person::{Id, IdKind, Person};
 
-/// One name of a download, read as its platform writes it.
+/// What the name of a file or folder claims about the submission that it belongs to.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Claim {
-    /// What all names of one hand-in have in common, as it stands in them.
+    /// The part of the name that is shown as the submission's label.
     pub(super) label: String,
-    /// What tells one hand-in from another: a part of the label, or all of it.
+    /// The part of the label that is the same for all files of one submission.
     pub(super) key: String,
-    /// Who handed in, as far as the name tells.
+    /// The students that the name identifies.
     pub(super) members: Vec<Person>,
-    /// The name in it, which may be a person's, a group's, or the same word for everybody.
+    /// A student's name, a group's name, or a placeholder in anonymous assignments.
     pub(super) title: String,
-    /// The folders of single members, by their ids.
+    /// The id and folder of each team member who has a folder of their own.
     pub(super) folders: Vec<(Id, String)>,
-    /// A text that ends in the username, where that may hold the character in front of it.
+    /// The part of the name that ends in the username, if it is unclear where the username begins.
     pub(super) ends_in_username: Option<String>,
-    /// A group that the name alone stands for.
+    /// The group's name, if this is known to be group work.
     pub(super) group: Option<String>,
     pub(super) late: Option<bool>,
     pub(super) handed_in_at: Option<Timestamp>,
-    /// What the student called the file; nothing for a folder.
-    pub(super) own_name: String,
-    /// Why there is no source code in it.
-    pub(super) no_source: Option<&'static str>,
+    /// The student's original name for the file. It is empty for a folder.
+    pub(super) original_name: String,
+    /// The reason to skip this entry, if it cannot contain source code.
+    pub(super) skip_reason: Option<&'static str>,
 }
 
 impl Claim {
-    /// A hand-in of one person.
-    pub(super) fn of(label: &str, name: &str, id: (IdKind, &str)) -> Self {
+    pub(super) fn individual(label: &str, name: &str, id: (IdKind, &str)) -> Self {
         Self {
             label: label.to_owned(),
             key: label.to_owned(),
@@ -42,7 +41,7 @@ impl Claim {
     }
 }
 
-/// A person with one id, shown by it if no name is known.
+/// Creates a person with a single id, which also serves as their name if `name` is blank.
 pub(super) fn person(name: &str, (kind, id): (IdKind, &str)) -> Person {
     let name = if name.trim().is_empty() { id } else { name };
     Person {

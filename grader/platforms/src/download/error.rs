@@ -1,4 +1,4 @@
-//! Why a download, or one hand-in of it, cannot be read.
+//! Errors in reading a download or extracting a submission.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 /// Why a download cannot be read. None of these is a student's fault.
 #[derive(Debug, thiserror::Error)]
 pub enum DownloadError {
-    /// Nothing is there.
+    /// The path does not exist.
     #[error("there is nothing at {}; check the path", .0.display())]
     NoSuchPath(PathBuf),
     /// A file or folder cannot be read.
@@ -14,10 +14,10 @@ pub enum DownloadError {
     Unreadable {
         /// The file or folder.
         path: PathBuf,
-        /// What the system said.
+        /// The underlying error.
         cause: io::Error,
     },
-    /// The file is no zip.
+    /// The file is not a zip.
     #[error("{} is {what}", path.display())]
     NotZip {
         /// The file.
@@ -36,27 +36,29 @@ pub enum DownloadError {
         /// What is wrong with it.
         cause: String,
     },
-    /// The path is one student's work.
+    /// The path is a single submission instead of a class's.
     #[error(
-        "{} is a single submission, with {found} in it; pass the folder or zip that holds the submissions of the whole class",
+        "{} is a single submission, with {found} in it; pass the folder or zip that holds the \
+         submissions of the whole class",
         path.display()
     )]
     OneHandIn {
         /// The folder or zip.
         path: PathBuf,
-        /// What gives it away.
+        /// The file or folder that shows this, such as `Cargo.toml`.
         found: String,
     },
-    /// Nothing in it is a hand-in.
+    /// The download contains no submissions.
     #[error(
-        "there are no submissions in {}: {found}; pass the zip of all submissions as you downloaded it from the \
-         learning platform, or a folder with one folder, archive or .rs file for each student",
+        "there are no submissions in {}: {found}; pass the zip of all submissions as you \
+         downloaded it from the learning platform, or a folder with one folder, archive or .rs \
+         file for each student",
         path.display()
     )]
     NoHandIns {
         /// The folder or zip.
         path: PathBuf,
-        /// What is there instead.
+        /// A description of its contents.
         found: String,
     },
     /// No name begins with the prefix.
@@ -69,37 +71,42 @@ pub enum DownloadError {
         path: PathBuf,
         /// The prefix.
         prefix: String,
-        /// What is there instead.
+        /// A description of its contents.
         found: String,
     },
-    /// One hand-in cannot be unpacked.
+    /// One submission cannot be unpacked.
     #[error(
-        "{file} of `{label}` cannot be unpacked ({cause}); download this submission again, or the whole class"
+        "{file} of `{label}` cannot be unpacked ({cause}); download this submission again, or the \
+         whole class"
     )]
     HandInDamaged {
-        /// The hand-in.
+        /// The submission.
         label: String,
         /// The file in it.
         file: String,
         /// What is wrong with it.
         cause: io::Error,
     },
-    /// One hand-in is far larger than source code.
+    /// One submission is far larger than source code.
     #[error(
-        "`{label}` holds more than {limit}, which is far more than an exercise needs, so it was not unpacked"
+        "`{label}` holds more than {limit}, which is far more than an exercise needs, so it was \
+         not unpacked"
     )]
     HandInTooLarge {
-        /// The hand-in.
+        /// The submission.
         label: String,
-        /// What it exceeds.
+        /// The limit that it exceeds, with its unit.
         limit: String,
     },
     /// Nothing can be written to the scratch folder.
-    #[error("{} cannot be written: {cause}; check its permissions and the free space", path.display())]
+    #[error(
+        "{} cannot be written: {cause}; check its permissions and the free space",
+        path.display()
+    )]
     Unwritable {
         /// The file or folder.
         path: PathBuf,
-        /// What the system said.
+        /// The underlying error.
         cause: io::Error,
     },
 }

@@ -1,4 +1,4 @@
-//! Putting together what belongs to one hand-in.
+//! Groups the files and folders of a download into submissions.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
@@ -6,104 +6,113 @@ use std::io;
 use super::claim::{Claim, person};
 use super::item::Item;
 use super::lay_out::{Content, Piece};
-use super::{HandIn, LeftAside, Options, Platform, blackboard, canvas, form, gradescope, ilias};
+use super::{HandIn, LeftAside, Options, Platform, blackboard, canvas, gradescope, ilias, naming};
 use crate::person::IdKind;
 
-/// A text beside an attempt is a few lines long.
-const LONGEST_NOTE: u64 = 64 << 10;
+/// How much of a Blackboard receipt is read. Real ones have only a few lines.
+const MAX_RECEIPT_BYTES: u64 = 64 << 10;
 
-/// One hand-in while its parts are collected.
-struct Part {
+/// A submission whose files are still being collected.
+struct PartialHandIn {
     claim: Claim,
     places: Vec<String>,
     pieces: Vec<Piece>,
 }
 
-/// Sorts everything in `folder` to the hand-ins that it belongs to. Fails if Gradescope's metadata is above a limit.
+/// Groups the `items` of `folder` into submissions, and also returns the items that were skipped.
+/// Fails if Gradescope's metadata is too large.
 pub(super) fn gather(
     platform: Platform,
     folder: &Item,
     items: &[Item],
     options: &Options,
 ) -> io::Result<(Vec<HandIn>, Vec<LeftAside>)> {
-    let mut aside = Vec::new();
-    let mut leave = |item: &Item, why: &str| {
-        aside.push(LeftAside {
+    let mut skipped = Vec::new();
+    let mut skip = |item: &Item, why: &str| {
+        skipped.push(LeftAside {
             path: item.name.clone(),
             why: why.to_owned(),
         });
     };
-    let mut parts: BTreeMap<String, Part> = BTreeMap::new();
-    let mut notes: HashMap<String, &Item> = HashMap::new();
+
+    // Parse each name, and group the items by the submission that they claim to belong to.
+    let mut parts: BTreeMap<String, PartialHandIn> = BTreeMap::new();
+    let mut receipts: HashMap<String, &Item> = HashMap::new();
     for item in items
         .iter()
-        .filter(|item| !is_platforms_own(platform, item))
+        .filter(|item| !is_platform_file(platform, item))
     {
         let claim = match platform {
             Platform::Checkouts | Platform::Plain => by_name(platform, item, options),
-            _ if form::is_team(platform, item) => Ok(team(item)),
-            _ => form::read(platform, item, &options.time_zone).ok_or_else(|| {
+            _ if naming::is_team(platform, item) => Ok(team(item)),
+            _ => naming::read(platform, item, &options.time_zone).ok_or_else(|| {
                 format!("does not have the kind of name that {platform} gives to submissions")
             }),
         };
         let claim = match claim {
             Ok(claim) => claim,
             Err(why) => {
-                leave(item, &why);
+                skip(item, &why);
                 continue;
             }
         };
-        if let Some(why) = claim.no_source {
-            leave(item, why);
+        if let Some(why) = claim.skip_reason {
+            skip(item, why);
             continue;
         }
-        if platform == Platform::Blackboard && claim.own_name.is_empty() && !item.is_folder {
-            notes.insert(claim.key.clone(), item);
+        if platform == Platform::Blackboard && claim.original_name.is_empty() && !item.is_folder {
+            receipts.insert(claim.key.clone(), item);
             continue;
         }
-        let part = parts.entry(claim.key.clone()).or_insert_with(|| Part {
-            claim: claim.clone(),
-            places: Vec::new(),
-            pieces: Vec::new(),
-        });
+        let part = parts
+            .entry(claim.key.clone())
+            .or_insert_with(|| PartialHandIn {
+                claim: claim.clone(),
+                places: Vec::new(),
+                pieces: Vec::new(),
+            });
         part.places.push(item.name.clone());
         part.pieces.push(Piece {
-            name: claim.own_name,
+            name: claim.original_name,
             item: item.clone(),
         });
     }
-    for (key, note) in notes {
+
+    // Blackboard and Gradescope identify the students in separate files.
+    for (key, receipt) in receipts {
         match parts.get_mut(&key) {
-            Some(part) => read_note(&mut part.claim, note),
-            None => leave(note, "describes an attempt without a file"),
+            Some(part) => read_receipt(&mut part.claim, receipt),
+            None => skip(receipt, "describes an attempt without a file"),
         }
     }
     if platform == Platform::Gradescope {
-        read_metadata(&mut parts, folder, &mut aside)?;
+        read_metadata(&mut parts, folder, &mut skipped)?;
     }
-    aside.sort_by(|one, other| one.path.cmp(&other.path));
+
+    skipped.sort_by(|one, other| one.path.cmp(&other.path));
     let hand_ins = parts.into_values().enumerate();
     let hand_ins = hand_ins.map(|(index, part)| finish(platform, index + 1, part));
-    Ok((hand_ins.collect(), aside))
+    Ok((hand_ins.collect(), skipped))
 }
 
-/// Whether a file lies in each download of a platform and is nobody's.
-fn is_platforms_own(platform: Platform, item: &Item) -> bool {
+/// Checks whether `item` is a file that the platform adds to every download.
+fn is_platform_file(platform: Platform, item: &Item) -> bool {
     matches!(
         (platform, &*item.name),
         (Platform::Gradescope, gradescope::METADATA) | (Platform::Brightspace, "index.html")
     )
 }
 
-/// What the name of a folder or file says that stands for a student by itself.
+/// Treats the item's name, without prefix and extension, as a student's id.
 fn by_name(platform: Platform, item: &Item, options: &Options) -> Result<Claim, String> {
     let name = if item.is_folder {
         &item.name
     } else {
-        form::stem(&item.name).ok_or("is neither a folder nor a .rs, .zip, .tar or .tar.gz file")?
+        naming::stem(&item.name)
+            .ok_or("is neither a folder nor a .rs, .zip, .tar or .tar.gz file")?
     };
     let name = match options.prefix.as_deref() {
-        Some(prefix) => form::without_prefix(name, prefix)
+        Some(prefix) => naming::without_prefix(name, prefix)
             .ok_or_else(|| format!("does not begin with `{prefix}`"))?,
         None => name,
     };
@@ -111,17 +120,17 @@ fn by_name(platform: Platform, item: &Item, options: &Options) -> Result<Claim, 
         Platform::Checkouts => IdKind::GitLogin,
         _ => IdKind::Folder,
     };
-    let mut claim = Claim::of(&item.name, name, (kind, name));
+    let mut claim = Claim::individual(&item.name, name, (kind, name));
     if !item.is_folder {
-        claim.own_name.clone_from(&item.name);
+        claim.original_name.clone_from(&item.name);
     }
     Ok(claim)
 }
 
-/// A team of ILIAS: those who uploaded something are known by their folders.
+/// Reads an ILIAS team folder. Only members who uploaded something appear in it.
 fn team(item: &Item) -> Claim {
-    let inside = item.inside().unwrap_or_default().items;
-    let known = inside
+    let listing = item.list().unwrap_or_default().items;
+    let known = listing
         .iter()
         .filter_map(|item| ilias::read(&item.name, true));
     let known: Vec<Claim> = known.collect();
@@ -142,53 +151,58 @@ fn team(item: &Item) -> Claim {
     }
 }
 
-/// Takes the name, and where the username begins, from the text that Blackboard puts beside an attempt.
-fn read_note(claim: &mut Claim, note: &Item) {
-    let Ok(text) = note.begin(LONGEST_NOTE) else {
+/// Replaces the guessed username with the name and username from a Blackboard receipt.
+fn read_receipt(claim: &mut Claim, receipt: &Item) {
+    let Ok(text) = receipt.read_up_to(MAX_RECEIPT_BYTES) else {
         return;
     };
     let owner = claim.ends_in_username.as_deref().unwrap_or_default();
-    if let Some((name, username)) = blackboard::who(&String::from_utf8_lossy(&text), owner) {
+    if let Some((name, username)) =
+        blackboard::parse_receipt(&String::from_utf8_lossy(&text), owner)
+    {
         claim.members = vec![person(&name, (IdKind::Username, &username))];
         claim.title = name;
         claim.ends_in_username = None;
     }
 }
 
+/// Fills in the students and times from Gradescope's metadata. A missing or damaged file is
+/// reported in `skipped`.
 fn read_metadata(
-    parts: &mut BTreeMap<String, Part>,
+    parts: &mut BTreeMap<String, PartialHandIn>,
     folder: &Item,
-    aside: &mut Vec<LeftAside>,
+    skipped: &mut Vec<LeftAside>,
 ) -> io::Result<()> {
-    use gradescope::{Fault, LARGEST_MB, METADATA};
+    use gradescope::{MAX_FILE_MB, METADATA, MetadataError};
 
-    let items = folder.inside().unwrap_or_default().items;
+    let items = folder.list().unwrap_or_default().items;
     let file = items.iter().find(|item| item.name == METADATA);
-    let known = match file.map(|file| file.begin((LARGEST_MB << 20) + 1)) {
-        Some(Ok(text)) if text.len() as u64 > LARGEST_MB << 20 => {
-            Err(Fault::Above(format!("{LARGEST_MB} MB")))
+    let known = match file.map(|file| file.read_up_to((MAX_FILE_MB << 20) + 1)) {
+        Some(Ok(text)) if text.len() as u64 > MAX_FILE_MB << 20 => {
+            Err(MetadataError::TooLarge(format!("{MAX_FILE_MB} MB")))
         }
         Some(Ok(text)) => gradescope::read(&String::from_utf8_lossy(&text)),
-        Some(Err(error)) => Err(Fault::Damaged(error.to_string())),
-        None => Err(Fault::Damaged("it is missing".to_owned())),
+        Some(Err(error)) => Err(MetadataError::Damaged(error.to_string())),
+        None => Err(MetadataError::Damaged("it is missing".to_owned())),
     };
     let mut known = match known {
         Ok(known) => known,
-        Err(Fault::Above(limit)) => {
+        Err(MetadataError::TooLarge(limit)) => {
             let text = format!(
-                "its {METADATA} has more than {limit}; remove that file, download the assignment's grades from \
-                 Gradescope, and pass them with --roster"
+                "its {METADATA} has more than {limit}; remove that file, download the \
+                 assignment's grades from Gradescope, and pass them with --roster"
             );
             return Err(io::Error::new(io::ErrorKind::FileTooLarge, text));
         }
-        Err(Fault::Damaged(fault)) => {
-            aside.push(LeftAside {
+        Err(MetadataError::Damaged(error)) => {
+            skipped.push(LeftAside {
                 path: METADATA.to_owned(),
-                why: format!("cannot be read, but only this file names the students: {fault}"),
+                why: format!("cannot be read, but only this file names the students: {error}"),
             });
             HashMap::new()
         }
     };
+
     for (folder, part) in parts {
         if let Some(claim) = known.remove(folder) {
             part.claim = claim;
@@ -197,27 +211,27 @@ fn read_metadata(
     Ok(())
 }
 
-fn finish(platform: Platform, number: usize, part: Part) -> HandIn {
-    let Part {
+fn finish(platform: Platform, number: usize, part: PartialHandIn) -> HandIn {
+    let PartialHandIn {
         mut claim,
         places,
         mut pieces,
     } = part;
     let mut superseded = Vec::new();
     match platform {
-        Platform::Canvas => without_numbers(&mut pieces),
+        Platform::Canvas => restore_canvas_names(&mut pieces),
         Platform::Ilias => {
-            if let Some(own) = own_names(&pieces) {
-                pieces = own.pieces;
-                claim.late = own.is_late.then_some(true);
-                superseded = own.superseded;
+            if let Some(restored) = restore_ilias_names(&pieces) {
+                pieces = restored.pieces;
+                claim.late = restored.is_late.then_some(true);
+                superseded = restored.superseded;
             }
         }
         _ => {}
     }
-    apart(&mut pieces);
+    separate_duplicates(&mut pieces);
     if platform == Platform::Gradescope && claim.members.is_empty() {
-        // Somebody handed it in, and the folder is all that is known of them.
+        // The metadata names no student, so the folder's name is all we have.
         claim.title.clone_from(&claim.label);
     }
     HandIn {
@@ -237,9 +251,9 @@ fn finish(platform: Platform, number: usize, part: Part) -> HandIn {
     }
 }
 
-/// Gives files of Canvas the names back that they had before they were handed in again: modules are
-/// found by these. Where two files would get one name, both keep theirs.
-fn without_numbers(pieces: &mut [Piece]) {
+/// Restores the names of files that Canvas numbered on resubmission, because `mod` declarations
+/// depend on them. Files that would end up with the same name keep their numbers.
+fn restore_canvas_names(pieces: &mut [Piece]) {
     let wanted: Vec<String> = pieces
         .iter()
         .map(|piece| canvas::without_number(&piece.name).unwrap_or_else(|| piece.name.clone()))
@@ -251,42 +265,46 @@ fn without_numbers(pieces: &mut [Piece]) {
     }
 }
 
-/// The files in folders of ILIAS, under the names that the students gave them.
-struct OwnNames {
+/// The files of an ILIAS submission, under their original names.
+struct IliasFiles {
     pieces: Vec<Piece>,
-    /// Earlier uploads of them.
+    /// The names of earlier uploads of the same files.
     superseded: Vec<String>,
-    /// Whether one is marked as late.
+    /// Whether any file is marked as late.
     is_late: bool,
 }
 
-/// Undoes what ILIAS does to the names of files, and leaves out those that were uploaded again; nothing if all
-/// are as they were.
-fn own_names(pieces: &[Piece]) -> Option<OwnNames> {
-    let (mut is_late, mut is_changed) = (false, false);
+/// Restores the file names that ILIAS changed, keeping only the newest upload of each file. Returns
+/// `None` if no name was changed.
+fn restore_ilias_names(pieces: &[Piece]) -> Option<IliasFiles> {
+    let mut is_late = false;
+    let mut is_changed = false;
     let mut superseded = Vec::new();
     let mut newest: BTreeMap<String, (u32, Item)> = BTreeMap::new();
     let mut folders: Vec<(String, Item)> = pieces
         .iter()
         .map(|piece| (piece.name.clone(), piece.item.clone()))
         .collect();
-    while let Some((around, folder)) = folders.pop() {
-        for item in folder.inside().unwrap_or_default().items {
-            let place = |name: &str| match &*around {
+
+    while let Some((parent, folder)) = folders.pop() {
+        for item in folder.list().unwrap_or_default().items {
+            let place = |name: &str| match &*parent {
                 "" => name.to_owned(),
-                _ => format!("{around}/{name}"),
+                _ => format!("{parent}/{name}"),
             };
             let without_mark = ilias::without_late(&item.name);
             is_late |= without_mark.is_some();
-            // Only the folders of a team's members have renamed files in them.
-            if form::read(Platform::Ilias, &item, &jiff::tz::TimeZone::UTC).is_some() {
+            // ILIAS also renames files in team members' folders, but in no other subfolder.
+            if naming::read(Platform::Ilias, &item, &jiff::tz::TimeZone::UTC).is_some() {
                 folders.push((place(&item.name), item));
                 continue;
             }
+
             let name = without_mark.unwrap_or(&item.name);
-            let (name, upload) = match item.is_folder {
-                true => (name.to_owned(), 0),
-                false => ilias::upload(name),
+            let (name, upload) = if item.is_folder {
+                (name.to_owned(), 0)
+            } else {
+                ilias::upload(name)
             };
             is_changed |= name != item.name;
             let place = place(&name);
@@ -298,18 +316,19 @@ fn own_names(pieces: &[Piece]) -> Option<OwnNames> {
             superseded.extend(older.map(|older| older.name));
         }
     }
+
     let pieces = newest
         .into_iter()
         .map(|(name, (_, item))| Piece { name, item });
-    is_changed.then(|| OwnNames {
+    is_changed.then(|| IliasFiles {
         pieces: pieces.collect(),
         superseded,
         is_late,
     })
 }
 
-/// Puts files of equal names into folders of their own, so that none hides another.
-fn apart(pieces: &mut [Piece]) {
+/// Moves files with duplicate names into numbered folders, so that none overwrites another.
+fn separate_duplicates(pieces: &mut [Piece]) {
     let mut taken = HashSet::new();
     for (index, piece) in pieces.iter_mut().enumerate() {
         if !piece.name.is_empty() && !taken.insert(piece.name.clone()) {

@@ -1,4 +1,4 @@
-//! What lies in a download, whether it is a folder or still packed.
+//! A common interface to the files and folders of a download, whether on disk or in a zip.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -10,134 +10,135 @@ use super::packed::{Archive, Node, Refused};
 /// A file or folder of a download.
 #[derive(Debug, Clone)]
 pub(super) struct Item {
-    /// Its own name, without the folders around it.
+    /// The last component of its path.
     pub(super) name: String,
     pub(super) is_folder: bool,
-    at: At,
+    location: Location,
 }
 
 #[derive(Debug, Clone)]
-enum At {
+enum Location {
     Disk(PathBuf),
-    /// A file of an archive, by its number there, or a folder, by its path.
     Packed(Arc<Archive>, Node),
 }
 
-/// What a folder holds, and what in it cannot be taken, with the reason.
+/// The contents of a folder.
 #[derive(Debug, Default)]
-pub(super) struct Inside {
+pub(super) struct Listing {
     pub(super) items: Vec<Item>,
     pub(super) refused: Refused,
 }
 
 impl Item {
-    /// The folder or archive at `path`, as one folder.
+    /// Returns the folder at `path`.
     pub(super) fn on_disk(path: &Path) -> Self {
         Self {
             name: name_of(path),
             is_folder: true,
-            at: At::Disk(path.to_owned()),
+            location: Location::Disk(path.to_owned()),
         }
     }
 
-    /// All that an archive holds, as one folder.
+    /// Returns the root folder of `archive`.
     pub(super) fn packed(archive: Archive) -> Self {
         Self {
             name: String::new(),
             is_folder: true,
-            at: At::Packed(Arc::new(archive), Node::Folder(String::new())),
+            location: Location::Packed(Arc::new(archive), Node::Folder(String::new())),
         }
     }
 
-    /// Where it lies on the disk, unless it is packed.
+    /// Returns the path on disk, or `None` for an item in a zip.
     pub(super) fn path(&self) -> Option<&Path> {
-        match &self.at {
-            At::Disk(path) => Some(path),
-            At::Packed(..) => None,
+        match &self.location {
+            Location::Disk(path) => Some(path),
+            Location::Packed(..) => None,
         }
     }
 
-    /// What this folder holds, sorted by name, without what systems and browsers add; nothing for a
-    /// file.
-    pub(super) fn inside(&self) -> io::Result<Inside> {
-        let mut inside = match &self.at {
-            _ if !self.is_folder => Inside::default(),
-            At::Disk(path) => read_folder(path)?,
-            At::Packed(archive, Node::Folder(folder)) => Inside {
+    /// Lists this folder in order of name, skipping hidden and system files. For a file, the
+    /// listing is empty.
+    pub(super) fn list(&self) -> io::Result<Listing> {
+        let mut listing = match &self.location {
+            _ if !self.is_folder => Listing::default(),
+            Location::Disk(path) => read_folder(path)?,
+            Location::Packed(archive, Node::Folder(folder)) => Listing {
                 items: archive
-                    .inside(folder)
+                    .list(folder)
                     .map(|(name, node)| Self {
                         name: name.to_owned(),
                         is_folder: matches!(node, Node::Folder(_)),
-                        at: At::Packed(Arc::clone(archive), node),
+                        location: Location::Packed(Arc::clone(archive), node),
                     })
                     .collect(),
                 refused: Vec::new(),
             },
-            At::Packed(_, Node::File(_)) => Inside::default(),
+            Location::Packed(_, Node::File(_)) => Listing::default(),
         };
-        inside.items.retain(|item| !is_noise(&item.name));
-        inside.items.sort_by(|one, other| one.name.cmp(&other.name));
-        Ok(inside)
+        listing.items.retain(|item| !is_noise(&item.name));
+        listing
+            .items
+            .sort_by(|one, other| one.name.cmp(&other.name));
+        Ok(listing)
     }
 
-    /// Whether this folder holds something called `name`, noise or not.
-    pub(super) fn holds(&self, name: &str) -> bool {
-        match &self.at {
-            At::Disk(path) => path.join(name).symlink_metadata().is_ok(),
-            At::Packed(archive, Node::Folder(folder)) => {
-                archive.inside(folder).any(|(found, _)| found == name)
+    /// Checks whether this folder has an entry called `name`, even a hidden one.
+    pub(super) fn contains(&self, name: &str) -> bool {
+        match &self.location {
+            Location::Disk(path) => path.join(name).symlink_metadata().is_ok(),
+            Location::Packed(archive, Node::Folder(folder)) => {
+                archive.list(folder).any(|(found, _)| found == name)
             }
-            At::Packed(_, Node::File(_)) => false,
+            Location::Packed(_, Node::File(_)) => false,
         }
     }
 
-    /// Writes at most `limit` bytes of this file to `to`, and says how many there were.
+    /// Copies at most `limit` bytes of this file to `to`, and returns how many were copied.
     pub(super) fn copy(&self, limit: u64, to: &mut impl io::Write) -> io::Result<u64> {
-        match &self.at {
-            At::Disk(path) => io::copy(&mut File::open(path)?.take(limit), to),
-            At::Packed(archive, Node::File(number)) => archive.copy(*number, limit, to),
-            At::Packed(_, Node::Folder(_)) => Err(io::ErrorKind::IsADirectory.into()),
+        match &self.location {
+            Location::Disk(path) => io::copy(&mut File::open(path)?.take(limit), to),
+            Location::Packed(archive, Node::File(number)) => archive.copy(*number, limit, to),
+            Location::Packed(_, Node::Folder(_)) => Err(io::ErrorKind::IsADirectory.into()),
         }
     }
 
-    /// The first `limit` bytes of this file.
-    pub(super) fn begin(&self, limit: u64) -> io::Result<Vec<u8>> {
+    /// Reads the first `limit` bytes of this file.
+    pub(super) fn read_up_to(&self, limit: u64) -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         self.copy(limit, &mut bytes)?;
         Ok(bytes)
     }
 }
 
-fn read_folder(path: &Path) -> io::Result<Inside> {
-    let mut inside = Inside::default();
+fn read_folder(path: &Path) -> io::Result<Listing> {
+    let mut listing = Listing::default();
     for entry in std::fs::read_dir(path)? {
         let entry = entry?;
         let kind = entry.file_type()?;
         let name = entry.file_name().to_string_lossy().into_owned();
         if kind.is_dir() || kind.is_file() {
-            inside.items.push(Item {
+            listing.items.push(Item {
                 name,
                 is_folder: kind.is_dir(),
-                at: At::Disk(entry.path()),
+                location: Location::Disk(entry.path()),
             });
         } else if !is_noise(&name) {
             let why = "is a link, and links are not followed; put the files themselves there";
-            inside.refused.push((name, why));
+            listing.refused.push((name, why));
         }
     }
-    inside.refused.sort();
-    Ok(inside)
+    listing.refused.sort();
+    Ok(listing)
 }
 
-/// The last part of a path, also of `.`.
+/// Returns the last component of `path`, after resolving `.` and `..`.
 fn name_of(path: &Path) -> String {
     let whole = std::fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     let name = whole.file_name().unwrap_or_default();
     name.to_string_lossy().into_owned()
 }
 
-/// Whether systems, browsers and office programs write files and folders of this name by themselves.
+/// Checks for hidden files, and for those that operating systems and office programs leave behind.
 pub(super) fn is_noise(name: &str) -> bool {
     name.starts_with('.')
         || name.starts_with("~$")

@@ -1,32 +1,32 @@
-//! Giving one hand-in a path of its own.
+//! Extracts one submission from a download, so that it can be graded.
 
 use std::fs::File;
 use std::io::ErrorKind;
 use std::path::{Component, Path, PathBuf};
 
 use super::error::DownloadError;
-use super::form::stem;
 use super::item::Item;
+use super::naming::stem;
 
-/// The most files that are written for one hand-in, build results not counted.
-const MOST_FILES: usize = 20_000;
-/// The most that is written for one hand-in, in MiB.
-const LARGEST_MIB: u64 = 1024;
-/// The most that is written of one file among others, in MiB: more than is read of any. A larger one is
-/// cut, and still found to be too large.
-const LARGEST_FILE_MIB: u64 = 33;
-/// How deep folders are followed.
-const DEEPEST: usize = 64;
+/// The limit on the files of one submission, not counting build output.
+const MAX_FILES: usize = 20_000;
+/// The limit on the extracted size of one submission.
+const MAX_TOTAL_MIB: u64 = 1024;
+/// In a submission with several files, each is truncated to this size. That is above the grader's
+/// own limit, so the grader still sees that the file is too large.
+const MAX_FILE_MIB: u64 = 33;
+const MAX_DEPTH: usize = 64;
 
-/// What a hand-in consists of.
+/// The files and folders of a submission.
 #[derive(Debug, Clone)]
 pub(super) struct Content {
-    /// Its place among the hand-ins.
+    /// The submission's position in the download, counted from 1.
     pub(super) number: usize,
     pub(super) pieces: Vec<Piece>,
 }
 
-/// A file or folder, and what the student called it. A folder without a name stands for what it holds.
+/// A file or folder with its original name. If a folder's name is empty, its contents go at the top
+/// level of the submission.
 #[derive(Debug, Clone)]
 pub(super) struct Piece {
     pub(super) name: String,
@@ -39,60 +39,65 @@ pub(super) fn lay_out(
     scratch: &Path,
 ) -> Result<PathBuf, DownloadError> {
     if let Some(path) = in_place(content) {
-        return Ok(alone(&Item::on_disk(path)).unwrap_or_else(|| path.to_owned()));
+        return Ok(single_file(&Item::on_disk(path)).unwrap_or_else(|| path.to_owned()));
     }
+
     let folder = scratch.join(format!("hand-in-{}", content.number));
     let unwritable = |cause| DownloadError::unwritable(&folder, cause);
     match std::fs::remove_dir_all(&folder) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(unwritable(error)),
         _ => std::fs::create_dir_all(&folder).map_err(unwritable)?,
     }
+
     let files = files(label, content)?;
-    let mut left = LARGEST_MIB << 20;
+    let mut remaining = MAX_TOTAL_MIB << 20;
     for (name, item) in &files {
-        let Some(path) = below(&folder, name) else {
+        let Some(path) = join_within(&folder, name) else {
             continue;
         };
-        let around = path.parent().unwrap_or(&folder);
-        std::fs::create_dir_all(around).map_err(|cause| DownloadError::unwritable(&path, cause))?;
+        let parent = path.parent().unwrap_or(&folder);
+        std::fs::create_dir_all(parent).map_err(|cause| DownloadError::unwritable(&path, cause))?;
         let mut file =
             File::create(&path).map_err(|cause| DownloadError::unwritable(&path, cause))?;
-        let most = match files.len() {
-            1 => left + 1,
-            _ => (left + 1).min(LARGEST_FILE_MIB << 20),
+        let limit = match files.len() {
+            1 => remaining + 1,
+            _ => (remaining + 1).min(MAX_FILE_MIB << 20),
         };
         let written = item
-            .copy(most, &mut file)
+            .copy(limit, &mut file)
             .map_err(|cause| damaged(label, name, cause))?;
-        left = left
+        remaining = remaining
             .checked_sub(written)
-            .ok_or_else(|| too_large(label, &format!("{LARGEST_MIB} MiB")))?;
+            .ok_or_else(|| too_large(label, &format!("{MAX_TOTAL_MIB} MiB")))?;
     }
-    Ok(alone(&Item::on_disk(&folder)).unwrap_or(folder))
+    Ok(single_file(&Item::on_disk(&folder)).unwrap_or(folder))
 }
 
-/// The path of a hand-in that lies on the disk as the student packed it.
+/// Returns the submission's path if it needs neither extracting nor renaming.
 fn in_place(content: &Content) -> Option<&Path> {
     let [piece] = &*content.pieces else {
         return None;
     };
-    let has_own_name = piece.name.is_empty() || piece.name == piece.item.name;
-    piece.item.path().filter(|_| has_own_name)
+    let has_original_name = piece.name.is_empty() || piece.name == piece.item.name;
+    if has_original_name {
+        piece.item.path()
+    } else {
+        None
+    }
 }
 
-/// The only file in a folder, if it can be a hand-in by itself: it is graded as it would be without the
-/// folder.
-fn alone(folder: &Item) -> Option<PathBuf> {
-    let inside = folder.inside().ok()?;
-    match &*inside.items {
-        [only] if !only.is_folder && inside.refused.is_empty() && stem(&only.name).is_some() => {
+/// If `folder` contains just one source file or archive, returns that file to be graded instead.
+fn single_file(folder: &Item) -> Option<PathBuf> {
+    let listing = folder.list().ok()?;
+    match &*listing.items {
+        [only] if !only.is_folder && listing.refused.is_empty() && stem(&only.name).is_some() => {
             only.path().map(Path::to_owned)
         }
         _ => None,
     }
 }
 
-/// All files of a hand-in with their paths in it, but for what tools make.
+/// Lists the files of a submission with their relative paths, skipping generated folders.
 fn files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, DownloadError> {
     let mut files = Vec::new();
     let mut open: Vec<(String, usize, Item)> = content
@@ -103,18 +108,16 @@ fn files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, Download
     while let Some((name, depth, item)) = open.pop() {
         if !item.is_folder {
             files.push((name, item));
-            if files.len() > MOST_FILES {
-                return Err(too_large(label, &format!("{MOST_FILES} files")));
+            if files.len() > MAX_FILES {
+                return Err(too_large(label, &format!("{MAX_FILES} files")));
             }
             continue;
         }
-        if depth > DEEPEST || (depth > 0 && is_machine_made(&name)) {
+        if depth > MAX_DEPTH || (depth > 0 && is_generated(&name)) {
             continue;
         }
-        let inside = item
-            .inside()
-            .map_err(|cause| damaged(label, &name, cause))?;
-        open.extend(inside.items.into_iter().map(|item| {
+        let listing = item.list().map_err(|cause| damaged(label, &name, cause))?;
+        open.extend(listing.items.into_iter().map(|item| {
             let path = match &*name {
                 "" => item.name.clone(),
                 _ => format!("{name}/{}", item.name),
@@ -125,16 +128,17 @@ fn files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, Download
     Ok(files)
 }
 
-/// Whether a folder holds build results or installed packages. Below `src`, any name is a module's.
-fn is_machine_made(path: &str) -> bool {
+/// Checks for a folder of build output or installed packages. Inside `src`, a folder with such a
+/// name is an ordinary module.
+fn is_generated(path: &str) -> bool {
     let mut parts = path.split('/').rev();
     let name = parts.next().unwrap_or_default();
     matches!(name, "target" | "node_modules" | "venv" | "__pycache__")
         && !parts.any(|part| part == "src")
 }
 
-/// The path `name` below `folder`; nothing if it would lead elsewhere.
-fn below(folder: &Path, name: &str) -> Option<PathBuf> {
+/// Joins `name` to `folder`. Returns `None` if the result could lead out of the folder.
+fn join_within(folder: &Path, name: &str) -> Option<PathBuf> {
     let mut path = folder.to_owned();
     for part in name.split('/') {
         let mut components = Path::new(part).components();

@@ -1,6 +1,6 @@
-//! How Moodle names what it packs:
-//! `Ada Example_4711_assignsubmission_file/src/lib.rs`, or the same with `_lib.rs` in place of the
-//! folder. Groups stand there like persons, with the group's number.
+//! Parses Moodle's names, such as `Ada Example_4711_assignsubmission_file/src/lib.rs`. In a
+//! download without folders, `_lib.rs` follows `file` directly. For group work, the name and number
+//! are the group's.
 
 use super::claim::Claim;
 use crate::names::is_number;
@@ -17,14 +17,15 @@ pub(super) fn read(name: &str) -> Option<Claim> {
         (None, None) => return None,
     };
     let letters = part.find(|letter: char| !letter.is_ascii_alphanumeric());
-    let (plugin, own_name) = part.split_at(letters.unwrap_or(part.len()));
+    let (plugin, original_name) = part.split_at(letters.unwrap_or(part.len()));
     if plugin.is_empty() {
         return None;
     }
-    let label = &name[..name.len() - own_name.len()];
+
+    let label = &name[..name.len() - original_name.len()];
     let mut claim = match owner.rsplit_once('_').filter(|(_, id)| is_number(id)) {
-        Some((title, id)) => Claim::of(label, title, (IdKind::MoodleParticipant, id)),
-        // Those without a group hand in together, and there is no number.
+        Some((title, id)) => Claim::individual(label, title, (IdKind::MoodleParticipant, id)),
+        // Students without a group share a default group, which has no number.
         None => Claim {
             label: label.to_owned(),
             title: owner.to_owned(),
@@ -32,10 +33,13 @@ pub(super) fn read(name: &str) -> Option<Claim> {
             ..Claim::default()
         },
     };
-    // One person may have folders of several kinds.
+    // A student has a folder for each submission plugin, and they all belong together.
     claim.key = owner.to_owned();
-    claim.own_name = own_name.strip_prefix('_').unwrap_or(own_name).to_owned();
-    claim.no_source = match plugin {
+    claim.original_name = original_name
+        .strip_prefix('_')
+        .unwrap_or(original_name)
+        .to_owned();
+    claim.skip_reason = match plugin {
         _ if is_feedback => Some("is feedback, not a submission"),
         "onlinetext" => Some("was typed into Moodle's text field and is not a source file"),
         "comments" => Some("holds comments, not source files"),

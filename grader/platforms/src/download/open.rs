@@ -1,4 +1,4 @@
-//! Finding the folder of a download that holds the hand-ins, and the form of their names.
+//! Opens a download, finds the folder with the submissions, and detects the platform.
 
 use std::fs::File;
 use std::io::{ErrorKind, Read};
@@ -8,66 +8,78 @@ use zip::result::ZipError;
 
 use super::error::DownloadError;
 use super::gather::gather;
-use super::item::{Inside, Item};
+use super::item::{Item, Listing};
 use super::packed::{Archive, Refused};
-use super::{Download, LeftAside, Options, Platform, form};
+use super::{Download, LeftAside, Options, Platform, naming};
 
-/// How many folders may lie around the hand-ins, one in the other: what browsers, platforms and
-/// people add.
-const MOST_AROUND: usize = 4;
+/// How many nested wrapper folders are searched. Browsers, platforms and people all add them.
+const MAX_WRAPPER_DEPTH: usize = 4;
 
 const MANIFEST: &str = "Cargo.toml";
-/// A crate's name stands at the top.
-const LONGEST_MANIFEST: u64 = 16 << 10;
+/// How much of a manifest is read. The package's name is normally near the top.
+const MAX_MANIFEST_BYTES: u64 = 16 << 10;
+
+/// A folder that may be the one with the submissions.
+struct Level {
+    folder: Item,
+    listing: Listing,
+}
+
+impl Level {
+    /// Returns the items that could each be a submission.
+    fn candidates(&self) -> Vec<&Item> {
+        let items = self.listing.items.iter();
+        items.filter(|item| naming::may_be_hand_in(item)).collect()
+    }
+}
 
 pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadError> {
-    let (whole, refused) = start(path)?;
-    let mut aside: Vec<LeftAside> = refused
-        .into_iter()
-        .map(|(path, why)| LeftAside {
-            path,
-            why: why.to_owned(),
-        })
-        .collect();
-    let levels = levels(path, &whole)?;
-    let (platform, level) = choose(path, &levels, options)?;
-    for (above, around) in levels.iter().take(level).enumerate() {
-        let below = levels[above + 1].0.name.as_str();
-        let beside = around.1.items.iter().filter(|item| item.name != below);
-        aside.extend(beside.map(|item| LeftAside {
-            path: item.name.clone(),
-            why: "is outside the folder with the submissions".to_owned(),
-        }));
+    let (root, refused) = open_root(path)?;
+    let levels = descend(path, root)?;
+    let (platform, depth) = locate_submissions(path, &levels, options)?;
+    let Level { folder, listing } = &levels[depth];
+
+    // Report everything that was passed over on the way to the submissions.
+    let skip = |path: &str, why: &str| LeftAside {
+        path: path.to_owned(),
+        why: why.to_owned(),
+    };
+    let mut skipped: Vec<_> = refused.iter().map(|(path, why)| skip(path, why)).collect();
+    for (outer, inner) in levels[..depth].iter().zip(&levels[1..]) {
+        for item in &outer.listing.items {
+            if item.name != inner.folder.name {
+                skipped.push(skip(
+                    &item.name,
+                    "is outside the folder with the submissions",
+                ));
+            }
+        }
     }
-    let (folder, inside) = &levels[level];
-    aside.extend(inside.refused.iter().map(|(path, why)| LeftAside {
-        path: path.clone(),
-        why: (*why).to_owned(),
-    }));
-    let (hand_ins, more) = gather(platform, folder, &inside.items, options)
+    skipped.extend(listing.refused.iter().map(|(path, why)| skip(path, why)));
+
+    let (hand_ins, unassigned) = gather(platform, folder, &listing.items, options)
         .map_err(|cause| DownloadError::unreadable(path, cause))?;
-    aside.extend(more);
+    skipped.extend(unassigned);
     if hand_ins.is_empty() {
+        let found = match skipped.as_slice() {
+            [] => "it is empty".to_owned(),
+            [only] => only.to_string(),
+            [first, rest @ ..] => format!("{first}, and {} more were skipped", rest.len()),
+        };
         return Err(DownloadError::NoHandIns {
             path: path.to_owned(),
-            found: aside.first().map_or_else(
-                || "it is empty".to_owned(),
-                |first| match aside.len() {
-                    1 => first.to_string(),
-                    more => format!("{first}, and {} more were skipped", more - 1),
-                },
-            ),
+            found,
         });
     }
     Ok(Download {
         platform,
         hand_ins,
-        left_aside: aside,
+        left_aside: skipped,
     })
 }
 
-/// The whole download as one folder.
-fn start(path: &Path) -> Result<(Item, Refused), DownloadError> {
+/// Opens a folder or zip, and returns its root together with any zip entries that were refused.
+fn open_root(path: &Path) -> Result<(Item, Refused), DownloadError> {
     let unreadable = |cause| DownloadError::unreadable(path, cause);
     match std::fs::metadata(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => {
@@ -77,15 +89,17 @@ fn start(path: &Path) -> Result<(Item, Refused), DownloadError> {
         Ok(metadata) if metadata.is_dir() => return Ok((Item::on_disk(path), Vec::new())),
         Ok(_) => {}
     }
-    let mut begin = Vec::new();
+
+    let mut head = Vec::new();
     let file = File::open(path).map_err(unreadable)?;
-    file.take(512).read_to_end(&mut begin).map_err(unreadable)?;
-    if let Some(what) = no_zip(&begin) {
+    file.take(512).read_to_end(&mut head).map_err(unreadable)?;
+    if let Some(what) = describe_non_zip(&head) {
         return Err(DownloadError::NotZip {
             path: path.to_owned(),
             what,
         });
     }
+
     let (archive, refused) = Archive::open(path).map_err(|error| match error {
         ZipError::Io(cause) if cause.kind() == ErrorKind::FileTooLarge => unreadable(cause),
         error => DownloadError::Damaged {
@@ -96,121 +110,115 @@ fn start(path: &Path) -> Result<(Item, Refused), DownloadError> {
     Ok((Item::packed(archive), refused))
 }
 
-/// What a file is that does not begin as a zip does. The name is not asked: browsers change it.
-fn no_zip(begin: &[u8]) -> Option<&'static str> {
-    let text = String::from_utf8_lossy(begin).trim_start().to_lowercase();
-    match begin {
+/// Describes a file by its first bytes, unless it is a zip. The extension is ignored, because
+/// browsers sometimes change it.
+fn describe_non_zip(head: &[u8]) -> Option<&'static str> {
+    let text = String::from_utf8_lossy(head).trim_start().to_lowercase();
+    match head {
         [b'P', b'K', ..] => None,
         [] => Some("empty (0 bytes); download it again"),
         _ if text.starts_with("<!doctype") || text.starts_with("<html") => Some(
-            "a web page, not a zip, which happens when you download without being logged in; download it in the browser",
+            "a web page, not a zip, which happens when you download without being logged in; \
+             download it in the browser",
         ),
         _ => Some("neither a folder nor a zip; unpack it, and pass the folder"),
     }
 }
 
-/// The folder itself, and those inside it for as long as there is only one to go into.
-fn levels(path: &Path, whole: &Item) -> Result<Vec<(Item, Inside)>, DownloadError> {
-    let mut folder = whole.clone();
+/// Lists `folder`, and keeps descending as long as the only candidate is another folder.
+fn descend(path: &Path, mut folder: Item) -> Result<Vec<Level>, DownloadError> {
     let mut levels = Vec::new();
     loop {
-        let inside = folder
-            .inside()
+        let listing = folder
+            .list()
             .map_err(|cause| DownloadError::unreadable(folder.path().unwrap_or(path), cause))?;
-        let mut hand_ins = inside
-            .items
-            .iter()
-            .filter(|item| form::may_be_hand_in(item));
-        let only = hand_ins.next().filter(|item| item.is_folder).cloned();
-        let only = only.filter(|_| hand_ins.next().is_none());
-        levels.push((folder, inside));
-        match only {
-            Some(inner) if levels.len() <= MOST_AROUND => folder = inner,
+        let level = Level { folder, listing };
+        let inner = match level.candidates()[..] {
+            [only] if only.is_folder => Some(only.clone()),
+            _ => None,
+        };
+        levels.push(level);
+        match inner {
+            Some(inner) if levels.len() <= MAX_WRAPPER_DEPTH => folder = inner,
             _ => return Ok(levels),
         }
     }
 }
 
-/// The platform, and which of the levels holds the hand-ins.
-fn choose(
+/// Returns the platform and the index of the level that holds the submissions.
+fn locate_submissions(
     path: &Path,
-    levels: &[(Item, Inside)],
+    levels: &[Level],
     options: &Options,
 ) -> Result<(Platform, usize), DownloadError> {
+    // The instructor's prefix takes precedence over the platforms' naming schemes.
     if let Some(prefix) = options.prefix.as_deref() {
-        let begins = |item: &Item| form::without_prefix(&item.name, prefix).is_some();
-        let found = levels
-            .iter()
-            .position(|(_, inside)| inside.items.iter().any(begins));
-        if let Some(level) = found {
-            let mut named = levels[level].1.items.iter().filter(|item| begins(item));
-            let platform = if named.any(is_checkout) {
-                Platform::Checkouts
-            } else {
-                Platform::Plain
-            };
-            return Ok((platform, level));
+        let has_prefix = |item: &&Item| naming::without_prefix(&item.name, prefix).is_some();
+        for (depth, level) in levels.iter().enumerate() {
+            let matching: Vec<_> = level.listing.items.iter().filter(has_prefix).collect();
+            if matching.iter().any(|item| is_checkout(item)) {
+                return Ok((Platform::Checkouts, depth));
+            }
+            if !matching.is_empty() {
+                return Ok((Platform::Plain, depth));
+            }
         }
     }
-    let known = levels.iter().enumerate().find_map(|(level, (_, inside))| {
-        let platform = form::of(&inside.items, &options.time_zone)?;
-        Some((platform, level))
-    });
-    if let Some(known) = known {
-        return Ok(known);
+
+    for (depth, level) in levels.iter().enumerate() {
+        if let Some(platform) = naming::detect_platform(&level.listing.items, &options.time_zone) {
+            return Ok((platform, depth));
+        }
     }
-    if let Some(prefix) = &options.prefix {
-        return Err(DownloadError::PrefixUnknown {
+
+    match &options.prefix {
+        Some(prefix) => Err(DownloadError::PrefixUnknown {
             path: path.to_owned(),
             prefix: prefix.clone(),
-            found: some_names(&levels[0].1.items),
-        });
+            found: describe_contents(&levels[0].listing.items),
+        }),
+        None => Ok((Platform::Plain, student_depth(path, levels, options)?)),
     }
-    plain(path, levels, options)
 }
 
-/// The level at which each name stands for a student.
-fn plain(
-    path: &Path,
-    levels: &[(Item, Inside)],
-    options: &Options,
-) -> Result<(Platform, usize), DownloadError> {
+/// Finds the level whose items are named after students, in a download without a naming scheme.
+fn student_depth(path: &Path, levels: &[Level], options: &Options) -> Result<usize, DownloadError> {
     let is_among = |item: &Item, names: &[String]| {
-        let own = form::stem(&item.name).unwrap_or(&item.name);
-        names.iter().any(|name| name.eq_ignore_ascii_case(own))
+        let stem = naming::stem(&item.name).unwrap_or(&item.name);
+        names.iter().any(|name| name.eq_ignore_ascii_case(stem))
     };
-    for (level, (_, inside)) in levels.iter().enumerate() {
-        let part = inside.items.iter().find(|item| is_part_of_crate(item));
-        if let (0, Some(part)) = (level, part) {
+    let is_student = |item: &&Item| is_among(item, &options.students);
+    let is_exercise =
+        |item: &&Item| is_named_after_its_crate(item) || is_among(item, &options.exercises);
+
+    for (depth, level) in levels.iter().enumerate() {
+        let items = &level.listing.items;
+        let crate_part = items.iter().find(|item| is_part_of_crate(item));
+        if depth == 0
+            && let Some(part) = crate_part
+        {
             return Err(DownloadError::OneHandIn {
                 path: path.to_owned(),
                 found: part.name.clone(),
             });
         }
-        let mut hand_ins = inside
-            .items
-            .iter()
-            .filter(|item| form::may_be_hand_in(item));
-        if hand_ins
-            .clone()
-            .any(|item| is_among(item, &options.students))
-        {
-            return Ok((Platform::Plain, level));
+
+        let candidates = level.candidates();
+        if candidates.iter().any(is_student) {
+            return Ok(depth);
         }
-        let is_work =
-            |item: &Item| is_called_as_its_crate(item) || is_among(item, &options.exercises);
-        if level > 0 && (part.is_some() || hand_ins.clone().all(is_work)) {
-            // The folder around it is a student's.
-            return Ok((Platform::Plain, level - 1));
+        if depth > 0 && (crate_part.is_some() || candidates.iter().all(is_exercise)) {
+            // We have gone one level too far, into the folder of the only student.
+            return Ok(depth - 1);
         }
-        if hand_ins.nth(1).is_some() {
-            return Ok((Platform::Plain, level));
+        if candidates.len() > 1 {
+            return Ok(depth);
         }
     }
-    Ok((Platform::Plain, 0))
+    Ok(0)
 }
 
-/// Whether something is what a crate or a workspace has at its top.
+/// Checks whether `item` belongs at the top level of a crate or workspace.
 fn is_part_of_crate(item: &Item) -> bool {
     match &*item.name {
         MANIFEST | "lib.rs" => !item.is_folder,
@@ -219,27 +227,33 @@ fn is_part_of_crate(item: &Item) -> bool {
     }
 }
 
-/// Whether a folder is named after the crate in it, and so hardly after a student.
-fn is_called_as_its_crate(folder: &Item) -> bool {
-    let inside = folder.inside().unwrap_or_default().items;
-    let manifest = inside.iter().find(|item| item.name == MANIFEST);
-    let text = manifest.and_then(|manifest| manifest.begin(LONGEST_MANIFEST).ok());
-    let text = String::from_utf8_lossy(text.as_deref().unwrap_or_default()).into_owned();
-    let name = text.lines().find_map(|line| {
+/// Checks whether a folder has the name of its crate, which is unlikely to be a student's id.
+fn is_named_after_its_crate(folder: &Item) -> bool {
+    let folder_name = folder.name.to_lowercase().replace('_', "-");
+    package_name(folder).is_some_and(|name| name.replace('_', "-") == folder_name)
+}
+
+/// Reads the package's name from the manifest in `folder`.
+fn package_name(folder: &Item) -> Option<String> {
+    let items = folder.list().ok()?.items;
+    let file = items.iter().find(|item| item.name == MANIFEST)?;
+    let bytes = file.read_up_to(MAX_MANIFEST_BYTES).ok()?;
+    let text = String::from_utf8_lossy(&bytes);
+
+    text.lines().find_map(|line| {
         let value = line.trim().strip_prefix("name")?.trim().strip_prefix('=')?;
-        Some(value.trim().trim_matches(['"', '\'']).replace('_', "-"))
-    });
-    name == Some(folder.name.to_lowercase().replace('_', "-"))
+        Some(value.trim().trim_matches(['"', '\'']).to_owned())
+    })
 }
 
 /// Whether a folder is a repository, or was made from one.
 fn is_checkout(item: &Item) -> bool {
     [".git", ".github", ".classroom50.yml"]
         .iter()
-        .any(|name| item.holds(name))
+        .any(|name| item.contains(name))
 }
 
-fn some_names(items: &[Item]) -> String {
+fn describe_contents(items: &[Item]) -> String {
     let names: Vec<String> = items
         .iter()
         .take(3)

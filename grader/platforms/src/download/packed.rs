@@ -1,4 +1,4 @@
-//! A download that is still a zip: its index is read once, whatever number of hand-ins it holds.
+//! Reads a zipped download. Its index is read once and shared by all submissions.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -9,23 +9,22 @@ use std::sync::{Mutex, PoisonError};
 use zip::ZipArchive;
 use zip::result::ZipError;
 
-/// What cannot be taken, with the reason.
+/// The paths of the entries that were refused, each with the reason.
 pub(super) type Refused = Vec<(String, &'static str)>;
 
-/// How deep folders may lie in a download: a path of thousands of parts is no student's work.
-const DEEPEST: usize = 64;
-/// The index of all files and folders is kept in memory.
-const MOST_ENTRIES: usize = 500_000;
+const MAX_DEPTH: usize = 64;
+/// This limits the index, which is kept in memory.
+const MAX_ENTRIES: usize = 500_000;
 
 /// An open archive.
 #[derive(Debug)]
 pub(super) struct Archive {
-    /// What each folder holds, by the folder's path; the top is the empty path.
+    /// The entries of each folder, keyed by its path. The root's path is empty.
     folders: BTreeMap<String, BTreeMap<String, Node>>,
     reader: Mutex<ZipArchive<BufReader<File>>>,
 }
 
-/// What a name in an archive stands for.
+/// An entry of a folder in the archive.
 #[derive(Debug, Clone)]
 pub(super) enum Node {
     /// A file, by its number in the archive.
@@ -35,20 +34,21 @@ pub(super) enum Node {
 }
 
 impl Archive {
-    /// Reads the index. The second part of the answer is what cannot be taken, with the reason.
+    /// Reads the index, and also returns the entries that are unsafe to extract.
     pub(super) fn open(path: &Path) -> Result<(Self, Refused), ZipError> {
         let reader = ZipArchive::new(BufReader::new(File::open(path)?))?;
-        if reader.len() > MOST_ENTRIES {
+        if reader.len() > MAX_ENTRIES {
             let text = format!(
-                "it has more than {MOST_ENTRIES} files and folders; unpack it, and pass the folder"
+                "it has more than {MAX_ENTRIES} files and folders; unpack it, and pass the folder"
             );
             return Err(io::Error::new(io::ErrorKind::FileTooLarge, text).into());
         }
+
         let mut folders = BTreeMap::from([(String::new(), BTreeMap::new())]);
         let mut refused = Vec::new();
         for index in 0..reader.len() {
             let data = reader.by_index_data(index)?;
-            // Many programs write UTF-8 and do not say so.
+            // Many programs write names in UTF-8 without setting the flag for it.
             let name = match (std::str::from_utf8(data.name_raw()), data.name()) {
                 (Ok(name), _) => name.to_owned(),
                 (_, Ok(name)) => name.into_owned(),
@@ -68,27 +68,27 @@ impl Archive {
         Ok((Self { folders, reader }, refused))
     }
 
-    /// What lies in a folder.
-    pub(super) fn inside(&self, folder: &str) -> impl Iterator<Item = (&str, Node)> {
+    /// Lists the entries of `folder`.
+    pub(super) fn list(&self, folder: &str) -> impl Iterator<Item = (&str, Node)> {
         let found = self.folders.get(folder).into_iter().flatten();
         found.map(|(name, node)| (name.as_str(), node.clone()))
     }
 
-    /// Unpacks at most `limit` bytes of a file. Its claimed size is not asked.
+    /// Extracts at most `limit` bytes of a file, whatever size the index claims for it.
     pub(super) fn copy(
         &self,
         index: usize,
         limit: u64,
         to: &mut impl io::Write,
     ) -> io::Result<u64> {
-        // A panic elsewhere leaves the archive as usable as before: each file is sought anew.
+        // A poisoned lock is harmless, because every read starts by seeking to its file.
         let mut reader = self.reader.lock().unwrap_or_else(PoisonError::into_inner);
         let file = reader.by_index(index)?;
         io::copy(&mut file.take(limit), to)
     }
 }
 
-/// The parts of an entry's name, if it stays inside the archive.
+/// Splits an entry's path into components, refusing paths that escape or are too deep.
 fn parts(name: &str) -> Result<Vec<&str>, &'static str> {
     const ESCAPES: &str = "has a path that leads out of the download";
     if name.starts_with('/') || name.contains('\0') {
@@ -101,12 +101,13 @@ fn parts(name: &str) -> Result<Vec<&str>, &'static str> {
     if parts.contains(&"..") {
         return Err(ESCAPES);
     }
-    if parts.len() > DEEPEST {
+    if parts.len() > MAX_DEPTH {
         return Err("is nested in too many folders");
     }
     Ok(parts)
 }
 
+/// Adds an entry and all its parent folders to the index.
 fn add(
     folders: &mut BTreeMap<String, BTreeMap<String, Node>>,
     parts: &[&str],
@@ -115,7 +116,7 @@ fn add(
 ) {
     let mut path = String::new();
     for (depth, part) in parts.iter().enumerate() {
-        let around = path.clone();
+        let parent = path.clone();
         if !path.is_empty() {
             path.push('/');
         }
@@ -127,8 +128,8 @@ fn add(
             folders.entry(path.clone()).or_default();
             Node::Folder(path.clone())
         };
-        let named = folders.entry(around).or_default();
-        // A name that is both a file and a folder stays a folder: it holds more.
+        let named = folders.entry(parent).or_default();
+        // If a file and a folder have the same name, keep the folder.
         if !(is_file && matches!(named.get(*part), Some(Node::Folder(_)))) {
             named.insert((*part).to_owned(), node);
         }

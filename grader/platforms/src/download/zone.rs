@@ -4,8 +4,8 @@ use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
-/// The instant at which clocks in `zone` showed `time`; the first of two in the night when they are
-/// set back.
+/// Converts a local time to a timestamp. If the time occurs twice because the clocks are set back,
+/// the earlier one is used.
 pub(crate) fn instant(time: DateTime, zone: &TimeZone) -> Option<Timestamp> {
     zone.to_ambiguous_timestamp(time).compatible().ok()
 }

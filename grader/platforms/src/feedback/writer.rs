@@ -15,45 +15,47 @@ use super::{Feedback, FeedbackError, Layout, names};
 use crate::note::{Causes, Note};
 use crate::person::Person;
 
-const TWICE: &str =
+const CONFLICT: &str =
     "Several different files have the same destination, so only the first was written";
 
 /// A zip or a folder of feedback that is being written.
 pub struct Writer {
     layout: Layout,
     to: PathBuf,
-    /// None for a folder.
+    /// The unfinished zip, or `None` when writing to a folder.
     zip: Option<ZipWriter<NamedTempFile>>,
-    /// A hash of each file's content, by its path in small letters: some systems do not tell capitals apart.
-    taken: HashMap<String, u64>,
+    /// A hash of each file's content. The key is its path in lower case, because some file systems
+    /// ignore case.
+    written: HashMap<String, u64>,
     hasher: RandomState,
     causes: Causes,
-    /// Everybody who has feedback.
+    /// The recipients so far.
     people: Vec<Person>,
 }
 
 impl Writer {
-    /// Writes into a folder, over files of the same names.
+    /// Creates a writer for a folder. It replaces files of the same names.
     #[must_use]
     pub fn folder(layout: Layout, to: &Path) -> Self {
         Self {
             layout,
             to: to.to_owned(),
             zip: None,
-            taken: HashMap::new(),
+            written: HashMap::new(),
             hasher: RandomState::new(),
             causes: Causes::default(),
             people: Vec::new(),
         }
     }
 
-    /// Writes one zip to upload. A file that is there stays whole until [`finish`](Self::finish) replaces it.
+    /// Creates a writer for a zip. An existing file stays intact until [`finish`](Self::finish)
+    /// replaces it.
     ///
     /// # Errors
     ///
-    /// If no file can be made beside `to`.
+    /// If a temporary file cannot be created next to `to`.
     pub fn zip(layout: Layout, to: &Path) -> Result<Self, FeedbackError> {
-        let file = beside(to).map_err(fault_at(to))?;
+        let file = temp_file_beside(to).map_err(error_at(to))?;
         Ok(Self {
             zip: Some(ZipWriter::new(file)),
             ..Self::folder(layout, to)
@@ -75,13 +77,13 @@ impl Writer {
             }
         };
         for (file, content) in &item.files {
-            let path = prefix.clone() + &names::safe(file);
+            let path = prefix.clone() + &names::sanitize(file);
             let hash = self.hasher.hash_one(content);
-            match self.taken.insert(path.to_lowercase(), hash) {
+            match self.written.insert(path.to_lowercase(), hash) {
                 None => self.write(&path, content)?,
-                // Members of a group may share what they get.
-                Some(there) if there == hash => {}
-                Some(_) => self.causes.add(TWICE, &item.person),
+                // The members of a group may share a file.
+                Some(current) if current == hash => {}
+                Some(_) => self.causes.add(CONFLICT, &item.person),
             }
         }
         Ok(())
@@ -92,15 +94,15 @@ impl Writer {
             let options = SimpleFileOptions::default().unix_permissions(0o644);
             let started = zip.start_file(path, options).map_err(io::Error::from);
             let written = started.and_then(|()| zip.write_all(content));
-            return written.map_err(fault_at(&self.to));
+            return written.map_err(error_at(&self.to));
         }
         let path = self.to.join(path);
         fs::create_dir_all(path.parent().unwrap_or(&self.to))
             .and_then(|()| fs::write(&path, content))
-            .map_err(fault_at(&path))
+            .map_err(error_at(&path))
     }
 
-    /// Completes the zip, and returns what the platform will not take.
+    /// Completes the zip, and returns notes on skipped feedback and on how to upload.
     ///
     /// # Errors
     ///
@@ -109,18 +111,21 @@ impl Writer {
         if let Some(zip) = self.zip {
             let file = zip.finish().map_err(io::Error::from);
             file.and_then(|file| Ok(file.persist(&self.to)?))
-                .map_err(fault_at(&self.to))?;
+                .map_err(error_at(&self.to))?;
         }
+
         let mut notes = Vec::new();
         self.people.dedup();
-        self.causes.tell(&self.people, &mut notes);
+        self.causes.report(&self.people, &mut notes);
         let advice = match self.layout {
-            _ if self.taken.is_empty() => None,
+            _ if self.written.is_empty() => None,
             Layout::Moodle => Some(
-                "Upload the grading worksheet first and this feedback second, or Moodle will skip the grades",
+                "Upload the grading worksheet first and this feedback second, or Moodle will skip \
+                 the grades",
             ),
             Layout::Canvas => Some(
-                "Canvas shows each feedback file under the name of the submitted file, such as lib.rs",
+                "Canvas shows each feedback file under the name of the submitted file, such as \
+                 lib.rs",
             ),
             Layout::Ilias | Layout::Plain => None,
         };
@@ -129,21 +134,20 @@ impl Writer {
     }
 }
 
-/// A temporary file in the folder of `path`.
-fn beside(path: &Path) -> io::Result<NamedTempFile> {
+fn temp_file_beside(path: &Path) -> io::Result<NamedTempFile> {
     let folder = path
         .parent()
         .filter(|folder| !folder.as_os_str().is_empty())
         .unwrap_or(Path::new("."));
     fs::create_dir_all(folder)?;
-    // Ordinary permissions: a temporary file is the user's alone otherwise.
+    // By default, only the owner could read a temporary file.
     let builder = &mut tempfile::Builder::new();
     #[cfg(unix)]
     builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
     builder.tempfile_in(folder)
 }
 
-fn fault_at(path: &Path) -> impl FnOnce(io::Error) -> FeedbackError {
+fn error_at(path: &Path) -> impl FnOnce(io::Error) -> FeedbackError {
     let path = path.to_owned();
     |cause| FeedbackError { path, cause }
 }

@@ -1,20 +1,22 @@
-//! The Grade Center that Blackboard downloads and reads back.
+//! Blackboard's Grade Center export.
 //!
-//! The number behind the last `|` of a column's name is the assignment; without one, Blackboard creates a
-//! column for text. The language of the names is the user's, so the number decides.
+//! An assignment is identified by the number after the last `|` in its header, since the rest
+//! depends on the user's language. For a header without a number, the importer creates a new text
+//! column.
 
 use super::entry::Entry;
 use super::gradebook::{Column, choose};
 use super::moodle::USERNAME;
 use super::number::{self, Decimals, first_number};
 use super::{Assignment, FillError};
+use crate::download::Platform;
 use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
 use crate::roster::no_student::is_preview_user;
 use crate::table::{Row, Table};
 
-/// `Homework 1 [Total Pts: 100 Score] |1344236` in its parts.
-fn item((at, header): (usize, &String)) -> Option<Column<'_>> {
+/// Parses a header such as `Homework 1 [Total Pts: 100 Score] |1344236`.
+fn parse_header((at, header): (usize, &String)) -> Option<Column<'_>> {
     let (name, id) = header.rsplit_once('|')?;
     let (title, _) = name.rsplit_once('[')?;
     is_number(id).then_some(Column {
@@ -29,13 +31,13 @@ pub(super) fn is_header(headers: &[String]) -> bool {
     headers
         .iter()
         .enumerate()
-        .any(|column| item(column).is_some())
+        .any(|column| parse_header(column).is_some())
 }
 
-/// Where the grades belong in a table under this header.
+/// Finds the assignment's column and the students' rows.
 pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillError> {
-    let items = || table.headers().iter().enumerate().filter_map(item);
-    // Totals are worked out and have no fixed number of points.
+    let items = || table.headers().iter().enumerate().filter_map(parse_header);
+    // Skip calculated totals, whose headers have no fixed number of points.
     let columns: Vec<Column<'_>> = items()
         .filter(|column| !column.header.contains("up to"))
         .collect();
@@ -48,6 +50,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
             missing,
         });
     };
+
     let number = table.column(&["Student ID"]);
     let person = |row: Row<'_>| {
         let ids = [
@@ -57,7 +60,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         let ids = ids
             .into_iter()
             .filter_map(|(kind, at)| Some(Id::new(kind, &row[at?])));
-        // The names come first, the last name before the first.
+        // The columns before the username hold the last name and then the first name.
         let name = (0..username)
             .rev()
             .map(|at| row[at].trim())
@@ -72,19 +75,21 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         )
     };
     let people = table.rows().map(person);
+
     let (_, scale) = table.headers()[column].rsplit_once('[').unwrap_or_default();
     let maximum = first_number(scale.split(']').next().unwrap_or_default());
     Ok(Entry {
-        platform: "Blackboard",
+        platform: Platform::Blackboard,
         column,
         assignment,
-        others: (0..first).collect(),
+        other_columns: (0..first).collect(),
         verbatim: vec![username],
         students: people
             .filter(|(_, person)| !is_preview_user(&person.ids))
             .collect(),
         maximum: number::maximum(&maximum, Decimals::Any, table, first)?,
-        above: "These students have more than the total points, which Blackboard treats as extra credit",
+        above_maximum_note: "These students have more than the total points, which Blackboard \
+            treats as extra credit",
         refusal: |_| None,
     })
 }

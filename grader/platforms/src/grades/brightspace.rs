@@ -1,11 +1,12 @@
-//! The grades that Brightspace exports and reads back.
+//! Brightspace's grade export.
 //!
-//! Its importer takes ids, points and the sign that ends a line, and no names or totals.
+//! The importer accepts ids, points and the end-of-line indicator, but no names or totals.
 
 use super::entry::Entry;
 use super::gradebook::{Column, choose};
 use super::number::{self, Decimals, first_number};
 use super::{Assignment, FillError};
+use crate::download::Platform;
 use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
 
@@ -23,8 +24,8 @@ pub(super) fn is_header(headers: &[String]) -> bool {
     has(END) && (has("OrgDefinedId") || has("Username"))
 }
 
-/// `Homework 1 Points Grade <Numeric MaxPoints:10 Weight:5>` in its parts.
-fn item((at, header): (usize, &String)) -> Option<Column<'_>> {
+/// Parses a header such as `Homework 1 Points Grade <Numeric MaxPoints:10 Weight:5>`.
+fn parse_header((at, header): (usize, &String)) -> Option<Column<'_>> {
     let (title, _) = header.rsplit_once(POINTS)?;
     Some(Column {
         at,
@@ -34,21 +35,16 @@ fn item((at, header): (usize, &String)) -> Option<Column<'_>> {
     })
 }
 
-/// Where the grades belong in a table under this header.
+/// Finds the assignment's column and the students' rows.
 pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillError> {
-    let (column, assignment) = choose(
-        &table
-            .headers()
-            .iter()
-            .enumerate()
-            .filter_map(item)
-            .collect::<Vec<_>>(),
-        wanted,
-    )?;
+    let headers = table.headers().iter().enumerate();
+    let columns: Vec<_> = headers.filter_map(parse_header).collect();
+    let (column, assignment) = choose(&columns, wanted)?;
+
     let person = |row: Row<'_>| {
         let ids = IDS.iter().filter_map(|(name, kind)| {
             let text = &row[table.column(&[name])?];
-            // Exports put this before ids, so that spreadsheets keep their zeros.
+            // The export prefixes ids with `#`, so that spreadsheets keep their leading zeros.
             Some(Id::new(*kind, text.trim().trim_start_matches('#')))
         });
         let name = |name| table.column(&[name]).map_or("", |at| row[at].trim());
@@ -61,26 +57,27 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
             },
         )
     };
+
     let maximum = table.headers()[column]
         .split_once(MAXIMUM)
         .and_then(|(_, rest)| rest.split('>').next());
     let maximum = first_number(maximum.unwrap_or_default());
-    let first = table.headers().iter().enumerate().find_map(item);
-    let first = first.map_or(column, |first| first.at);
-    let others: Vec<usize> = ["OrgDefinedId", "Username", END]
+    let first = columns.first().map_or(column, |first| first.at);
+    let other_columns: Vec<usize> = ["OrgDefinedId", "Username", END]
         .iter()
         .filter_map(|name| table.column(&[name]))
         .collect();
     Ok(Entry {
-        platform: "Brightspace",
+        platform: Platform::Brightspace,
         column,
         assignment,
-        // It knows an assignment by its title alone.
-        verbatim: others.iter().copied().chain([column]).collect(),
-        others,
+        // Brightspace identifies the assignment by its title, so that must not change either.
+        verbatim: other_columns.iter().copied().chain([column]).collect(),
+        other_columns,
         students: table.rows().map(person).collect(),
         maximum: number::maximum(&maximum, Decimals::AtMostTwo, table, first)?,
-        above: "These grades are above the maximum, and Brightspace will cap them unless the item is set to \"can exceed\"",
+        above_maximum_note: "These grades are above the maximum, and Brightspace will cap them \
+            unless the item is set to \"can exceed\"",
         refusal: |_| None,
     })
 }

@@ -1,18 +1,20 @@
-//! The gradebook that Canvas exports and reads back.
+//! Canvas's gradebook export.
 //!
-//! Its importer knows an assignment by the number behind the title, creates one for any other name, and
-//! takes a blank over a score for a change. So only the column that is graded goes back.
+//! The importer identifies an assignment by the number after its title, and creates a new one for
+//! any other header. It also treats an empty cell as a request to remove the score. We therefore
+//! upload only the assignment being graded.
 
 use super::entry::Entry;
 use super::gradebook::{Column, choose};
 use super::number::{self, Decimals};
 use super::{Assignment, FillError};
+use crate::download::Platform;
 use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
 use crate::roster::no_student::is_canvas_test_student;
 use crate::table::{Row, Table};
 
-/// What the importer takes for a total wherever it stands in a column's name.
+/// The importer treats a column as a total if its header contains any of these.
 const TOTALS: [&str; 8] = [
     "Current Score",
     "Current Points",
@@ -35,8 +37,8 @@ pub(super) fn is_header(headers: &[String]) -> bool {
         && section(headers).is_some()
 }
 
-/// The gradebook under its header, if `table` is one.
-pub(super) fn under_its_header(table: Table) -> Option<Table> {
+/// Selects the gradebook's header row. Returns `None` if the table is not a Canvas gradebook.
+pub(super) fn select_header(table: Table) -> Option<Table> {
     let table = table.header_where(is_header);
     is_header(table.headers()).then_some(table)
 }
@@ -45,7 +47,7 @@ fn section(headers: &[String]) -> Option<usize> {
     headers.iter().position(|header| header == "Section")
 }
 
-/// `Homework 1 (5512)` in its parts.
+/// Parses a header such as `Homework 1 (5512)`.
 fn assignment((at, header): (usize, &String)) -> Option<Column<'_>> {
     let (title, id) = header.strip_suffix(')')?.rsplit_once('(')?;
     let is_total = TOTALS.iter().any(|total| header.contains(total));
@@ -57,9 +59,14 @@ fn assignment((at, header): (usize, &String)) -> Option<Column<'_>> {
     })
 }
 
-/// Where the grades belong in a table under this header.
+/// Finds the assignment's column and the students' rows.
 pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillError> {
-    let Some(section) = section(table.headers()).filter(|_| is_header(table.headers())) else {
+    let section = if is_header(table.headers()) {
+        section(table.headers())
+    } else {
+        None
+    };
+    let Some(section) = section else {
         let missing =
             "its header must begin with \"Student\" and \"ID\", and have a column \"Section\"";
         return Err(FillError::NotThis {
@@ -67,6 +74,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
             missing: missing.to_owned(),
         });
     };
+
     let columns = table.headers().iter().enumerate().skip(section + 1);
     let (column, id) = choose(&columns.filter_map(assignment).collect::<Vec<_>>(), wanted)?;
     let is_maximum = |row: &Row<'_>| row[0].contains("Points Possible");
@@ -80,7 +88,8 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
             assignment: table.headers()[column].clone(),
         });
     }
-    // Rows without any id speak of the assignments; the test student is the instructor.
+
+    // Rows without an id describe the assignments, and the test student is really the instructor.
     let is_student = |row: &Row<'_>| {
         let has_id = (1..section).any(|column| !row[column].trim().is_empty());
         has_id && !is_maximum(row) && !is_canvas_test_student(table, *row)
@@ -92,41 +101,45 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
     let students: Vec<(usize, Person)> = students.collect();
     // The importer reads the university's ids only in rows without Canvas's own.
     let has_own_id = |(_, person): &(usize, Person)| person.id(IdKind::CanvasUser).is_some();
-    let ids: &[&str] = match students.iter().all(has_own_id) {
-        true => &["ID"],
-        false => &["ID", "SIS User ID", "SIS Login ID"],
+    let ids: &[&str] = if students.iter().all(has_own_id) {
+        &["ID"]
+    } else {
+        &["ID", "SIS User ID", "SIS Login ID"]
     };
+
     Ok(Entry {
-        platform: "Canvas",
+        platform: Platform::Canvas,
         column,
         assignment: id,
-        others: (0..=section).collect(),
+        other_columns: (0..=section).collect(),
         verbatim: ids.iter().filter_map(|id| table.column(&[id])).collect(),
         students,
         maximum: number::maximum(&possible, Decimals::AtMostTwo, table, section + 1)?,
-        above: "These students have more than the points possible, which Canvas treats as extra credit",
-        refusal: |there| match there {
+        above_maximum_note: "These students have more than the points possible, which Canvas \
+            treats as extra credit",
+        refusal: |current| match current {
             "N/A" => Some(
-                "These students do not have this assignment in Canvas (N/A), so their grades were left out",
+                "These students do not have this assignment in Canvas (N/A), so their grades were \
+                 left out",
             ),
-            _ if there.eq_ignore_ascii_case("EX") => Some(
-                "These students are excused in Canvas (EX), so their grades were left out; enter the grades in \
-                 Canvas if they should count",
+            _ if current.eq_ignore_ascii_case("EX") => Some(
+                "These students are excused in Canvas (EX), so their grades were left out; enter \
+                 the grades in Canvas if they should count",
             ),
             _ => None,
         },
     })
 }
 
-/// Writes the table as the importer reads it.
-pub(super) fn put_right(table: &mut Table) {
+/// Converts the table to an encoding and a separator that the importer accepts.
+pub(super) fn prepare_for_import(table: &mut Table) {
     table.make_utf8();
     if table.headers()[0] == "LastName" {
-        // Canvas compares this one name with the mark in front of it.
-        table.unmark();
+        // Canvas does not recognise this header after a byte order mark.
+        table.drop_byte_order_mark();
     }
     if table.dialect().separator == '\t' {
-        table.separate_by(',');
+        table.set_separator(',');
     }
 }
 

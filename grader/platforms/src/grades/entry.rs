@@ -2,77 +2,81 @@
 
 use super::matching::Rows;
 use super::{Filled, Grade, number, parse_number};
+use crate::download::Platform;
 use crate::note::{Causes, Note};
 use crate::person::Person;
 use crate::table::Table;
 
-const VERBATIM_FORMULAS: &str = "A spreadsheet would run these cells as formulas, but the platform needs them \
-    unchanged; upload the file without opening it in a spreadsheet";
+const VERBATIM_FORMULAS: &str = "A spreadsheet would run these cells as formulas, but the \
+    platform needs them unchanged; upload the file without opening it in a spreadsheet";
 
-/// Where the points go, and what the platform makes of them.
+/// An assignment's column in a gradebook, with the platform's rules for filling it in.
 pub(super) struct Entry {
-    /// Whose gradebook it is.
-    pub(super) platform: &'static str,
+    pub(super) platform: Platform,
     pub(super) column: usize,
-    /// What the platform knows the assignment by.
+    /// The assignment's id, or its title if the file has no ids.
     pub(super) assignment: String,
-    /// The columns that tell whose row it is.
-    pub(super) others: Vec<usize>,
+    /// The other columns to upload, most of which identify the student.
+    pub(super) other_columns: Vec<usize>,
     /// The columns whose text the platform matches on upload, so that no apostrophe may be added.
     pub(super) verbatim: Vec<usize>,
     /// The students, each with their row.
     pub(super) students: Vec<(usize, Person)>,
     pub(super) maximum: Option<f64>,
-    /// What the platform does with points above the maximum.
-    pub(super) above: &'static str,
-    /// Why a row with this in its cell takes no points, if it does not.
+    /// The note for grades above the maximum.
+    pub(super) above_maximum_note: &'static str,
+    /// Given a cell's current text, returns the reason why it must not be graded, if there is one.
     pub(super) refusal: fn(&str) -> Option<&'static str>,
 }
 
 impl Entry {
-    /// Fills the column in and leaves out the other assignments and the rows `left_out`.
+    /// Fills in the column, and omits the other assignments and the rows in `left_out`.
     pub(super) fn fill(self, mut table: Table, grades: &[Grade], left_out: &[usize]) -> Filled {
         let (rows, people): (Vec<usize>, Vec<Person>) = self.students.into_iter().unzip();
         let mut notes = Vec::new();
         let mut causes = Causes::default();
-        // Platforms write and read decimal commas where they separate with semicolons.
+        // A file that is separated by semicolons uses decimal commas.
         let decimal = if table.dialect().separator == ';' {
             ','
         } else {
             '.'
         };
+
         let mut filled = 0;
         for (at, grade) in Rows::new(&people, "the gradebook").pair(grades, &mut notes) {
             let Some(points) = grade.points else { continue };
-            let mut tell = |cause| causes.add(cause, &people[at]);
-            let there = table.cell(rows[at], self.column).trim();
+            let mut report = |cause| causes.add(cause, &people[at]);
+            let current = table.cell(rows[at], self.column).trim();
             if !points.is_finite() {
-                tell("These grades are not numbers, so they were left out");
+                report("These grades are not numbers, so they were left out");
                 continue;
             }
-            if let Some(refusal) = (self.refusal)(there) {
-                tell(refusal);
+            if let Some(refusal) = (self.refusal)(current) {
+                report(refusal);
                 continue;
             }
             if self.maximum.is_some_and(|maximum| points > maximum) {
-                tell(self.above);
+                report(self.above_maximum_note);
             }
-            if parse_number(there) != Some(points) {
+            if parse_number(current) != Some(points) {
                 table.set(rows[at], self.column, &number::points(points, decimal));
             }
             filled += 1;
         }
-        causes.tell(&people, &mut notes);
+
+        causes.report(&people, &mut notes);
         if grades.iter().any(|grade| grade.comment.is_some()) {
             let platform = self.platform;
             notes.push(Note::on_file(format!(
-                "The gradebook of {platform} cannot import comments, so give the students their feedback files instead"
+                "The gradebook of {platform} cannot import comments, so give the students their \
+                 feedback files instead"
             )));
         }
+
         table.drop_titles();
         let formulas = table.guard_formulas(&self.verbatim);
         Note::add(&mut notes, VERBATIM_FORMULAS, formulas);
-        table.keep_columns(|at| at == self.column || self.others.contains(&at));
+        table.keep_columns(|at| at == self.column || self.other_columns.contains(&at));
         Filled {
             bytes: table.to_bytes_without(left_out),
             filled,

@@ -6,16 +6,17 @@ use crate::table::Table;
 /// Why a platform's file cannot be filled in, and what to do.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FillError {
-    /// No platform's file.
+    /// The file is not in any supported platform's format.
     #[error(
-        "this is not a file that a platform imports grades from; its columns are {columns}. Download \
-         Moodle's grading worksheet, or export the gradebook of Canvas, Blackboard or Brightspace"
+        "this is not a file that a platform imports grades from; its columns are {columns}. \
+         Download Moodle's grading worksheet, or export the gradebook of Canvas, Blackboard or \
+         Brightspace"
     )]
     Unknown {
-        /// What the header says.
+        /// The file's column names, as a list for the message.
         columns: String,
     },
-    /// Another file than was expected.
+    /// The file is not in the expected format.
     #[error("this is not {expected}: {missing}. Download it again and do not change its header")]
     NotThis {
         /// What the file should be.
@@ -23,48 +24,50 @@ pub enum FillError {
         /// What it lacks.
         missing: String,
     },
-    /// The platform would refuse the whole file.
+    /// A row has more cells than the header.
     #[error(
-        "line {line} has more cells than the header, so {platform} would refuse the file: download it again"
+        "line {line} has more cells than the header, so {platform} would refuse the file: \
+         download it again"
     )]
     WideRow {
-        /// Counted from 1.
+        /// The line number, counted from 1.
         line: usize,
-        /// Who would refuse it.
+        /// The platform's name.
         platform: &'static str,
     },
-    /// Words instead of points.
+    /// The assignment is graded on a scale of words instead of points.
     #[error(
-        "this assignment is graded in words ({words}), not in points: set \"Grade type: Point\" in Moodle, then download the worksheet again"
+        "this assignment is graded in words ({words}), not in points: set \"Grade type: Point\" \
+         in Moodle, then download the worksheet again"
     )]
     Words {
         /// The words of its scale.
         words: String,
     },
-    /// No grades at all.
+    /// The assignment is set up not to be graded.
     #[error(
-        "this assignment has the grade type \"None\", so Moodle accepts no grades for it: set \"Grade type: \
-         Point\" in Moodle, then download the worksheet again"
+        "this assignment has the grade type \"None\", so Moodle accepts no grades for it: set \
+         \"Grade type: Point\" in Moodle, then download the worksheet again"
     )]
     NoGrades,
-    /// The platform would create an assignment, or there is nothing to fill.
+    /// The gradebook has no column for the requested assignment.
     #[error("there is no assignment {wanted:?} in this gradebook. It has {known}")]
     NoAssignment {
-        /// What was asked for.
+        /// The requested id or title.
         wanted: String,
-        /// What there is.
+        /// The assignments in the gradebook.
         known: String,
     },
-    /// It is not clear where the grades belong.
+    /// The user has to choose an assignment.
     #[error(
-        "name the assignment that the grades are for with --column, preferably by its number. Possible \
-         assignments: {known}"
+        "name the assignment that the grades are for with --column, preferably by its number. \
+         Possible assignments: {known}"
     )]
     WhichAssignment {
-        /// What there is to choose from.
+        /// The assignments to choose from.
         known: String,
     },
-    /// The platform does not take grades for it.
+    /// The assignment's column is read-only.
     #[error(
         "{assignment} is read-only in this gradebook, so the platform will not import grades for it"
     )]
@@ -82,17 +85,17 @@ impl FillError {
     }
 }
 
-/// Names for a message: the first few, quoted.
+/// Quotes the first few names for a message, and counts the rest.
 pub(super) fn listed(names: &[impl AsRef<str>]) -> String {
-    const SHOWN: usize = 12;
+    const MAX_LISTED: usize = 12;
     let shown = names
         .iter()
-        .take(SHOWN)
+        .take(MAX_LISTED)
         .map(|name| format!("\"{}\"", excerpt(name.as_ref())));
     let mut list = shown.collect::<Vec<_>>().join(", ");
     match names.len() {
         0 => "none".clone_into(&mut list),
-        more if more > SHOWN => list.push_str(&format!(" and {} more", more - SHOWN)),
+        more if more > MAX_LISTED => list.push_str(&format!(" and {} more", more - MAX_LISTED)),
         _ => {}
     }
     list

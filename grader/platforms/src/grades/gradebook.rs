@@ -3,17 +3,17 @@
 use super::error::{FillError, listed};
 use crate::names::is_number;
 
-/// Which assignment of a gradebook is meant.
+/// Selects an assignment in a gradebook.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Assignment {
-    /// The number that the platform gave it, which stands in the column's name and in web addresses.
+    /// The platform's number for it, which appears in the column's header and in URLs.
     Id(String),
     /// Its title, or the whole name of its column.
     Title(String),
 }
 
 impl Assignment {
-    /// What somebody typed: digits are an id, all else a title.
+    /// Interprets a user's input as an id if it consists of digits, and otherwise as a title.
     #[must_use]
     pub fn new(text: &str) -> Self {
         let text = text.trim();
@@ -33,7 +33,8 @@ pub(super) struct Column<'t> {
     pub(super) header: &'t str,
 }
 
-/// The column that is wanted, or the only one, and its id or else its title.
+/// Finds the wanted column, or the only one if none is named. Returns its index with the
+/// assignment's id, or with its title if it has no id.
 pub(super) fn choose(
     columns: &[Column<'_>],
     wanted: Option<&Assignment>,
@@ -41,19 +42,15 @@ pub(super) fn choose(
     let same = |one: &str, other: &str| one.trim().to_lowercase() == other.trim().to_lowercase();
     let fits = |column: &&Column<'_>| match wanted {
         None => true,
-        // Where the platform shows no numbers, a title may be one.
+        // If the platform shows no ids, the digits may be a title.
         Some(Assignment::Id(id)) if column.id.is_empty() => same(column.title, id),
         Some(Assignment::Id(id)) => column.id == id,
         Some(Assignment::Title(title)) => same(column.title, title) || same(column.header, title),
     };
     let fitting: Vec<&Column<'_>> = columns.iter().filter(fits).collect();
     let names = |columns: &[&Column<'_>]| {
-        listed(
-            &columns
-                .iter()
-                .map(|column| column.header)
-                .collect::<Vec<_>>(),
-        )
+        let headers: Vec<_> = columns.iter().map(|column| column.header).collect();
+        listed(&headers)
     };
     match (fitting.as_slice(), wanted) {
         ([column], _) if column.id.is_empty() => Ok((column.at, column.title.to_owned())),

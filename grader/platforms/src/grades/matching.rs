@@ -1,4 +1,7 @@
-//! Finds each person's row by ids. Names only object: two people may share one, and one may have several.
+//! Matches students to the rows of a platform's file by their ids.
+//!
+//! A name can veto a match but never make one, because two students may share a name, and one
+//! student's name may be spelled in several ways.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -10,27 +13,26 @@ use crate::person::{Id, Person};
 pub(crate) struct Rows<'p> {
     people: &'p [Person],
     by_id: HashMap<Id, Vec<usize>>,
-    /// What to call the file.
+    /// How messages refer to the file, such as "the worksheet".
     file: &'static str,
 }
 
-/// Whom no row was found for, by cause.
+/// The students who could not be matched to a row, grouped by the reason.
 #[derive(Default)]
 pub(crate) struct Unmatched {
     missing: Vec<Person>,
-    unclear: Vec<Person>,
-    /// Each of these people comes with the row that has their number.
-    strangers: Vec<(Person, usize)>,
+    ambiguous: Vec<Person>,
+    /// Students whose number matches another student's row, each with that row.
+    mismatched: Vec<(Person, usize)>,
 }
 
 impl<'p> Rows<'p> {
     pub(crate) fn new(people: &'p [Person], file: &'static str) -> Self {
         let mut by_id: HashMap<Id, Vec<usize>> = HashMap::new();
         for (row, person) in people.iter().enumerate() {
-            person
-                .ids
-                .iter()
-                .for_each(|id| by_id.entry(id.without_zeros()).or_default().push(row));
+            for id in &person.ids {
+                by_id.entry(id.without_zeros()).or_default().push(row);
+            }
         }
         Self {
             people,
@@ -39,90 +41,98 @@ impl<'p> Rows<'p> {
         }
     }
 
-    /// The one row of a person.
+    /// Returns the row of `person`, or records in `unmatched` why there is no single match.
     pub(crate) fn find(&self, person: &Person, unmatched: &mut Unmatched) -> Option<usize> {
-        let found = |lasting: bool| -> BTreeSet<usize> {
+        let found = |permanent: bool| -> BTreeSet<usize> {
             let ids = person
                 .ids
                 .iter()
-                .filter(|id| id.kind.belongs_to_one_assignment() != lasting);
+                .filter(|id| id.kind.belongs_to_one_assignment() != permanent);
             ids.filter_map(|id| self.by_id.get(&id.without_zeros()))
                 .flatten()
                 .copied()
                 .collect()
         };
-        // A number that belongs to one assignment is somebody else's in the next.
-        let (lasting, passing) = (found(true), found(false));
-        let rows = if lasting.is_empty() {
-            &passing
+
+        // Prefer permanent ids. An id from one assignment may be another student's in the next.
+        let permanent = found(true);
+        let temporary = found(false);
+        let rows = if permanent.is_empty() {
+            &temporary
         } else {
-            &lasting
+            &permanent
         };
         match rows.first() {
             None => unmatched.missing.push(person.clone()),
-            Some(_) if rows.len() > 1 => unmatched.unclear.push(person.clone()),
-            Some(&row) if lasting.is_empty() && !may_be(&self.people[row], person) => {
-                unmatched.strangers.push((person.clone(), row));
+            Some(_) if rows.len() > 1 => unmatched.ambiguous.push(person.clone()),
+            Some(&row)
+                if permanent.is_empty() && !may_be_same_person(&self.people[row], person) =>
+            {
+                unmatched.mismatched.push((person.clone(), row));
             }
             Some(&row) => return Some(row),
         }
         None
     }
 
-    /// The rows whose person has one grade, in the order of the file, and notes about everybody else.
+    /// Pairs rows with grades, in the order of the file. Adds notes on grades without a row, and on
+    /// rows with no grade or several.
     pub(super) fn pair<'g>(
         &self,
         grades: &'g [Grade],
         notes: &mut Vec<Note>,
     ) -> Vec<(usize, &'g Grade)> {
         let mut unmatched = Unmatched::default();
-        let mut taken: BTreeMap<usize, Vec<&Grade>> = BTreeMap::new();
+        let mut by_row: BTreeMap<usize, Vec<&Grade>> = BTreeMap::new();
         for grade in grades {
             if let Some(row) = self.find(&grade.person, &mut unmatched) {
-                taken.entry(row).or_default().push(grade);
+                by_row.entry(row).or_default().push(grade);
             }
         }
-        unmatched.tell(self, notes);
+        unmatched.report(self, notes);
+
         let namesakes = Namesakes::among(self.people);
-        let names = |rows: &mut dyn Iterator<Item = usize>| {
-            rows.map(|row| namesakes.called(&self.people[row]))
-                .collect()
-        };
-        let left = names(&mut (0..self.people.len()).filter(|row| !taken.contains_key(row)));
-        let twice = names(
-            &mut taken
-                .iter()
-                .filter(|(_, grades)| grades.len() > 1)
-                .map(|(row, _)| *row),
-        );
+        let mut ungraded = Vec::new();
+        let mut duplicated = Vec::new();
+        let mut pairs = Vec::new();
+        for (row, person) in self.people.iter().enumerate() {
+            match by_row.get(&row).map(Vec::as_slice) {
+                None => ungraded.push(namesakes.display_name(person)),
+                Some(&[grade]) => pairs.push((row, grade)),
+                Some(_) => duplicated.push(namesakes.display_name(person)),
+            }
+        }
+
         let file = self.file;
         Note::add(
             notes,
             format!(
-                "Several grades match the same row of {file}, so none was filled in; keep only one of them"
+                "Several grades match the same row of {file}, so none was filled in; keep only \
+                 one of them"
             ),
-            twice,
+            duplicated,
         );
         Note::add(
             notes,
             format!("These students are in {file} but have no grade, so their rows are unchanged"),
-            left,
+            ungraded,
         );
-        let pairs = taken.into_iter().filter(|(_, grades)| grades.len() == 1);
-        pairs.map(|(row, grades)| (row, grades[0])).collect()
+        pairs
     }
 }
 
 impl Unmatched {
-    pub(crate) fn tell(self, rows: &Rows<'_>, notes: &mut Vec<Note>) {
+    pub(crate) fn report(self, rows: &Rows<'_>, notes: &mut Vec<Note>) {
         let file = rows.file;
-        let strangers = self.strangers.iter().map(|(person, _)| person);
-        let namesakes = Namesakes::among(rows.people.iter().chain(&self.missing).chain(strangers));
-        let names = |people: &[Person]| people.iter().map(|it| namesakes.called(it)).collect();
-        let strangers = self.strangers.iter().map(|(person, row)| {
-            let there = namesakes.called(&rows.people[*row]);
-            format!("{} ({file} says {there})", namesakes.called(person))
+        let mismatched = self.mismatched.iter().map(|(person, _)| person);
+        let namesakes = Namesakes::among(rows.people.iter().chain(&self.missing).chain(mismatched));
+        let names =
+            |people: &[Person]| people.iter().map(|it| namesakes.display_name(it)).collect();
+        let mismatched = self.mismatched.iter().map(|(person, row)| {
+            let current = namesakes.display_name(&rows.people[*row]);
+            format!("{} ({file} says {current})", namesakes.display_name(person))
         });
+
         let mut add = |text, people| Note::add(notes, text, people);
         add(
             format!("These students are not in {file}, so they were left out"),
@@ -130,23 +140,26 @@ impl Unmatched {
         );
         add(
             format!(
-                "These students match several rows of {file}, so they were left out; fill in their grades by hand"
+                "These students match several rows of {file}, so they were left out; fill in \
+                 their grades by hand"
             ),
-            names(&self.unclear),
+            names(&self.ambiguous),
         );
         add(
             format!(
-                "These students were left out, because their number belongs to another student in {file}; check \
-                 whether the number is from another assignment or belongs to a group"
+                "These students were left out, because their number belongs to another student in \
+                 {file}; check whether the number is from another assignment or belongs to a \
+                 group"
             ),
-            strangers.collect(),
+            mismatched.collect(),
         );
     }
 }
 
-/// Whether nothing speaks against two being one person: their names, or else their other ids.
-fn may_be(one: &Person, other: &Person) -> bool {
-    let (names, others) = (words(&one.name), words(&other.name));
+/// Checks that the two names share a word or, if a name is missing, that no ids conflict.
+fn may_be_same_person(one: &Person, other: &Person) -> bool {
+    let names = words(&one.name);
+    let others = words(&other.name);
     if !names.is_empty() && !others.is_empty() {
         return !names.is_disjoint(&others);
     }

@@ -1,15 +1,15 @@
-//! Points as text.
+//! Formats and parses points.
 
 use super::FillError;
 use crate::number::Number;
 use crate::table::Table;
 
-/// Points with at most two decimals, as many as platforms show. Halves are rounded up, and not to the even digit.
+/// Rounds to two decimal places, which is what platforms display. Halves round away from zero.
 pub(super) fn rounded(points: f64) -> f64 {
     (points * 100.0).round() / 100.0
 }
 
-/// The text of [`rounded`] points.
+/// Formats [`rounded`] points without trailing zeros.
 pub(super) fn points(points: f64, decimal: char) -> String {
     let text = format!("{:.2}", rounded(points));
     let text = text.trim_end_matches('0').trim_end_matches('.');
@@ -19,13 +19,15 @@ pub(super) fn points(points: f64, decimal: char) -> String {
     }
 }
 
-/// Reads the number in a cell, in any spelling that [`Number`] accepts. A single point or comma is the decimal separator.
+/// Reads the number in a cell, in any spelling that [`Number`] accepts. A single point or comma is
+/// the decimal separator.
 #[must_use]
 pub fn parse_number(text: &str) -> Option<f64> {
     Some(text.parse::<Number>().ok()?.to_f64())
 }
 
-/// Returns the first number among the words of a column's title, such as `1 200` in `Total Pts: 1 200 Score`.
+/// Returns the first number among the words of a column's title, such as `1 200` in
+/// `Total Pts: 1 200 Score`.
 pub(super) fn first_number(title: &str) -> String {
     let is_number = |word: &&str| parse_number(word).is_some();
     let words = title.split(' ').skip_while(|word| !is_number(word));
@@ -39,8 +41,8 @@ pub(super) enum Decimals {
     Any,
 }
 
-/// Reads an assignment's maximum. If `text` has two readings, as `1,200` has, the numbers from the column `first_grades`
-/// on show which separator the file uses for decimals.
+/// Reads an assignment's maximum. If `text` has two readings, as `1,200` has, the numbers from the
+/// column `first_grades` on show which separator the file uses for decimals.
 pub(super) fn maximum(
     text: &str,
     decimals: Decimals,
@@ -55,6 +57,7 @@ pub(super) fn maximum(
     let Some((as_decimals, as_thousands)) = as_decimals.zip(as_thousands) else {
         return Ok(as_decimals);
     };
+
     let shows = |separator: char| {
         let mut cells = table.rows().flat_map(|row| row.iter().skip(first_grades));
         cells.any(|cell| decimal_separator(cell) == Some(separator))
@@ -67,8 +70,9 @@ pub(super) fn maximum(
             return Err(FillError::NotThis {
                 expected: "a file with a clear maximum",
                 missing: format!(
-                    "the assignment's maximum `{text}` can mean {as_thousands} or {as_decimals}. Enter a grade with one \
-                     decimal place on the platform, so that the file shows which separator it uses for decimals"
+                    "the assignment's maximum `{text}` can mean {as_thousands} or {as_decimals}. \
+                     Enter a grade with one decimal place on the platform, so that the file shows \
+                     which separator it uses for decimals"
                 ),
             });
         }
@@ -80,10 +84,11 @@ pub(super) fn maximum(
     }))
 }
 
-/// Returns the decimal separator of the number in a cell, if that number has decimals and only one reading.
+/// Returns the decimal separator of the number in a cell, if that number has decimals and only one
+/// reading.
 fn decimal_separator(cell: &str) -> Option<char> {
     let number = cell.parse::<Number>().ok()?;
     let has_decimals = !number.digits().1.is_empty() && number.as_thousands().is_none();
     let separator = cell.chars().rfind(|char| matches!(char, '.' | ','));
-    separator.filter(|_| has_decimals)
+    if has_decimals { separator } else { None }
 }

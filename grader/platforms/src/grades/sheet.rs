@@ -3,28 +3,28 @@
 use super::number;
 use crate::table::{Table, TableError, guarded, is_formula};
 
-/// Whom a table is for.
+/// The CSV conventions to write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Flavour {
-    /// Programs: UTF-8 without a byte order mark, commas, a dot before decimals, and every text as it is, but for
-    /// an apostrophe before what a spreadsheet would run as a formula.
+    /// For programs: UTF-8 without a byte order mark, commas and decimal points. Text is unchanged,
+    /// except that formulas are escaped with an apostrophe.
     #[default]
     Plain,
-    /// Excel and its like in Europe: a byte order mark, semicolons, a comma before decimals, and an
-    /// apostrophe before what would be run as a formula or lose its zeros.
+    /// For spreadsheets in continental Europe: a byte order mark, semicolons and decimal commas. An
+    /// apostrophe protects text that would be run as a formula or lose its leading zeros.
     Excel,
-    /// The same with commas and a dot before decimals, for Excel in English.
+    /// Like [`Flavour::Excel`], but with commas and decimal points.
     ExcelInEnglish,
 }
 
-/// What one cell says.
+/// The value of a cell.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Value {
-    /// A text, also if it looks like a number, such as an id.
+    /// Text, including ids that look like numbers.
     Text(String),
     /// Points, with at most two decimals.
     Number(f64),
-    /// Nothing.
+    /// An empty cell.
     Nothing,
 }
 
@@ -56,7 +56,7 @@ impl<T: Into<Self>> From<Option<T>> for Value {
 ///
 /// # Panics
 ///
-/// If a row has not as many values as there are columns.
+/// If a row does not have exactly one value for each column.
 #[must_use]
 pub fn csv<C, R>(columns: &[C], rows: impl IntoIterator<Item = R>, flavour: Flavour) -> Vec<u8>
 where
@@ -68,15 +68,16 @@ where
         Flavour::Excel => (b';', ','),
     };
     let text = |text: &str| match flavour {
-        // What looks guarded would lose its own apostrophe.
+        // A leading apostrophe may need escaping too, or `read_csv` would remove it.
         Flavour::Plain if !text.starts_with('\'') && !is_formula(text) => text.to_owned(),
         _ => guarded(text).into_owned(),
     };
     let cell = |value: Value| match value {
-        Value::Text(said) => text(&said),
+        Value::Text(content) => text(&content),
         Value::Number(points) if points.is_finite() => number::points(points, decimal),
         Value::Number(_) | Value::Nothing => String::new(),
     };
+
     let mut writer = csv::WriterBuilder::new()
         .delimiter(separator)
         .from_writer(Vec::new());
@@ -86,20 +87,23 @@ where
             .expect("rows are as wide as the header")
     };
     write(columns.iter().map(|column| text(column.as_ref())).collect());
-    rows.into_iter()
-        .for_each(|row| write(row.into_iter().map(cell).collect()));
-    let table = writer.into_inner().expect("memory takes everything");
+    for row in rows {
+        write(row.into_iter().map(cell).collect());
+    }
+
+    let table = writer.into_inner().expect("writing to a Vec cannot fail");
     match flavour {
         Flavour::Plain => table,
         Flavour::Excel | Flavour::ExcelInEnglish => ["\u{feff}".as_bytes(), &table].concat(),
     }
 }
 
-/// Reads a table of ours back, also once a spreadsheet has saved it: without the apostrophes.
+/// Reads a table that [`csv()`] wrote, and removes the protective apostrophes. The table may have
+/// been saved by a spreadsheet in between.
 ///
 /// # Errors
 ///
-/// If it is no table.
+/// If the bytes are not a valid table.
 pub fn read_csv(bytes: &[u8]) -> Result<Table, TableError> {
     Table::from_bytes(bytes).map(Table::without_guards)
 }

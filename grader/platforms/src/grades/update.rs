@@ -1,6 +1,11 @@
-//! Fills a platform's file in round after round, and replaces only what earlier rounds have written.
+//! Fills in a platform's file repeatedly, replacing only what earlier runs have written.
+//!
+//! For each student, a [`Record`] compares the downloaded row with what we wrote before, and makes
+//! a plan. `Form` applies the plans to the file, and `messages` explains them to the instructor.
 
 mod form;
+mod key;
+mod messages;
 mod policy;
 mod record;
 mod sent;
@@ -11,36 +16,39 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 
 use self::form::Form;
+use self::messages::{describe, explain, repeated_download};
 pub use self::policy::Timing;
 use self::record::{Change, Plan, Remark, Wanted};
 pub use self::record::{Kept, Record, Sent};
 pub use self::sent::note_scores;
 use self::shown::Shown;
 use super::matching::{Rows, Unmatched};
-use super::{Assignment, FillError, Filled, Grade, moodle, number};
+use super::{Assignment, FillError, Filled, Grade, number};
 use crate::note::{Namesakes, Note};
 use crate::table::Table;
 
-/// The records of one exercise, by a key for the platform's assignment and student.
+/// The upload records of one exercise. Each key identifies a platform, an assignment and a student.
 pub type Records = BTreeMap<String, Record>;
 
-/// A platform's file with the grades that may go into it.
+/// The result of [`update()`].
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Updated {
-    /// The file.
+    /// The file to upload, with notes for the instructor.
     pub filled: Filled,
     /// The platform's name.
     pub platform: &'static str,
-    /// The points that the platform keeps in place of a grade, by that grade's index.
+    /// The points that stay on the platform instead of ours, keyed by the index of our grade.
     pub kept: BTreeMap<usize, f64>,
 }
 
-/// As [`fill`](super::fill), but a grade or comment that is not in `records` stays, and a note names it. What is written
-/// is added to `records`; store them before the file.
+/// Works like [`fill`](super::fill), but preserves and reports any grade or comment that `records`
+/// does not show to be ours. Everything written is added to `records`, which the caller must store
+/// before saving the file.
 ///
-/// A grade without points says that the student has none, so that an earlier one is withdrawn. For a grade whose index
-/// `overwrite` accepts, the row is replaced whatever it holds. `saved_at` is when the file was downloaded.
+/// A grade without points withdraws the student's earlier grade. If `overwrite` returns true for a
+/// grade's index, its row is replaced whatever it holds. `saved_at` is when the file was
+/// downloaded.
 ///
 /// # Errors
 ///
@@ -56,8 +64,9 @@ pub fn update(
     update_timed(table, column, saved_at, grades, &[], overwrite, records)
 }
 
-/// As [`update()`], with the `timings` of the hand-ins in the order of `grades`. They tell the scores of Canvas's late and
-/// missing policies from the instructor's.
+/// Works like [`update()`], but also takes the timing of each submission, in the order of `grades`.
+/// This helps to distinguish the instructor's scores from those of Canvas's late and missing
+/// policies.
 ///
 /// # Errors
 ///
@@ -71,35 +80,35 @@ pub fn update_timed(
     overwrite: &dyn Fn(usize) -> bool,
     records: &mut Records,
 ) -> Result<Updated, FillError> {
-    let maximum = super::maximum(&table, column)?.filter(|maximum| *maximum > 0.0);
+    let maximum = super::maximum(&table, column)?
+        .filter(|maximum| *maximum > 0.0)
+        .unwrap_or(100.0);
     let mut form = Form::read(table, column)?;
     let students = 0..form.people.len();
     let shown: Vec<Shown> = students
         .map(|student| form.shown(student, saved_at))
         .collect();
-    let (owners, mut to_fill) = match_rows(&form, grades);
-    let has_policies = form.conventions.has_policies;
-    let ungraded = owners
+    let (grade_of_student, mut to_fill) = match_rows(&form, grades);
+
+    // The rows of the ungraded students reveal the platform's score for missing work.
+    let ungraded = grade_of_student
         .iter()
         .filter(|&(_, &index)| grades[index].points.is_none());
     let ungraded: Vec<&Shown> = ungraded.map(|(&student, _)| &shown[student]).collect();
     let missing_score = policy::missing_score(&ungraded);
-    let (mut kept, mut is_repeated) = (BTreeMap::new(), false);
+
+    let mut kept = BTreeMap::new();
+    let mut is_repeated = false;
     let mut remarks: BTreeMap<Remark, Vec<String>> = BTreeMap::new();
     let namesakes = Namesakes::among(grades.iter().map(|grade| &grade.person));
     for (student, shown) in shown.iter().enumerate() {
-        let Some(&index) = owners.get(&student) else {
-            if form.refuses(student) {
-                let person = form.people[student].clone();
-                records.entry(form.key(student)).or_default().kept = Some(Kept {
-                    person,
-                    percent: None,
-                });
-            }
-            form.prepare(student, &Plan::default(), &Grade::default());
+        let Some(&index) = grade_of_student.get(&student) else {
+            skip_row(&mut form, student, records);
             continue;
         };
-        let mut grade = Grade {
+
+        // Decide what to do with the row, and record the decision for the next run.
+        let grade = Grade {
             points: grades[index].points.map(number::rounded),
             previous: Vec::new(),
             ..grades[index].clone()
@@ -107,72 +116,53 @@ pub fn update_timed(
         let timing = timings.get(index).copied().unwrap_or_default();
         let wanted = Wanted {
             points: grade.points,
-            comment: grade.comment.as_deref().filter(|_| form.has_comments()),
+            comment: if form.has_comments() {
+                grade.comment.as_deref()
+            } else {
+                None
+            },
             overwrite: overwrite(index),
             is_late: timing != Timing::NotLate,
             missing_score,
         };
         let record = records.entry(form.key(student)).or_default();
-        if has_policies {
-            record.note_score(shown, form.maximum());
-        }
-        let plan = record.plan(shown, &wanted, form.conventions);
-        if has_policies {
-            record.note_sent(&plan, shown, grade.points, form.maximum());
-        }
+        let plan = plan_row(&form, record, shown, &wanted);
         if plan.remark != Some(Remark::Outdated) {
             let differs =
                 plan.grade == Change::Keep && !form.conventions.shows(shown, grade.points);
-            record.kept = shown.points().filter(|_| differs).map(|points| Kept {
-                person: grade.person.clone(),
-                percent: Some(points * 100.0 / maximum.unwrap_or(100.0)),
-            });
+            record.kept = match shown.points() {
+                Some(points) if differs => Some(Kept {
+                    person: grade.person.clone(),
+                    percent: Some(points * 100.0 / maximum),
+                }),
+                _ => None,
+            };
         }
-        form.prepare(student, &plan, &grade);
-        // A gradebook's empty cell could remove a grade that was entered since.
-        let is_blank = plan.remark == Some(Remark::RemovedGrade) && !form.conventions.is_worksheet;
-        if is_blank || plan.remark == Some(Remark::Outdated) {
-            form.leave_out(student);
-        }
-        let (remark, warning) = match has_policies {
-            true => (
-                policy::remark(plan.remark, shown, grade.points, timing),
-                (timing == Timing::Penalized && plan.grade == Change::Write)
-                    .then_some(Remark::MayBePenalizedTwice),
-            ),
-            false => (plan.remark, None),
+
+        // Collect what the instructor needs to know about it.
+        let row_remarks = if form.conventions.has_policies {
+            policy::remarks(&plan, shown, grade.points, timing)
+        } else {
+            plan.remark.into_iter().collect()
         };
-        for remark in remark.into_iter().chain(warning) {
-            let line = describe(
-                remark,
-                &namesakes.called(&grade.person),
-                shown,
-                grade.points,
-            );
+        for remark in row_remarks {
+            let name = namesakes.display_name(&grade.person);
+            let line = describe(remark, &name, shown, grade.points);
             remarks.entry(remark).or_default().push(line);
         }
         kept.extend(plan.kept.map(|points| (index, points)));
         is_repeated |= plan.is_repeated;
-        if grade.points.is_some() || plan.remark.is_some() || plan.grade == Change::Clear {
-            grade.points = grade.points.filter(|_| plan.grade != Change::Keep);
-            let is_sent =
-                plan.comment != Change::Keep || !form.has_comments() && grade.points.is_some();
-            grade.comment = grade.comment.filter(|_| is_sent);
-            to_fill.push(grade);
-        }
+
+        to_fill.extend(apply_plan(&mut form, student, &plan, grade));
     }
-    let (platform, is_worksheet) = (form.platform(), form.conventions.is_worksheet);
+
+    // Write the file, and turn the remarks into notes.
+    let platform = form.platform().name();
+    let is_worksheet = form.conventions.is_worksheet;
     let mut filled = form.fill(&to_fill)?;
-    if filled.notes.iter().any(|note| note.text == moodle::STALE) {
-        filled.notes.push(Note::on_file(
-            "If you tick that box, the upload replaces everything that was entered since the download, and your \
-             comments lose their formatting; you do not need the box if you download the worksheet in English",
-        ));
-    }
     if is_repeated {
-        filled
-            .notes
-            .push(Note::on_file(repeated(platform, is_worksheet)));
+        let warning = repeated_download(platform, is_worksheet);
+        filled.notes.push(Note::on_file(warning));
     }
     for (remark, people) in remarks {
         Note::add(&mut filled.notes, explain(remark, platform), people);
@@ -184,7 +174,54 @@ pub fn update_timed(
     })
 }
 
-/// The index of each student's grade, and the grades that have no row which takes them: filling them in names the cause.
+/// Handles a row that gets no grade from us, and records whether its student is excused.
+fn skip_row(form: &mut Form, student: usize, records: &mut Records) {
+    if form.refuses(student) {
+        records.entry(form.key(student)).or_default().kept = Some(Kept {
+            person: form.people[student].clone(),
+            percent: None,
+        });
+    }
+    form.prepare(student, &Plan::default(), &Grade::default());
+}
+
+/// Plans the changes to a row. For Canvas, this also tracks what becomes of each uploaded grade.
+fn plan_row(form: &Form, record: &mut Record, shown: &Shown, wanted: &Wanted<'_>) -> Plan {
+    if !form.conventions.has_policies {
+        return record.plan(shown, wanted, form.conventions);
+    }
+    record.note_score(shown, form.maximum());
+    let plan = record.plan(shown, wanted, form.conventions);
+    record.note_sent(&plan, shown, wanted.points, form.maximum());
+    plan
+}
+
+/// Prepares a row according to `plan`, and returns the parts of `grade` that are to be filled in.
+fn apply_plan(form: &mut Form, student: usize, plan: &Plan, mut grade: Grade) -> Option<Grade> {
+    form.prepare(student, plan, &grade);
+
+    // In a gradebook, uploading an empty cell could remove a grade entered since the download.
+    let is_blank = plan.remark == Some(Remark::RemovedGrade) && !form.conventions.is_worksheet;
+    if is_blank || plan.remark == Some(Remark::Outdated) {
+        form.leave_out(student);
+    }
+
+    if grade.points.is_none() && plan.remark.is_none() && plan.grade != Change::Clear {
+        return None;
+    }
+    if plan.grade == Change::Keep {
+        grade.points = None;
+    }
+    // If the file has no column for comments, passing the comment on produces a note about that.
+    let needs_note = !form.has_comments() && grade.points.is_some();
+    if plan.comment == Change::Keep && !needs_note {
+        grade.comment = None;
+    }
+    Some(grade)
+}
+
+/// Maps each student in `form` to the index of their grade. Also returns the grades without a
+/// usable row, which must still be passed to [`Form::fill`] so that it reports them.
 fn match_rows(form: &Form, grades: &[Grade]) -> (BTreeMap<usize, usize>, Vec<Grade>) {
     let rows = Rows::new(&form.people, "");
     let mut by_row: BTreeMap<Option<usize>, Vec<usize>> = BTreeMap::new();
@@ -193,7 +230,9 @@ fn match_rows(form: &Form, grades: &[Grade]) -> (BTreeMap<usize, usize>, Vec<Gra
         let row = row.filter(|&row| !form.refuses(row));
         by_row.entry(row).or_default().push(index);
     }
-    let (mut owners, mut others) = (BTreeMap::new(), Vec::new());
+
+    let mut grade_of_student = BTreeMap::new();
+    let mut others = Vec::new();
     for (row, indices) in by_row {
         let graded = indices
             .iter()
@@ -201,119 +240,10 @@ fn match_rows(form: &Form, grades: &[Grade]) -> (BTreeMap<usize, usize>, Vec<Gra
         let graded: Vec<usize> = graded.copied().collect();
         match row {
             Some(row) if graded.len() <= 1 => {
-                owners.insert(row, *graded.first().unwrap_or(&indices[0]));
+                grade_of_student.insert(row, *graded.first().unwrap_or(&indices[0]));
             }
             _ => others.extend(graded.into_iter().map(|index| grades[index].clone())),
         }
     }
-    (owners, others)
-}
-
-/// A student in the note for `remark`.
-fn describe(remark: Remark, name: &str, shown: &Shown, wanted: Option<f64>) -> String {
-    let there = shown.points();
-    let there = there.map_or_else(|| shown.grade.clone(), |points| number::points(points, '.'));
-    match (remark, wanted.map(|points| number::points(points, '.'))) {
-        (
-            Remark::ForeignGrade
-            | Remark::Superseded
-            | Remark::DoubtfulZero
-            | Remark::Lowered
-            | Remark::PenalizedTwice,
-            Some(wanted),
-        ) => {
-            format!("{name} ({there} instead of {wanted})")
-        }
-        (Remark::Overwritten | Remark::MissingScore, Some(wanted))
-            if !there.is_empty() && there != wanted =>
-        {
-            format!("{name} ({there} becomes {wanted})")
-        }
-        (Remark::Withdrawn, _) => format!("{name} ({there})"),
-        _ => name.to_owned(),
-    }
-}
-
-fn explain(remark: Remark, platform: &str) -> String {
-    let flag = "add `--overwrite STUDENT`";
-    let all = "or `--overwrite-all` if you have entered nothing by hand";
-    match remark {
-        Remark::Outdated => format!(
-            "These students were left out, because their rows changed in {platform} after this file was \
-             downloaded; download it again and repeat the command"
-        ),
-        Remark::ForeignGrade => format!(
-            "These grades were left as they are, because they were entered by hand in {platform} or the \
-             gradebook has no record of them; to replace one, {flag}, {all}"
-        ),
-        Remark::MissingScore => format!(
-            "{platform} still has the score for missing work, which the new grade will replace; to keep that \
-             score, enter it with `correct` and repeat the command before you upload"
-        ),
-        Remark::DoubtfulZero => format!(
-            "Check these zeros, which were left as they are: {platform}'s missing or late policy may have \
-             entered them, although the students have earned points; to replace one, {flag}"
-        ),
-        Remark::Lowered => format!(
-            "These grades for late work were lowered in {platform}, by its late policy or by hand, so they were \
-             left as they are; to upload a new grade, which the policy will lower again, {flag}"
-        ),
-        Remark::PenalizedTwice => format!(
-            "These students seem to have been penalized twice for late work: class.toml has deducted points, and \
-             {platform} shows even fewer; turn off {platform}'s late policy or remove [late] from class.toml, \
-             and {flag}"
-        ),
-        Remark::MayBePenalizedTwice => format!(
-            "class.toml has deducted points for lateness, and {platform}'s late policy would deduct them again; \
-             before you upload, check that the policy is off (under Late Policies in the gradebook's settings)"
-        ),
-        Remark::Superseded => format!(
-            "{platform} has an earlier grade for these students, which was left as it is: either it was restored \
-             by hand, or the last file was not uploaded; to replace it, {flag}"
-        ),
-        Remark::RemovedGrade => {
-            format!(
-                "These grades were removed in {platform}, so they were left empty; to fill one in again, {flag}"
-            )
-        }
-        Remark::ForeignComment => {
-            format!(
-                "These students' comments were edited in {platform}, so they were left as they are; to replace one, {flag}"
-            )
-        }
-        Remark::UnrecordedComment => format!(
-            "The gradebook has no record of these students' comments, so they were left as they are: either you \
-             wrote them in {platform}, or an earlier version of Splitbrain did; to replace one, {flag}, {all}"
-        ),
-        Remark::FlattenedComment => format!(
-            "These students get a new grade, and their comments were edited in {platform}; the upload keeps the \
-             text of the comments, but not their formatting, links or images"
-        ),
-        Remark::Overwritten => format!(
-            "As you asked, the upload will replace what was entered in {platform} for these students"
-        ),
-        Remark::Withdrawn => format!(
-            "{platform} still has a grade that was withdrawn, which this upload cannot remove; remove it and its feedback \
-             files in {platform}"
-        ),
-        Remark::Reopened => format!(
-            "These students have a reopened attempt that is not submitted yet, so their grades were left empty; \
-             to fill in the earlier grade, {flag}"
-        ),
-    }
-}
-
-/// The note on a download that an earlier run has filled in too.
-fn repeated(platform: &str, is_worksheet: bool) -> String {
-    let consequence = match is_worksheet {
-        true => {
-            "Moodle will skip the grades. Do not tick \"Allow updating records that have been modified more \
-             recently\": the upload would replace all grades and comments that were entered since the download"
-        }
-        false => "the upload would replace all grades that were entered since the download",
-    };
-    format!(
-        "An earlier run has already filled in this download. If you have uploaded that run's file or graded in \
-         {platform} since then, download again and repeat the command, or {consequence}"
-    )
+    (grade_of_student, others)
 }

@@ -1,4 +1,4 @@
-//! Whose each hand-in is.
+//! Matches submissions to students.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -7,34 +7,34 @@ use super::{Enrolled, Roster};
 use crate::download::{Download, HandIn, Replaced};
 use crate::person::{Id, IdKind, Person};
 
-/// A class and its hand-ins.
+/// The result of matching a download against a roster.
 #[derive(Debug, Clone, Default)]
 pub struct Attribution {
-    /// Hand-ins of known people, with all ids that the download and the roster tell. Where somebody
-    /// handed in several times, [`HandIn::replaced`] tells which does not count.
+    /// The submissions of known students, with all ids from the download and the roster. If a
+    /// student submitted several times, [`HandIn::replaced`] marks the earlier submissions.
     pub hand_ins: Vec<HandIn>,
-    /// Hand-ins that nobody can be named for.
+    /// The submissions that could not be attributed.
     pub unclear: Vec<Unclear>,
-    /// Hand-ins of students whose names the platform hides, also from the roster.
+    /// The labels of anonymous submissions that even the roster cannot identify.
     pub hidden: Vec<String>,
-    /// Hand-ins of groups of which only those members are known who uploaded something.
+    /// The labels of group submissions for which only the members who uploaded files are known.
     pub open_groups: Vec<String>,
-    /// Hand-ins that were saved on the platform, but never submitted.
+    /// Submissions that were saved on the platform, but never submitted.
     pub drafts: Vec<HandIn>,
-    /// People on the roster without a hand-in.
+    /// People on the roster without a submission.
     pub missing: Vec<Enrolled>,
 }
 
-/// A hand-in that nobody can be named for.
+/// A submission that could not be attributed to a student.
 #[derive(Debug, Clone)]
 pub struct Unclear {
-    /// The hand-in, as the download has it.
+    /// The submission, as the download has it.
     pub hand_in: HandIn,
-    /// Why, in one line.
+    /// The reason, in one line.
     pub why: String,
 }
 
-/// Names those who handed in. People are told apart by their ids, never by their names.
+/// Determines the students of each submission. They are matched by id, and never by name.
 #[must_use]
 pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
     let mut attribution = Attribution::default();
@@ -43,6 +43,7 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
         let lookup = Lookup::new(roster, download.platform, &download.hand_ins);
         (roster, lookup)
     });
+
     for hand_in in download.hand_ins {
         let named = match &lookup {
             Some((roster, lookup)) => match lookup.members(&hand_in) {
@@ -70,6 +71,7 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
         }
     }
     settle_repeated(&mut attribution);
+
     if let Some(roster) = roster {
         let people = roster.people.iter().enumerate();
         let missing = people.filter(|(at, _)| !present.contains(at));
@@ -88,6 +90,8 @@ fn without_roster(hand_in: &HandIn) -> Result<(), String> {
     }
 }
 
+/// Completes a submission with the roster's details. `members` are indices into the roster, and
+/// `unknown` are the members who are not on it.
 fn with_members(
     mut hand_in: HandIn,
     roster: &Roster,
@@ -95,12 +99,15 @@ fn with_members(
     unknown: Vec<Person>,
 ) -> HandIn {
     let known: Vec<&Enrolled> = members.iter().map(|&at| &roster.people[at]).collect();
-    // What only the download knows of somebody stays with them.
-    let told = std::mem::replace(&mut hand_in.members, unknown);
+
+    // Keep any ids that only the download has.
+    let downloaded = std::mem::replace(&mut hand_in.members, unknown);
     let complete = |enrolled: &&Enrolled| {
         let mut person = enrolled.person.clone();
-        let same = told.iter().filter(|told| told.goes_by(&person.ids));
-        let more: Vec<Id> = same.flat_map(|told| told.ids.clone()).collect();
+        let same = downloaded
+            .iter()
+            .filter(|downloaded| downloaded.goes_by(&person.ids));
+        let more: Vec<Id> = same.flat_map(|downloaded| downloaded.ids.clone()).collect();
         for id in more {
             if person.id(id.kind).is_none() && id.kind != IdKind::Folder {
                 person.ids.push(id);
@@ -109,6 +116,8 @@ fn with_members(
         person
     };
     hand_in.members.splice(0..0, known.iter().map(complete));
+
+    // The roster fills in the details that the download lacks.
     let first = known.first();
     if hand_in.group.is_none() && known.len() > 1 {
         hand_in.group = first.and_then(|first| first.group.clone());
@@ -123,8 +132,8 @@ fn with_members(
     hand_in
 }
 
-/// Finds who handed in several times. The newest counts; where the times do not tell, all of them are
-/// unclear.
+/// Marks all but the newest submission of each student as replaced. If the times do not show which
+/// is the newest, all of that student's submissions become unclear.
 fn settle_repeated(attribution: &mut Attribution) {
     let mut unclear: HashMap<usize, String> = HashMap::new();
     for (name, places) in by_person(&attribution.hand_ins) {
@@ -142,11 +151,8 @@ fn settle_repeated(attribution: &mut Attribution) {
                 .find(is_newest)
                 .map(|&(at, _)| hand_ins[at].label.clone());
             let by = by.unwrap_or_default();
-            for &(at, member) in places
-                .iter()
-                .filter(|&&(at, _)| time(at) != newest)
-                .collect::<Vec<_>>()
-            {
+            let older: Vec<_> = places.iter().filter(|place| !is_newest(place)).collect();
+            for &(at, member) in older {
                 hand_ins[at].replaced.push(Replaced {
                     member,
                     by: by.clone(),
@@ -158,13 +164,15 @@ fn settle_repeated(attribution: &mut Attribution) {
                 .map(|&(at, _)| format!("`{}`", hand_ins[at].label))
                 .collect();
             let why = format!(
-                "{name} submitted {} times ({}), and it is unknown which submission is the latest; keep only one of them",
+                "{name} submitted {} times ({}), and it is unknown which submission is the \
+                 latest; keep only one of them",
                 places.len(),
                 labels.join(", ")
             );
             unclear.extend(places.iter().map(|&(at, _)| (at, why.clone())));
         }
     }
+
     let hand_ins = std::mem::take(&mut attribution.hand_ins);
     for (at, hand_in) in hand_ins.into_iter().enumerate() {
         match unclear.remove(&at) {
@@ -174,7 +182,8 @@ fn settle_repeated(attribution: &mut Attribution) {
     }
 }
 
-/// Each person's name with their hand-ins, and their place among the members of each.
+/// Returns each student's name with their submissions, as pairs of an index into `hand_ins` and an
+/// index into that submission's members.
 fn by_person(hand_ins: &[HandIn]) -> Vec<(String, Vec<(usize, usize)>)> {
     let mut people: Vec<(String, Vec<(usize, usize)>)> = Vec::new();
     let mut known: HashMap<&Id, usize> = HashMap::new();

@@ -1,15 +1,15 @@
-//! What single cells of a roster say, as people and spreadsheets write them.
+//! Interprets individual cells of a roster.
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::time;
-use crate::names::{is_number, one_form};
+use crate::names::{is_number, normalize};
 use crate::number::Number;
 
-/// A cell without blanks, and without what people write so that a spreadsheet keeps its zeros.
+/// Trims a cell, and removes the `="…"` or apostrophe that protects leading zeros in a spreadsheet.
 pub(super) fn clean(text: &str) -> String {
-    let text = one_form(text);
+    let text = normalize(text);
     let text = text.trim();
     let formula = text
         .strip_prefix("=\"")
@@ -18,14 +18,14 @@ pub(super) fn clean(text: &str) -> String {
     bare.trim().to_owned()
 }
 
-/// A number without the fraction that some programs add to all numbers.
-pub(super) fn whole(text: &str) -> &str {
+/// Removes the `.0` that some programs append to integers.
+pub(super) fn strip_zero_fraction(text: &str) -> &str {
     let whole = text.strip_suffix(".0");
     whole.filter(|whole| is_number(whole)).unwrap_or(text)
 }
 
-/// Whether a cell says that there is nothing to say, or what the numbers below or above it are.
-pub(super) fn is_nothing(text: &str) -> bool {
+/// Checks for a cell without real data: a blank, a placeholder, an error or the label of a total.
+pub(super) fn is_placeholder(text: &str) -> bool {
     const WORDS: [&str; 4] = ["n/a", "nan", "null", "none"];
     !text.contains(char::is_alphanumeric)
         || is_formula_error(text)
@@ -40,7 +40,8 @@ pub(super) fn is_formula_error(text: &str) -> bool {
         || text.strip_prefix("Err:").is_some_and(is_number)
 }
 
-/// Whether a cell is the label of a row that sums up the others, such as `Total:` or `Average (27)`.
+/// Whether a cell is the label of a row that sums up the others, such as `Total:` or
+/// `Average (27)`.
 pub(super) fn is_total(text: &str) -> bool {
     const WORDS: &[&str] = &[
         "points possible",
@@ -74,12 +75,12 @@ pub(super) fn is_total(text: &str) -> bool {
     WORDS.iter().any(|word| label.eq_ignore_ascii_case(word))
 }
 
-pub(super) fn is_address(text: &str) -> bool {
+pub(super) fn is_email(text: &str) -> bool {
     let parts = text.trim().split_once('@');
     parts.is_some_and(|(name, host)| !name.is_empty() && host.contains('.') && !host.contains(' '))
 }
 
-/// Whether a text is what spreadsheets make of long numbers: `4.71151E+11`.
+/// Checks for a long number that a spreadsheet has rounded, such as `4.71151E+11`.
 pub(super) fn is_rounded(text: &str) -> bool {
     let parts = text.split_once(['E', 'e']);
     parts.is_some_and(|(digits, power)| {
@@ -89,13 +90,13 @@ pub(super) fn is_rounded(text: &str) -> bool {
     })
 }
 
-/// The number that a text ends in; empty if there is none.
+/// Returns the digits at the end of `text`, if any.
 pub(super) fn number_at_end(text: &str) -> &str {
     let before = text.trim_end_matches(|letter: char| letter.is_ascii_digit());
     &text[before.len()..]
 }
 
-/// Reads a column that says whether a hand-in was late, or by how much.
+/// Parses a cell that says whether a submission was late, or by how much.
 pub(super) fn says_late(text: &str) -> Option<bool> {
     match &*text.to_lowercase() {
         "yes" | "y" | "true" | "x" | "late" | "ja" | "oui" | "sí" | "si" | "sì" | "wahr" => {
@@ -111,7 +112,7 @@ pub(super) fn says_late(text: &str) -> Option<bool> {
     }
 }
 
-/// Whether Moodle's status says that a hand-in was saved but not submitted.
+/// Whether Moodle's status says that a submission was saved but not submitted.
 pub(super) fn says_draft(text: &str) -> bool {
     const WORDS: [&str; 8] = [
         "draft",
@@ -147,8 +148,8 @@ fn begins_with_any(text: &str, words: &[&str]) -> bool {
     words.iter().any(|word| text.starts_with(word))
 }
 
-/// Reads the time in `Submitted for grading - Extension granted until: Friday, 18 December 2026, 11:59 PM`. In
-/// every language, only this part of a status has a time.
+/// Reads the time in `Submitted for grading - Extension granted until: Friday, 18 December 2026,
+/// 11:59 PM`. In every language, only this part of a status has a time.
 pub(super) fn extended_until(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     let times = text.split(" - ").filter_map(|part| {
         let (_, time) = part.split_once([':', '：'])?;
@@ -157,8 +158,8 @@ pub(super) fn extended_until(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     times.max()
 }
 
-/// Reads Moodle's `Submitted for grading - 2 hours 5 mins late - Graded`. In every language, only a delay
-/// is a part with numbers and without a colon.
+/// Checks for a delay in a Moodle status such as `Submitted for grading - 2 hours 5 mins late -
+/// Graded`. In every language, the delay is the only part that has digits but no colon.
 pub(super) fn status_says_late(text: &str) -> Option<bool> {
     let text = text.replace(['–', '—'], "-");
     let mut parts = text.split(" - ").filter(|part| !part.trim().is_empty());

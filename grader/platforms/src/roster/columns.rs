@@ -1,16 +1,16 @@
-//! What the columns of a roster hold, by the names that platforms and people give them.
+//! Recognises the columns of a roster by their headers.
 
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use crate::names::one_form;
+use crate::names::normalize;
 use crate::person::IdKind;
 
 /// What a column holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Column {
     Id(IdKind),
-    /// An id, and only the content shows which: a column that is called no more than `id`.
+    /// An id under a generic header such as `id`, whose kind has to be inferred from the cells.
     SomeId,
     Name,
     FirstName,
@@ -18,12 +18,12 @@ pub(super) enum Column {
     Group,
     HandedIn,
     Late,
-    /// What Moodle says about a hand-in, in the user's language.
+    /// Moodle's submission status, in the user's language.
     Status,
 }
 
-/// The names of each kind of column, in small letters and without blanks and signs; of two columns of
-/// one kind that whose name stands further in front counts.
+/// The known headers for each kind of column, as [`simplify`] returns them. If a table has two
+/// columns of one kind, the header that is listed first wins.
 const NAMES: [(Column, &str); 15] = [
     (
         Column::Id(IdKind::StudentNumber),
@@ -92,10 +92,12 @@ const NAMES: [(Column, &str); 15] = [
     ),
     (
         Column::HandedIn,
-        "handedin handedinat submittedat submissiontime submissiondate submitted \
-         timesubmitted submissiontimestamp turnedin lastmodifiedsubmission abgegebenam abgegeben abgabezeit \
+        "handedin handedinat submittedat submissiontime submissiondate submitted timesubmitted \
+         submissiontimestamp turnedin lastmodifiedsubmission abgegebenam abgegeben abgabezeit \
          abgabezeitpunkt abgabedatum zuletztgeändertabgabe dernièremodificationtravailremis \
-         remisle datederemise entregado últimamodificaciónentrega últimamodificacióndelaentrega fechadeentrega ultimamodificaçãoenvio últimamodificaçãosubmissão ultimamodificaconsegna consegnato ingeleverd",
+         remisle datederemise entregado últimamodificaciónentrega últimamodificacióndelaentrega \
+         fechadeentrega ultimamodificaçãoenvio últimamodificaçãosubmissão ultimamodificaconsegna \
+         consegnato ingeleverd",
     ),
     (
         Column::Late,
@@ -108,19 +110,19 @@ const NAMES: [(Column, &str); 15] = [
     ),
 ];
 
-/// A name without what people write in different ways.
-pub(super) fn plain(name: &str) -> String {
-    one_form(name)
+/// Reduces a name to lower-case letters and digits, for comparison.
+pub(super) fn simplify(name: &str) -> String {
+    normalize(name)
         .chars()
         .filter(|letter| letter.is_alphanumeric())
         .flat_map(char::to_lowercase)
         .collect()
 }
 
-/// The kind of column that a header names, and how well it fits: the less, the better.
-fn meaning(header: &str) -> Option<(Column, usize)> {
-    /// Longer cells are texts.
-    const LONGEST: usize = 200;
+/// Returns the kind of column that `header` names, and its rank in [`NAMES`]. Lower is better.
+fn classify(header: &str) -> Option<(Column, usize)> {
+    /// A longer cell cannot be a header, and is not worth normalising.
+    const MAX_NAME_LEN: usize = 200;
     static BY_NAME: LazyLock<HashMap<&str, (Column, usize)>> = LazyLock::new(|| {
         let names = NAMES.iter().flat_map(|&(column, names)| {
             let ranked = names.split(' ').enumerate();
@@ -128,40 +130,40 @@ fn meaning(header: &str) -> Option<(Column, usize)> {
         });
         names.collect()
     });
-    if header.len() > LONGEST {
+    if header.len() > MAX_NAME_LEN {
         return None;
     }
-    BY_NAME.get(plain(header).as_str()).copied()
+    BY_NAME.get(simplify(header).as_str()).copied()
 }
 
-/// The column of a kind.
+/// Returns the index of the best column of the given kind.
 pub(super) fn find(headers: &[String], column: Column) -> Option<usize> {
     let ranked = headers.iter().enumerate();
     let ranked = ranked.filter_map(|(at, header)| {
-        let (kind, rank) = meaning(header)?;
+        let (kind, rank) = classify(header)?;
         (kind == column).then_some((rank, at))
     });
     ranked.min().map(|(_, at)| at)
 }
 
-/// Whether a row of a table is the header of a roster: it names an id, and something else unless it has
-/// nothing else.
+/// Checks whether a row is a roster's header. It must name an id and, unless that is its only cell,
+/// at least one other known column.
 pub(super) fn is_header(cells: &[String]) -> bool {
-    let named = cells.iter().filter_map(|cell| meaning(cell));
+    let named = cells.iter().filter_map(|cell| classify(cell));
     let kinds: Vec<Column> = named.map(|(kind, _)| kind).collect();
     let is_id = |kind: &Column| matches!(kind, Column::Id(_) | Column::SomeId);
     let filled = cells.iter().filter(|cell| !cell.is_empty()).count();
     kinds.iter().any(is_id) && (filled == 1 || kinds.len() > 1)
 }
 
-/// Whether these are the columns of Canvas's gradebook, in which `ID` is Canvas's own.
+/// Checks for Canvas's gradebook, in which `ID` means Canvas's user number.
 pub(super) fn is_canvas(headers: &[String]) -> bool {
-    let has = |name: &str| headers.iter().any(|header| plain(header) == name);
+    let has = |name: &str| headers.iter().any(|header| simplify(header) == name);
     has("id") && has("section") && (has("student") || has("lastname") && has("firstname"))
 }
 
 /// What a kind of id is called in messages.
-pub(super) fn in_words(kind: IdKind) -> &'static str {
+pub(super) fn kind_name(kind: IdKind) -> &'static str {
     match kind {
         IdKind::StudentNumber => "student number",
         IdKind::Email => "email address",

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use crate::note::excerpt;
 use crate::table::TableError;
 
-/// Why a list of a class cannot be read, and what to do.
+/// An error in reading a roster.
 #[derive(Debug, thiserror::Error)]
 pub enum RosterError {
-    /// Which file it was.
+    /// Another error, together with the path of the file.
     #[error("{}: {cause}", path.display())]
     File {
         /// The file.
@@ -16,44 +16,44 @@ pub enum RosterError {
         /// What is wrong with it.
         cause: Box<RosterError>,
     },
-    /// The file is no table.
+    /// The file is not a valid table.
     #[error(transparent)]
     Table(#[from] TableError),
     /// No column holds ids.
     #[error(
-        "no column identifies the students. The columns are {}. Rename the one that holds ids to `student \
-         number`, `email`, `username` or `github`",
+        "no column identifies the students. The columns are {}. Rename the one that holds ids to \
+         `student number`, `email`, `username` or `github`",
         quoted(headers)
     )]
     NoIds {
-        /// What the columns are called.
+        /// The headers of the columns.
         headers: Vec<String>,
     },
-    /// There are people in the place of the header.
+    /// The first row is a student instead of a header.
     #[error(
-        "the first row ({first}) is a student, not a header: add a row above it that names the columns, such \
-         as `student number`, `name` and `email`"
+        "the first row ({first}) is a student, not a header: add a row above it that names the \
+         columns, such as `student number`, `name` and `email`"
     )]
     NoHeader {
-        /// What stands in the row.
+        /// The contents of that row.
         first: String,
     },
-    /// A header without rows.
+    /// No row has an id.
     #[error("the roster names no student: no row below the header has an id")]
     Nobody,
-    /// Two rows have one id.
+    /// Two different students have the same id.
     #[error(
-        "line {first} ({first_name}) and line {second} ({second_name}) both have the {what} `{id}`; \
-         correct one of them"
+        "line {first} ({first_name}) and line {second} ({second_name}) both have the {what} \
+         `{id}`; correct one of them"
     )]
     SameId {
-        /// The line of the first.
+        /// The first student's line number.
         first: usize,
-        /// Who it is.
+        /// The first student's name.
         first_name: String,
-        /// The line of the second.
+        /// The second student's line number.
         second: usize,
-        /// Who it is.
+        /// The second student's name.
         second_name: String,
         /// What kind of id it is.
         what: &'static str,
@@ -62,41 +62,41 @@ pub enum RosterError {
     },
     /// A spreadsheet has rounded a number.
     #[error(
-        "line {line}: `{value}` was a longer number, but a spreadsheet has kept only its first digits; use the \
-         original file, or format the column `{column}` as text and save it again"
+        "line {line}: `{value}` was a longer number, but a spreadsheet has kept only its first \
+         digits; use the original file, or format the column `{column}` as text and save it again"
     )]
     Rounded {
         /// The line.
         line: usize,
         /// The column.
         column: String,
-        /// What stands there.
+        /// The text of the cell.
         value: String,
     },
-    /// A date can mean two days.
+    /// It is unclear which part of a date is the day and which is the month.
     #[error(
-        "line {line}: `{value}` in the column `{column}` can mean two different days; write dates such as \
-         2026-10-05 14:03"
+        "line {line}: `{value}` in the column `{column}` can mean two different days; write dates \
+         such as 2026-10-05 14:03"
     )]
     TwoDays {
         /// The line.
         line: usize,
         /// The column.
         column: String,
-        /// What stands there.
+        /// The text of the cell.
         value: String,
     },
-    /// Something is no time.
+    /// A submission time cannot be parsed.
     #[error(
-        "line {line}: `{value}` in the column `{column}` is not a time that can be read; write it as \
-         2026-10-05 14:03, or leave it empty"
+        "line {line}: `{value}` in the column `{column}` is not a time that can be read; write it \
+         as 2026-10-05 14:03, or leave it empty"
     )]
     NoTime {
         /// The line.
         line: usize,
         /// The column.
         column: String,
-        /// What stands there.
+        /// The text of the cell.
         value: String,
     },
 }

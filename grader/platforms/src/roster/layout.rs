@@ -1,20 +1,21 @@
-//! Which columns of a roster hold ids, by their names and by what is in them.
+//! Finds the ids and names in a roster, using both the headers and the cells.
 
 use std::collections::HashSet;
 
 use super::cells::{
-    clean, is_address, is_formula_error, is_nothing, is_rounded, number_at_end, whole,
+    clean, is_email, is_formula_error, is_placeholder, is_rounded, number_at_end,
+    strip_zero_fraction,
 };
-use super::columns::{self, Column, find, plain};
+use super::columns::{self, Column, find, simplify};
 use super::error::RosterError;
 use super::no_student::{is_canvas_test_student, is_preview_user, is_summary};
 use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
 
-/// Where what stands in a roster.
+/// The columns of a roster that identify the students.
 pub(super) struct Layout {
     ids: Vec<(IdKind, usize)>,
-    /// Moodle's grading worksheet: the word in front of each participant's number.
+    /// The word before each participant number, if the roster is a Moodle worksheet.
     pub(super) participant: Option<String>,
     is_canvas: bool,
     /// The columns of the whole name, the first name and the last name.
@@ -22,10 +23,12 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    pub(super) fn of(table: &Table) -> Result<Self, RosterError> {
+    pub(super) fn detect(table: &Table) -> Result<Self, RosterError> {
         let headers = table.headers();
         let is_canvas = columns::is_canvas(headers);
-        let participant = participants(table).filter(|_| !is_canvas);
+        let participant = if is_canvas { None } else { participants(table) };
+
+        // Start with the columns whose headers name a kind of id.
         let mut ids: Vec<(IdKind, usize)> = [
             IdKind::StudentNumber,
             IdKind::Email,
@@ -42,6 +45,8 @@ impl Layout {
             ids.retain(|(kind, found)| *kind != IdKind::MoodleParticipant && *found != at);
             ids.push((IdKind::MoodleParticipant, at));
         }
+
+        // Add a column that is just called `id`, unless we already have ids of its kind.
         let is_free = |ids: &[(IdKind, usize)], kind, at| {
             ids.iter()
                 .all(|(taken, place)| *taken != kind && *place != at)
@@ -56,7 +61,8 @@ impl Layout {
                 ids.push((kind, at));
             }
         }
-        // Addresses are known by themselves, whatever stands above them.
+
+        // Email addresses can be recognised under any header.
         let addresses = |&at: &usize| {
             is_free(&ids, IdKind::Email, at)
                 && table.rows().any(|row| row[at].contains(['@', '＠']))
@@ -64,7 +70,8 @@ impl Layout {
         };
         let addresses = (0..headers.len()).find(addresses);
         ids.extend(addresses.map(|at| (IdKind::Email, at)));
-        if headers.iter().any(|header| is_address(header)) {
+
+        if headers.iter().any(|header| is_email(header)) {
             return Err(RosterError::NoHeader {
                 first: headers.join(", "),
             });
@@ -83,7 +90,8 @@ impl Layout {
         })
     }
 
-    /// Whose row it is: without ids if it has none or sums up the others, and nothing if the platform has added it.
+    /// Returns the student in a row, or `None` for a row that the platform added. A summary row
+    /// gives a person without ids.
     pub(super) fn person_in(
         &self,
         table: &Table,
@@ -103,26 +111,26 @@ impl Layout {
         Ok((!is_added && !is_preview_user(&ids)).then_some(Person { name, ids }))
     }
 
-    /// The name to show: `Ada Example`, however the list writes it. Moodle writes full names in their order.
+    /// Returns the name in the form `Ada Example`. Moodle's full names are never reordered.
     fn name_in(&self, row: Row<'_>) -> String {
-        let [whole, first, last] = self.names.map(|at| at.map_or("", |at| row[at].trim()));
-        let name = match (whole, first, last) {
+        let [full, first, last] = self.names.map(|at| at.map_or("", |at| row[at].trim()));
+        let name = match (full, first, last) {
             ("", first, last) => format!("{first} {last}"),
-            // Some lists call the last name no more than that.
-            (whole, first, "") if !first.is_empty() && !whole.contains(first) => {
-                format!("{first} {whole}")
+            // Some rosters use the header "Name" for the last name.
+            (full, first, "") if !first.is_empty() && !full.contains(first) => {
+                format!("{first} {full}")
             }
-            (whole, ..) => match whole.split_once(',') {
+            (full, ..) => match full.split_once(',') {
                 Some((last, first)) if !first.contains(',') && self.participant.is_none() => {
                     format!("{} {last}", first.trim())
                 }
-                _ => whole.to_owned(),
+                _ => full.to_owned(),
             },
         };
         name.trim().to_owned()
     }
 
-    /// The ids in a row, the ones that a university gives first.
+    /// Returns the ids in a row, sorted so that the university's come first.
     fn ids_in(&self, table: &Table, row: Row<'_>) -> Result<Vec<Id>, RosterError> {
         let mut ids = Vec::new();
         for &(kind, at) in &self.ids {
@@ -146,10 +154,10 @@ impl Layout {
                 }
                 IdKind::Email => text.trim_start_matches("mailto:"),
                 IdKind::Folder => &text,
-                // Brightspace marks ids.
-                _ => whole(text.strip_prefix('#').unwrap_or(&text)),
+                // Brightspace prefixes ids with `#`.
+                _ => strip_zero_fraction(text.strip_prefix('#').unwrap_or(&text)),
             };
-            if !is_nothing(text) {
+            if !is_placeholder(text) {
                 ids.push(Id::new(kind, text));
             }
         }
@@ -158,8 +166,9 @@ impl Layout {
     }
 }
 
-/// The column of Moodle's participants and the word in it, such as `Participant 4711` or, in German,
-/// `Teilnehmer/in4711`. Its name depends on the language too, so most of the cells decide.
+/// Finds Moodle's column of participants, and the word before their numbers. Its header depends on
+/// the language, so we look for a column in which most cells resemble `Participant 4711` or the
+/// German `Teilnehmer/in4711`.
 fn participants(table: &Table) -> Option<(usize, String)> {
     let headers = table.headers();
     let others = [
@@ -169,12 +178,12 @@ fn participants(table: &Table) -> Option<(usize, String)> {
         Column::Id(IdKind::Folder),
     ];
     let others = others.map(|kind| find(headers, kind));
-    let is_section = |at: usize| plain(&headers[at]).starts_with("section");
+    let is_section = |at: usize| simplify(&headers[at]).starts_with("section");
     let free = (0..headers.len()).filter(|&at| !others.contains(&Some(at)) && !is_section(at));
     free.into_iter().find_map(|at| {
         let cells = table.rows().map(|row| table.cell(row.position(), at));
         let word = cells.clone().find_map(word_before_number)?;
-        // Many students share a text such as `Autumn 2026`, but no two a participant's number.
+        // Count distinct values, to rule out a column that repeats a text such as `Autumn 2026`.
         let different: HashSet<&str> = cells
             .filter(|cell| word_before_number(cell) == Some(word))
             .collect();
@@ -182,7 +191,7 @@ fn participants(table: &Table) -> Option<(usize, String)> {
     })
 }
 
-/// The word in `Participant 4711`; nothing in ids such as `student4711` and `ST4711`.
+/// Returns the word in `Participant 4711`, but `None` for ids such as `student4711` and `ST4711`.
 fn word_before_number(text: &str) -> Option<&str> {
     let text = text.trim();
     let number = number_at_end(text);
@@ -193,14 +202,14 @@ fn word_before_number(text: &str) -> Option<&str> {
     (!number.is_empty() && is_long && !initial.is_lowercase()).then_some(word)
 }
 
-/// What kind of ids a column holds, by most of its cells.
+/// Infers the kind of id in a column from the majority of its cells.
 fn kind_of(table: &Table, at: usize) -> IdKind {
     let cells = table.rows().map(|row| clean(&row[at]));
-    let cells: Vec<String> = cells.filter(|text| !is_nothing(text)).collect();
+    let cells: Vec<String> = cells.filter(|text| !is_placeholder(text)).collect();
     let most =
         |is: &dyn Fn(&str) -> bool| cells.iter().filter(|cell| is(cell)).count() * 2 > cells.len();
     let digits = |text: &str| text.bytes().filter(u8::is_ascii_digit).count();
-    if most(&is_address) {
+    if most(&is_email) {
         IdKind::Email
     } else if most(&|text| digits(text) > 0 && text.chars().count() - digits(text) <= 2) {
         IdKind::StudentNumber

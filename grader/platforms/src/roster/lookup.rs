@@ -1,28 +1,29 @@
-//! Finding people on a roster by their ids, and groups by their names.
+//! Finds the students of a submission on the roster.
 
 use std::collections::{BTreeSet, HashMap};
 
-use super::columns::{in_words, plain};
+use super::columns::{kind_name, simplify};
 use super::groups::Groups;
 use super::{Enrolled, Roster};
 use crate::download::{HandIn, Platform};
-use crate::names::{disagree, one_form};
+use crate::names::{disagree, normalize};
 use crate::person::{Id, IdKind, Person};
 
-/// A roster, sorted for questions.
+/// An index of a roster for one download. Students are represented by their roster positions.
 pub(super) struct Lookup<'a> {
     roster: &'a Roster,
     by_id: HashMap<&'a Id, BTreeSet<usize>>,
-    /// By any id, for names of folders: what these are, nobody says.
+    /// The ids regardless of kind, because a folder may be named after any of them.
     by_text: HashMap<String, BTreeSet<usize>>,
     groups: Groups,
     platform: Platform,
-    /// Whether the names in the download are those of groups, and the numbers beside them too.
+    /// Whether the names and numbers in the download belong to groups.
     is_group_work: bool,
-    /// Names that stand for everybody, as in anonymous assignments.
+    /// The placeholder names that many students share, as in anonymous assignments.
     anonymous: BTreeSet<String>,
-    /// Usernames begin here or before: all that stands in front of them is the assignment's name.
-    usernames_begin: usize,
+    /// The last offset at which a username can start. In Blackboard's file names, only the
+    /// assignment's name precedes it.
+    max_username_start: usize,
 }
 
 impl<'a> Lookup<'a> {
@@ -33,7 +34,8 @@ impl<'a> Lookup<'a> {
         for (at, enrolled) in roster.people.iter().enumerate() {
             for id in &enrolled.person.ids {
                 by_id.entry(id).or_default().insert(at);
-                // Platforms' own numbers are no names for folders, and may be somebody's else.
+                // Folders are not named after a platform's internal numbers, which could also
+                // collide with another student's id.
                 if !matches!(id.kind, IdKind::MoodleParticipant | IdKind::CanvasUser) {
                     let text = id.text.to_lowercase();
                     by_text.entry(text).or_default().insert(at);
@@ -43,14 +45,16 @@ impl<'a> Lookup<'a> {
                 groups.add(group, at);
             }
         }
+
+        // The names in the download show whether the assignment is for groups, or anonymous.
         let mut titles: HashMap<String, usize> = HashMap::new();
         for hand_in in hand_ins {
-            *titles.entry(plain(&hand_in.title)).or_default() += 1;
+            *titles.entry(simplify(&hand_in.title)).or_default() += 1;
         }
         let named = titles.keys().filter(|title| groups.has(title));
         let is_group_work = platform == Platform::Moodle && named.count() * 2 > titles.len();
         let repeated = titles.into_iter().filter(|(_, times)| *times > 1);
-        let word = roster.participant.as_deref().map(plain);
+        let word = roster.participant.as_deref().map(simplify);
         Self {
             roster,
             by_id,
@@ -59,14 +63,15 @@ impl<'a> Lookup<'a> {
             platform,
             is_group_work,
             anonymous: repeated.map(|(title, _)| title).chain(word).collect(),
-            usernames_begin: match platform {
-                Platform::Blackboard => same_begin(hand_ins),
+            max_username_start: match platform {
+                Platform::Blackboard => common_prefix_len(hand_ins),
                 _ => usize::MAX,
             },
         }
     }
 
-    /// Who handed in, by their places on the roster, and those whom it does not know.
+    /// Returns the roster positions of a submission's members, and the members who are not on the
+    /// roster. The error explains why none could be identified.
     pub(super) fn members(
         &self,
         hand_in: &HandIn,
@@ -82,6 +87,8 @@ impl<'a> Lookup<'a> {
                 ));
             }
         }
+
+        // Look up each member. If the download names none, try the folder's name as an id.
         let mut found = BTreeSet::new();
         let mut unknown = Vec::new();
         let mut reasons = Vec::new();
@@ -102,17 +109,18 @@ impl<'a> Lookup<'a> {
                 }
             }
         }
+
         if found.is_empty() && self.is_hidden(hand_in) {
             return Ok((found, unknown));
         }
         if found.is_empty() {
             return Err(reasons.swap_remove(0));
         }
-        self.with_group(&mut found, hand_in);
+        self.add_group_members(&mut found, hand_in);
         Ok((found, unknown))
     }
 
-    /// Whether Canvas hides whose hand-in this is, also from the roster.
+    /// Checks for an anonymous Canvas submission, which has a code instead of a user number.
     fn is_hidden(&self, hand_in: &HandIn) -> bool {
         self.platform == Platform::Canvas
             && hand_in
@@ -122,25 +130,21 @@ impl<'a> Lookup<'a> {
                 .all(|id| id.kind == IdKind::Folder)
     }
 
-    /// Whether this is a group's hand-in, and the roster does not say who is in the group.
+    /// Whether this is a group's submission, and the roster does not say who is in the group.
     pub(super) fn misses_members(&self, hand_in: &HandIn, members: &BTreeSet<usize>) -> bool {
         let people = || members.iter().map(|&at| &self.roster.people[at]);
         if people().any(|enrolled| enrolled.group.is_some()) || members.len() > 1 {
             return false;
         }
         let is_name = |name: &str| {
-            // `exampleada` is Ada Example; accents may be left out.
-            let letters = |text: &str, keep: &dyn Fn(&char) -> bool| {
-                let mut letters: Vec<char> = plain(text).chars().filter(keep).collect();
+            // Canvas writes Ada Example as `exampleada`, and may drop accented letters.
+            let letters = |text: &str| {
+                let mut letters: Vec<char> =
+                    simplify(text).chars().filter(char::is_ascii).collect();
                 letters.sort_unstable();
                 letters
             };
-            [
-                &(|_: &char| true) as &dyn Fn(&char) -> bool,
-                &char::is_ascii,
-            ]
-            .iter()
-            .any(|keep| letters(name, keep) == letters(&hand_in.title, keep))
+            letters(name) == letters(&hand_in.title)
         };
         match self.platform {
             Platform::Canvas => people().any(|enrolled| {
@@ -152,18 +156,19 @@ impl<'a> Lookup<'a> {
         }
     }
 
-    /// Adds the group of somebody whose group's name the download gives in place of their own.
-    fn with_group(&self, found: &mut BTreeSet<usize>, hand_in: &HandIn) {
-        let title = plain(&hand_in.title);
+    /// Adds the rest of a student's group to `found`, if the download shows that this is group
+    /// work.
+    fn add_group_members(&self, found: &mut BTreeSet<usize>, hand_in: &HandIn) {
+        let title = simplify(&hand_in.title);
         let first = found.first().map(|&at| &self.roster.people[at]);
         let is_group = first.is_some_and(|first| {
-            let group = first.group.as_deref().map(plain);
-            group.is_some_and(|group| group == title) && plain(&first.person.name) != title
+            let group = first.group.as_deref().map(simplify);
+            group.is_some_and(|group| group == title) && simplify(&first.person.name) != title
         });
         if is_group && let Some(group) = self.groups.members(&hand_in.title) {
             found.extend(group);
         } else if hand_in.group.is_some()
-            // The platform's own name for a team: the roster has another.
+            // The platform and the roster have different names for the team.
             && let Some(group) = first.and_then(|first| first.group.as_deref())
             && let Some(group) = self.groups.members(group)
         {
@@ -171,14 +176,16 @@ impl<'a> Lookup<'a> {
         }
     }
 
+    /// Finds one member on the roster. The result has several students if the id is a group's.
     fn find(&self, member: &Person, hand_in: &HandIn) -> Result<BTreeSet<usize>, String> {
         let mut found = BTreeSet::new();
         for id in &member.ids {
             found.extend(self.with_id(id, hand_in.ends_in_username.as_deref()));
         }
         let Some(&first) = found.first() else {
-            return Err(self.nobody(member));
+            return Err(self.explain_no_match(member));
         };
+
         let names = || -> Vec<String> {
             let people = found.iter().map(|&at| &self.roster.people[at].person);
             people.map(|person| person.name.clone()).collect()
@@ -189,19 +196,22 @@ impl<'a> Lookup<'a> {
             let names = names().join(" and ");
             return Err(format!("{} matches {names}", ids.join(", ")));
         }
+
+        // Participant numbers differ between assignments, so check that the name fits as well.
         let person = &self.roster.people[first].person;
         if self.platform == Platform::Moodle && self.disagree(&hand_in.title, &person.name) {
             return Err(format!(
-                "the download says `{}`, and the roster says that participant {} is {}: if this is group \
-                 work, a column `group` must name the group; otherwise the roster belongs to another \
-                 assignment",
+                "the download says `{}`, and the roster says that participant {} is {}: if this \
+                 is group work, a column `group` must name the group; otherwise the roster \
+                 belongs to another assignment",
                 hand_in.title, member.ids[0], person.name
             ));
         }
         Ok(found)
     }
 
-    /// Whether an id stands for several people: a folder that is listed for each of them, or a group.
+    /// Whether an id stands for several people: a folder that is listed for each of them, or a
+    /// group.
     fn is_of_group(&self, id: &Id, people: &BTreeSet<usize>) -> bool {
         let is = |found: Option<&BTreeSet<usize>>| found == Some(people);
         match id.kind {
@@ -215,10 +225,11 @@ impl<'a> Lookup<'a> {
         let exact = |id: &Id| self.by_id.get(id).cloned().unwrap_or_default();
         match (id.kind, ends_in_username) {
             (IdKind::Username, Some(text)) => {
+                // The username may begin after any underscore, so try each of them.
                 let separators = text.match_indices('_').map(|(at, _)| at + 1);
                 std::iter::once(0)
                     .chain(separators)
-                    .filter(|at| *at <= self.usernames_begin)
+                    .filter(|at| *at <= self.max_username_start)
                     .flat_map(|at| self.with_id(&Id::new(IdKind::Username, &text[at..]), None))
                     .collect()
             }
@@ -234,8 +245,8 @@ impl<'a> Lookup<'a> {
             }
             (IdKind::Folder, _) => {
                 let found = exact(id);
-                let text = one_form(&id.text).to_lowercase();
-                // Gradescope's list has the number alone.
+                let text = normalize(&id.text).to_lowercase();
+                // Gradescope's roster has the submission's number without the prefix.
                 let number = text.strip_prefix("submission_").unwrap_or(&text);
                 let found = if found.is_empty() {
                     exact(&Id::new(IdKind::Folder, number))
@@ -265,19 +276,20 @@ impl<'a> Lookup<'a> {
         }
     }
 
-    /// Whether the download and the roster name two different persons.
+    /// Checks whether the download and the roster clearly name different people.
     fn disagree(&self, title: &str, name: &str) -> bool {
-        !self.anonymous.contains(&plain(title)) && disagree(title, name)
+        !self.anonymous.contains(&simplify(title)) && disagree(title, name)
     }
 
-    /// Why nobody was found, with the most likely mistake.
-    fn nobody(&self, member: &Person) -> String {
+    /// Explains why `member` is not on the roster, and suggests the most likely cause.
+    fn explain_no_match(&self, member: &Person) -> String {
         let ids: Vec<String> = member
             .ids
             .iter()
-            .map(|id| format!("the {} `{id}`", in_words(id.kind)))
+            .map(|id| format!("the {} `{id}`", kind_name(id.kind)))
             .collect();
         let why = format!("no student on the roster has {}", ids.join(" or "));
+
         let zeros = |text: &str| text.trim_start_matches('0').to_owned();
         let without_zeros = member.ids.iter().find_map(|id| {
             let people = self
@@ -294,37 +306,43 @@ impl<'a> Lookup<'a> {
                 "{why}, but one has `{other}`: has a spreadsheet dropped the leading zeros?"
             );
         }
+
+        // If the roster has the right kind of id, the student may be listed under a different one.
         let id = member.ids.first();
         let kind = id.map(|id| id.kind);
         let of_kind =
             |enrolled: &Enrolled| enrolled.person.ids.iter().any(|id| Some(id.kind) == kind);
         if kind == Some(IdKind::Folder) || self.roster.people.iter().any(of_kind) {
-            let same = plain(&member.name);
+            let same = simplify(&member.name);
             let mut named = self.roster.people.iter();
-            if let Some(same) = named.find(|enrolled| plain(&enrolled.person.name) == same) {
+            if let Some(same) = named.find(|enrolled| simplify(&enrolled.person.name) == same) {
                 let name = &same.person.name;
                 return format!(
-                    "{why}; if the submission is from {name}, enter its folder's name in a column `folder` of the roster"
+                    "{why}; if the submission is from {name}, enter its folder's name in a column \
+                     `folder` of the roster"
                 );
             }
             return why;
         }
+
+        // Otherwise, the roster lacks a whole column.
         match kind {
             Some(IdKind::MoodleParticipant) => format!(
-                "{why}: only the assignment's grading worksheet has these numbers; download it from Moodle"
+                "{why}: only the assignment's grading worksheet has these numbers; download it \
+                 from Moodle"
             ),
             Some(IdKind::CanvasUser) => {
                 format!(
                     "{why}: only Canvas's own gradebook has these numbers; export it from there"
                 )
             }
-            _ => format!("{why}: it has no column `{}`", kind.map_or("id", in_words)),
+            _ => format!("{why}: it has no column `{}`", kind.map_or("id", kind_name)),
         }
     }
 }
 
-/// How long the part is that all names have in common, up to a separator.
-fn same_begin(hand_ins: &[HandIn]) -> usize {
+/// Returns the length of the prefix that all names share, cut back to an underscore.
+fn common_prefix_len(hand_ins: &[HandIn]) -> usize {
     let mut texts = hand_ins
         .iter()
         .filter_map(|hand_in| hand_in.ends_in_username.as_deref());

@@ -1,16 +1,16 @@
-//! Rows that stand for no student: totals, maxima, and the accounts with which instructors try their course out.
+//! Recognises rows that are not students: totals, maxima and the instructor's preview accounts.
 
-use super::cells::{is_address, is_total};
+use super::cells::{is_email, is_total};
 use crate::names::is_number;
 use crate::person::{Id, IdKind};
 use crate::table::{Row, Table};
 
-/// Whether a row sums up the others: a number in its column of ids is then a count or a sum.
+/// Checks for a summary row, in which a number in the id column is really a count or a sum.
 pub(super) fn is_summary(table: &Table, row: Row<'_>, name: &str) -> bool {
     let has_letters = |cell: &&str| cell.contains(char::is_alphabetic);
     let label = Some(name).filter(has_letters);
     match label.or_else(|| row.iter().find(has_letters)) {
-        Some(label) => is_total(label) && !row.iter().any(is_address),
+        Some(label) => is_total(label) && !row.iter().any(is_email),
         None => is_unlabelled_sum(table, row),
     }
 }
@@ -18,9 +18,9 @@ pub(super) fn is_summary(table: &Table, row: Row<'_>, name: &str) -> bool {
 /// Whether this is the last row, and has the sum of the student numbers above.
 fn is_unlabelled_sum(table: &Table, row: Row<'_>) -> bool {
     /// With fewer rows, a number may be the sum by chance: 1, 2, 3.
-    const LEAST_ROWS: usize = 3;
+    const MIN_ROWS: usize = 3;
     let above = row.position();
-    if above + 1 != table.rows().len() || above < LEAST_ROWS {
+    if above + 1 != table.rows().len() || above < MIN_ROWS {
         return false;
     }
     let number = |cell: &str| cell.trim().parse::<u64>().ok().map(u128::from);
@@ -37,7 +37,7 @@ fn is_unlabelled_sum(table: &Table, row: Row<'_>) -> bool {
 
 /// Whether a row of Canvas's gradebook is that of *Student View*.
 ///
-/// Its name depends on the language. In all of them it comes last, and has a digest for a login.
+/// Its name depends on the language, but it always comes last and has a hash as its login.
 pub(crate) fn is_canvas_test_student(table: &Table, row: Row<'_>) -> bool {
     let is_digest =
         |cell: &str| cell.len() == 40 && cell.bytes().all(|byte| byte.is_ascii_hexdigit());

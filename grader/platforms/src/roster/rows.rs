@@ -1,4 +1,4 @@
-//! From the rows of a table to people.
+//! Builds a roster from the rows of a table.
 
 use std::collections::HashMap;
 
@@ -6,30 +6,33 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::cells::{
-    clean, extended_until, is_nothing, says_draft, says_late, status_says_late, whole,
+    clean, extended_until, is_placeholder, says_draft, says_late, status_says_late,
+    strip_zero_fraction,
 };
-use super::columns::{Column, find, in_words};
+use super::columns::{Column, find, kind_name};
 use super::error::RosterError;
 use super::layout::Layout;
-use super::time::{self, Unclear};
+use super::time::{self, ParseTimeError};
 use super::{Enrolled, Roster, worksheet};
 use crate::person::{Id, IdKind, Person};
 use crate::table::Table;
 
 pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError> {
-    let layout = Layout::of(table)?;
+    let layout = Layout::detect(table)?;
     let times = times(table, &layout, zone)?;
     let column = |kind| find(table.headers(), kind);
-    let (group, late, status) = (
-        column(Column::Group),
-        column(Column::Late),
-        column(Column::Status).filter(|_| layout.participant.is_some()),
-    );
+    let group = column(Column::Group);
+    let late = column(Column::Late);
     let handed_in = column(Column::HandedIn);
-    let due_dates = match layout.participant {
-        Some(_) => worksheet::overridden_due_dates(table, zone),
-        None => vec![None; times.len()],
-    };
+
+    // Only Moodle's worksheet has a status and due dates that we understand.
+    let mut status = None;
+    let mut due_dates = vec![None; times.len()];
+    if layout.participant.is_some() {
+        status = column(Column::Status);
+        due_dates = worksheet::overridden_due_dates(table, zone);
+    }
+
     let mut roster = Roster {
         participant: layout.participant.clone(),
         ..Roster::default()
@@ -41,20 +44,21 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
             continue;
         };
         if ids.is_empty() {
-            let said = row.iter().find(|cell| !cell.trim().is_empty());
-            let said = said.unwrap_or_default().trim();
+            let label = row.iter().find(|cell| !cell.trim().is_empty());
+            let label = label.unwrap_or_default().trim();
             let line = row.line();
             roster
                 .left_aside
-                .push(format!("line {line} (`{said}`) has no id"));
+                .push(format!("line {line} (`{label}`) has no id"));
             continue;
         }
+
         let text = |column: Option<usize>| column.map(|at| row[at].trim()).unwrap_or_default();
         let enrolled = Enrolled {
             person: Person {
                 name: match (&layout.participant, &ids[0]) {
                     _ if !name.is_empty() => name,
-                    // Moodle hides the names.
+                    // An anonymous worksheet has no names.
                     (Some(word), id) if id.kind == IdKind::MoodleParticipant => {
                         format!("{word} {id}")
                     }
@@ -62,20 +66,25 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
                 },
                 ids,
             },
-            group: Some(whole(&clean(text(group))).to_owned()).filter(|group| !is_nothing(group)),
+            group: Some(strip_zero_fraction(&clean(text(group))).to_owned())
+                .filter(|group| !is_placeholder(group)),
             late: says_late(text(late)).or_else(|| {
-                // Who has handed in nothing is not on time.
-                let is_there = handed_in.is_none() || !is_nothing(text(handed_in));
-                status_says_late(text(status)).filter(|_| is_there)
+                // A student without a submission is neither late nor on time.
+                if handed_in.is_some() && is_placeholder(text(handed_in)) {
+                    return None;
+                }
+                status_says_late(text(status))
             }),
             handed_in_at,
             extended_until: extended_until(text(status), zone).max(due_dates[row.position()]),
             is_draft: says_draft(text(status)),
         };
-        if let Some(first) = known(&enrolled, &mut seen, &roster, &lines, row.line())? {
-            if let Some(said) = later(&mut roster.people[first], &enrolled) {
+
+        if let Some(first) = register_ids(&enrolled, &mut seen, &roster, &lines, row.line())? {
+            if let Some(time) = merge_rows(&mut roster.people[first], &enrolled) {
                 roster.repeated.push(format!(
-                    "{} appears in lines {} and {} with different submission times; the later one, {said}, counts",
+        "{} appears in lines {} and {} with different submission times; the later one, {time}, \
+         counts",
                     enrolled.person.name,
                     lines[first],
                     row.line()
@@ -86,34 +95,39 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
         roster.people.push(enrolled);
         lines.push(row.line());
     }
+
     if roster.people.is_empty() {
         return Err(RosterError::Nobody);
     }
     Ok(roster)
 }
 
-/// Takes over the later time of two rows for one student; gives it where both have one.
-fn later(known: &mut Enrolled, again: &Enrolled) -> Option<Timestamp> {
-    let (before, now) = (known.handed_in_at, again.handed_in_at);
+/// Merges a student's second row into the first, keeping the later submission time. Returns that
+/// time if the rows give two different ones.
+fn merge_rows(known: &mut Enrolled, again: &Enrolled) -> Option<Timestamp> {
+    let before = known.handed_in_at;
+    let now = again.handed_in_at;
     if now > before {
         known.late = again.late;
     }
     known.handed_in_at = before.max(now);
     known.extended_until = known.extended_until.max(again.extended_until);
-    known
-        .handed_in_at
-        .filter(|_| before.is_some() && now.is_some() && before != now)
+    match (before, now) {
+        (Some(before), Some(now)) if before != now => known.handed_in_at,
+        _ => None,
+    }
 }
 
-/// Notes the ids of a person; returns the place of an earlier row for the same person.
-fn known(
+/// Adds a student's ids to `seen`, or returns their position if they are already on the roster.
+/// Fails if another student has one of the ids.
+fn register_ids(
     enrolled: &Enrolled,
     seen: &mut HashMap<Id, usize>,
     roster: &Roster,
     lines: &[usize],
     line: usize,
 ) -> Result<Option<usize>, RosterError> {
-    // A folder may be a group's.
+    // The members of a group may share a folder.
     let own = |id: &&Id| id.kind != IdKind::Folder;
     for id in enrolled.person.ids.iter().filter(own) {
         let Some(&first) = seen.get(id) else {
@@ -127,7 +141,7 @@ fn known(
             first_name: roster.people[first].person.name.clone(),
             second: line,
             second_name: enrolled.person.name.clone(),
-            what: in_words(id.kind),
+            what: kind_name(id.kind),
             id: id.text.clone(),
         });
     }
@@ -136,7 +150,7 @@ fn known(
     Ok(None)
 }
 
-/// When each row's hand-in came, if a column tells.
+/// Reads the submission time of each row, if the roster has a column for it.
 fn times(
     table: &Table,
     layout: &Layout,
@@ -150,27 +164,30 @@ fn times(
         .rows()
         .map(|row| table.cell(row.position(), at).trim())
         .collect();
-    // Some columns of that name say only whether there is something.
+    // A column called "Submitted" may contain just yes or no.
     if texts
         .iter()
         .all(|text| !text.contains(|letter: char| letter.is_ascii_digit()))
     {
         return Ok(none);
     }
+
     let order = time::order(texts.iter().copied());
     let rows = table.rows().zip(texts);
     rows.map(|(row, text)| {
-        let (line, column, value) = (row.line(), table.headers()[at].clone(), text.to_owned());
+        let line = row.line();
+        let column = table.headers()[at].clone();
+        let value = text.to_owned();
         match time::read(text, zone, order) {
             Ok(time) => Ok(time),
-            // Moodle writes dates in any language, and they are no more than welcome.
+            // Moodle's dates may be in a language that we cannot parse, and we can do without them.
             Err(_) if layout.participant.is_some() => Ok(None),
-            Err(Unclear::TwoDays) => Err(RosterError::TwoDays {
+            Err(ParseTimeError::Ambiguous) => Err(RosterError::TwoDays {
                 line,
                 column,
                 value,
             }),
-            Err(Unclear::NoTime) => Err(RosterError::NoTime {
+            Err(ParseTimeError::Invalid) => Err(RosterError::NoTime {
                 line,
                 column,
                 value,

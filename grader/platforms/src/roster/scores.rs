@@ -1,9 +1,9 @@
-//! Columns of results from a table that was made elsewhere, such as the points of an exam.
+//! Reads scores that were graded elsewhere, such as the points of an exam.
 
 use std::path::{Path, PathBuf};
 
 use super::cells::clean;
-use super::columns::plain;
+use super::columns::simplify;
 use super::error::RosterError;
 use super::layout::Layout;
 use super::no_student::is_summary;
@@ -11,17 +11,18 @@ use crate::note::excerpt;
 use crate::person::{IdKind, Person};
 use crate::table::{Row, Table};
 
-/// A row of such a table.
+/// One student's score in an external table.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ScoreRow {
-    /// Counted from 1.
+    /// The line number, counted from 1.
     pub line: usize,
-    /// Whose it is; without ids if the row has none.
+    /// The student, who has no ids if the row has none.
     pub person: Person,
-    /// The cell of the column, without blanks around it.
+    /// The trimmed text of the score's cell.
     pub text: String,
-    /// Whether the platform says that the work is not fully graded yet. The cell may have the points so far.
+    /// Whether the platform says that the work is not fully graded yet. The cell may have the
+    /// points so far.
     pub is_pending: bool,
 }
 
@@ -29,7 +30,7 @@ pub struct ScoreRow {
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ScoresError {
-    /// The file is no table, or its ids cannot be read.
+    /// The file is not a table, or its ids cannot be read.
     #[error(transparent)]
     Roster(#[from] RosterError),
     /// It is not clear which cells hold the results.
@@ -42,22 +43,22 @@ pub enum ScoresError {
     },
 }
 
-/// The cells below `header`, each with the student of its row. Ids are found as in a roster, and rows of totals are
-/// left out.
+/// Reads each student's score from the column `header`. Students are identified as in a roster, and
+/// summary rows are skipped.
 ///
 /// # Errors
 ///
-/// [`ScoresError`], which says what to do.
+/// If the table or its ids cannot be read, or it does not have exactly one such column.
 pub fn read_scores(path: &Path, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {
     ScoreTable::read(path, header)?.column(header)
 }
 
-/// A table of results whose students are read once for all its columns.
+/// A table of scores, from which several columns can be read without parsing it again.
 #[derive(Debug)]
 pub struct ScoreTable {
     path: PathBuf,
     table: Table,
-    /// With the places of their rows.
+    /// The students, each with the index of their row.
     students: Vec<(usize, Person)>,
 }
 
@@ -72,11 +73,11 @@ impl ScoreTable {
             path: path.to_owned(),
             cause: Box::new(cause),
         };
-        let wanted = plain(header);
+        let wanted = simplify(header);
         // A title above the table may have the column's name too.
         let is_header = |cells: &[String]| {
             let filled = || cells.iter().filter(|cell| !cell.is_empty());
-            filled().count() > 1 && filled().any(|cell| plain(cell) == wanted)
+            filled().count() > 1 && filled().any(|cell| simplify(cell) == wanted)
         };
         let table = Table::read(path).map_err(RosterError::from)?;
         let mut scores = Self {
@@ -85,9 +86,11 @@ impl ScoreTable {
             students: Vec::new(),
         };
         scores.find(header)?;
+
+        // Collect the students, skipping repeated headers and summary rows.
         let table = &scores.table;
         let headers = table.headers();
-        let layout = Layout::of(table).map_err(in_file)?;
+        let layout = Layout::detect(table).map_err(in_file)?;
         for row in table.rows() {
             let cells = row.iter().map(str::trim);
             if cells.eq(headers.iter().map(String::as_str)) {
@@ -100,12 +103,13 @@ impl ScoreTable {
                 continue;
             }
             if (headers.len()..row.width()).any(|at| !row[at].trim().is_empty()) {
-                return Err(scores.fault(format!(
-                    "line {} has more cells than the header; if a number in it has a decimal comma, use a decimal point instead",
+                return Err(scores.column_error(format!(
+                    "line {} has more cells than the header; if a number in it has a decimal \
+                     comma, use a decimal point instead",
                     row.line()
                 )));
             }
-            // The same number is another student's in the next assignment.
+            // A participant number may belong to another student in the next assignment.
             person.ids.retain(|id| id.kind != IdKind::MoodleParticipant);
             scores.students.push((row.position(), person));
         }
@@ -118,7 +122,8 @@ impl ScoreTable {
         self.find(header).is_ok()
     }
 
-    /// As [`read_scores`]. The rows are the same for each column.
+    /// Reads a column as [`read_scores`] does. Every column has the same students in the same
+    /// order.
     ///
     /// # Errors
     ///
@@ -140,8 +145,8 @@ impl ScoreTable {
         Ok(scores.collect())
     }
 
-    /// How Gradescope marks work that is not graded yet. The export of one assignment has a status beside the points
-    /// so far, and that of a course has the time of the submission beside an empty cell.
+    /// Returns a test for rows that Gradescope has not finished grading. An assignment's export has
+    /// a status for this, while a course's export shows a submission time but no score.
     fn pending_rule(&self, column: usize) -> impl Fn(Row<'_>) -> bool {
         let table = &self.table;
         let status = table.column(&["Max Points"]).and(table.column(&["Status"]));
@@ -155,12 +160,12 @@ impl ScoreTable {
     }
 
     fn find(&self, header: &str) -> Result<usize, ScoresError> {
-        /// So many columns are named in a message.
-        const NAMED: usize = 100;
+        /// The number of columns that the error message lists.
+        const MAX_LISTED: usize = 100;
         let headers = self.table.headers();
-        let wanted = plain(header);
+        let wanted = simplify(header);
         let mut columns: Vec<usize> = (0..headers.len())
-            .filter(|&at| !headers[at].is_empty() && plain(&headers[at]) == wanted)
+            .filter(|&at| !headers[at].is_empty() && simplify(&headers[at]) == wanted)
             .collect();
         if columns.len() > 1 && columns.iter().any(|&at| headers[at] == header) {
             columns.retain(|&at| headers[at] == header);
@@ -168,28 +173,30 @@ impl ScoreTable {
         if let [column] = columns[..] {
             return Ok(column);
         }
+
         let names: Vec<String> = headers
             .iter()
-            .take(NAMED)
+            .take(MAX_LISTED)
             .map(|name| excerpt(name))
             .collect();
-        Err(self.fault(format!(
-            "expected one column `{header}`, found {}; the columns are `{}`. Name one with `header` in class.toml",
+        Err(self.column_error(format!(
+            "expected one column `{header}`, found {}; the columns are `{}`. Name one with \
+             `header` in class.toml",
             columns.len(),
             names.join("`, `")
         )))
     }
 
-    fn fault(&self, fault: String) -> ScoresError {
+    fn column_error(&self, message: String) -> ScoresError {
         ScoresError::Column {
             path: self.path.clone(),
-            fault,
+            fault: message,
         }
     }
 }
 
-/// Whether a cell has the words of Blackboard or of Moodle's quizzes for work that waits for its grade. Blackboard may
-/// add the points of an earlier attempt: `Needs Grading(45.00)`.
+/// Checks for the phrases with which Blackboard and Moodle's quizzes mark ungraded work. Blackboard
+/// may append the points of an earlier attempt, as in `Needs Grading(45.00)`.
 fn says_pending(text: &str) -> bool {
     const WORDS: [&str; 4] = [
         "needs grading",

@@ -1,4 +1,4 @@
-//! Times as platforms, spreadsheets and people write them.
+//! Parses times in the many formats that platforms, spreadsheets and people use.
 
 use jiff::Timestamp;
 use jiff::civil::DateTime;
@@ -14,17 +14,16 @@ pub(super) enum Order {
     MonthFirst,
 }
 
-/// Why a text is no time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Unclear {
-    /// It is, but of two different days.
-    TwoDays,
-    /// It is not one that is known.
-    NoTime,
+pub(super) enum ParseTimeError {
+    /// The day and the month could be swapped.
+    Ambiguous,
+    /// The text is not a valid time in any known format.
+    Invalid,
 }
 
-/// How months begin, by their number; all letters small. Of English, German, French, Spanish, Italian,
-/// Dutch and Portuguese, no two months begin the same.
+/// The prefixes of each month's name in English, German, French, Spanish, Italian, Dutch and
+/// Portuguese. No prefix belongs to two months.
 const MONTHS: [&[&str]; 12] = [
     &["jan", "jän", "ene", "gen"],
     &["feb", "fév", "fev"],
@@ -40,7 +39,7 @@ const MONTHS: [&[&str]; 12] = [
     &["dec", "dez", "déc", "dic"],
 ];
 
-/// The order that the values of one column agree on, if one of them shows it.
+/// Infers the order of day and month from a column's unambiguous dates, provided that they agree.
 pub(super) fn order<'a>(values: impl Iterator<Item = &'a str>) -> Option<Order> {
     let mut orders = values.filter_map(|value| match &*numbers(value.split(' ').next()?) {
         [first, second, _] if value.contains(['/', '-']) => match (first, second) {
@@ -54,12 +53,12 @@ pub(super) fn order<'a>(values: impl Iterator<Item = &'a str>) -> Option<Order> 
     orders.all(|order| order == first).then_some(first)
 }
 
-/// Reads a time; nothing if there is none.
+/// Parses a time. An empty cell or a dash gives `Ok(None)`.
 pub(super) fn read(
     text: &str,
     zone: &TimeZone,
     order: Option<Order>,
-) -> Result<Option<Timestamp>, Unclear> {
+) -> Result<Option<Timestamp>, ParseTimeError> {
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     if text.is_empty() || text == "-" {
         return Ok(None);
@@ -68,11 +67,11 @@ pub(super) fn read(
         return Ok(Some(time));
     }
     let known = text.parse().ok().or_else(|| serial(&text));
-    let time = match known.or_else(|| in_words(&text)) {
+    let time = match known.or_else(|| with_month_name(&text)) {
         Some(time) => time,
-        None => in_numbers(&text, order)?,
+        None => numeric_date(&text, order)?,
     };
-    instant(time, zone).map(Some).ok_or(Unclear::NoTime)
+    instant(time, zone).map(Some).ok_or(ParseTimeError::Invalid)
 }
 
 fn with_zone(text: &str) -> Option<Timestamp> {
@@ -84,13 +83,13 @@ fn with_zone(text: &str) -> Option<Timestamp> {
     joined.parse().ok()
 }
 
-/// Reads the days since the end of 1899 that a spreadsheet shows for a date without its format, such as
-/// `46300.5854166667`.
+/// Parses a spreadsheet's serial date, such as `46300.5854166667`, which counts the days since the
+/// end of 1899.
 fn serial(text: &str) -> Option<DateTime> {
     const FIRST: DateTime = DateTime::constant(1899, 12, 30, 0, 0, 0, 0);
     let number: Number = text.parse().ok()?;
     let days = number.to_f64();
-    // From 1982 to 2064, and with a time: other numbers are no dates.
+    // To avoid misreading other numbers, require a time of day and a year from 1982 to 2064.
     if !(30_000.0..60_000.0).contains(&days) || number.digits().1.is_empty() {
         return None;
     }
@@ -101,10 +100,12 @@ fn serial(text: &str) -> Option<DateTime> {
 }
 
 /// Reads times with a month's name, such as `Monday, 5 October 2026, 2:03 PM`.
-fn in_words(text: &str) -> Option<DateTime> {
+fn with_month_name(text: &str) -> Option<DateTime> {
     let lower = text.to_lowercase();
     let words = lower.split([' ', ',', '.']).filter(|word| !word.is_empty());
-    let (mut day, mut month, mut year) = (None, None, None);
+    let mut day = None;
+    let mut month = None;
+    let mut year = None;
     for word in words.clone() {
         if let Ok(number) = word.parse::<i16>() {
             let place = if number > 31 { &mut year } else { &mut day };
@@ -123,16 +124,16 @@ fn in_words(text: &str) -> Option<DateTime> {
 fn month_of(word: &str) -> Option<i16> {
     let begins = |names: &&[&str]| names.iter().any(|name| word.starts_with(name));
     let at = MONTHS.iter().position(begins)?;
-    // `martes` and `mardi` are Tuesdays.
+    // `martes` and `mardi` mean Tuesday, not March.
     let is_day = ["mart", "mard"].iter().any(|day| word.starts_with(day)) && word != "març";
     (!is_day).then(|| i16::try_from(at + 1).ok()).flatten()
 }
 
 /// Reads times such as `05.10.2026 14:03`, `10/5/2026 2:03 PM` and `2026/10/05 14:03`.
-fn in_numbers(text: &str, order: Option<Order>) -> Result<DateTime, Unclear> {
+fn numeric_date(text: &str, order: Option<Order>) -> Result<DateTime, ParseTimeError> {
     let date = text.split([' ', ',', 'T']).next().unwrap_or_default();
     let [first, second, third] = numbers(date)[..] else {
-        return Err(Unclear::NoTime);
+        return Err(ParseTimeError::Invalid);
     };
     let (year, month, day) = if first > 31 {
         (first, second, third)
@@ -143,21 +144,21 @@ fn in_numbers(text: &str, order: Option<Order>) -> Result<DateTime, Unclear> {
             (13.., _, _) | (_, _, Some(Order::DayFirst)) => (third, second, first),
             (_, 13.., _) | (_, _, Some(Order::MonthFirst)) => (third, first, second),
             _ if first == second => (third, first, second),
-            _ => return Err(Unclear::TwoDays),
+            _ => return Err(ParseTimeError::Ambiguous),
         }
     };
     let year = if year < 100 { year + 2000 } else { year };
-    date_time(year, month, day, &text[date.len()..].to_lowercase()).ok_or(Unclear::NoTime)
+    date_time(year, month, day, &text[date.len()..].to_lowercase()).ok_or(ParseTimeError::Invalid)
 }
 
-/// The numbers of a date, if it consists of nothing else.
+/// Splits a date into its numbers. The result is empty if any part is not a number.
 fn numbers(date: &str) -> Vec<i16> {
     let parts = date.split(['.', '/', '-']).filter(|part| !part.is_empty());
     let numbers: Result<Vec<i16>, _> = parts.map(str::parse).collect();
     numbers.unwrap_or_default()
 }
 
-/// Adds the clock's time that stands in a text; midnight if there is none.
+/// Combines a date with the time of day in `text`, or with midnight if there is none.
 fn date_time(year: i16, month: i16, day: i16, text: &str) -> Option<DateTime> {
     let clock = text
         .split([' ', ','])
@@ -165,8 +166,10 @@ fn date_time(year: i16, month: i16, day: i16, text: &str) -> Option<DateTime> {
         .unwrap_or("0:00");
     let digits = clock.trim_end_matches(|letter: char| !letter.is_ascii_digit());
     let mut parts = digits.split(':').map(|part| part.parse::<i8>().ok());
-    let (hour, minute) = (parts.next()??, parts.next()??);
+    let hour = parts.next()??;
+    let minute = parts.next()??;
     let second = parts.next().flatten().unwrap_or(0);
+
     let half: String = text
         .chars()
         .filter(|letter| letter.is_ascii_alphabetic())
@@ -184,10 +187,10 @@ fn date_time(year: i16, month: i16, day: i16, text: &str) -> Option<DateTime> {
 mod tests {
     use jiff::tz::TimeZone;
 
-    use super::{Order, Unclear, order, read};
+    use super::{Order, ParseTimeError, order, read};
 
     #[track_caller]
-    fn check(text: &str, expected: Result<&str, Unclear>) {
+    fn check(text: &str, expected: Result<&str, ParseTimeError>) {
         let zone = TimeZone::get("Europe/Berlin").unwrap();
         let found = read(text, &zone, None).map(|time| time.unwrap().to_string());
         assert_eq!(found, expected.map(str::to_owned), "{text}");
@@ -219,10 +222,10 @@ mod tests {
             Ok("2026-10-05T22:15:00Z"),
         );
         check("13/10/2026 12:15 AM", Ok("2026-10-12T22:15:00Z"));
-        check("05/10/2026 14:03", Err(Unclear::TwoDays));
-        check("yesterday", Err(Unclear::NoTime));
-        check("46300", Err(Unclear::NoTime));
-        check("2026-13-05 14:03", Err(Unclear::NoTime));
+        check("05/10/2026 14:03", Err(ParseTimeError::Ambiguous));
+        check("yesterday", Err(ParseTimeError::Invalid));
+        check("46300", Err(ParseTimeError::Invalid));
+        check("2026-13-05 14:03", Err(ParseTimeError::Invalid));
     }
 
     #[test]

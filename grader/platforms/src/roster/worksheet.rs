@@ -5,13 +5,13 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
 use super::cells::{says_draft, says_reopened};
-use super::columns::{Column, find, plain};
+use super::columns::{Column, find, simplify};
 use super::time;
 use crate::table::Table;
 
 /// The state of a student's current attempt.
 pub(crate) struct Submission<'t> {
-    /// When it last changed, as the cell has it; none if the worksheet's language is unknown.
+    /// The text of the submission time, or `None` if we do not recognise the worksheet's language.
     pub(crate) time: Option<&'t str>,
     pub(crate) is_draft: bool,
     pub(crate) is_reopened: bool,
@@ -27,34 +27,38 @@ pub(crate) fn submission(table: &Table, row: usize) -> Submission<'_> {
     }
 }
 
-/// The time in a cell, without a zone.
+/// Parses a cell as a local time.
 pub(crate) fn wall_clock(text: &str) -> Option<DateTime> {
     let time = time::read(text, &TimeZone::UTC, None).ok()??;
     Some(TimeZone::UTC.to_datetime(time))
 }
 
-/// For each row, the due date that an override gives the student.
+/// Returns each row's due date, if an override has changed it.
 ///
-/// Once an assignment has an override, the worksheet has a due date for every student. The earliest one is taken for
-/// the assignment's own, unless there is no other.
+/// Once an assignment has any override, the worksheet gives a due date for every student. If these
+/// differ, we assume that the earliest is the regular deadline.
 pub(super) fn overridden_due_dates(table: &Table, zone: &TimeZone) -> Vec<Option<Timestamp>> {
     let column = due_date_column(table);
     let rows = 0..table.rows().len();
     let dates = rows.map(|row| time::read(table.cell(row, column?), zone, None).ok()?);
     let dates: Vec<Option<Timestamp>> = dates.collect();
-    let (earliest, latest) = (dates.iter().flatten().min(), dates.iter().flatten().max());
+    let earliest = dates.iter().flatten().min();
+    let latest = dates.iter().flatten().max();
     let is_own = |date: &Timestamp| Some(date) != earliest || earliest == latest;
     dates.iter().map(|date| date.filter(is_own)).collect()
 }
 
-/// After the status come three columns of times: submissions open, are due, and close.
+/// Finds the due date by its English header, or else by position. The status is followed by three
+/// times: when submissions open, when they are due, and when they close.
 fn due_date_column(table: &Table) -> Option<usize> {
     let headers = table.headers();
     let has_times = |column: usize| {
         let mut cells = (0..table.rows().len()).map(|row| table.cell(row, column).trim());
         cells.all(|cell| cell.is_empty() || wall_clock(cell).is_some())
     };
-    let named = headers.iter().position(|header| plain(header) == "duedate");
+    let named = headers
+        .iter()
+        .position(|header| simplify(header) == "duedate");
     named.or_else(|| {
         let status = find(headers, Column::Status)?;
         let is_another = find(headers, Column::HandedIn) == Some(status + 2);

@@ -1,24 +1,24 @@
-//! Finds out how a text is delimited, and which of its records is the header.
+//! Detects a table's dialect and header row.
 
 use super::records::{Cell, Dialect, Quotes, records};
 
-/// So many records say how the others are written.
-const SAMPLE: usize = 200;
+/// The number of records that are examined.
+const SAMPLE_SIZE: usize = 200;
 
-/// The separators that tables are saved with. A comma wins where nothing speaks for another.
+/// The supported separators, in order of preference.
 pub(super) const SEPARATORS: [char; 3] = [',', ';', '\t'];
 
-/// Excel's own first line that names the separator: where the table begins behind it, and the separator.
+/// Parses Excel's optional first line, such as `sep=;`. Returns its length and the separator.
 pub(super) fn separator_line(text: &str) -> Option<(usize, char)> {
     let line = text.lines().next()?;
-    let said = line.trim_matches('"').to_ascii_lowercase();
-    let separator = said.strip_prefix("sep=")?.chars().next()?;
+    let declared = line.trim_matches('"').to_ascii_lowercase();
+    let separator = declared.strip_prefix("sep=")?.chars().next()?;
     SEPARATORS
         .contains(&separator)
         .then_some((line.len(), separator))
 }
 
-/// The dialect in which most records have the same number of cells, and the fewest are torn.
+/// Tries each dialect, and returns the one that gives the most regular table.
 pub(super) fn dialect(text: &str, separator: Option<char>) -> Dialect {
     let backslashes: &[bool] = if text.contains("\\\"") {
         &[true, false]
@@ -27,7 +27,7 @@ pub(super) fn dialect(text: &str, separator: Option<char>) -> Dialect {
     };
     let separators = SEPARATORS
         .iter()
-        .filter(|known| separator.is_none_or(|said| said == **known));
+        .filter(|known| separator.is_none_or(|declared| declared == **known));
     separators
         .rev()
         .flat_map(|&separator| {
@@ -36,24 +36,28 @@ pub(super) fn dialect(text: &str, separator: Option<char>) -> Dialect {
                 backslash,
             })
         })
-        .max_by_key(|&dialect| fitness(&records(text, dialect, SAMPLE).list))
+        .max_by_key(|&dialect| fitness(&records(text, dialect, SAMPLE_SIZE).list))
         .expect("there are separators to try")
 }
 
-/// How many in a thousand records have the usual width, less those that are torn; then the width. A list
-/// of one column is taken apart as little as possible.
+/// Scores a way of parsing the table; higher is better.
+///
+/// Records of the usual width raise the score, and records with broken quotes lower it. Ties go to
+/// the wider table or, for a single column, to the dialect that splits the fewest records.
 fn fitness(records: &[Vec<Cell>]) -> (isize, isize) {
-    let is_torn = |record: &&Vec<Cell>| record.iter().any(|cell| cell.quotes != Quotes::Sound);
-    let torn = records.iter().filter(is_torn).count() as isize;
+    let has_broken_quotes =
+        |record: &&Vec<Cell>| record.iter().any(|cell| cell.quotes != Quotes::Valid);
+    let broken = records.iter().filter(has_broken_quotes).count() as isize;
     let (width, alike) = usual_width(records);
-    let (alike, all) = (alike as isize, records.len().max(1) as isize);
+    let alike = alike as isize;
+    let all = records.len().max(1) as isize;
     if width < 2 {
-        return (-torn, alike - all);
+        return (-broken, alike - all);
     }
-    ((alike - torn) * 1000 / all, width as isize)
+    ((alike - broken) * 1000 / all, width as isize)
 }
 
-/// The width that most records have, the greater one of two, and how many have it.
+/// Returns the most common width and the number of records that have it. Ties go to the wider.
 fn usual_width(records: &[Vec<Cell>]) -> (usize, usize) {
     let mut widths: Vec<usize> = records.iter().map(Vec::len).collect();
     widths.sort_unstable();
@@ -64,11 +68,11 @@ fn usual_width(records: &[Vec<Cell>]) -> (usize, usize) {
         .unwrap_or_default()
 }
 
-/// Which record is the header: the first that is no title. A title fills at most half of the columns that
-/// the table has, from the first one on.
+/// Returns the index of the first record that is neither blank nor a title. A title starts in the
+/// first column, and fills at most half of the columns.
 pub(super) fn header(records: &[Vec<Cell>]) -> Option<usize> {
     let filled = |record: &Vec<Cell>| record.iter().filter(|cell| !is_blank(cell)).count();
-    let sample = &records[..records.len().min(SAMPLE)];
+    let sample = &records[..records.len().min(SAMPLE_SIZE)];
     let width = sample.iter().map(filled).max()?.min(usual_width(sample).0);
     let is_title = |record: &Vec<Cell>| filled(record) * 2 <= width && !is_blank(&record[0]);
     let header = records

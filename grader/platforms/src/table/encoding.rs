@@ -1,4 +1,4 @@
-//! Bytes to text and back, in the encodings that people's tables have.
+//! Detects, decodes and encodes the character encodings that tables are saved in.
 
 use encoding_rs::{UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
@@ -7,22 +7,23 @@ use super::TableError;
 /// How the text of a file is stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Encoding {
-    /// What platforms write.
+    /// UTF-8 without a byte order mark.
     Utf8,
-    /// What Excel calls "CSV UTF-8": with a byte order mark.
+    /// UTF-8 with a byte order mark, which Excel calls "CSV UTF-8".
     Utf8Marked,
-    /// What Excel calls "Unicode text".
+    /// Little-endian UTF-16, which Excel calls "Unicode text".
     Utf16Le {
         /// Whether the file begins with a byte order mark.
         marked: bool,
     },
-    /// The same in the other byte order.
+    /// Big-endian UTF-16.
     Utf16Be {
         /// Whether the file begins with a byte order mark.
         marked: bool,
     },
-    /// What an older Excel writes in western Europe and the Americas. Every file that is no valid UTF-8
-    /// is read as this, so names in another code page look wrong, and are still written back unchanged.
+    /// The encoding of older Excel versions in western Europe and the Americas, and our fallback
+    /// for invalid UTF-8. Names in another code page will look wrong, but are written back
+    /// unchanged.
     Windows1252,
 }
 
@@ -31,7 +32,7 @@ const UTF_16LE_MARK: &[u8] = b"\xFF\xFE";
 const UTF_16BE_MARK: &[u8] = b"\xFE\xFF";
 
 impl Encoding {
-    fn of(bytes: &[u8]) -> Self {
+    fn detect(bytes: &[u8]) -> Self {
         match bytes {
             [0xEF, 0xBB, 0xBF, ..] => Self::Utf8Marked,
             [0xFF, 0xFE, ..] => Self::Utf16Le { marked: true },
@@ -52,16 +53,16 @@ impl Encoding {
         }
     }
 
-    /// Whether this is UTF-8, the one encoding that every platform takes without being asked.
+    /// Checks for UTF-8, the only encoding that every platform accepts by default.
     #[must_use]
     pub fn is_utf8(self) -> bool {
         matches!(self, Self::Utf8 | Self::Utf8Marked)
     }
 }
 
-/// The text of a file without its byte order mark, and how it was stored.
+/// Detects the encoding, and decodes the text after the byte order mark.
 pub(super) fn decode(bytes: &[u8]) -> Result<(String, Encoding), TableError> {
-    let encoding = Encoding::of(bytes);
+    let encoding = Encoding::detect(bytes);
     let codec = match encoding {
         Encoding::Utf8 | Encoding::Utf8Marked => UTF_8,
         Encoding::Utf16Le { .. } => UTF_16LE,
@@ -69,7 +70,7 @@ pub(super) fn decode(bytes: &[u8]) -> Result<(String, Encoding), TableError> {
         Encoding::Windows1252 => WINDOWS_1252,
     };
     let body = &bytes[encoding.mark().len()..];
-    // Without replacement characters: they would overwrite what the file really says.
+    // Replacement characters would corrupt the file when it is written back.
     codec
         .decode_without_bom_handling_and_without_replacement(body)
         .map(|text| (text.into_owned(), encoding))
@@ -78,13 +79,13 @@ pub(super) fn decode(bytes: &[u8]) -> Result<(String, Encoding), TableError> {
         })
 }
 
-/// The text of a file in any [`Encoding`], without its byte order mark. Damaged letters are replaced.
+/// Decodes a file in any [`Encoding`], dropping the byte order mark and replacing invalid bytes.
 #[must_use]
 pub fn text_of(bytes: &[u8]) -> String {
     decode(bytes).map_or_else(|_| UTF_8.decode(bytes).0.into_owned(), |(text, _)| text)
 }
 
-/// The bytes of a text. What Windows-1252 has no room for makes the file UTF-8 with a byte order mark.
+/// Encodes `text`. If Windows-1252 cannot represent it, UTF-8 with a byte order mark is used.
 pub(super) fn encode(text: &str, encoding: Encoding) -> Vec<u8> {
     let mut bytes = encoding.mark().to_vec();
     match encoding {

@@ -1,31 +1,30 @@
-//! Keeps spreadsheets from taking text for something else.
+//! Protects text from being reinterpreted by a spreadsheet.
 //!
-//! A text that begins with `=` is run as a formula, `00123` loses its zeros, and `3-4` becomes a date.
-//! An apostrophe in front keeps it what it is.
+//! Text that begins with `=` is run as a formula, `00123` loses its zeros, and `3-4` becomes a
+//! date. A leading apostrophe prevents all of these.
 
 use std::borrow::Cow;
 
 /// The longest number that a spreadsheet stores with all its digits.
 const EXACT_DIGITS: usize = 15;
 
-/// The text behind an apostrophe, if a spreadsheet would change it otherwise.
+/// Prefixes `text` with an apostrophe if a spreadsheet would otherwise change it.
 pub(crate) fn guarded(text: &str) -> Cow<'_, str> {
-    if is_changed(text) {
+    if needs_guard(text) {
         Cow::Owned(format!("'{text}"))
     } else {
         Cow::Borrowed(text)
     }
 }
 
-/// The text without the apostrophe that [`guarded`] gave it.
+/// Reverses [`guarded`].
 pub(crate) fn unguarded(text: &str) -> &str {
     text.strip_prefix('\'')
-        .filter(|text| is_changed(text))
+        .filter(|text| needs_guard(text))
         .unwrap_or(text)
 }
 
-/// Whether a spreadsheet would evaluate the text. A negative number is no formula, and neither is the dash that
-/// stands for "none".
+/// Checks whether a spreadsheet would evaluate `text`. Negative numbers and a lone dash are safe.
 pub(crate) fn is_formula(text: &str) -> bool {
     let bare = text.trim_start();
     let is_amount = |rest: &str| {
@@ -38,8 +37,8 @@ pub(crate) fn is_formula(text: &str) -> bool {
     }
 }
 
-fn is_changed(text: &str) -> bool {
-    // What looks guarded would lose its own apostrophe.
+fn needs_guard(text: &str) -> bool {
+    // Text that already looks guarded needs a second apostrophe, because `unguarded` removes one.
     let text = text.trim_start_matches('\'');
     match text.trim_start_matches(' ').chars().next() {
         _ if is_formula(text) => true,
@@ -53,7 +52,7 @@ fn is_changed(text: &str) -> bool {
     }
 }
 
-/// Whether this begins with a date that a spreadsheet reads as it is meant.
+/// Checks whether `text` starts with an ISO date, which spreadsheets read correctly.
 fn is_iso_date(text: &str) -> bool {
     text.get(..10)
         .is_some_and(|date| date.parse::<jiff::civil::Date>().is_ok())

@@ -1,17 +1,17 @@
-//! How many lines and cells a table may have. The limits are far above any class, and keep a wrong file from filling the memory.
+//! Limits on the size of a table. They are far above what any class needs, and only keep a wrong
+//! file from exhausting memory.
 
 use std::io;
 
 use super::TableError;
 
-/// In bytes.
-pub(super) const LONGEST_CELL: usize = 1 << 20;
-/// As many as a spreadsheet has.
-pub(super) const MOST_COLUMNS: usize = 16_384;
-const MOST_ROWS: usize = 200_000;
-const MOST_CELLS: usize = 2_000_000;
+pub(super) const MAX_CELL_BYTES: usize = 1 << 20;
+/// This is also Excel's limit.
+pub(super) const MAX_COLUMNS: usize = 16_384;
+const MAX_ROWS: usize = 200_000;
+const MAX_CELLS: usize = 2_000_000;
 
-/// What the reader has met in a record, and stopped at.
+/// A limit that a record exceeded.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Excess {
     LongCell,
@@ -19,37 +19,37 @@ pub(super) enum Excess {
 }
 
 impl Excess {
-    pub(super) fn fault(self, line: usize) -> TableError {
+    pub(super) fn into_error(self, line: usize) -> TableError {
         too_large(match self {
             Self::LongCell => format!(
                 "line {line} has a cell of more than {} MB, or a quote that is never closed",
-                LONGEST_CELL >> 20
+                MAX_CELL_BYTES >> 20
             ),
-            Self::ManyColumns => format!("line {line} has more than {MOST_COLUMNS} columns"),
+            Self::ManyColumns => format!("line {line} has more than {MAX_COLUMNS} columns"),
         })
     }
 }
 
-/// Refuses a text by the number of its separators and line ends, before any cell is stored.
+/// Estimates the table's size from its separators and line breaks, before any cell is allocated.
 pub(super) fn check_text(text: &str, separators: &[char]) -> Result<(), TableError> {
-    let most_of = |signs: &[char], limit: usize| {
+    let max_count = |signs: &[char], limit: usize| {
         let counts = signs
             .iter()
             .map(|&sign| text.matches(sign).take(limit + 1).count());
         counts.max().unwrap_or_default()
     };
-    if most_of(&['\n', '\r'], MOST_ROWS) > MOST_ROWS {
+    if max_count(&['\n', '\r'], MAX_ROWS) > MAX_ROWS {
         return Err(too_large(format!(
-            "it has more than {MOST_ROWS} lines, empty ones included"
+            "it has more than {MAX_ROWS} lines, empty ones included"
         )));
     }
-    check_cells(most_of(separators, MOST_CELLS))
+    check_cells(max_count(separators, MAX_CELLS))
 }
 
 pub(super) fn check_cells(cells: usize) -> Result<(), TableError> {
-    if cells > MOST_CELLS {
+    if cells > MAX_CELLS {
         return Err(too_large(format!(
-            "it has more than {MOST_CELLS} cells, empty ones included"
+            "it has more than {MAX_CELLS} cells, empty ones included"
         )));
     }
     Ok(())

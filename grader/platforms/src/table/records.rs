@@ -1,49 +1,46 @@
-//! Where the records and cells of a delimited text begin and end, and what they say.
+//! Splits delimited text into records and cells, keeping their positions in the text.
 
 use std::ops::Range;
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
-use super::limits::{Excess, LONGEST_CELL, MOST_COLUMNS};
+use super::limits::{Excess, MAX_CELL_BYTES, MAX_COLUMNS};
 
-/// How cells are told apart.
+/// The separator and escaping style of a table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Dialect {
-    /// What stands between two cells.
+    /// The character between two cells.
     pub separator: char,
-    /// Whether a backslash keeps the quote after it from ending a cell. PHP writes and reads tables this
-    /// way, Moodle with it, and nobody else does.
+    /// Whether a backslash escapes a following quote. This is peculiar to PHP, and so to Moodle.
     pub backslash: bool,
 }
 
-/// A cell as the file has it.
 #[derive(Debug, Clone)]
 pub(super) struct Cell {
-    /// Its place in the text, quotes included.
-    pub(super) place: Range<usize>,
-    /// What it says.
+    /// The cell's byte range in the text, including its quotes.
+    pub(super) span: Range<usize>,
+    /// The content, without quotes.
     pub(super) text: String,
-    /// Whether its quotes are in order.
     pub(super) quotes: Quotes,
-    /// Whether it says something else than the file.
+    /// Whether the cell must be written from `text`, instead of being copied from the file.
     pub(super) set: bool,
 }
 
-/// What can be wrong with a cell's quotes.
+/// The state of a cell's quotes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Quotes {
-    /// Nothing, or there are none.
-    Sound,
-    /// Text follows the closing one.
+    /// The cell is correctly quoted, or not quoted at all.
+    Valid,
+    /// Text follows the closing quote.
     TextAfter,
-    /// None closes the cell.
+    /// The closing quote is missing.
     Open,
 }
 
-/// The records of a text that are not empty lines.
+/// The parsed records of a text. Empty lines are skipped.
 pub(super) struct Records {
     pub(super) list: Vec<Vec<Cell>>,
-    /// Why the last record is not whole, and the place at which reading has stopped.
+    /// The limit that cut the last record short, and the offset at which reading stopped.
     pub(super) excess: Option<(Excess, usize)>,
 }
 
@@ -54,22 +51,25 @@ pub(super) fn records(text: &str, dialect: Dialect, limit: usize) -> Records {
         .escape(dialect.backslash.then_some(b'\\'))
         .build();
     let input = text.as_bytes();
-    let mut said = vec![0; input.len().min(LONGEST_CELL) + 1];
+    let mut buffer = vec![0; input.len().min(MAX_CELL_BYTES) + 1];
     let mut records = Vec::new();
     let mut cells = Vec::new();
     let mut excess = None;
-    let (mut at, mut from, mut written) = (0, 0, 0);
+    let mut at = 0;
+    let mut from = 0;
+    let mut written = 0;
+
     while records.len() < limit && excess.is_none() {
-        let (result, read, wrote) = reader.read_field(&input[at..], &mut said[written..]);
+        let (result, read, wrote) = reader.read_field(&input[at..], &mut buffer[written..]);
         at += read;
         written += wrote;
         match result {
-            // Once more with nothing left ends the last record.
+            // The next call passes empty input, which ends the last record.
             ReadFieldResult::InputEmpty => {}
             ReadFieldResult::OutputFull => excess = Some((Excess::LongCell, from)),
             ReadFieldResult::End => break,
             ReadFieldResult::Field { record_end } => {
-                let place = place(
+                let span = span(
                     text,
                     from..at,
                     cells.is_empty(),
@@ -77,11 +77,12 @@ pub(super) fn records(text: &str, dialect: Dialect, limit: usize) -> Records {
                     read == 0,
                     dialect,
                 );
-                cells.push(cell(text, place, &said[..written], dialect));
-                (from, written) = (at, 0);
+                cells.push(cell(text, span, &buffer[..written], dialect));
+                from = at;
+                written = 0;
                 if record_end {
                     records.push(std::mem::take(&mut cells));
-                } else if cells.len() == MOST_COLUMNS {
+                } else if cells.len() == MAX_COLUMNS {
                     excess = Some((Excess::ManyColumns, from));
                 }
             }
@@ -96,9 +97,9 @@ pub(super) fn records(text: &str, dialect: Dialect, limit: usize) -> Records {
     }
 }
 
-/// Where a cell stands within what the reader took in for it: line ends before it and the separator or
-/// line end after it are not its own.
-fn place(
+/// Narrows the range that the reader consumed to the cell itself, by excluding preceding line
+/// breaks and the following separator or line break.
+fn span(
     text: &str,
     taken: Range<usize>,
     first: bool,
@@ -106,45 +107,45 @@ fn place(
     at_end: bool,
     dialect: Dialect,
 ) -> Range<usize> {
-    let mut place = taken;
+    let mut span = taken;
     if first {
-        let line_ends = text[place.clone()]
+        let line_ends = text[span.clone()]
             .bytes()
             .take_while(|byte| matches!(byte, b'\r' | b'\n'));
-        place.start += line_ends.count();
+        span.start += line_ends.count();
     }
     let ending: &[char] = if last {
         &['\r', '\n']
     } else {
         &[dialect.separator]
     };
-    if !at_end && text[place.clone()].ends_with(ending) {
-        place.end -= 1;
+    if !at_end && text[span.clone()].ends_with(ending) {
+        span.end -= 1;
     }
-    place
+    span
 }
 
-fn cell(text: &str, place: Range<usize>, said: &[u8], dialect: Dialect) -> Cell {
-    let raw = &text[place.clone()];
+fn cell(text: &str, span: Range<usize>, buffer: &[u8], dialect: Dialect) -> Cell {
+    let raw = &text[span.clone()];
     let (text, quotes) = match raw
         .strip_prefix('"')
         .map(|inner| unquote(inner, dialect.backslash))
     {
-        None => (raw.to_owned(), Quotes::Sound),
-        Some(Ok(text)) => (text, Quotes::Sound),
-        // What a lenient reader makes of it.
-        Some(Err(fault)) => (String::from_utf8_lossy(said).into_owned(), fault),
+        None => (raw.to_owned(), Quotes::Valid),
+        Some(Ok(text)) => (text, Quotes::Valid),
+        // Fall back on the reader's lenient interpretation.
+        Some(Err(quotes)) => (String::from_utf8_lossy(buffer).into_owned(), quotes),
     };
     Cell {
-        place,
+        span,
         text,
         quotes,
         set: false,
     }
 }
 
-/// What a cell says, from behind its opening quote. The reader would drop each backslash that protects a
-/// character; PHP keeps it.
+/// Unquotes a cell, given the text after its opening quote. We cannot leave this to `csv_core`,
+/// which drops the escaping backslashes that PHP keeps.
 fn unquote(inner: &str, backslash: bool) -> Result<String, Quotes> {
     let mut text = String::with_capacity(inner.len());
     let mut chars = inner.chars();
@@ -165,12 +166,12 @@ fn unquote(inner: &str, backslash: bool) -> Result<String, Quotes> {
     Err(Quotes::Open)
 }
 
-/// Where the lines of a text end.
+/// The offsets of the line breaks in a text.
 #[derive(Debug, Clone)]
 pub(super) struct Lines(Vec<usize>);
 
 impl Lines {
-    pub(super) fn of(text: &str) -> Self {
+    pub(super) fn new(text: &str) -> Self {
         let places = |sign: char| text.match_indices(sign).map(|(at, _)| at);
         let returns = places('\r').filter(|at| text.as_bytes().get(at + 1) != Some(&b'\n'));
         let mut ends: Vec<usize> = places('\n').chain(returns).collect();
@@ -178,8 +179,8 @@ impl Lines {
         Self(ends)
     }
 
-    /// The line in which a place stands, counted from 1.
-    pub(super) fn number(&self, place: usize) -> usize {
-        self.0.partition_point(|&end| end < place) + 1
+    /// Returns the line number of a byte offset, counted from 1.
+    pub(super) fn number(&self, offset: usize) -> usize {
+        self.0.partition_point(|&end| end < offset) + 1
     }
 }

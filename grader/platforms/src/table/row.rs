@@ -5,7 +5,7 @@ use std::ops::Index;
 use super::Table;
 use super::records::Cell;
 
-/// A row of a table. `row[column]` is what a cell says, and empty where the row is too short.
+/// A row of a table. `row[column]` is the text of a cell, and is empty if the row is too short.
 #[derive(Debug, Clone, Copy)]
 pub struct Row<'t> {
     pub(super) table: &'t Table,
@@ -13,7 +13,7 @@ pub struct Row<'t> {
 }
 
 impl<'t> Row<'t> {
-    /// The row's place, for [`Table::cell`] and [`Table::set`].
+    /// Returns the row's index, for [`Table::cell`] and [`Table::set`].
     #[must_use]
     pub fn position(&self) -> usize {
         self.index
@@ -22,8 +22,8 @@ impl<'t> Row<'t> {
     /// The line of the file in which the row begins, counted from 1.
     #[must_use]
     pub fn line(&self) -> usize {
-        let place = self.cells().first().map_or(0, |cell| cell.place.start);
-        self.table.lines.number(place)
+        let offset = self.cells().first().map_or(0, |cell| cell.span.start);
+        self.table.lines.number(offset)
     }
 
     /// How many cells the row has, which may be fewer or more than the header has.
@@ -32,7 +32,7 @@ impl<'t> Row<'t> {
         self.cells().len()
     }
 
-    /// What the cells say, as many as the header has.
+    /// Returns the text of one cell for each column of the header.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = &'t str> + use<'t> {
         let Self { table, index } = *self;
         (0..table.headers.len()).map(move |column| table.cell(index, column))

@@ -1,4 +1,4 @@
-//! Writes a table as its file had it, or as a platform wants it.
+//! Writes a table back, with any adjustments that a platform's importer needs.
 
 use std::collections::BTreeSet;
 
@@ -6,31 +6,37 @@ use super::records::{Cell, Quotes};
 use super::{Encoding, Table, encoding, guarded, is_formula};
 
 impl Table {
-    /// The file again: what was not set comes back byte for byte.
+    /// Serialises the table. Everything except the cells that were set is reproduced byte for byte.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         self.to_bytes_without(&[])
     }
 
-    /// The same without the rows `left_out`.
+    /// Serialises the table without the rows in `left_out`.
     pub(crate) fn to_bytes_without(&self, left_out: &[usize]) -> Vec<u8> {
         let left_out: BTreeSet<usize> = left_out.iter().map(|&row| self.rows[row]).collect();
         let mut output = String::with_capacity(self.text.len() + self.text.len() / 4);
-        let mut at = self.begins;
+        let mut at = self.output_start;
         for (index, record) in self.records.iter().enumerate() {
             let (Some(first), Some(last)) = (record.first(), record.last()) else {
                 continue;
             };
-            if first.place.start < self.begins {
+            if first.span.start < self.output_start {
                 continue;
             }
-            let before = std::mem::replace(&mut at, last.place.end);
+            let before = std::mem::replace(&mut at, last.span.end);
             if left_out.contains(&index) {
                 continue;
             }
-            output.push_str(&self.text[before..first.place.start]);
-            let is_written =
-                |column: &usize| self.written.get(*column).copied().unwrap_or(self.overhang);
+
+            // Copy the line breaks before the record, and then write its cells.
+            output.push_str(&self.text[before..first.span.start]);
+            let is_written = |column: &usize| {
+                self.written
+                    .get(*column)
+                    .copied()
+                    .unwrap_or(self.writes_extra_cells)
+            };
             for (nth, column) in (0..record.len()).filter(is_written).enumerate() {
                 if nth > 0 {
                     output.push(self.dialect.separator);
@@ -43,7 +49,7 @@ impl Table {
     }
 
     fn write(&self, cell: &Cell, alone: bool, output: &mut String) {
-        let raw = &self.text[cell.place.clone()];
+        let raw = &self.text[cell.span.clone()];
         let text = if self.guarded {
             guarded(&cell.text)
         } else {
@@ -55,7 +61,7 @@ impl Table {
             output.push_str(raw);
         } else if raw.starts_with('"')
             || self.quotes_all && !text.is_empty()
-            // An empty line would be no record.
+            // Without quotes this would be an empty line, which readers skip.
             || alone && text.is_empty()
             || text.contains(special)
             || text.trim().len() < text.len()
@@ -68,41 +74,42 @@ impl Table {
         }
     }
 
-    /// Leaves out what stands above the header and the blanks in it, and says whether anything stood there.
+    /// Drops the lines above the header and trims the header's cells. Returns whether the dropped
+    /// lines contained any text.
     pub(crate) fn drop_titles(&mut self) -> bool {
-        let begins = self.records[self.header][0].place.start;
-        let dropped = !self.text[..begins].trim().is_empty();
-        self.begins = begins;
+        let output_start = self.records[self.header][0].span.start;
+        let dropped = !self.text[..output_start].trim().is_empty();
+        self.output_start = output_start;
         for (cell, name) in self.records[self.header].iter_mut().zip(&self.headers) {
             if cell.text != *name {
-                (cell.text, cell.set) = (name.clone(), true);
+                cell.text = name.clone();
+                cell.set = true;
             }
         }
         dropped
     }
 
-    /// Writes only the columns that `is_kept` knows by their number.
+    /// Restricts the output to the columns whose index satisfies `is_kept`.
     pub(crate) fn keep_columns(&mut self, is_kept: impl Fn(usize) -> bool) {
         self.written = (0..self.headers.len()).map(is_kept).collect();
-        self.overhang = false;
+        self.writes_extra_cells = false;
     }
 
-    /// Gives every record below the header as many cells as the header has, and returns the lines of the
-    /// rows that had fewer.
+    /// Pads all rows to the width of the header, and returns the line numbers of the short ones.
     ///
     /// # Errors
     ///
-    /// With the line of a row that has more, unless nothing is in them.
-    pub(crate) fn fill_up(&mut self) -> Result<Vec<usize>, usize> {
+    /// Returns the line number of the first row that has text beyond the header's last column.
+    pub(crate) fn pad_rows(&mut self) -> Result<Vec<usize>, usize> {
         let width = self.headers.len();
-        let says_more = |row: &super::Row<'_>| {
+        let has_extra_text = |row: &super::Row<'_>| {
             let record = &self.records[self.rows[row.position()]];
             record
                 .iter()
                 .skip(width)
                 .any(|cell| !cell.text.trim().is_empty())
         };
-        if let Some(row) = self.rows().find(says_more) {
+        if let Some(row) = self.rows().find(has_extra_text) {
             return Err(row.line());
         }
         let short = self
@@ -110,24 +117,24 @@ impl Table {
             .filter(|row| row.width() < width)
             .map(|row| row.line())
             .collect();
-        self.overhang = false;
+        self.writes_extra_cells = false;
         for record in &mut self.records[self.header + 1..] {
             lengthen(record, width);
         }
         Ok(short)
     }
 
-    /// Puts a blank behind every backslash that PHP would take for a part of the quote after it, and returns
-    /// the rows where there were any.
-    pub(crate) fn part_all_backslashes(&mut self) -> Vec<usize> {
+    /// Applies [`pad_backslashes`] to the cells that need it, and returns the affected rows.
+    pub(crate) fn pad_all_backslashes(&mut self) -> Vec<usize> {
         let mut rows = Vec::new();
         for (row, &at) in self.rows.iter().enumerate() {
             for cell in &mut self.records[at] {
-                let parted = part_backslashes(&cell.text);
-                // What PHP wrote, it reads; what has no quotes around it needs nothing.
-                let was_quoted = self.text[cell.place.clone()].starts_with('"');
-                if parted != cell.text && (cell.set || was_quoted && !self.dialect.backslash) {
-                    (cell.text, cell.set) = (parted, true);
+                let padded = pad_backslashes(&cell.text);
+                // PHP can read back its own output, and unquoted cells are safe too.
+                let was_quoted = self.text[cell.span.clone()].starts_with('"');
+                if padded != cell.text && (cell.set || was_quoted && !self.dialect.backslash) {
+                    cell.text = padded;
+                    cell.set = true;
                     rows.push(row);
                 }
             }
@@ -136,8 +143,8 @@ impl Table {
         rows
     }
 
-    /// Puts an apostrophe before every formula, also in the header, and returns the formulas in the columns
-    /// `verbatim`, which stay as they are.
+    /// Escapes every formula with an apostrophe, including those in the header. Formulas in the
+    /// `verbatim` columns are left unchanged, and returned.
     pub(crate) fn guard_formulas(&mut self, verbatim: &[usize]) -> Vec<String> {
         let mut kept = Vec::new();
         for record in &mut self.records[self.header..] {
@@ -162,42 +169,43 @@ impl Table {
     }
 
     /// Leaves out the byte order mark.
-    pub(crate) fn unmark(&mut self) {
+    pub(crate) fn drop_byte_order_mark(&mut self) {
         self.encoding = Encoding::Utf8;
     }
 
-    /// Puts another separator between the cells.
-    pub(crate) fn separate_by(&mut self, separator: char) {
+    /// Changes the separator.
+    pub(crate) fn set_separator(&mut self, separator: char) {
         if separator == self.dialect.separator {
             return;
         }
         self.dialect.separator = separator;
         for cell in self.records.iter_mut().flatten() {
-            // What needed no quotes may need them now.
+            // An unquoted cell that contains the new separator now needs quotes.
             cell.set |=
-                !self.text[cell.place.clone()].starts_with('"') && cell.text.contains(separator);
+                !self.text[cell.span.clone()].starts_with('"') && cell.text.contains(separator);
         }
     }
 }
 
 /// Adds empty cells to a record up to `width`.
 pub(super) fn lengthen(record: &mut Vec<Cell>, width: usize) {
-    let end = record.last().map_or(0, |cell| cell.place.end);
+    let end = record.last().map_or(0, |cell| cell.span.end);
     while record.len() < width {
         record.push(Cell {
-            place: end..end,
+            span: end..end,
             text: String::new(),
-            quotes: Quotes::Sound,
+            quotes: Quotes::Valid,
             set: true,
         });
     }
 }
 
-/// A blank between each backslash and the quote after it, or the end: PHP would take that quote for text.
-pub(crate) fn part_backslashes(text: &str) -> String {
-    let mut parted = text.replace("\\\"", "\\ \"");
-    if parted.ends_with('\\') {
-        parted.push(' ');
+/// Adds a space after each backslash that precedes a quote or ends the cell. PHP would otherwise
+/// treat the following quote as escaped.
+pub(crate) fn pad_backslashes(text: &str) -> String {
+    let mut padded = text.replace("\\\"", "\\ \"");
+    if padded.ends_with('\\') {
+        padded.push(' ');
     }
-    parted
+    padded
 }

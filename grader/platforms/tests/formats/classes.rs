@@ -1,4 +1,4 @@
-//! What platforms hand out for whole classes: downloads and rosters.
+//! Tests reading downloads and rosters.
 
 mod downloads;
 mod limits;

@@ -1,4 +1,4 @@
-//! Grades and feedback on their way back to the platforms.
+//! Tests writing grades and feedback for upload.
 
 mod canvas;
 mod csv;
@@ -21,7 +21,7 @@ fn person(name: &str, ids: &[(IdKind, &str)]) -> Person {
     }
 }
 
-/// Points for somebody who is known by one id alone.
+/// Creates a grade for a student with a single id.
 fn grade(kind: IdKind, id: &str, points: f64) -> Grade {
     Grade {
         person: person(id, &[(kind, id)]),

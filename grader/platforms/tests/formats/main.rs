@@ -1,4 +1,4 @@
-//! The files that learning platforms hand out and read back.
+//! Tests the file formats that learning platforms export and import.
 
 mod classes;
 mod grades;

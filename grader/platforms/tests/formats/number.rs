@@ -1,4 +1,4 @@
-//! A number is read in every spelling that has one meaning.
+//! Tests parsing numbers in the spellings of different locales.
 
 use platforms::number::{Number, NumberError};
 

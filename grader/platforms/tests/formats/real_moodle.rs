@@ -1,8 +1,8 @@
-//! Downloads of a real Moodle (4.2.3, invented people; the files in the hand-ins are stubs): who handed in what
-//! and when, what goes back into the worksheet, and in which folder the feedback lies.
+//! Tests attribution, grades and feedback paths on downloads from a real Moodle 4.2.3. The students
+//! are invented, and their files are stubs.
 //!
-//! `real_moodle/expected.txt` has the right results. A change to it is a change for instructors: compare it with
-//! what Moodle does.
+//! The results must match `real_moodle/expected.txt`. Before you change that file, check what
+//! Moodle actually does.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ use platforms::table::Table;
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/formats/real_moodle");
 
 #[test]
-fn every_download_is_read_and_given_back_as_moodle_has_it() {
+fn real_downloads_give_the_expected_results() {
     let mut found = String::new();
     let mut names: Vec<String> = std::fs::read_dir(FOLDER)
         .unwrap()
@@ -86,11 +86,11 @@ fn describe(name: &str, text: &mut String) {
                 writeln!(text, "    {note}").unwrap();
             }
         }
-        Err(fault) => writeln!(text, "no grades: {fault}").unwrap(),
+        Err(error) => writeln!(text, "no grades: {error}").unwrap(),
     }
 }
 
-/// The folder that the feedback on a hand-in lies in.
+/// Returns the folder that a submission's feedback is written to, or the reason why there is none.
 fn folders_of(hand_in: &HandIn, around: &Path) -> String {
     let folder = tempfile::tempdir_in(around).unwrap();
     let files = vec![("feedback.md".to_owned(), Vec::new())];

@@ -27,7 +27,7 @@ pub fn utf16(text: &str) -> Vec<u8> {
 }
 
 #[test]
-fn a_cell_says_what_its_writer_meant() {
+fn cells_are_unquoted() {
     let table = table(WORKSHEET);
     assert_eq!(
         table.headers(),
@@ -90,15 +90,15 @@ fn the_same_table_is_read_from_every_way_to_save_it() {
             WORKSHEET.replacen(",Grade,", ", Grade ,", 1).into(),
         ),
     ];
-    for (how, bytes) in saved {
-        let table = Table::from_bytes(&bytes).expect(how);
+    for (form, bytes) in saved {
+        let table = Table::from_bytes(&bytes).expect(form);
         assert_eq!(
             table.headers(),
             ["Identifier", "Full name", "Grade", "Feedback comments"],
-            "{how}"
+            "{form}"
         );
-        assert_eq!(cells(&table), clean, "{how}");
-        assert_eq!(table.to_bytes(), bytes, "{how}");
+        assert_eq!(cells(&table), clean, "{form}");
+        assert_eq!(table.to_bytes(), bytes, "{form}");
     }
 }
 
@@ -115,7 +115,7 @@ fn every_line_end_ends_a_row() {
 }
 
 #[test]
-fn only_what_was_set_is_written_anew() {
+fn only_cells_that_were_set_are_rewritten() {
     let mut table = table(WORKSHEET);
     table.set(0, 2, "87.5");
     table.set(1, 2, "13");
@@ -138,7 +138,7 @@ fn a_row_that_is_too_short_grows_up_to_the_cell_that_is_set() {
 }
 
 #[test]
-fn text_that_the_encoding_has_no_room_for_makes_the_file_utf_8() {
+fn unencodable_text_switches_the_file_to_utf_8() {
     let mut table = Table::from_bytes(b"name;comment\nM\xFCller;\n").unwrap();
     assert_eq!(
         (table.encoding(), table.cell(0, 0)),
@@ -155,7 +155,9 @@ fn text_that_the_encoding_has_no_room_for_makes_the_file_utf_8() {
 
 #[test]
 fn a_comment_that_moodle_wrote_keeps_its_backslashes() {
-    let written = "Identifier,Grade,Feedback comments\nParticipant 1,2,\"say \\\"hi, you\\\"\"\nParticipant 2,,\n";
+    let written = "Identifier,Grade,Feedback comments\n\
+        Participant 1,2,\"say \\\"hi, you\\\"\"\n\
+        Participant 2,,\n";
     let mut table = table(written);
     assert!(table.dialect().backslash);
     assert_eq!(table.cell(0, 2), "say \\\"hi, you\\\"");
@@ -182,7 +184,7 @@ fn a_list_of_one_column_stays_whole() {
 }
 
 #[test]
-fn a_caller_who_knows_the_header_says_so() {
+fn the_caller_can_select_the_header() {
     let text =
         "Course;Distributed systems;\nAda's group;2026;\nname;email;id\nAda;ada@example.org;7\n";
     let table = table(text).header_where(|names| names.iter().any(|name| name == "email"));
@@ -191,7 +193,7 @@ fn a_caller_who_knows_the_header_says_so() {
 }
 
 #[test]
-fn what_is_no_table_is_refused_by_its_cause() {
+fn other_files_are_refused_with_the_reason() {
     let message = |bytes: &[u8]| Table::from_bytes(bytes).unwrap_err().to_string();
     assert!(message(b"PK\x03\x04rest").contains("workbook"));
     assert!(message(b"\r\n<!DOCTYPE html><html>").contains("logged in"));
@@ -242,7 +244,7 @@ fn a_table_above_a_limit_is_refused_with_that_limit() {
     assert_eq!(widest.headers().len(), 16_384);
 }
 
-/// What people write, with everything that delimits.
+/// Generates text that is full of separators, quotes and other special characters.
 fn text() -> impl Strategy<Value = String> {
     let special = prop::sample::select(vec![
         ",", ";", "\t", "\"", "\\", "\r", "\n", "=", "'", " ", "\0", "\u{1b}", "ü", "🦀",
@@ -252,7 +254,7 @@ fn text() -> impl Strategy<Value = String> {
         .prop_map(|parts| parts.concat())
 }
 
-/// A table of four columns, saved somehow, and what its cells say.
+/// Generates the cells of a four-column table, and its bytes in a random dialect and encoding.
 fn saved() -> impl Strategy<Value = (Vec<Vec<String>>, Vec<u8>)> {
     let rows = prop::collection::vec(prop::collection::vec(text(), 3), 1..6);
     let separator = prop::sample::select(vec![b',', b';', b'\t']);
@@ -294,7 +296,7 @@ fn any_text_that_is_set_is_read_back_and_nothing_else_changes() {
     let change = (saved(), any::<prop::sample::Index>(), 1_usize..4, text());
     let name = "any_text_that_is_set_is_read_back_and_nothing_else_changes";
     testbed::property(name, 400, change, |((rows, bytes), row, column, text)| {
-        let read = |bytes: &[u8]| Table::from_bytes(bytes).map_err(|fault| fault.to_string());
+        let read = |bytes: &[u8]| Table::from_bytes(bytes).map_err(|error| error.to_string());
         let mut table = read(&bytes)?;
         if cells(&table) != rows {
             return Err(format!("was read as {:?}", cells(&table)));

@@ -1,5 +1,5 @@
-//! Finds the worksheet's columns: by their English names, else by their order and content, since Moodle
-//! writes them in the language of whoever downloads.
+//! Finds the columns of a worksheet. Moodle writes the headers in the user's language, so unless
+//! they are in English, we go by the order and content of the columns.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ const MODIFIED: &str = "Last modified (grade)";
 const NO_GRADE_COLUMN: &str =
     "the column for the grade cannot be identified; set Moodle to English first";
 
-/// What Moodle calls a student number and a username.
+/// Moodle's header for student numbers, in several languages.
 const STUDENT_NUMBER: [&str; 8] = [
     "ID number",
     "ID-Nummer",
@@ -38,7 +38,7 @@ pub(in crate::grades) const USERNAME: [&str; 10] = [
     "Nazwa użytkownika",
 ];
 
-/// What stands under "Grade can be changed".
+/// The values of the column "Grade can be changed", in several languages.
 const YES: [&str; 12] = [
     "yes", "ja", "oui", "sí", "si", "sì", "sim", "tak", "да", "ano", "evet", "bai",
 ];
@@ -46,10 +46,11 @@ const NO: [&str; 12] = [
     "no", "nein", "non", "não", "nee", "nej", "nei", "nie", "нет", "ne", "hayır", "ez",
 ];
 
+/// The indices of a worksheet's columns.
 pub(in crate::grades) struct Columns {
     identifier: usize,
     name: Option<usize>,
-    others: Vec<(usize, IdKind)>,
+    id_columns: Vec<(usize, IdKind)>,
     pub(in crate::grades) grade: usize,
     pub(super) maximum: Option<usize>,
     changeable: Option<usize>,
@@ -57,15 +58,14 @@ pub(in crate::grades) struct Columns {
     pub(in crate::grades) comment: Option<usize>,
 }
 
-/// Whether a header is the worksheet's in English.
 fn is_english(headers: &[String]) -> bool {
     let has = |name: &str| headers.iter().any(|header| header == name);
     has(IDENTIFIER) && has(MODIFIED)
 }
 
-/// The table under the worksheet's header. What students wrote looks like another one only where they can
-/// write, and that is never the first column.
-pub(in crate::grades) fn under_its_header(table: Table) -> Table {
+/// Selects the worksheet's header row. Students' text could imitate a header, but they cannot write
+/// to the first column, so that column is checked first.
+pub(in crate::grades) fn select_header(table: Table) -> Table {
     if names_participants(&table) {
         table
     } else {
@@ -85,19 +85,19 @@ fn names_participants(table: &Table) -> bool {
     first.is_some() && words.all(|word| word == first)
 }
 
-/// The column that names participants by number, which no other platform's file has.
+/// Finds the column of participant numbers, which only Moodle's files have.
 pub(super) fn identifier(table: &Table) -> Option<usize> {
     table
         .column(&[IDENTIFIER])
         .or_else(|| names_participants(table).then_some(0))
 }
 
-/// Whether a cell has the words of a scale, which Moodle separates by line ends or three blanks.
+/// Checks whether a cell lists a grading scale, separated by line breaks or by three spaces.
 fn is_scale(cell: &str) -> bool {
     cell.contains('\n') || cell.trim().contains("   ")
 }
 
-/// `Participant 4711` in its two parts.
+/// Splits an identifier such as `Participant 4711` into its word and its number.
 fn split_number(identifier: &str) -> Option<(&str, &str)> {
     let identifier = identifier.trim();
     let prefix = identifier.trim_end_matches(|char: char| char.is_ascii_digit());
@@ -110,40 +110,44 @@ impl Columns {
             expected: "Moodle's grading worksheet",
             missing: missing.to_owned(),
         };
+
+        // Start with the columns that are easy to recognise in any language.
         let identifier = identifier(table).ok_or_else(|| {
             lacks("no column names participants by number, such as \"Participant 4711\"")
         })?;
         let modified = match table.column(&[MODIFIED]) {
             Some(column) => column,
             None => (1..table.headers().len())
-                .rfind(|&column| all(table, column, is_time))
+                .rfind(|&column| all_cells(table, column, is_time))
                 .ok_or_else(|| lacks("it has no column that says when a grade was last changed"))?,
         };
-        // The English names tell in any order.
+        // Columns with English headers may come in any order.
         let is_english = is_english(table.headers());
         let between = |column: &usize| is_english || (1..modified).contains(column);
         let changeable = table.column(&["Grade can be changed"]).or_else(|| {
             (1..modified).rfind(|&column| {
-                all(table, column, |cell| {
+                all_cells(table, column, |cell| {
                     is_one_of(cell, &YES) || is_one_of(cell, &NO)
                 })
             })
         });
-        // Right of the grade stands its maximum, the same for all, or the words of its scale.
+
+        // The grade is followed by its maximum or its scale, which is the same in every row.
         let is_grade = |column: usize| {
             column > 0
-                && all(table, column, |cell| {
+                && all_cells(table, column, |cell| {
                     cell.trim().is_empty() || parse_number(cell).is_some()
                 })
         };
         let end = changeable.unwrap_or(modified);
         let maximum = table.column(&["Maximum grade"]).or_else(|| {
             (2..end).rfind(|&column| {
-                same(table, column, |cell| parse_number(cell).is_some()) && is_grade(column - 1)
+                is_constant(table, column, |cell| parse_number(cell).is_some())
+                    && is_grade(column - 1)
             })
         });
         if let Some(scale) =
-            (2..end).find(|&column| same(table, column, is_scale) && maximum.is_none())
+            (2..end).find(|&column| is_constant(table, column, is_scale) && maximum.is_none())
         {
             return Err(FillError::Words {
                 words: table.cell(0, scale).replace(['\r', '\n'], " "),
@@ -159,28 +163,31 @@ impl Columns {
             })
             .filter(between)
             .ok_or_else(|| lacks(NO_GRADE_COLUMN))?;
+
         let comment = match table.headers().get(modified + 1) {
             Some(_) if !is_english => Some(modified + 1),
             _ => table.column(&["Feedback comments"]),
         };
-        // Earlier versions have no maximum, but comments.
+        // Older versions of Moodle have no column for the maximum either, but they have comments.
         if maximum.is_none() && comment.is_none() && changeable == Some(grade + 1) {
             return Err(FillError::NoGrades);
         }
+
+        // The remaining columns may contain further ids.
         let known = [Some(identifier), Some(grade), comment];
         let before = if is_english {
             table.headers().len()
         } else {
             grade
         };
-        let others = (1..before)
+        let id_columns = (1..before)
             .filter(|column| !known.contains(&Some(*column)))
             .filter_map(|column| Some((column, kind(table, column)?)))
             .collect();
         Ok(Self {
             identifier,
             name: name(table, grade),
-            others,
+            id_columns,
             grade,
             maximum,
             changeable,
@@ -189,15 +196,15 @@ impl Columns {
         })
     }
 
-    /// Who the rows are about.
+    /// Returns the student in each row.
     pub(in crate::grades) fn people(&self, table: &Table) -> Vec<Person> {
         let person = |row: crate::table::Row<'_>| {
             let number = split_number(&row[self.identifier]).map_or("", |(_, number)| number);
-            let others = self
-                .others
+            let id_columns = self
+                .id_columns
                 .iter()
                 .map(|&(column, kind)| Id::new(kind, &row[column]));
-            let ids = std::iter::once(Id::new(IdKind::MoodleParticipant, number)).chain(others);
+            let ids = std::iter::once(Id::new(IdKind::MoodleParticipant, number)).chain(id_columns);
             Person {
                 name: self
                     .name
@@ -209,7 +216,8 @@ impl Columns {
         table.rows().map(person).collect()
     }
 
-    /// The decimal places that the course shows. A spreadsheet may have dropped the zeros of some cells.
+    /// Returns how many decimal places the course displays. This is the largest number in any cell,
+    /// because a spreadsheet may have dropped trailing zeros.
     pub(in crate::grades) fn decimals(&self, table: &Table) -> usize {
         let columns = || self.maximum.into_iter().chain([self.grade]);
         let cells =
@@ -219,7 +227,8 @@ impl Columns {
         decimals.max().unwrap_or(0)
     }
 
-    /// The time of a row's grade in numbers, if Moodle's importer cannot read it as it is, and its language is known.
+    /// Returns the time of a row's grade in a numeric format, if we can parse the original but
+    /// Moodle's importer cannot.
     pub(in crate::grades) fn readable_time(&self, table: &Table, row: usize) -> Option<String> {
         let is_known = worksheet::submission(table, row).time.is_some();
         let time = worksheet::wall_clock(table.cell(row, self.modified))?;
@@ -232,8 +241,8 @@ impl Columns {
             .is_some_and(|column| is_one_of(table.cell(row, column), &NO))
     }
 
-    /// Whether the row was graded before at a time that Moodle's importer, which knows English only, reads
-    /// as none. It then takes the row for older than the grade.
+    /// Checks whether the time of the row's grade is in a language other than English. The importer
+    /// cannot parse such a time, and skips the row as being older than the stored grade.
     pub(super) fn looks_stale(&self, table: &Table, row: usize) -> bool {
         let time = table.cell(row, self.modified);
         let mut words = time
@@ -268,8 +277,8 @@ const ENGLISH_TIMES: [&str; 21] = [
     "pm",
 ];
 
-/// The column with the names, which anonymous worksheets do not have. They go on with the status, and
-/// that is the same for many.
+/// Finds the column of names, which is normally the second. Anonymous worksheets have the status
+/// there instead, which can be recognised because it repeats in many rows.
 fn name(table: &Table, grade: usize) -> Option<usize> {
     if is_english(table.headers()) {
         return table.column(&["Full name"]);
@@ -280,6 +289,7 @@ fn name(table: &Table, grade: usize) -> Option<usize> {
     (grade > 2 && different.len() * 2 > table.rows().len()).then_some(1)
 }
 
+/// Returns the kind of id in a column, if it contains ids.
 fn kind(table: &Table, column: usize) -> Option<IdKind> {
     let header = table.headers()[column].as_str();
     let is_email =
@@ -288,7 +298,8 @@ fn kind(table: &Table, column: usize) -> Option<IdKind> {
         Some(IdKind::StudentNumber)
     } else if is_one_of(header, &USERNAME) {
         Some(IdKind::Username)
-    } else if all(table, column, is_email) && table.rows().any(|row| !row[column].trim().is_empty())
+    } else if all_cells(table, column, is_email)
+        && table.rows().any(|row| !row[column].trim().is_empty())
     {
         Some(IdKind::Email)
     } else {
@@ -296,19 +307,20 @@ fn kind(table: &Table, column: usize) -> Option<IdKind> {
     }
 }
 
-fn all(table: &Table, column: usize, is_so: impl Fn(&str) -> bool) -> bool {
-    table.rows().len() > 0 && table.rows().all(|row| is_so(&row[column]))
+fn all_cells(table: &Table, column: usize, predicate: impl Fn(&str) -> bool) -> bool {
+    table.rows().len() > 0 && table.rows().all(|row| predicate(&row[column]))
 }
 
-fn same(table: &Table, column: usize, is_so: impl Fn(&str) -> bool) -> bool {
-    let said: BTreeSet<&str> = table
+/// Checks that all cells of a column have the same text, and that it satisfies `predicate`.
+fn is_constant(table: &Table, column: usize, predicate: impl Fn(&str) -> bool) -> bool {
+    let values: BTreeSet<&str> = table
         .rows()
         .map(|row| table.cell(row.position(), column))
         .collect();
-    said.len() == 1 && said.into_iter().all(is_so)
+    values.len() == 1 && values.into_iter().all(predicate)
 }
 
-/// A time in any language, or the dash that stands for none.
+/// Checks for a time in any language, or the dash that means "never".
 fn is_time(cell: &str) -> bool {
     let digits = cell.chars().filter(|char| char.is_numeric()).count();
     let year = cell

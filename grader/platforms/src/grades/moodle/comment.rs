@@ -1,8 +1,9 @@
-//! Comments as Moodle stores them.
+//! Converts comments to and from the HTML in which Moodle stores them.
 
-/// Plain text as HTML, which is what Moodle takes an imported comment for. It has no quote in it, ends in
-/// no backslash and begins like no formula: Moodle's reader would trip over the first two and change the
-/// third.
+/// Converts plain text to HTML.
+///
+/// The result contains no quote and does not end in a backslash, either of which could break
+/// Moodle's CSV reader. Nor does it start like a formula, which Moodle would escape.
 pub(in crate::grades) fn html(text: &str) -> String {
     let mut html = "<p>".to_owned();
     let mut after_blank = true;
@@ -19,7 +20,7 @@ pub(in crate::grades) fn html(text: &str) -> String {
             '"' => html.push_str("&quot;"),
             '\n' => html.push_str("<br>"),
             '\t' => html.push_str("&nbsp;&nbsp;&nbsp; "),
-            // HTML shows a row of blanks as one.
+            // HTML would collapse consecutive spaces.
             ' ' if after_blank => html.push_str("&nbsp;"),
             char if char.is_control() => html.push(char::REPLACEMENT_CHARACTER),
             char => html.push(char),
@@ -29,7 +30,8 @@ pub(in crate::grades) fn html(text: &str) -> String {
     html + "</p>"
 }
 
-/// Whether a worksheet's `cell` is the comment that was uploaded for `text`. A download has no tags, and other blanks.
+/// Checks whether a downloaded `cell` is the comment that we uploaded for `text`. Moodle strips the
+/// tags and changes the whitespace.
 pub(in crate::grades) fn shows(cell: &str, text: &str) -> bool {
     let visible = |text: &str| -> String {
         let chars = text.chars().filter(|char| !char.is_whitespace());
@@ -46,7 +48,7 @@ pub(in crate::grades) fn shows(cell: &str, text: &str) -> bool {
     cell == visible(text) || cell == visible(&html(text))
 }
 
-/// The HTML that shows the text of a downloaded comment again. The download has three blanks for the end of a paragraph.
+/// Converts a downloaded comment back to HTML. In the download, three spaces end a paragraph.
 pub(in crate::grades) fn restored(cell: &str) -> String {
     let text = cell.trim();
     if text.starts_with("<p") && text.ends_with("</p>") {

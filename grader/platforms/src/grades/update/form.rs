@@ -1,4 +1,4 @@
-//! The file that is updated: reads its rows, and prepares them for the functions that fill grades in.
+//! A common interface for updating Moodle's worksheet and the other platforms' gradebooks.
 
 use jiff::Timestamp;
 
@@ -7,13 +7,17 @@ use super::super::moodle::{self, Columns, comment};
 use super::super::{Assignment, FillError, Filled, Grade, canvas, gradebook, number, parse_number};
 use super::record::{Change, Plan};
 use super::shown::{Conventions, Shown};
-use crate::person::{IdKind, Person};
+use super::{key, messages};
+use crate::download::Platform;
+use crate::note::Note;
+use crate::person::Person;
 use crate::roster::worksheet;
 use crate::table::Table;
 
-/// The decimal places of the grades that are written, and of those in the files of gradebooks.
+/// The number of decimal places that we write, and that gradebook exports have.
 const DECIMALS: usize = 2;
 
+/// A downloaded file that is being updated. Its methods take a student's index in `people`.
 pub(super) struct Form {
     table: Table,
     kind: Kind,
@@ -34,7 +38,7 @@ impl Form {
         let (table, kind) = match gradebook(&table, column)? {
             Some((table, entry)) => (table, Kind::Gradebook(entry)),
             None => {
-                let table = moodle::under_its_header(table);
+                let table = moodle::select_header(table);
                 let columns = Columns::find(&table)?;
                 (table, Kind::Worksheet(columns))
             }
@@ -60,14 +64,14 @@ impl Form {
         })
     }
 
-    pub(super) fn platform(&self) -> &'static str {
+    pub(super) fn platform(&self) -> Platform {
         match &self.kind {
-            Kind::Worksheet(_) => "Moodle",
+            Kind::Worksheet(_) => Platform::Moodle,
             Kind::Gradebook(entry) => entry.platform,
         }
     }
 
-    /// The points of a gradebook's assignment; 100 if it does not tell.
+    /// Returns the maximum points of a gradebook's assignment, or 100 if they are unknown.
     pub(super) fn maximum(&self) -> f64 {
         let maximum = match &self.kind {
             Kind::Worksheet(_) => None,
@@ -80,26 +84,22 @@ impl Form {
         matches!(&self.kind, Kind::Worksheet(columns) if columns.comment.is_some())
     }
 
-    /// What identifies a student's row in every download of this assignment, also once hidden names are shown.
+    /// Returns the key of the student's upload record.
     pub(super) fn key(&self, student: usize) -> String {
         let person = &self.people[student];
-        let kinds = [
-            IdKind::MoodleParticipant,
-            IdKind::CanvasUser,
-            IdKind::Username,
-        ];
-        let id = kinds.into_iter().find_map(|kind| person.id(kind));
-        let id = id.or(person.ids.first()).map_or("", |id| &id.text);
         match &self.kind {
-            Kind::Worksheet(_) => format!("Moodle/{id}"),
-            Kind::Gradebook(entry) => format!("{}/{}/{id}", entry.platform, entry.assignment),
+            Kind::Worksheet(_) => key::for_worksheet(person),
+            Kind::Gradebook(entry) => key::for_gradebook(entry, person),
         }
     }
 
-    /// Whether the platform takes no grade for the student, such as an excused one.
+    /// Checks whether the student must not get a grade, for example because they are excused.
     pub(super) fn refuses(&self, student: usize) -> bool {
-        matches!(&self.kind, Kind::Gradebook(entry)
-            if (entry.refusal)(self.table.cell(entry.students[student].0, entry.column).trim()).is_some())
+        let Kind::Gradebook(entry) = &self.kind else {
+            return false;
+        };
+        let cell = self.table.cell(entry.students[student].0, entry.column);
+        (entry.refusal)(cell.trim()).is_some()
     }
 
     pub(super) fn shown(&self, student: usize, saved_at: Timestamp) -> Shown {
@@ -122,7 +122,7 @@ impl Form {
             Kind::Gradebook(entry) => {
                 let mut grade = cell(entry.students[student].0, entry.column);
                 // Blackboard shows states such as "Needs Grading" in place of a grade.
-                if entry.platform == "Blackboard" && parse_number(&grade).is_none() {
+                if entry.platform == Platform::Blackboard && parse_number(&grade).is_none() {
                     grade.clear();
                 }
                 Shown {
@@ -141,7 +141,8 @@ impl Form {
         });
     }
 
-    /// Prepares a student's row so that filling `grade` in, and then the upload, change only what `plan` says.
+    /// Edits a student's row so that, once `grade` is filled in, the upload changes only what
+    /// `plan` allows.
     pub(super) fn prepare(&mut self, student: usize, plan: &Plan, grade: &Grade) {
         let table = &mut self.table;
         let columns = match &self.kind {
@@ -153,14 +154,17 @@ impl Form {
                 return;
             }
         };
+
         match (plan.grade, grade.points) {
             (Change::Same, Some(points)) => {
                 table.set(student, columns.grade, &number::points(points, '.'));
             }
             (Change::Keep, _) if self.conventions.decimals >= DECIMALS => {}
-            // Moodle skips an empty cell, but would store a rounded grade.
+            // The cell may show a rounded grade, which Moodle would store. It skips an empty cell.
             _ => table.set(student, columns.grade, ""),
         }
+
+        // Moodle imports a changed row as a whole, so even an unchanged comment must be valid HTML.
         let changes = |change| matches!(change, Change::Write | Change::Clear);
         let is_changed = changes(plan.grade) || changes(plan.comment);
         if let Some(column) = columns.comment {
@@ -176,10 +180,13 @@ impl Form {
                 table.set(student, column, &text);
             }
         }
-        // Moodle skips a row that is older than its grade, and reads this time only in English or in numbers.
-        let time = match is_changed {
-            true => columns.readable_time(table, student),
-            false => Some("-".to_owned()),
+
+        // Moodle skips rows that seem older than the stored grade. Give a changed row a time that
+        // it can parse, and remove the time from the others so that they are skipped.
+        let time = if is_changed {
+            columns.readable_time(table, student)
+        } else {
+            Some("-".to_owned())
         };
         if let Some(time) = time {
             table.set(student, columns.modified, &time);
@@ -188,10 +195,17 @@ impl Form {
 
     pub(super) fn fill(mut self, grades: &[Grade]) -> Result<Filled, FillError> {
         match self.kind {
-            Kind::Worksheet(_) => moodle::fill(self.table, grades, &self.left_out),
+            Kind::Worksheet(_) => {
+                let worksheet = moodle::fill(self.table, grades, &self.left_out)?;
+                let mut filled = worksheet.filled;
+                if worksheet.has_stale_rows {
+                    filled.notes.push(Note::on_file(messages::FORCED_UPLOAD));
+                }
+                Ok(filled)
+            }
             Kind::Gradebook(entry) => {
                 if canvas::is_header(self.table.headers()) {
-                    canvas::put_right(&mut self.table);
+                    canvas::prepare_for_import(&mut self.table);
                 }
                 Ok(entry.fill(self.table, grades, &self.left_out))
             }

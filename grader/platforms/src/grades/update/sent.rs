@@ -1,23 +1,22 @@
-//! What Canvas has made of the last grade that it was sent. Its late policy deducts points only after the upload, so the
-//! deduction shows in the next export, and nowhere else.
+//! Finds out what Canvas did with the uploaded grades. Its late policy deducts points after the
+//! upload, so the deduction is only visible in the next export.
 
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 
 use super::super::{Assignment, canvas};
-use super::Records;
 use super::form::Form;
+use super::{Records, key};
 use crate::table::Table;
 
-/// Notes the scores that `export` has for the grades in `records`. Any other table than Canvas's gradebook changes
-/// nothing, and neither does one without their assignment. `saved_at` is when it was downloaded.
+/// Updates `records` with the scores in a Canvas export that was downloaded at `saved_at`. Does
+/// nothing if the table is not a Canvas gradebook, or lacks the records' assignment.
 pub fn note_scores(export: &Table, saved_at: Timestamp, records: &mut Records) {
-    let keys = records.keys();
-    let assignments = keys.filter_map(|key| key.strip_prefix("Canvas/")?.split('/').next());
+    let assignments = records.keys().filter_map(|key| key::canvas_assignment(key));
     let assignments: BTreeSet<String> = assignments.map(str::to_owned).collect();
     for assignment in assignments {
-        let Some(table) = canvas::under_its_header(export.clone()) else {
+        let Some(table) = canvas::select_header(export.clone()) else {
             return;
         };
         let Ok(form) = Form::read(table, Some(&Assignment::Id(assignment))) else {

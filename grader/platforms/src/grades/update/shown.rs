@@ -6,25 +6,25 @@ use super::super::moodle::comment;
 use super::super::parse_number;
 use crate::roster::worksheet;
 
-/// The cells of a row without blanks around them; a cell that the file lacks is empty.
+/// The trimmed cells of a row. A field is empty if the file has no column for it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Shown {
     pub(super) grade: String,
     pub(super) comment: String,
-    /// When the grade or comment last changed; in a file without that column, when the file was saved.
+    /// When the grade or comment last changed or, if the file does not say, when it was downloaded.
     pub(super) graded_at: String,
     pub(super) submitted_at: String,
     pub(super) is_reopened: bool,
     pub(super) is_draft: bool,
 }
 
-/// How a platform's file shows and takes grades.
+/// How a platform exports and imports grades.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Conventions {
-    /// The decimal places to which it rounds.
+    /// The number of decimal places in exported grades.
     pub(super) decimals: usize,
-    /// Whether it is Moodle's.
+    /// Whether the file is a Moodle worksheet.
     pub(super) is_worksheet: bool,
     /// Whether an empty cell removes a grade.
     pub(super) clears_grades: bool,
@@ -33,10 +33,10 @@ pub(super) struct Conventions {
 }
 
 impl Conventions {
-    /// Whether the row is what the platform shows for `points`.
+    /// Checks whether the row's grade equals `points`, allowing for the platform's rounding.
     pub(super) fn shows(self, shown: &Shown, points: Option<f64>) -> bool {
         let scale = 10_f64.powi(self.decimals.min(5) as i32);
-        // Halves are rounded up, also those that binary fractions fall short of.
+        // The small offset rounds up halves such as 1.005, which are slightly less in binary.
         let rounded = |points: f64| (points * scale + 1e-6).round();
         let both = shown.points().zip(points);
         both.is_some_and(|(shown, points)| rounded(shown) == rounded(points))
@@ -59,7 +59,7 @@ impl Shown {
             && !is_before(&self.submitted_at, &other.submitted_at)
     }
 
-    /// Whether the grade has the time that it has in `other`, or an earlier one.
+    /// Checks whether this row was graded no later than `other`.
     pub(super) fn is_no_newer_than(&self, other: &Self) -> bool {
         self.graded_at == other.graded_at || is_before(&self.graded_at, &other.graded_at)
     }
@@ -70,9 +70,9 @@ impl Shown {
 
     /// Whether this was downloaded before `other`, and the row has changed in between.
     pub(super) fn is_older_than(&self, other: &Self) -> bool {
-        // Times alone also differ between the downloads of users in different time zones.
+        // Different times are not enough, because the downloads may be from different time zones.
         let has_changed = self.grade != other.grade || self.comment != other.comment;
-        // Moodle gives every grade a time, so this row was edited.
+        // Moodle gives every grade a time, so a grade without one was typed into the file.
         let lacks_time = is_never(&self.graded_at) && !self.grade.is_empty();
         let is_graded_earlier = !lacks_time && is_before(&self.graded_at, &other.graded_at);
         let is_submitted_earlier =
@@ -85,7 +85,8 @@ fn is_never(time: &str) -> bool {
     matches!(time, "" | "-")
 }
 
-/// False if a time cannot be read.
+/// Compares two cells with times. "Never" precedes everything else; otherwise, a time that cannot
+/// be parsed gives `false`.
 fn is_before(time: &str, other: &str) -> bool {
     let both = worksheet::wall_clock(time).zip(worksheet::wall_clock(other));
     is_never(time) && !is_never(other) || both.is_some_and(|(time, other)| time < other)

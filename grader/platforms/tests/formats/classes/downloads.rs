@@ -1,27 +1,28 @@
-//! Downloads of whole classes, as each platform names them.
+//! Tests each platform's naming scheme for downloads.
 
 use super::support::{
-    Place, both, files_below, left_aside, names_below, options, packed_from, write,
+    Fixture, all_forms, files_below, left_aside, names_below, options, write, zip_of,
 };
 use platforms::download::{DownloadError, HandIn, Options, Platform, open};
 use platforms::feedback::{Feedback, Layout};
 
-/// Who handed in, as `kind:id` for every id that the download tells.
+/// Returns all ids of a submission's members, each as `kind:id`.
 fn ids(hand_in: &HandIn) -> Vec<String> {
     let ids = hand_in.members.iter().flat_map(|member| &member.ids);
     ids.map(|id| format!("{:?}:{id}", id.kind)).collect()
 }
 
 /// Opens the same files as a folder, as a zip, and inside one more folder, and checks each.
-fn each_way(files: &[(&str, &str)], check: impl Fn(platforms::download::Download, &Place)) {
-    for place in both(files) {
-        let download =
-            open(&place.path, &options()).unwrap_or_else(|fault| panic!("{}: {fault}", place.how));
-        check(download, &place);
+fn each_way(files: &[(&str, &str)], check: impl Fn(platforms::download::Download, &Fixture)) {
+    for fixture in all_forms(files) {
+        let download = open(&fixture.path, &options())
+            .unwrap_or_else(|error| panic!("{}: {error}", fixture.form));
+        check(download, &fixture);
     }
 }
 
-/// Checks one hand-in that consists of one `lib.rs` with `"pub fn it() {}"` in it. Its path is `label`, then `rest`.
+/// Checks the id, lateness and time of a submission with a single `lib.rs`, whose path in the
+/// download is `label` followed by `rest`.
 #[track_caller]
 fn check_one(
     platform: Platform,
@@ -29,29 +30,30 @@ fn check_one(
     rest: &str,
     expected: (&str, Option<bool>, Option<&str>),
 ) {
-    let (path, (id, late, time)) = (format!("{label}{rest}"), expected);
-    each_way(&[(path.as_str(), "pub fn it() {}")], |download, place| {
-        let how = format!("{path} {}", place.how);
-        assert_eq!(download.platform, platform, "{how}");
-        assert_eq!(download.left_aside, [], "{how}");
+    let path = format!("{label}{rest}");
+    let (id, late, time) = expected;
+    each_way(&[(path.as_str(), "pub fn it() {}")], |download, fixture| {
+        let form = format!("{path} {}", fixture.form);
+        assert_eq!(download.platform, platform, "{form}");
+        assert_eq!(download.left_aside, [], "{form}");
         let [hand_in] = &*download.hand_ins else {
-            panic!("{how}: {:#?}", download.hand_ins);
+            panic!("{form}: {:#?}", download.hand_ins);
         };
-        assert_eq!(hand_in.label, label, "{how}");
-        assert_eq!(ids(hand_in), [id], "{how}");
-        assert_eq!(hand_in.late, late, "{how}");
+        assert_eq!(hand_in.label, label, "{form}");
+        assert_eq!(ids(hand_in), [id], "{form}");
+        assert_eq!(hand_in.late, late, "{form}");
         let at = hand_in.handed_in_at.map(|at| at.to_string());
-        assert_eq!(at.as_deref(), time, "{how}");
-        let graded = hand_in.lay_out(&place.scratch()).unwrap();
+        assert_eq!(at.as_deref(), time, "{form}");
+        let graded = hand_in.lay_out(&fixture.scratch()).unwrap();
         let found = files_below(&graded);
-        assert_eq!(found.len(), 1, "{how}: {found:?}");
-        assert_eq!(found[0].1, "pub fn it() {}", "{how}");
-        assert!(found[0].0.ends_with("lib.rs"), "{how}: {found:?}");
+        assert_eq!(found.len(), 1, "{form}: {found:?}");
+        assert_eq!(found[0].1, "pub fn it() {}", "{form}");
+        assert!(found[0].0.ends_with("lib.rs"), "{form}: {found:?}");
     });
 }
 
 #[test]
-fn every_platform_is_known_by_the_names_that_it_gives() {
+fn each_platform_is_detected_from_its_file_names() {
     let moodle = |label, rest| {
         check_one(
             Platform::Moodle,
@@ -105,43 +107,52 @@ fn every_platform_is_known_by_the_names_that_it_gives() {
 }
 
 #[test]
-fn files_of_one_student_are_one_hand_in_under_their_own_names() {
+fn a_students_files_form_one_submission_with_their_original_names() {
     let files = [
         ("exampleada_812_99017_lib-2.rs", "mod clock;"),
         ("exampleada_812_99018_clock-1.rs", "// clock"),
         ("exampleada_812_99019_notes.pdf", "%PDF"),
         ("samplebo_LATE_813_99020_hw-1.zip", "PK"),
     ];
-    each_way(&files, |download, place| {
+    each_way(&files, |download, fixture| {
         let [ada, bo] = &*download.hand_ins else {
-            panic!("{}: {:#?}", place.how, download.hand_ins);
+            panic!("{}: {:#?}", fixture.form, download.hand_ins);
         };
-        let laid_out = ada.lay_out(&place.scratch()).unwrap();
+        let laid_out = ada.lay_out(&fixture.scratch()).unwrap();
         let names = names_below(&laid_out);
-        assert_eq!(names, ["clock.rs", "lib.rs", "notes.pdf"], "{}", place.how);
+        assert_eq!(
+            names,
+            ["clock.rs", "lib.rs", "notes.pdf"],
+            "{}",
+            fixture.form
+        );
         assert_eq!(ada.places.len(), 3);
         // An archive by itself is the path to grade, and keeps its name.
-        let laid_out = bo.lay_out(&place.scratch()).unwrap();
+        let laid_out = bo.lay_out(&fixture.scratch()).unwrap();
         assert!(
             laid_out.ends_with("hw-1.zip"),
             "{}: {laid_out:?}",
-            place.how
+            fixture.form
         );
         assert_eq!(bo.late, Some(true));
     });
 }
 
 #[test]
-fn files_that_would_get_the_same_name_keep_what_tells_them_apart() {
+fn files_with_the_same_original_name_are_both_kept() {
     let files = [
         ("exampleada_812_99017_lib.rs", "old"),
         ("exampleada_812_99018_lib-1.rs", "new"),
         ("samplebo_813_99019_lib.rs", "one"),
         ("samplebo_813_99020_lib.rs", "two"),
     ];
-    each_way(&files, |download, place| {
+    each_way(&files, |download, fixture| {
         let of = |index: usize| {
-            files_below(&download.hand_ins[index].lay_out(&place.scratch()).unwrap())
+            files_below(
+                &download.hand_ins[index]
+                    .lay_out(&fixture.scratch())
+                    .unwrap(),
+            )
         };
         let pair = |name: &str, content: &str| (name.to_owned(), content.to_owned());
         assert_eq!(of(0), [pair("lib-1.rs", "new"), pair("lib.rs", "old")]);
@@ -150,7 +161,7 @@ fn files_that_would_get_the_same_name_keep_what_tells_them_apart() {
 }
 
 #[test]
-fn what_is_no_source_is_named_and_left_aside() {
+fn entries_without_source_code_are_skipped_and_reported() {
     let files = [
         ("Ada Example_4711_assignsubmission_file/lib.rs", ""),
         (
@@ -160,20 +171,20 @@ fn what_is_no_source_is_named_and_left_aside() {
         ("Bo Sample_4712_assignsubmission_file/lib.rs", ""),
         ("grades.csv", "a,b"),
     ];
-    each_way(&files, |download, place| {
-        assert_eq!(download.hand_ins.len(), 2, "{}", place.how);
+    each_way(&files, |download, fixture| {
+        assert_eq!(download.hand_ins.len(), 2, "{}", fixture.form);
         let aside = left_aside(&download);
         let expected = [
             "Ada Example_4711_assignsubmission_onlinetext was typed into Moodle's text field and \
              is not a source file",
             "grades.csv does not have the kind of name that Moodle gives to submissions",
         ];
-        assert_eq!(aside, expected, "{}", place.how);
+        assert_eq!(aside, expected, "{}", fixture.form);
     });
 }
 
 #[test]
-fn the_text_beside_an_attempt_tells_where_a_username_begins() {
+fn a_blackboard_receipt_resolves_a_username_with_underscores() {
     let note = "Nom : Ada Example (a_example)\r\nDevoir : HW_1\r\n";
     let files = [
         ("HW_1_a_example_attempt_2026-10-05-14-03-22.txt", note),
@@ -184,8 +195,8 @@ fn the_text_beside_an_attempt_tells_where_a_username_begins() {
         ),
         ("HW_1_b_sample_attempt_2026-10-05-15-00-00.txt", "no file"),
     ];
-    each_way(&files, |download, place| {
-        assert_eq!(download.hand_ins.len(), 2, "{}", place.how);
+    each_way(&files, |download, fixture| {
+        assert_eq!(download.hand_ins.len(), 2, "{}", fixture.form);
         assert_eq!(ids(&download.hand_ins[0]), ["Username:a_example"]);
         assert_eq!(download.hand_ins[0].members[0].name, "Ada Example");
         let aside = download.left_aside[0].to_string();
@@ -197,7 +208,7 @@ fn the_text_beside_an_attempt_tells_where_a_username_begins() {
 }
 
 #[test]
-fn gradescope_tells_who_handed_in_together_and_when() {
+fn gradescope_metadata_gives_members_and_times() {
     let metadata = "---
 submission_3301:
   :submitters:
@@ -225,9 +236,9 @@ submission_3302:
         ("submission_3302/lib.rs", "cy"),
         ("submission_3303/lib.rs", "nobody"),
     ];
-    each_way(&files, |download, place| {
+    each_way(&files, |download, fixture| {
         assert_eq!(download.platform, Platform::Gradescope);
-        assert_eq!(download.left_aside, [], "{}", place.how);
+        assert_eq!(download.left_aside, [], "{}", fixture.form);
         let [together, alone, unknown] = &*download.hand_ins else {
             panic!("{:#?}", download.hand_ins);
         };
@@ -247,7 +258,7 @@ submission_3302:
 }
 
 #[test]
-fn a_team_of_ilias_is_one_hand_in() {
+fn an_ilias_team_is_one_submission() {
     let files = [
         (
             "Team 12/Example_Ada_aexample_6021/Verspaetete Abgabe - lib.rs",
@@ -256,19 +267,19 @@ fn a_team_of_ilias_is_one_hand_in() {
         ("Team 12/Sample_Bo_bsample_6022/a.rs", ""),
         ("Team 13/Person_Cy_cperson_6023/lib.rs", ""),
     ];
-    each_way(&files, |download, place| {
-        assert_eq!(download.platform, Platform::Ilias, "{}", place.how);
+    each_way(&files, |download, fixture| {
+        assert_eq!(download.platform, Platform::Ilias, "{}", fixture.form);
         let first = &download.hand_ins[0];
         assert_eq!(ids(first), ["Username:aexample", "Username:bsample"]);
         assert_eq!(first.group.as_deref(), Some("Team 12"));
         assert_eq!(first.late, Some(true));
         let feedback = Feedback::on(first, &first.members[1], Layout::Ilias, Vec::new());
         assert_eq!(feedback.label, "Sample_Bo_bsample_6022");
-        let files = files_below(&first.lay_out(&place.scratch()).unwrap());
+        let files = files_below(&first.lay_out(&fixture.scratch()).unwrap());
         assert_eq!(
             files[0].0, "Example_Ada_aexample_6021/lib.rs",
             "{}",
-            place.how
+            fixture.form
         );
     });
 }
@@ -285,8 +296,8 @@ fn the_newest_upload_in_ilias_counts_under_its_own_name() {
     ];
     let files = files.map(|name| (format!("{folder}/{name}"), name));
     let files = files.each_ref().map(|(path, text)| (path.as_str(), *text));
-    each_way(&files, |download, place| {
-        let found = files_below(&download.hand_ins[0].lay_out(&place.scratch()).unwrap());
+    each_way(&files, |download, fixture| {
+        let found = files_below(&download.hand_ins[0].lay_out(&fixture.scratch()).unwrap());
         let found: Vec<(&str, &str)> = found
             .iter()
             .map(|(path, text)| (path.as_str(), text.as_str()))
@@ -296,7 +307,7 @@ fn the_newest_upload_in_ilias_counts_under_its_own_name() {
             ("lib.rs", "lib (2)rs.sec"),
             ("notes.md", "notes (1).md"),
         ];
-        assert_eq!(found, expected, "{}", place.how);
+        assert_eq!(found, expected, "{}", fixture.form);
         let mut superseded = download.hand_ins[0].superseded.clone();
         superseded.sort();
         assert_eq!(superseded, ["lib (1)rs.sec", "librs.sec"]);
@@ -304,23 +315,23 @@ fn the_newest_upload_in_ilias_counts_under_its_own_name() {
 }
 
 #[test]
-fn a_folder_that_is_named_after_an_exercise_is_no_student() {
+fn an_exercise_folder_is_not_mistaken_for_a_student() {
     let files = [("ada/EX00/src/lib.rs", ""), ("ada/EX00/Cargo.toml", "")];
-    for place in both(&files) {
+    for fixture in all_forms(&files) {
         let found = |options| {
-            let download = open(&place.path, &options).unwrap();
+            let download = open(&fixture.path, &options).unwrap();
             download.hand_ins.iter().flat_map(ids).collect::<Vec<_>>()
         };
         let by_exercise = Options {
             exercises: vec!["EX00".to_owned()],
             ..options()
         };
-        assert_eq!(found(by_exercise), ["Folder:ada"], "{}", place.how);
+        assert_eq!(found(by_exercise), ["Folder:ada"], "{}", fixture.form);
         let by_list = Options {
             students: vec!["Ada".to_owned()],
             ..options()
         };
-        assert_eq!(found(by_list), ["Folder:ada"], "{}", place.how);
+        assert_eq!(found(by_list), ["Folder:ada"], "{}", fixture.form);
     }
 }
 
@@ -333,8 +344,8 @@ fn one_folder_archive_or_file_for_each_student_is_enough() {
         ("dee.rar", "Rar!"),
         ("notes.txt", ""),
     ];
-    each_way(&files, |download, place| {
-        assert_eq!(download.platform, Platform::Plain, "{}", place.how);
+    each_way(&files, |download, fixture| {
+        assert_eq!(download.platform, Platform::Plain, "{}", fixture.form);
         let found: Vec<String> = download.hand_ins.iter().flat_map(ids).collect();
         assert_eq!(
             found,
@@ -352,19 +363,19 @@ fn logins_follow_the_prefix_of_repositories() {
         ("CS1-HW1-bsample/src/lib.rs", ""),
         ("cs1-hw1/src/lib.rs", "the template"),
     ];
-    for place in both(&files) {
+    for fixture in all_forms(&files) {
         let options = Options {
             prefix: Some("cs1-hw1-".to_owned()),
             ..options()
         };
-        let download = open(&place.path, &options).unwrap();
-        assert_eq!(download.platform, Platform::Checkouts, "{}", place.how);
+        let download = open(&fixture.path, &options).unwrap();
+        assert_eq!(download.platform, Platform::Checkouts, "{}", fixture.form);
         let found: Vec<String> = download.hand_ins.iter().flat_map(ids).collect();
         assert_eq!(
             found,
             ["GitLogin:bsample", "GitLogin:ada-example"],
             "{}",
-            place.how
+            fixture.form
         );
         assert_eq!(
             download.left_aside[0].to_string(),
@@ -374,16 +385,16 @@ fn logins_follow_the_prefix_of_repositories() {
             prefix: Some("cs2-".to_owned()),
             ..options
         };
-        let fault = open(&place.path, &other).unwrap_err();
+        let error = open(&fixture.path, &other).unwrap_err();
         assert!(
-            matches!(fault, DownloadError::PrefixUnknown { .. }),
-            "{fault}"
+            matches!(error, DownloadError::PrefixUnknown { .. }),
+            "{error}"
         );
     }
 }
 
 #[test]
-fn what_is_no_class_is_refused_with_what_it_is() {
+fn an_invalid_download_is_refused_with_the_reason() {
     let folder = tempfile::TempDir::new().unwrap();
     let path = folder.path().join("ada");
     let message = || open(&path, &options()).unwrap_err().to_string();
@@ -404,8 +415,8 @@ fn what_is_no_class_is_refused_with_what_it_is() {
             b"PK\x03\x04 cut",
             "is a damaged zip, or its download was cut off",
         ),
-        (&packed_from(&[]), "there are no submissions in"),
-        (&packed_from(&[("a.txt", "")]), "a.txt is neither a folder"),
+        (&zip_of(&[]), "there are no submissions in"),
+        (&zip_of(&[("a.txt", "")]), "a.txt is neither a folder"),
     ] {
         std::fs::write(&path, content).unwrap();
         assert!(message().contains(expected), "{}", message());
@@ -413,9 +424,10 @@ fn what_is_no_class_is_refused_with_what_it_is() {
 }
 
 #[test]
-fn a_class_of_one_is_told_from_the_exercises_in_it() {
+fn the_crates_of_a_single_student_are_not_mistaken_for_a_class() {
     let manifest = |name: &str| format!("[package]\nname = \"{name}\"\n");
-    let (clock, hash) = (manifest("vector-clock"), manifest("consistent-hash"));
+    let clock = manifest("vector-clock");
+    let hash = manifest("consistent-hash");
     let files = [
         ("ada/vector_clock/Cargo.toml", &*clock),
         ("ada/vector_clock/src/lib.rs", ""),
@@ -423,12 +435,12 @@ fn a_class_of_one_is_told_from_the_exercises_in_it() {
         ("ada/consistent-hash/src/lib.rs", ""),
     ];
     for files in [&files[..], &files[..2]] {
-        each_way(files, |download, place| {
+        each_way(files, |download, fixture| {
             let found: Vec<String> = download.hand_ins.iter().flat_map(ids).collect();
-            assert_eq!(found, ["Folder:ada"], "{}", place.how);
+            assert_eq!(found, ["Folder:ada"], "{}", fixture.form);
         });
     }
-    // Somebody may name a crate after themselves.
+    // A student may name a crate after themselves.
     let own = manifest("ada");
     let files = [("ada/Cargo.toml", &*own), ("bo/Cargo.toml", &*clock)];
     each_way(&files, |download, _| assert_eq!(download.hand_ins.len(), 2));

@@ -1,9 +1,9 @@
-//! Downloads that are damaged, or meant to do harm: they cost nobody else anything.
+//! Tests that damaged, oversized or malicious files do not affect the rest of the class.
 
 use platforms::download::{DownloadError, Options, open};
 use tempfile::TempDir;
 
-use super::support::{files_below, left_aside, names_below, packed_from, write};
+use super::support::{files_below, left_aside, names_below, write, zip_of};
 
 #[test]
 fn names_in_an_archive_never_lead_out_of_it() {
@@ -16,7 +16,7 @@ fn names_in_an_archive_never_lead_out_of_it() {
         ("/outside.rs", "out"),
         ("bo/./src//lib.rs", "bo"),
     ];
-    std::fs::write(&path, packed_from(&files)).unwrap();
+    std::fs::write(&path, zip_of(&files)).unwrap();
     let download = open(&path, &Options::default()).unwrap();
     let aside = left_aside(&download);
     let why = "has a path that leads out of the download";
@@ -45,8 +45,8 @@ fn a_damaged_file_harms_its_own_hand_in_only() {
         ("bo/lib.rs", marked),
         ("cy/lib.rs", "pub fn cy() {}"),
     ];
-    let mut bytes = packed_from(&files);
-    // The local header lies right before the content; after its signature comes the rest of it.
+    let mut bytes = zip_of(&files);
+    // The name ends the file's local header, so the bytes after it are the compressed content.
     let name = bytes
         .windows(9)
         .position(|window| window == b"bo/lib.rs")
@@ -61,24 +61,24 @@ fn a_damaged_file_harms_its_own_hand_in_only() {
         .iter()
         .map(|hand_in| hand_in.lay_out(&folder.path().join("scratch")))
         .collect();
-    let [Ok(_), Err(fault), Ok(cy)] = &*results else {
+    let [Ok(_), Err(error), Ok(cy)] = &*results else {
         panic!("{results:?}");
     };
     assert!(
-        matches!(fault, DownloadError::HandInDamaged { .. }),
-        "{fault}"
+        matches!(error, DownloadError::HandInDamaged { .. }),
+        "{error}"
     );
     assert!(
-        fault
+        error
             .to_string()
             .contains("lib.rs of `bo` cannot be unpacked"),
-        "{fault}"
+        "{error}"
     );
     assert_eq!(files_below(cy)[0].1, "pub fn cy() {}");
 }
 
 #[test]
-fn a_huge_file_among_others_is_cut() {
+fn a_huge_file_among_others_is_truncated() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("all");
     write(
@@ -114,7 +114,7 @@ fn build_results_are_not_unpacked_but_modules_of_that_name_are() {
         ("ada/vector-clock/.git/HEAD", ""),
         ("bo/lib.rs", ""),
     ];
-    std::fs::write(&path, packed_from(&files)).unwrap();
+    std::fs::write(&path, zip_of(&files)).unwrap();
     let download = open(&path, &Options::default()).unwrap();
     let graded = download.hand_ins[0]
         .lay_out(&folder.path().join("scratch"))
@@ -127,7 +127,7 @@ fn build_results_are_not_unpacked_but_modules_of_that_name_are() {
 
 #[cfg(unix)]
 #[test]
-fn links_are_left_aside() {
+fn symlinks_are_skipped() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("all");
     write(&path, &[("ada/lib.rs", ""), ("bo/lib.rs", "")]);
@@ -171,7 +171,7 @@ fn metadata_of_gradescope_above_a_limit_is_refused_with_that_limit() {
 }
 
 #[test]
-fn what_one_student_s_code_prints_does_not_keep_the_class_from_being_read() {
+fn huge_output_from_one_student_does_not_block_the_class() {
     let submitter = |name| format!("  :submitters:\n  - :name: {name}\n");
     let results = format!(
         "  :results:\n    output: '{}\n\n      submission_2:\n\n'\n    deep: {}\n",
@@ -196,7 +196,7 @@ fn what_one_student_s_code_prints_does_not_keep_the_class_from_being_read() {
             write(folder.path(), &files);
             let download = open(folder.path(), &Options::default()).unwrap();
             let members = download.hand_ins.iter().flat_map(|one| &one.members);
-            let names = Vec::from_iter(members.map(|member| &member.name));
+            let names: Vec<_> = members.map(|member| &member.name).collect();
             assert_eq!(names, ["Ada", "Bo"], "{:?}", download.left_aside);
         }
     }

@@ -1,13 +1,13 @@
-//! People have all kinds of names, and platforms write them into paths.
+//! Tests that ids are parsed correctly from paths, whatever the students are called.
 
 use jiff::tz::TimeZone;
 use platforms::download::{Options, open};
 use proptest::prelude::*;
 use tempfile::TempDir;
 
-use super::support::{files_below, packed_from, write};
+use super::support::{files_below, write, zip_of};
 
-/// Names with quotes, emoji, other scripts, and the signs that platforms put between the parts.
+/// Generates names with quotes, emoji, other scripts and the platforms' own separators.
 fn name() -> impl Strategy<Value = String> {
     let odd = prop_oneof![
         Just(" - ".to_owned()),
@@ -24,7 +24,7 @@ fn name() -> impl Strategy<Value = String> {
     ];
     prop::collection::vec(odd, 1..6).prop_map(|parts| {
         let name = parts.concat().replace(['/', '\\'], "");
-        // Files that begin so are hidden, and no platform writes them.
+        // These characters would make the file hidden, and no platform starts a name with them.
         name.trim_start_matches(['.', '~']).to_owned()
     })
 }
@@ -33,13 +33,14 @@ fn file() -> impl Strategy<Value = String> {
     "[a-z]{1,4}( - |_|_7_|-)?[a-z]{1,4}\\.(rs|zip)"
 }
 
-/// Opens a download with these names, packed and unpacked, and checks the ids and the students' own names
-/// for their files.
+/// Opens a download with these names, packed and unpacked, and checks the ids and the students' own
+/// names for their files.
 fn check(names: &[String], ids: &[String], own: &str) -> Result<(), TestCaseError> {
     let files: Vec<(&str, &str)> = names.iter().map(|name| (&**name, "content")).collect();
     let folder = TempDir::new().unwrap();
-    let (packed, unpacked) = (folder.path().join("all.zip"), folder.path().join("all"));
-    std::fs::write(&packed, packed_from(&files)).unwrap();
+    let packed = folder.path().join("all.zip");
+    let unpacked = folder.path().join("all");
+    std::fs::write(&packed, zip_of(&files)).unwrap();
     write(&unpacked, &files);
     let options = Options {
         time_zone: TimeZone::UTC,
@@ -64,11 +65,15 @@ fn check(names: &[String], ids: &[String], own: &str) -> Result<(), TestCaseErro
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: 48,
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
 
     #[test]
-    fn no_name_hides_a_participant_of_moodle(one in name(), other in name(), own in file()) {
-        // Moodle keeps its separator for itself.
+    fn moodle_ids_survive_any_name(one in name(), other in name(), own in file()) {
+        // Moodle replaces underscores in names, since it uses them as separators.
         let of = |name: &str, id| {
             format!("{}_{id}_assignsubmission_file_{own}", name.replace('_', " "))
         };
@@ -76,8 +81,12 @@ proptest! {
     }
 
     #[test]
-    fn no_name_hides_a_user_of_canvas(one in name(), other in name(), own in "[a-z]{1,4}_?[a-z]{1,4}\\.rs") {
-        // Canvas writes small letters, no signs, and no number between its separators.
+    fn canvas_ids_survive_any_name(
+        one in name(),
+        other in name(),
+        own in "[a-z]{1,4}_?[a-z]{1,4}\\.rs",
+    ) {
+        // Canvas reduces a name to lower-case letters and digits.
         let of = |name: &str, id| {
             let name: String = name.chars().filter(|letter| letter.is_alphanumeric()).collect();
             format!("{}_{id}_99017_{own}", name.to_lowercase())
@@ -86,13 +95,13 @@ proptest! {
     }
 
     #[test]
-    fn no_name_hides_a_user_of_brightspace(one in name(), other in name(), own in file()) {
+    fn brightspace_ids_survive_any_name(one in name(), other in name(), own in file()) {
         let of = |name: &str, id| format!("{id}-80551 - {name} - Oct 5, 2026 1203 PM - {own}");
         check(&[of(&one, 13), of(&other, 14)], &["13-80551".into(), "14-80551".into()], &own)?;
     }
 
     #[test]
-    fn no_assignment_of_blackboard_hides_a_username(one in name(), own in file()) {
+    fn blackboard_usernames_survive_any_assignment_name(one in name(), own in file()) {
         let of = |user: &str| format!("{one}_{user}_attempt_2026-10-05-14-03-22_{own}");
         check(&[of("ada"), of("bo")], &["ada".into(), "bo".into()], &own)?;
     }

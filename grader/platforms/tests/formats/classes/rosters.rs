@@ -1,6 +1,6 @@
-//! Lists of classes, as platforms and people write them, and whose the hand-ins are by them.
+//! Tests reading rosters, and matching submissions against them.
 
-use super::support::{both, options, write};
+use super::support::{all_forms, options, write};
 use platforms::download::{Options, open};
 use platforms::person::IdKind;
 use platforms::roster::{Attribution, Enrolled, Roster, RosterError, attribute};
@@ -12,7 +12,7 @@ fn read(content: &str) -> Result<Roster, RosterError> {
     Roster::read_in(&folder.path().join("list.csv"), &options().time_zone)
 }
 
-/// Somebody as `name kind:id ...`.
+/// Formats a student as `name kind:id ...`.
 fn describe(enrolled: &Enrolled) -> String {
     let ids = enrolled.person.ids.iter();
     let ids: Vec<String> = ids.map(|id| format!("{:?}:{id}", id.kind)).collect();
@@ -21,7 +21,7 @@ fn describe(enrolled: &Enrolled) -> String {
 
 #[track_caller]
 fn check(content: &str, expected: &[&str]) -> Roster {
-    let roster = read(content).unwrap_or_else(|fault| panic!("{fault}\n{content}"));
+    let roster = read(content).unwrap_or_else(|error| panic!("{error}\n{content}"));
     let people: Vec<String> = roster.people.iter().map(describe).collect();
     assert_eq!(people, expected, "{content}");
     roster
@@ -30,16 +30,16 @@ fn check(content: &str, expected: &[&str]) -> Roster {
 const WORKSHEET: &str = "\
 Identifier,Full name,ID number,Email address,Status,Grade,Maximum grade,Grade can be changed,\
 Last modified (submission),Last modified (grade),Feedback comments
-Participant 4711,Ada Example,00123,ada@example.org,Submitted for grading - 2 hours 5 mins late,,100.00,\
-Yes,\"Monday, 5 October 2026, 2:03 PM\",-,
+Participant 4711,Ada Example,00123,ada@example.org,Submitted for grading - 2 hours 5 mins late,,\
+100.00,Yes,\"Monday, 5 October 2026, 2:03 PM\",-,
 Participant 4712,Bo Sample,00124,bo@example.org,Submitted for grading,,100.00,Yes,\
 \"Monday, 5 October 2026, 11:03 AM\",-,
-Participant 4713,Cy Person,00125,cy@example.org,No submission - Assignment is overdue by: 2 days,,100.00,\
-Yes,-,-,
+Participant 4713,Cy Person,00125,cy@example.org,No submission - Assignment is overdue by: 2 days,,\
+100.00,Yes,-,-,
 ";
 
 #[test]
-fn a_worksheet_of_moodle_tells_who_was_late_and_when() {
+fn a_moodle_worksheet_gives_lateness_and_times() {
     let people = [
         "Ada Example StudentNumber:00123 Email:ada@example.org MoodleParticipant:4711",
         "Bo Sample StudentNumber:00124 Email:bo@example.org MoodleParticipant:4712",
@@ -57,7 +57,8 @@ fn a_worksheet_of_moodle_tells_who_was_late_and_when() {
 fn a_worksheet_is_understood_in_other_languages() {
     let german = "\
 ID,Vollständiger Name,E-Mail-Adresse,Status,Gruppe,Bewertung,Zuletzt geändert (Abgabe)
-Teilnehmer/in4711,Ada Example,ada@example.org,Zur Bewertung abgegeben - 1 Stunde 5 Minuten später - Bewertet,\
+Teilnehmer/in4711,Ada Example,ada@example.org,\
+Zur Bewertung abgegeben - 1 Stunde 5 Minuten später - Bewertet,\
 Team 3,,\"Montag, 5. Oktober 2026, 14:03\"
 ";
     let roster = check(
@@ -78,7 +79,7 @@ ID,フルネーム,メールアドレス,ステータス,最終更新日時 (提
 }
 
 #[test]
-fn the_gradebook_of_canvas_has_rows_that_are_no_students() {
+fn the_extra_rows_of_a_canvas_gradebook_are_skipped() {
     let gradebook = "\
 Student,ID,SIS User ID,SIS Login ID,Section,Homework 1 (5512)
 ,,,,,Manual Posting
@@ -92,9 +93,10 @@ Student,ID,SIS User ID,SIS Login ID,Section,Homework 1 (5512)
 }
 
 #[test]
-fn lists_of_other_platforms_and_of_people_are_understood() {
+fn other_exports_and_handwritten_rosters_are_read() {
     check(
-        "First Name,Last Name,SID,Email,Total Score,Submission ID,Submission Time,Lateness (H:M:S)\n\
+        "First Name,Last Name,SID,Email,Total Score,Submission ID,Submission Time,Lateness \
+         (H:M:S)\n\
          Ada,Example,00123,ada@example.org,90,3301,2026-10-05 14:03:22 +0200,00:10:00\n",
         &["Ada Example StudentNumber:00123 Email:ada@example.org Folder:3301"],
     );
@@ -104,11 +106,16 @@ fn lists_of_other_platforms_and_of_people_are_understood() {
         &["Ada Example StudentNumber:00123 Username:aexample"],
     );
     check(
-        "OrgDefinedId,Username,Homework 1 Points Grade,End-of-Line Indicator\n#00123,#aexample,90,#\n",
+        "OrgDefinedId,Username,Homework 1 Points Grade,End-of-Line Indicator\n\
+         #00123,#aexample,90,#\n",
         &["00123 StudentNumber:00123 Username:aexample"],
     );
     check(
-        "Class of 2026;;\n;;\nMatrikelnummer;Name;Vorname;GitHub\n00123;Example;Ada;@Ada-Example\n;;;\n",
+        "Class of 2026;;\n\
+         ;;\n\
+         Matrikelnummer;Name;Vorname;GitHub\n\
+         00123;Example;Ada;@Ada-Example\n\
+         ;;;\n",
         &["Ada Example StudentNumber:00123 GitLogin:ada-example"],
     );
     check(
@@ -171,16 +178,16 @@ fn a_list_that_cannot_be_understood_is_refused_with_the_reason() {
     );
 }
 
-/// Opens a download in every form, and names those who handed in.
+/// Opens a download in every form, and checks how it is matched against the roster `list`.
 fn attributed(files: &[(&str, &str)], list: &str, check: impl Fn(Attribution)) {
     let roster = read(list).unwrap();
-    for place in both(files) {
-        let download = open(&place.path, &options()).unwrap();
+    for fixture in all_forms(files) {
+        let download = open(&fixture.path, &options()).unwrap();
         check(attribute(download, Some(&roster)));
     }
 }
 
-/// Each hand-in's label and members.
+/// Each submission's label and members.
 fn members(attribution: &Attribution) -> Vec<String> {
     let hand_ins = attribution.hand_ins.iter().map(|hand_in| {
         let names: Vec<&str> = hand_in.members.iter().map(|member| &*member.name).collect();
@@ -224,8 +231,8 @@ fn anonymous_participants_are_named_by_their_numbers_alone() {
 }
 
 #[test]
-fn names_that_macos_has_written_anew_are_the_same() {
-    // Each accent is a character of its own there.
+fn names_match_across_unicode_normal_forms() {
+    // macOS stores each accent as a separate character.
     let files = [(
         "Zoe\u{308} Mu\u{308}ller_4711_assignsubmission_file/lib.rs",
         "",
@@ -246,7 +253,7 @@ fn the_number_of_a_group_is_never_taken_for_a_participant() {
         ("Team 4_58_assignsubmission_file/lib.rs", ""),
         ("Default group_assignsubmission_file/lib.rs", ""),
     ];
-    // The worksheet does not tell the groups: the number is somebody's by chance.
+    // This worksheet lists no groups, and Team 3 happens to have Bo's number.
     attributed(&files, WORKSHEET, |attribution| {
         assert_eq!(members(&attribution), [""; 0]);
         let why = &attribution.unclear[1].why;
@@ -306,7 +313,7 @@ fn the_newest_of_several_attempts_counts() {
 }
 
 #[test]
-fn a_username_that_can_be_two_is_unclear() {
+fn an_ambiguous_username_is_reported() {
     let list = "username,name\nb,Bo Sample\na_b,Ada Example\n";
     let files = [("HW_a_b_attempt_2026-10-05-14-03-22_lib.rs", "")];
     attributed(&files, list, |attribution| {
@@ -326,8 +333,8 @@ fn two_hand_ins_without_times_are_both_unclear() {
         "student number,username,name\n00123,aexample,Ada Example\n00124,bsample,Bo Sample\n";
     attributed(&files, list, |attribution| {
         assert_eq!(members(&attribution), ["bsample: Bo Sample"]);
-        let why = "Ada Example submitted 2 times (`00123.zip`, `aexample`), and it is unknown which submission \
-                   is the latest; keep only one of them";
+        let why = "Ada Example submitted 2 times (`00123.zip`, `aexample`), and it is unknown \
+            which submission is the latest; keep only one of them";
         assert_eq!(attribution.unclear.len(), 2);
         assert_eq!(attribution.unclear[0].why, why);
         assert_eq!(attribution.missing, []);
@@ -335,7 +342,7 @@ fn two_hand_ins_without_times_are_both_unclear() {
 }
 
 #[test]
-fn the_likely_mistake_is_named_where_nobody_is_found() {
+fn an_unmatched_submission_comes_with_the_likely_cause() {
     let files = [("123.zip", ""), ("bo.zip", "")];
     let list = "student number,name\n00123,Ada Example\n00124,Bo\n";
     attributed(&files, list, |attribution| {
@@ -345,19 +352,22 @@ fn the_likely_mistake_is_named_where_nobody_is_found() {
             .map(|unclear| &*unclear.why)
             .collect();
         let expected = [
-            "no student on the roster has the folder `123`, but one has `00123`: has a spreadsheet dropped \
-             the leading zeros?",
-            "no student on the roster has the folder `bo`; if the submission is from Bo, enter its folder's \
-             name in a column `folder` of the roster",
+            "no student on the roster has the folder `123`, but one has `00123`: has a \
+             spreadsheet dropped the leading zeros?",
+            "no student on the roster has the folder `bo`; if the submission is from Bo, enter \
+             its folder's name in a column `folder` of the roster",
         ];
         assert_eq!(why, expected);
     });
 }
 
 #[test]
-fn a_folder_or_repository_may_be_a_groups() {
-    let list = "github,name,group,folder\nada-e,Ada Example,Team Rocket,\nbsample,Bo Sample,Team Rocket,\n\
-                cy,Cy Person,,last\ndee,Dee Other,,last\n";
+fn a_folder_or_repository_may_belong_to_a_group() {
+    let list = "github,name,group,folder\n\
+        ada-e,Ada Example,Team Rocket,\n\
+        bsample,Bo Sample,Team Rocket,\n\
+        cy,Cy Person,,last\n\
+        dee,Dee Other,,last\n";
     let files = [("team-rocket/lib.rs", ""), ("last.zip", "")];
     let expected = [
         "last.zip: Cy Person, Dee Other",
@@ -387,7 +397,7 @@ fn a_folder_or_repository_may_be_a_groups() {
 }
 
 #[test]
-fn a_list_without_the_numbers_of_the_download_is_named_as_the_cause() {
+fn a_roster_without_participant_numbers_is_reported() {
     let files = [("Ada Example_4711_assignsubmission_file/lib.rs", "")];
     attributed(
         &files,
@@ -403,7 +413,7 @@ fn a_list_without_the_numbers_of_the_download_is_named_as_the_cause() {
 }
 
 #[test]
-fn totals_and_failed_formulas_are_no_students_and_no_ids() {
+fn totals_and_formula_errors_are_ignored() {
     let list = "Name,Student number,Email\n\
         Ada Sum,#DIV/0!,ada@example.org\n\
         Bo,#NAME?,bo@example.org\n\
@@ -423,7 +433,7 @@ fn totals_and_failed_formulas_are_no_students_and_no_ids() {
 }
 
 #[test]
-fn a_sum_of_student_numbers_is_no_student() {
+fn a_sum_of_student_numbers_is_not_a_student() {
     let numbers = "Name,Student number\nAda,10001\nBo,10002\nCy,10004\n";
     for list in [
         format!("{WORKSHEET}Total,,372,,,,300.00,,,,\n"),
@@ -442,7 +452,7 @@ fn a_sum_of_student_numbers_is_no_student() {
 }
 
 #[test]
-fn a_section_is_no_participants_number() {
+fn a_section_is_not_mistaken_for_a_participant_number() {
     check(
         "Student,ID,Section\nAda,1,Autumn 2026\nBo,2,Autumn 2027\n",
         &["Ada CanvasUser:1", "Bo CanvasUser:2"],
@@ -457,7 +467,8 @@ fn a_section_is_no_participants_number() {
 fn a_due_date_after_the_assignments_own_is_an_extension() {
     for header in [
         "Identifier,Full name,Status,Allow submissions from,Due date,Cut-off date,Grade",
-        "ID,Vollständiger Name,Status,Abgabebeginn,Fälligkeitsdatum,Letzte Abgabemöglichkeit,Bewertung",
+        "ID,Vollständiger Name,Status,Abgabebeginn,Fälligkeitsdatum,Letzte \
+         Abgabemöglichkeit,Bewertung",
     ] {
         let extensions = |days: [u8; 3]| {
             let mut sheet = format!("{header}\n");
@@ -474,7 +485,7 @@ fn a_due_date_after_the_assignments_own_is_an_extension() {
         };
         let later = "2026-12-18T22:59:00Z".parse().ok();
         assert_eq!(extensions([14, 18, 18]), [None, later, later], "{header}");
-        // One group's worksheet may have its override alone.
+        // In a worksheet that is filtered to one group, every row may have the override.
         assert_eq!(extensions([18; 3]), [later; 3], "{header}");
     }
 }

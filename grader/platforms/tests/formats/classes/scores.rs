@@ -1,4 +1,4 @@
-//! Columns of results in the exports of platforms, as these write them.
+//! Tests reading scores from the platforms' exports.
 
 use platforms::roster::read_scores;
 use tempfile::TempDir;
@@ -18,7 +18,7 @@ fn read(content: &str, header: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_rows_that_canvas_adds_are_no_students() {
+fn the_rows_that_canvas_adds_are_skipped() {
     let digest = "0123456789abcdef0123456789abcdef01234567";
     for (names, rest, test_student) in [
         ("Student", "", "\"Student, Test\""),
@@ -28,7 +28,9 @@ fn the_rows_that_canvas_adds_are_no_students() {
         let export = format!(
             "{names},ID,SIS User ID,SIS Login ID,Section,Exam (901),Current Score\n\
              {rest},,,,,Manual Posting,\n    Points Possible{rest},,,,,60.00,(read only)\n\
-             Ada{rest},11,,ada,Section 1,45.00,75.00\nBo{rest},12,,bo,Section 1,EX,\nCy{rest},13,,cy,Section 2,N/A,\n\
+             Ada{rest},11,,ada,Section 1,45.00,75.00\n\
+             Bo{rest},12,,bo,Section 1,EX,\n\
+             Cy{rest},13,,cy,Section 2,N/A,\n\
              {test_student},14,,{digest},Section 1,60.00,100.00\n"
         );
         assert_eq!(
@@ -41,12 +43,14 @@ fn the_rows_that_canvas_adds_are_no_students() {
 
 #[test]
 fn gradescope_tells_which_work_is_not_graded_yet() {
-    let assignment = "Name,SID,Email,Sections,Total Score,Max Points,Status,Submission ID,1: Raft (30.0 pts)\n\
+    let assignment = "Name,SID,Email,Sections,Total Score,Max Points,Status,Submission ID,1: Raft \
+        (30.0 pts)\n\
         Ada,1,ada@example.org,Section 101,45.0,60.0,Graded,71,20.0\n\
         Bo,2,bo@example.org,Section 101,12.0,60.0,Ungraded,72,12.0\n\
         Cy,3,cy@example.org,Section 102,,60.0,Missing\n";
     assert_eq!(read(assignment, "Total Score"), ["1 45.0", "2 12.0?", "3 "]);
-    let course = "Name,SID,Email,Exam,Exam - Max Points,Exam - Submission Time,Exam - Lateness (H:M:S)\n\
+    let course = "Name,SID,Email,Exam,Exam - Max Points,Exam - Submission Time,Exam - Lateness \
+        (H:M:S)\n\
         Ada,1,ada@example.org,45.0,60.0,2026-10-05 14:03:22 +0200,00:00:00\n\
         Bo,2,bo@example.org,,60.0,2026-10-05 14:03:22 +0200,00:00:00\n\
         Cy,3,cy@example.org,,60.0,,00:00:00\n";
@@ -54,18 +58,24 @@ fn gradescope_tells_which_work_is_not_graded_yet() {
 }
 
 #[test]
-fn blackboard_moodle_and_brightspace_are_read_as_they_write() {
+fn scores_are_read_from_blackboard_moodle_and_brightspace() {
     let header = "Exam [Total Pts: 60 Score] |1344236";
     let blackboard = format!(
-        "Last Name\tFirst Name\tUsername\t{header}\nA\tAda\tada\t45.00\nB\tBo\tbo\tNeeds Grading(12.00)\n\
-         C\tCy\tcy\tIn Progress\nT_PreviewUser\tTe\tte_previewuser\t60.00\n"
+        "Last Name\tFirst Name\tUsername\t{header}\n\
+         A\tAda\tada\t45.00\n\
+         B\tBo\tbo\tNeeds Grading(12.00)\n\
+         C\tCy\tcy\tIn Progress\n\
+         T_PreviewUser\tTe\tte_previewuser\t60.00\n"
     );
     assert_eq!(
         read(&blackboard, header),
         ["ada 45.00", "bo Needs Grading(12.00)?", "cy In Progress?"]
     );
-    let quiz = "Last name,First name,Email address,State,Grade/60.00\nA,Ada,ada@example.org,Finished,45.00\n\
-        B,Bo,bo@example.org,Finished,Not yet graded\nC,Cy,cy@example.org,Never submitted,'-\nOverall average,,,,45.00\n";
+    let quiz = "Last name,First name,Email address,State,Grade/60.00\n\
+        A,Ada,ada@example.org,Finished,45.00\n\
+        B,Bo,bo@example.org,Finished,Not yet graded\n\
+        C,Cy,cy@example.org,Never submitted,'-\n\
+        Overall average,,,,45.00\n";
     assert_eq!(
         read(quiz, "Grade/60.00"),
         [

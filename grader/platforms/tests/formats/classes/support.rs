@@ -10,24 +10,24 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 /// A download in one of the forms that it may have on an instructor's disk.
-pub struct Place {
-    /// In words.
-    pub how: &'static str,
-    /// What the instructor would name.
+pub struct Fixture {
+    /// A description of the form, for failure messages.
+    pub form: &'static str,
+    /// The path that the instructor would pass.
     pub path: PathBuf,
     folder: TempDir,
 }
 
-impl Place {
-    /// A folder for what is unpacked.
+impl Fixture {
+    /// Returns a folder to extract submissions into.
     pub fn scratch(&self) -> PathBuf {
         self.folder.path().join("scratch")
     }
 }
 
-/// The same files as a folder and as a zip; each also inside one more folder, with what macOS and
-/// Windows put beside them.
-pub fn both(files: &[(&str, &str)]) -> Vec<Place> {
+/// Writes the files as a folder and as a zip, and then both again with a wrapper folder and the
+/// system files of macOS and Windows.
+pub fn all_forms(files: &[(&str, &str)]) -> Vec<Fixture> {
     let around: Vec<(String, &str)> = files
         .iter()
         .map(|(path, content)| (format!("HW 1 (2)/{path}"), *content))
@@ -39,23 +39,23 @@ pub fn both(files: &[(&str, &str)]) -> Vec<Place> {
         .collect();
     let around: Vec<(&str, &str)> = around.iter().map(|(path, text)| (&**path, *text)).collect();
     vec![
-        place("as a folder", files, false),
-        place("as a zip", files, true),
-        place("as a folder in a folder", &around, false),
-        place("as a zip with a folder around", &around, true),
+        fixture("as a folder", files, false),
+        fixture("as a zip", files, true),
+        fixture("as a folder in a folder", &around, false),
+        fixture("as a zip with a folder around", &around, true),
     ]
 }
 
-fn place(how: &'static str, files: &[(&str, &str)], packed: bool) -> Place {
+fn fixture(form: &'static str, files: &[(&str, &str)], packed: bool) -> Fixture {
     let folder = TempDir::new().unwrap();
     // Browsers rename what they save.
     let path = folder.path().join("download (1)");
     if packed {
-        fs::write(&path, packed_from(files)).unwrap();
+        fs::write(&path, zip_of(files)).unwrap();
     } else {
         write(&path, files);
     }
-    Place { how, path, folder }
+    Fixture { form, path, folder }
 }
 
 /// Writes files below a folder.
@@ -67,8 +67,7 @@ pub fn write(folder: &Path, files: &[(&str, &str)]) {
     }
 }
 
-/// A zip of files.
-pub fn packed_from(files: &[(&str, &str)]) -> Vec<u8> {
+pub fn zip_of(files: &[(&str, &str)]) -> Vec<u8> {
     let mut zip = ZipWriter::new(std::io::Cursor::new(Vec::new()));
     for (name, content) in files {
         zip.start_file(*name, SimpleFileOptions::default()).unwrap();
@@ -77,7 +76,7 @@ pub fn packed_from(files: &[(&str, &str)]) -> Vec<u8> {
     zip.finish().unwrap().into_inner()
 }
 
-/// The files at or below a path, by their paths there, with their contents.
+/// Returns the relative path and content of each file at or below `path`.
 pub fn files_below(path: &Path) -> Vec<(String, String)> {
     walkdir::WalkDir::new(path)
         .sort_by_file_name()

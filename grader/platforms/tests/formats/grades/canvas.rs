@@ -1,11 +1,12 @@
-//! Canvas's gradebook comes back with one assignment in it, the one that was graded.
+//! Tests filling in Canvas's gradebook.
 
 use platforms::grades::{Assignment, FillError, fill, fill_canvas};
 use platforms::person::IdKind;
 
 use super::{grade, table, text};
 
-const GRADEBOOK: &str = "Student,ID,SIS User ID,SIS Login ID,Section,Notes,Homework 1 (5512),Homework 2 (5513),Homework Current Score,Current Score,Final Grade (2026)\n\
+const GRADEBOOK: &str = "Student,ID,SIS User ID,SIS Login ID,Section,Notes,Homework 1 \
+    (5512),Homework 2 (5513),Homework Current Score,Current Score,Final Grade (2026)\n\
     ,,,,,,Manual Posting,,,,\n\
     \"    Points Possible\",,,,,,100,10,(read only),(read only),(read only)\n\
     \"Example, Ada\",812,00123,aexample,Section A,,,7,70,70,70\n\
@@ -19,7 +20,7 @@ fn homework_1() -> Assignment {
 }
 
 #[test]
-fn the_graded_column_goes_back_alone() {
+fn only_the_graded_assignment_is_uploaded() {
     let grades = [
         grade(IdKind::CanvasUser, "812", 87.5),
         grade(IdKind::Email, "Bo@example.org", 55.5),
@@ -56,7 +57,9 @@ fn the_graded_column_goes_back_alone() {
 
 #[test]
 fn semicolons_go_with_decimal_commas() {
-    let european = "\u{feff}Student;ID;SIS Login ID;Section;Homework 1 (5512)\r\n    Points Possible;;;;100,0\r\nExample, Ada;812;aexample;Section A;\r\n";
+    let european = "\u{feff}Student;ID;SIS Login ID;Section;Homework 1 (5512)\r\n    Points \
+        Possible;;;;100,0\r\n\
+        Example, Ada;812;aexample;Section A;\r\n";
     let filled = fill_canvas(
         table(european),
         &homework_1(),
@@ -105,9 +108,11 @@ fn no_assignment_is_created() {
 
 #[test]
 fn first_and_last_names_may_have_columns_of_their_own() {
-    let split = "\u{feff}LastName,FirstName,ID,SIS Login ID,Section,Homework 1 (5512)\n    Points Possible,,,,,100\nExample,Ada,812,aexample,Section A,\n";
+    let split = "\u{feff}LastName,FirstName,ID,SIS Login ID,Section,Homework 1 (5512)\n    Points \
+        Possible,,,,,100\n\
+        Example,Ada,812,aexample,Section A,\n";
     let filled = fill(table(split), None, &[grade(IdKind::CanvasUser, "812", 0.0)]).unwrap();
-    // Canvas does not know the first column behind a byte order mark.
+    // Canvas does not recognise this header after a byte order mark.
     assert_eq!(
         text(&filled),
         split

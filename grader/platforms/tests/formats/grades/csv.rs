@@ -1,4 +1,4 @@
-//! Our own table, for machines and for spreadsheets, and the way back.
+//! Tests writing our own table of results, and reading it back.
 
 use platforms::grades::{Flavour, Value, csv, parse_number, read_csv};
 use proptest::prelude::*;
@@ -15,7 +15,7 @@ fn ada(comment: &str) -> Vec<Value> {
 }
 
 #[test]
-fn programs_get_every_text_but_a_formula_as_it_is() {
+fn the_plain_flavour_escapes_only_formulas() {
     let rows = [
         ada("=1+1"),
         vec![
@@ -25,7 +25,10 @@ fn programs_get_every_text_but_a_formula_as_it_is() {
             "\"good\"\nwork".into(),
         ],
     ];
-    let expected = "name,id,points,comment\n\"Example, Ada\",00123,87.5,'=1+1\nBo,124,,\"\"\"good\"\"\nwork\"\n";
+    let expected = "name,id,points,comment\n\
+        \"Example, Ada\",00123,87.5,'=1+1\n\
+        Bo,124,,\"\"\"good\"\"\n\
+        work\"\n";
     assert_eq!(
         String::from_utf8(csv(&COLUMNS, rows, Flavour::Plain)).unwrap(),
         expected
@@ -33,7 +36,7 @@ fn programs_get_every_text_but_a_formula_as_it_is() {
 }
 
 #[test]
-fn spreadsheets_get_nothing_to_run_or_to_round() {
+fn the_excel_flavour_escapes_formulas_and_numeric_ids() {
     let rows = [
         ada("=HYPERLINK(\"x\")"),
         vec![
@@ -95,7 +98,7 @@ fn every_text_comes_back_from_both_flavours() {
                     .iter()
                     .map(|(one, other)| ["id".into(), one.as_str().into(), other.as_str().into()]);
                 let bytes = csv(&["key", "one", "other"], written, flavour);
-                let table = read_csv(&bytes).map_err(|fault| fault.to_string())?;
+                let table = read_csv(&bytes).map_err(|error| error.to_string())?;
                 let read: Vec<(String, String)> = table
                     .rows()
                     .map(|row| (row[1].to_owned(), row[2].to_owned()))

@@ -1,4 +1,4 @@
-//! Feedback reaches the right person, or the instructor hears that it will not.
+//! Tests that feedback is either addressed to the right student or reported as undeliverable.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -128,7 +128,7 @@ fn canvas_gets_the_numbers_of_its_own_file_names() {
 }
 
 #[test]
-fn a_hand_in_knows_the_name_that_canvas_wants_back() {
+fn canvas_feedback_is_named_after_a_submitted_file() {
     let folder = tempfile::tempdir().unwrap();
     std::fs::write(folder.path().join("exampleada_812_99017_lib.rs"), "").unwrap();
     std::fs::write(folder.path().join("examplebo_LATE_813_99018_lib-1.rs"), "").unwrap();
@@ -228,10 +228,10 @@ fn members_of_a_group_share_one_folder_but_nothing_is_overwritten() {
 }
 
 #[test]
-fn a_zip_that_cannot_be_written_is_named() {
+fn a_write_error_includes_the_path() {
     let folder = tempfile::tempdir().unwrap();
-    let fault = write_zip(Layout::Plain, &[], folder.path())
+    let error = write_zip(Layout::Plain, &[], folder.path())
         .unwrap_err()
         .to_string();
-    assert!(fault.contains(folder.path().to_str().unwrap()), "{fault}");
+    assert!(error.contains(folder.path().to_str().unwrap()), "{error}");
 }

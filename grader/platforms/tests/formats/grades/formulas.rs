@@ -1,4 +1,4 @@
-//! No table has a cell that a spreadsheet would run, and platforms still find their rows.
+//! Tests that formulas are escaped, except in the cells by which a platform matches rows.
 
 use platforms::grades::{Flavour, Value, csv, fill};
 use platforms::person::IdKind;
@@ -31,13 +31,14 @@ fn only_the_tables_for_excel_have_a_byte_order_mark() {
 }
 
 #[test]
-fn moodles_worksheet_keeps_its_mark_its_dashes_and_what_its_comments_show() {
-    let header = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Online text,Last modified (grade),\
-                  Feedback comments\n";
+fn escaping_a_worksheet_preserves_its_bom_dashes_and_comments() {
+    let header = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Online text,Last \
+        modified (grade),Feedback comments\n";
     let rows = "Participant 1,=1+1,+ada@example.org,,,100.00,\"=HYPERLINK(\"\"x\"\")\",-,\n\
                 Participant 2,Zoë,zoe@example.org,,,100.00,,-,- see me\n";
-    let expected = "Participant 1,'=1+1,'+ada@example.org,,80,100.00,\"'=HYPERLINK(\"\"x\"\")\",-,<p>=2+2</p>\n\
-                    Participant 2,Zoë,zoe@example.org,,,100.00,,-,<p>- see me</p>\n";
+    let expected = "Participant \
+        1,'=1+1,'+ada@example.org,,80,100.00,\"'=HYPERLINK(\"\"x\"\")\",-,<p>=2+2</p>\n\
+        Participant 2,Zoë,zoe@example.org,,,100.00,,-,<p>- see me</p>\n";
     let mut ada = grade(IdKind::Email, "+ada@example.org", 80.0);
     ada.comment = Some("=2+2".to_owned());
     for mark in ["", "\u{feff}"] {
@@ -48,7 +49,7 @@ fn moodles_worksheet_keeps_its_mark_its_dashes_and_what_its_comments_show() {
 }
 
 #[test]
-fn gradebooks_guard_all_but_what_the_platform_matches_and_name_that() {
+fn formulas_in_key_columns_are_reported_instead_of_escaped() {
     let cases = [
         (
             "Student,ID,SIS Login ID,Section,+Bonus (55)\n=1+1,812,-ada,@home,\n",

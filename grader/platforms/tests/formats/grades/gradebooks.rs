@@ -1,4 +1,4 @@
-//! Blackboard's and Brightspace's gradebooks come back with one assignment in them.
+//! Tests filling in Blackboard's and Brightspace's gradebooks, and reading maximum points.
 
 use platforms::grades::{Assignment, FillError, fill, maximum};
 use platforms::person::IdKind;
@@ -9,7 +9,9 @@ use crate::table::utf16;
 
 #[test]
 fn blackboards_column_is_known_by_its_number() {
-    let download = "\"Last Name\"\t\"First Name\"\t\"Username\"\t\"Student ID\"\t\"Total [Total Pts: up to 110 Score] |1344230\"\t\"Homework 1 [Total Pts: 100 Score] |1344236\"\t\"Homework 2 [Total Pts: 10 Score] |1344237\"\n\
+    let download = "\"Last Name\"\t\"First Name\"\t\"Username\"\t\"Student ID\"\t\"Total [Total \
+        Pts: up to 110 Score] |1344230\"\t\"Homework 1 [Total Pts: 100 Score] \
+        |1344236\"\t\"Homework 2 [Total Pts: 10 Score] |1344237\"\n\
         \"Exämple\"\t\"Ada\"\t\"aexample\"\t\"00123\"\t\"7\"\t\"\"\t\"7\"\n\
         \"Example\"\t\"Bo\"\t\"bexample\"\t\"00124\"\t\"\"\t\"\"\t\"\"\n";
     let grades = [
@@ -18,7 +20,8 @@ fn blackboards_column_is_known_by_its_number() {
     ];
     let table = || Table::from_bytes(&utf16(download)).unwrap();
     let filled = fill(table(), Some(&Assignment::new("1344236")), &grades).unwrap();
-    let expected = "\"Last Name\"\t\"First Name\"\t\"Username\"\t\"Student ID\"\t\"Homework 1 [Total Pts: 100 Score] |1344236\"\n\
+    let expected = "\"Last Name\"\t\"First Name\"\t\"Username\"\t\"Student ID\"\t\"Homework 1 \
+        [Total Pts: 100 Score] |1344236\"\n\
         \"Exämple\"\t\"Ada\"\t\"aexample\"\t\"00123\"\t\"87.5\"\n\
         \"Example\"\t\"Bo\"\t\"bexample\"\t\"00124\"\t\"101\"\n";
     assert!(
@@ -46,7 +49,8 @@ fn blackboards_column_is_known_by_its_number() {
 
 #[test]
 fn brightspace_gets_ids_and_points() {
-    let download = "OrgDefinedId,Username,Last Name,First Name,Email,Homework 1 Points Grade <Numeric MaxPoints:10 Weight:5>,Calculated Final Grade Numerator,End-of-Line Indicator\r\n\
+    let download = "OrgDefinedId,Username,Last Name,First Name,Email,Homework 1 Points Grade \
+        <Numeric MaxPoints:10 Weight:5>,Calculated Final Grade Numerator,End-of-Line Indicator\r\n\
         #00123,#aexample,Example,Ada,ada@example.org,,,#\r\n\
         #00124,#bexample,Example,Bo,bo@example.org,3,,#\r\n";
     let grades = [
@@ -55,7 +59,8 @@ fn brightspace_gets_ids_and_points() {
     ];
     for column in [None, Some(Assignment::new("homework 1"))] {
         let filled = fill(super::table(download), column.as_ref(), &grades).unwrap();
-        let expected = "OrgDefinedId,Username,Homework 1 Points Grade <Numeric MaxPoints:10 Weight:5>,End-of-Line Indicator\r\n\
+        let expected = "OrgDefinedId,Username,Homework 1 Points Grade <Numeric MaxPoints:10 \
+            Weight:5>,End-of-Line Indicator\r\n\
             #00123,#aexample,8.75,#\r\n\
             #00124,#bexample,12,#\r\n";
         assert_eq!(String::from_utf8(filled.bytes).unwrap(), expected);
@@ -74,10 +79,13 @@ fn a_maximum_with_a_thousands_separator_is_read_on_every_platform() {
             format!("Student,ID,Section,Project (9)\nPoints Possible,,,\"{points}\"\nAda,1,A,\n"),
             format!("Last Name,Username,\"Project [Total Pts: {points} Score] |9\"\nAda,ada,\n"),
             format!(
-                "Username,\"Project Points Grade <Numeric MaxPoints:{points} Weight:5>\",End-of-Line Indicator\n#ada,,#\n"
+                "Username,\"Project Points Grade <Numeric MaxPoints:{points} \
+                 Weight:5>\",End-of-Line Indicator\n\
+                 #ada,,#\n"
             ),
             format!(
-                "Identifier,Grade,Maximum grade,Last modified (grade)\nParticipant 1,,\"{points}\",-\n"
+                "Identifier,Grade,Maximum grade,Last modified (grade)\n\
+                 Participant 1,,\"{points}\",-\n"
             ),
         ] {
             let found = maximum(&super::table(&download), None).unwrap();
@@ -88,7 +96,8 @@ fn a_maximum_with_a_thousands_separator_is_read_on_every_platform() {
 
 #[test]
 fn a_maximum_with_two_readings_follows_the_file_or_the_platform_or_is_refused() {
-    // The maximum, a grade in the file, and the results on Blackboard and on the other two platforms.
+    // The maximum, a grade in the file, and the results on Blackboard and on the other two
+    // platforms.
     for (points, grade, on_blackboard, on_others) in [
         ("1,200", "7.5", Some(1200.0), 1200.0),
         ("1,200", "7,5", Some(1.2), 1.2),
@@ -100,10 +109,14 @@ fn a_maximum_with_two_readings_follows_the_file_or_the_platform_or_is_refused() 
         let read = |download: String| maximum(&super::table(&download), None);
         for download in [
             format!(
-                "Student,ID,Section,Project (9)\nPoints Possible,,,\"{points}\"\nAda,1,2.1,\"{grade}\"\n"
+                "Student,ID,Section,Project (9)\n\
+                 Points Possible,,,\"{points}\"\n\
+                 Ada,1,2.1,\"{grade}\"\n"
             ),
             format!(
-                "Username,\"Project Points Grade <Numeric MaxPoints:{points}>\",End-of-Line Indicator\n#ada,\"{grade}\",#\n"
+                "Username,\"Project Points Grade <Numeric MaxPoints:{points}>\",End-of-Line \
+                 Indicator\n\
+                 #ada,\"{grade}\",#\n"
             ),
         ] {
             assert_eq!(read(download.clone()), Ok(Some(on_others)), "{download}");

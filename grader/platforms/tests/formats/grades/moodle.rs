@@ -1,4 +1,4 @@
-//! Moodle's worksheet comes back as Moodle reads it, and the instructor hears what Moodle would pass over.
+//! Tests filling in Moodle's worksheet, and the notes on rows that Moodle would skip.
 
 use platforms::grades::{FillError, Filled, Grade, fill, fill_moodle, maximum};
 use platforms::person::IdKind;
@@ -6,14 +6,25 @@ use platforms::table::Table;
 
 use super::{person, table, text};
 
-const ENGLISH: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum grade\",\"Grade can be changed\",\"Last modified (submission)\",\"Last modified (grade)\",\"Feedback comments\"\n\
-    \"Participant 4711\",\"Ada Example\",ada@example.org,\"Submitted for grading - \",,100.00,Yes,\"Thursday, 8 October 2026, 2:03 PM\",-,\n\
-    \"Participant 4712\",\"Bo Example\",bo@example.org,\"Submitted for grading - Graded\",55.00,100.00,Yes,\"Thursday, 8 October 2026, 3:10 PM\",\"Friday, 9 October 2026, 9:00 AM\",<p>Good</p>\n\
+const ENGLISH: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum \
+    grade\",\"Grade can be changed\",\"Last modified (submission)\",\"Last modified \
+    (grade)\",\"Feedback comments\"\n\
+    \"Participant 4711\",\"Ada Example\",ada@example.org,\"Submitted for grading - \
+    \",,100.00,Yes,\"Thursday, 8 October 2026, 2:03 PM\",-,\n\
+    \"Participant 4712\",\"Bo Example\",bo@example.org,\"Submitted for grading - \
+    Graded\",55.00,100.00,Yes,\"Thursday, 8 October 2026, 3:10 PM\",\"Friday, 9 October 2026, \
+    9:00 AM\",<p>Good</p>\n\
     \"Participant 4713\",\"Cy Example\",cy@example.org,\"No submission\",,100.00,No,-,-,\n";
 
-const GERMAN: &str = "ID,\"Vollständiger Name\",E-Mail-Adresse,Status,Bewertung,Bestwertung,\"Bewertung kann geändert werden\",\"Zuletzt geändert (Abgabe)\",\"Zuletzt geändert (Bewertung)\",\"Feedback als Kommentar\"\n\
-    Teilnehmer/in4711,\"Ada Example\",ada@example.org,\"Zur Bewertung abgegeben - \",,\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 14:03\",-,\n\
-    Teilnehmer/in4712,\"Bo Example\",bo@example.org,\"Zur Bewertung abgegeben - Bewertet\",\"55,00\",\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 15:10\",\"Freitag, 9. Oktober 2026, 09:00\",<p>Gut</p>\n\
+const GERMAN: &str = "ID,\"Vollständiger \
+    Name\",E-Mail-Adresse,Status,Bewertung,Bestwertung,\"Bewertung kann geändert \
+    werden\",\"Zuletzt geändert (Abgabe)\",\"Zuletzt geändert (Bewertung)\",\"Feedback als \
+    Kommentar\"\n\
+    Teilnehmer/in4711,\"Ada Example\",ada@example.org,\"Zur Bewertung abgegeben - \
+    \",,\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 14:03\",-,\n\
+    Teilnehmer/in4712,\"Bo Example\",bo@example.org,\"Zur Bewertung abgegeben - \
+    Bewertet\",\"55,00\",\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 15:10\",\"Freitag, 9. \
+    Oktober 2026, 09:00\",<p>Gut</p>\n\
     Teilnehmer/in4713,\"Cy Example\",cy@example.org,\"Keine Abgabe\",,\"100,00\",Nein,-,-,\n";
 
 fn grade(name: &str, kind: IdKind, id: &str, points: f64) -> Grade {
@@ -57,8 +68,9 @@ fn only_grades_and_comments_change() {
 }
 
 #[test]
-fn the_columns_of_an_english_worksheet_may_stand_in_any_order() {
-    let moved = "Grade,Identifier,\"Last modified (grade)\",\"Maximum grade\",\"Email address\",Status,\"Full name\"\n\
+fn english_columns_may_come_in_any_order() {
+    let moved = "Grade,Identifier,\"Last modified (grade)\",\"Maximum grade\",\"Email \
+        address\",Status,\"Full name\"\n\
         ,\"Participant 4711\",-,,ada@example.org,Submitted,\"Ada Example\"\n\
         ,\"Participant 4712\",-,20.00,bo@example.org,Submitted,\"Bo Example\"\n";
     assert_eq!(maximum(&table(moved), None).unwrap(), Some(20.0));
@@ -91,13 +103,15 @@ fn a_worksheet_in_another_language_is_filled_in_by_position() {
         .replacen("- \",,\"100,00\"", "- \",87.5,\"100,00\"", 1)
         .replacen("\"55,00\"", "\"60\"", 1);
     assert_eq!(text(&filled), expected);
-    // Moodle reads times in English only, and takes this row for older than its grade.
+    // Moodle cannot parse the German date, and would skip Bo's row as outdated.
     assert!(note(&filled, "tick").ends_with(": Bo Example"));
 }
 
 #[test]
 fn worksheets_without_a_maximum_or_without_names_are_filled_in_too() {
-    let older = "Identificador,Nombre completo,Estado,Calificación,La calificación puede cambiarse,Última modificación (entrega),Última modificación (calificación),Comentarios de retroalimentación\n\
+    let older = "Identificador,Nombre completo,Estado,Calificación,La calificación puede \
+        cambiarse,Última modificación (entrega),Última modificación (calificación),Comentarios de \
+        retroalimentación\n\
         Participante 4711,Ada Example,Enviado,,Sí,\"jueves, 8 de octubre de 2026, 14:03\",-,\n\
         Participante 4712,Bo Example,Enviado,,No,\"jueves, 8 de octubre de 2026, 14:05\",-,\n";
     let filled = fill_moodle(table(older), &[ada(8.0)]).unwrap();
@@ -106,14 +120,15 @@ fn worksheets_without_a_maximum_or_without_names_are_filled_in_too() {
         older.replacen("Enviado,,Sí", "Enviado,8,Sí", 1)
     );
 
-    let anonymous = "Identifier,Status,Grade,\"Maximum grade\",\"Grade can be changed\",\"Last modified (grade)\"\n\
+    let anonymous = "Identifier,Status,Grade,\"Maximum grade\",\"Grade can be changed\",\"Last \
+        modified (grade)\"\n\
         \"Participant 4711\",\"Submitted for grading\",,10.00,Yes,-\n";
     let filled = fill_moodle(table(anonymous), &[ada(8.0)]).unwrap();
     assert_eq!(text(&filled), anonymous.replacen(",,", ",8,", 1));
 }
 
 #[test]
-fn what_moodle_passes_over_in_silence_is_a_note() {
+fn rows_that_moodle_would_silently_skip_are_reported() {
     let mut cy = grade("Cy Example", IdKind::Email, "cy@example.org", 0.0);
     cy.comment = Some("Nothing handed in".to_owned());
     let nobody = grade("Di Example", IdKind::Email, "di@example.org", 70.0);
@@ -127,8 +142,8 @@ fn what_moodle_passes_over_in_silence_is_a_note() {
 }
 
 #[test]
-fn a_number_from_another_assignment_or_a_group_grades_no_stranger() {
-    // 4711 was Ada here; in the download it was Cy, or the group "Team 3".
+fn a_number_from_another_assignment_or_a_group_never_grades_the_wrong_student() {
+    // In the worksheet, 4711 is Ada and 4712 is Bo.
     let mut cy = grade("Cy Example", IdKind::MoodleParticipant, "4711", 40.0);
     cy.person
         .ids
@@ -150,7 +165,7 @@ fn two_grades_for_one_person_fill_in_neither() {
 }
 
 #[test]
-fn a_comment_is_text_for_moodle_too() {
+fn comments_are_escaped_as_html() {
     let mut ada = ada(1.0);
     ada.comment = Some("=1+1 & <b>\n  \"C:\\\" \u{1b}[31m\\".to_owned());
     let filled = fill_moodle(table(ENGLISH), &[ada]).unwrap();
@@ -165,18 +180,23 @@ fn a_comment_is_text_for_moodle_too() {
 #[test]
 fn what_a_spreadsheet_did_to_the_worksheet_is_undone() {
     let saved = "Hausaufgabe 1;;;;;;;;;\r\n\
-        ID;Vollständiger Name;E-Mail-Adresse;Status;Bewertung;Bestwertung;Bewertung kann geändert werden;Zuletzt geändert (Abgabe);Zuletzt geändert (Bewertung);Feedback als Kommentar\r\n\
-        Teilnehmer/in4711;Ada Example;ada@example.org;Zur Bewertung abgegeben - ;;100,00;Ja;Donnerstag, 8. Oktober 2026, 14:03;-;\r\n";
+        ID;Vollständiger Name;E-Mail-Adresse;Status;Bewertung;Bestwertung;Bewertung kann geändert \
+        werden;Zuletzt geändert (Abgabe);Zuletzt geändert (Bewertung);Feedback als Kommentar\r\n\
+        Teilnehmer/in4711;Ada Example;ada@example.org;Zur Bewertung abgegeben - \
+        ;;100,00;Ja;Donnerstag, 8. Oktober 2026, 14:03;-;\r\n";
     let bytes = encoding_rs::WINDOWS_1252.encode(saved).0;
     let filled = fill_moodle(Table::from_bytes(&bytes).unwrap(), &[ada(87.5)]).unwrap();
-    let expected = "ID,Vollständiger Name,E-Mail-Adresse,Status,Bewertung,Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),Zuletzt geändert (Bewertung),Feedback als Kommentar\r\n\
-        Teilnehmer/in4711,Ada Example,ada@example.org,Zur Bewertung abgegeben - ,87.5,\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 14:03\",-,\r\n";
+    let expected = "ID,Vollständiger Name,E-Mail-Adresse,Status,Bewertung,Bestwertung,Bewertung \
+        kann geändert werden,Zuletzt geändert (Abgabe),Zuletzt geändert (Bewertung),Feedback als \
+        Kommentar\r\n\
+        Teilnehmer/in4711,Ada Example,ada@example.org,Zur Bewertung abgegeben - \
+        ,87.5,\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 14:03\",-,\r\n";
     assert_eq!(text(&filled), expected);
     note(&filled, "above the header");
 }
 
 #[test]
-fn what_moodle_would_refuse_whole_is_put_right_or_refused_here() {
+fn a_malformed_worksheet_is_repaired_or_refused() {
     let short = ENGLISH.replacen("PM\",-,\n", "PM\",-\n", 1);
     let filled = fill_moodle(table(&short), &[]).unwrap();
     assert_eq!(text(&filled), ENGLISH);
@@ -228,7 +248,7 @@ fn what_moodle_would_refuse_whole_is_put_right_or_refused_here() {
 }
 
 #[test]
-fn no_student_can_write_another_header() {
+fn a_students_text_is_never_mistaken_for_the_header() {
     let rows = [
         ["Username", "Homework [1] |2"],
         ["Identifier", "Last modified (grade)"],
@@ -247,7 +267,7 @@ fn no_student_can_write_another_header() {
 }
 
 #[test]
-fn the_worksheet_is_known_by_itself() {
+fn a_worksheet_is_detected_automatically() {
     for worksheet in [ENGLISH, GERMAN] {
         assert_eq!(maximum(&table(worksheet), None).unwrap(), Some(100.0));
         assert_eq!(fill(table(worksheet), None, &[ada(1.0)]).unwrap().filled, 1);

@@ -1,4 +1,4 @@
-//! Several rounds of download, grading and upload: what an instructor enters on the platform stays.
+//! Tests that repeated uploads preserve what the instructor has entered on the platform.
 
 use jiff::Timestamp;
 use platforms::grades::{Grade, Records, Timing, Updated, note_scores, parse_number, update_timed};
@@ -22,7 +22,7 @@ enum Kind {
 #[derive(Clone, Default)]
 struct Entry {
     points: Option<f64>,
-    /// HTML.
+    /// The comment as HTML.
     comment: String,
     graded_at: Option<i64>,
     submitted_at: i64,
@@ -32,8 +32,8 @@ struct Entry {
 /// A download, and its time.
 type Download = (String, i64);
 
-/// An assignment that exports and imports as Moodle 4.2 or Canvas does, with the records of a gradebook. Times are
-/// hours, and each action takes one.
+/// A model of an assignment in Moodle 4.2 or Canvas, together with our upload records. Time is
+/// counted in hours, and each action takes one.
 struct Platform {
     kind: Kind,
     decimals: usize,
@@ -42,7 +42,7 @@ struct Platform {
     records: Records,
     overwrite: bool,
     timings: [Timing; 3],
-    /// What Canvas's late policy deducts from a score that is entered for a late hand-in.
+    /// What Canvas's late policy deducts from a score that is entered for a late submission.
     late_deduction: f64,
 }
 
@@ -66,13 +66,14 @@ impl Platform {
     }
 
     fn download(&mut self) -> Download {
-        let (is_german, has_comments) = (
-            self.kind == Kind::GermanMoodle,
-            self.kind != Kind::MoodleWithoutComments,
-        );
-        let time = |hour: i64| match is_german {
-            true => format!("\"Montag, 14. Dezember 2026, {hour:02}:00\""),
-            false => format!("\"Monday, 14 December 2026, {hour:02}:00\""),
+        let is_german = self.kind == Kind::GermanMoodle;
+        let has_comments = self.kind != Kind::MoodleWithoutComments;
+        let time = |hour: i64| {
+            if is_german {
+                format!("\"Montag, 14. Dezember 2026, {hour:02}:00\"")
+            } else {
+                format!("\"Monday, 14 December 2026, {hour:02}:00\"")
+            }
         };
         let number = |points: f64| {
             let scale = 10_f64.powi(self.decimals as i32);
@@ -89,16 +90,14 @@ impl Platform {
                  Last modified (submission),Last modified (grade),Feedback comments"
             }
         }
-        .replace(
-            if has_comments {
-                "\0"
-            } else {
-                ",Feedback comments"
-            },
-            "",
-        );
+        .to_owned();
+        if !has_comments {
+            file = file.replace(",Feedback comments", "");
+        }
+
         for (at, entry) in self.entries.iter().enumerate() {
-            let (name, points) = (NAMES[at], entry.points.map(number).unwrap_or_default());
+            let name = NAMES[at];
+            let points = entry.points.map(number).unwrap_or_default();
             if self.kind == Kind::Canvas {
                 file += &format!("\n{name},{at},A,{points}");
                 continue;
@@ -109,9 +108,12 @@ impl Platform {
                 "Submitted for grading"
             };
             let graded_at = entry.graded_at.map_or("-".to_owned(), time);
-            let (maximum, submitted_at) = (number(20.0), time(entry.submitted_at));
+            let maximum = number(20.0);
+            let submitted_at = time(entry.submitted_at);
             file += &format!(
-                "\nParticipant {at},{name},{status},{points},{maximum},Yes,{submitted_at},{graded_at}"
+                "\n\
+                 Participant \
+                 {at},{name},{status},{points},{maximum},Yes,{submitted_at},{graded_at}"
             );
             if has_comments {
                 file += &format!(
@@ -139,7 +141,8 @@ impl Platform {
             }
         });
         let saved_at = Timestamp::from_second(download.1 * 3600).unwrap();
-        let (grades, overwrite) = (grades.collect::<Vec<_>>(), self.overwrite);
+        let grades = grades.collect::<Vec<_>>();
+        let overwrite = self.overwrite;
         update_timed(
             table(&download.0),
             None,
@@ -152,9 +155,10 @@ impl Platform {
         .unwrap()
     }
 
-    /// Imports a file, without the tick that lets Moodle update newer grades.
+    /// Imports a file, without the option that lets Moodle overwrite newer grades.
     fn upload(&mut self, updated: &Updated) {
-        let (file, now) = (table(text(&updated.filled)), self.tick());
+        let file = table(text(&updated.filled));
+        let now = self.tick();
         for row in file.rows() {
             let Some(at) = NAMES
                 .iter()
@@ -162,7 +166,8 @@ impl Platform {
             else {
                 continue;
             };
-            let (entry, points) = (&mut self.entries[at], parse_number(&row[3]));
+            let entry = &mut self.entries[at];
+            let points = parse_number(&row[3]);
             if self.kind == Kind::Canvas {
                 let is_late = self.timings[at] != Timing::NotLate;
                 let deduction = if is_late { self.late_deduction } else { 0.0 };
@@ -171,14 +176,20 @@ impl Platform {
                 }
                 continue;
             }
-            let clock = row[7]
-                .rsplit_once(' ')
-                .filter(|_| !row[7].contains("Dezember"));
+
+            // Moodle cannot parse German dates.
+            let clock = if row[7].contains("Dezember") {
+                None
+            } else {
+                row[7].rsplit_once(' ')
+            };
             let hour = clock.and_then(|(_, clock)| clock[..2].parse::<i64>().ok());
             let comment = row.iter().nth(8).unwrap_or(&entry.comment).to_owned();
             let points = points.or(entry.points);
             if entry.graded_at <= hour && (points != entry.points || comment != entry.comment) {
-                (entry.points, entry.comment, entry.graded_at) = (points, comment, Some(now));
+                entry.points = points;
+                entry.comment = comment;
+                entry.graded_at = Some(now);
             }
         }
     }
@@ -256,7 +267,8 @@ fn a_zero_from_before_the_first_run_stays_until_it_is_overwritten() {
     const COMMENT: &str = "<p>Plagiarism, see <a href='case'>the case</a></p>";
     on_each_platform(|mut platform| {
         let ada = platform.by_hand(ADA);
-        (ada.points, ada.comment) = (Some(0.0), COMMENT.to_owned());
+        ada.points = Some(0.0);
+        ada.comment = COMMENT.to_owned();
         for _ in 0..2 {
             let updated = platform.round(points(20.0, 12.0));
             assert_eq!(platform.points(), points(0.0, 12.0));
@@ -350,6 +362,24 @@ fn a_download_that_is_known_to_be_old_replaces_nothing() {
 }
 
 #[test]
+fn only_a_date_that_cannot_be_converted_leads_to_the_warning_about_forcing_an_upload() {
+    for (month, is_warned) in [("Dezember", false), ("grudnia", true)] {
+        let mut moodle = Platform::new(Kind::GermanMoodle);
+        moodle.round(points(6.6, 12.0));
+        let (file, time) = moodle.download();
+        let download = (file.replace("Dezember", month), time);
+        let updated = moodle.fill(&download, points(17.0, 12.0));
+        for note in ["import cannot read", "If you tick that box"] {
+            assert_eq!(
+                named(&updated, note).is_some(),
+                is_warned,
+                "{month}: {note}"
+            );
+        }
+    }
+}
+
+#[test]
 fn a_removed_grade_stays_removed() {
     on_each_platform(|mut platform| {
         platform.round(points(20.0, 12.0));
@@ -399,7 +429,7 @@ fn an_edited_or_deleted_comment_stays_while_its_grade_changes() {
 }
 
 #[test]
-fn grades_are_compared_as_rounded_and_never_stored_so() {
+fn rounded_grades_are_recognised_but_never_uploaded() {
     for kind in [Kind::Moodle, Kind::MoodleWithoutComments] {
         let mut moodle = Platform::new(kind);
         moodle.decimals = 0;
@@ -456,10 +486,8 @@ fn a_reopened_attempt_is_graded_only_once_it_is_submitted() {
         ),
         (None, "Ada".to_owned())
     );
-    (
-        moodle.entries[ADA].submitted_at,
-        moodle.entries[ADA].is_reopened,
-    ) = (moodle.tick(), false);
+    moodle.entries[ADA].submitted_at = moodle.tick();
+    moodle.entries[ADA].is_reopened = false;
     let updated = moodle.round(points(20.0, 12.0));
     assert_eq!(moodle.points(), points(20.0, 12.0));
     assert_eq!(
@@ -517,7 +545,7 @@ fn a_late_hand_in_replaces_the_zero_of_the_missing_policy() {
 }
 
 #[test]
-fn a_score_from_while_the_work_was_missing_is_replaced_also_after_an_extension() {
+fn a_missing_score_is_replaced_even_after_an_extension() {
     for score in [0.0, 10.0] {
         let mut canvas = canvas_with_missing(&[ADA, CY], score);
         canvas.round([None, Some(12.0), None]);
@@ -559,7 +587,8 @@ fn a_second_late_penalty_is_named_before_and_after_the_upload() {
     assert_eq!(canvas.points(), points(16.0, 10.0));
     assert_named(&updated, "penalized twice", "Ada (16 instead of 18)");
     assert_named(&updated, "late work were lowered", "Bo (10 instead of 13)");
-    (canvas.late_deduction, canvas.overwrite) = (0.0, true);
+    canvas.late_deduction = 0.0;
+    canvas.overwrite = true;
     canvas.round(points(18.0, 13.0));
     assert_eq!(canvas.points(), points(18.0, 13.0));
 }
@@ -581,7 +610,7 @@ fn a_comment_without_a_record_is_not_said_to_be_edited() {
 }
 
 #[test]
-fn only_an_export_from_after_the_upload_tells_what_the_late_policy_has_left() {
+fn the_late_deduction_is_read_only_from_an_export_after_the_upload() {
     let sent = |canvas: &Platform| {
         let sent = canvas.records["Canvas/5512/0"].sent().unwrap();
         (sent.points, sent.score)

@@ -1,4 +1,4 @@
-//! Which platform's form the names of a download have.
+//! Detects the platform from the names in a download.
 
 use jiff::tz::TimeZone;
 
@@ -6,8 +6,8 @@ use super::claim::Claim;
 use super::item::Item;
 use super::{Platform, blackboard, brightspace, canvas, gradescope, ilias, moodle};
 
-/// Platforms that are known by their names, the most certain first.
-const NAMED: [Platform; 6] = [
+/// The platforms that have a naming scheme, with the most distinctive scheme first.
+const SCHEMES: [Platform; 6] = [
     Platform::Moodle,
     Platform::Blackboard,
     Platform::Brightspace,
@@ -16,7 +16,7 @@ const NAMED: [Platform; 6] = [
     Platform::Ilias,
 ];
 
-/// What a platform says with a name. Gradescope's names say nothing but that they are its own.
+/// Parses an item's name by the scheme of `platform`. Gradescope's names yield only a label.
 pub(super) fn read(platform: Platform, item: &Item, zone: &TimeZone) -> Option<Claim> {
     let name = &*item.name;
     match platform {
@@ -34,14 +34,16 @@ pub(super) fn read(platform: Platform, item: &Item, zone: &TimeZone) -> Option<C
     }
 }
 
-/// The platform that most names agree on, if they are not outnumbered by hand-ins of another form.
-pub(super) fn of(items: &[Item], zone: &TimeZone) -> Option<Platform> {
+/// Returns the platform whose scheme matches the most names, unless even more items look like
+/// submissions without matching it.
+pub(super) fn detect_platform(items: &[Item], zone: &TimeZone) -> Option<Platform> {
     let count = |platform| {
         let agrees = |item: &&Item| read(platform, item, zone).is_some() || is_team(platform, item);
         items.iter().filter(agrees).count()
     };
-    // Of equals the last wins, so the most certain goes last.
-    let (platform, agree) = NAMED
+    // `max_by_key` returns the last maximum, so reversing lets the most distinctive scheme win a
+    // tie.
+    let (platform, agree) = SCHEMES
         .into_iter()
         .rev()
         .map(|platform| (platform, count(platform)))
@@ -54,44 +56,45 @@ pub(super) fn of(items: &[Item], zone: &TimeZone) -> Option<Platform> {
     (agree > 0 && agree >= others).then_some(platform)
 }
 
-/// Whether a folder is called like a team of ILIAS and holds folders of its members.
+/// Checks whether `item` is an ILIAS team folder, such as `Team 12`, with its members' folders.
 pub(super) fn is_team(platform: Platform, item: &Item) -> bool {
     let has_number = || {
         let number = item.name.rsplit_once(' ').map(|(_, number)| number);
         number.is_some_and(crate::names::is_number)
     };
-    platform == Platform::Ilias && item.is_folder && has_number() && {
-        let inside = item.inside().unwrap_or_default().items;
-        !inside.is_empty()
-            && inside
-                .iter()
-                .all(|item| ilias::read(&item.name, true).is_some())
+    if platform != Platform::Ilias || !item.is_folder || !has_number() {
+        return false;
     }
+    let members = item.list().unwrap_or_default().items;
+    let is_member = |item: &Item| ilias::read(&item.name, true).is_some();
+    !members.is_empty() && members.iter().all(is_member)
 }
 
-/// The endings of what students hand in as one file. Not all of these can be opened: the grader tells
-/// the student so.
-const HAND_INS: [&str; 10] = [
+/// The extensions of single-file submissions. Unsupported archives are included so that the grader
+/// can tell the student what is wrong.
+const EXTENSIONS: [&str; 10] = [
     ".rs", ".zip", ".tar", ".tar.gz", ".tgz", ".7z", ".rar", ".tar.xz", ".tar.bz2", ".gz",
 ];
 
-/// The name without the ending of a hand-in in one file.
+/// Strips the extension of a single-file submission. Returns `None` for any other file name.
 pub(super) fn stem(name: &str) -> Option<&str> {
     let lower = name.to_ascii_lowercase();
-    let endings = HAND_INS.iter().filter(|ending| lower.ends_with(**ending));
-    let longest = endings.map(|ending| ending.len()).max()?;
+    let extensions = EXTENSIONS
+        .iter()
+        .filter(|extension| lower.ends_with(**extension));
+    let longest = extensions.map(|extension| extension.len()).max()?;
     name.get(..name.len() - longest)
         .filter(|stem| !stem.is_empty())
 }
 
-/// Whether something could be all that one student handed in.
+/// Checks whether `item` could be a complete submission.
 pub(super) fn may_be_hand_in(item: &Item) -> bool {
     item.is_folder || stem(&item.name).is_some()
 }
 
-/// What follows the prefix in a name. Code hosts do not tell capitals apart.
+/// Strips `prefix` from `name`, ignoring case as code hosts do.
 pub(super) fn without_prefix<'a>(name: &'a str, prefix: &str) -> Option<&'a str> {
-    let begin = name.get(..prefix.len())?;
+    let head = name.get(..prefix.len())?;
     let rest = &name[prefix.len()..];
-    (begin.eq_ignore_ascii_case(prefix) && !rest.is_empty()).then_some(rest)
+    (head.eq_ignore_ascii_case(prefix) && !rest.is_empty()).then_some(rest)
 }

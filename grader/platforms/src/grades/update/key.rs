@@ -1,0 +1,32 @@
+//! The keys of upload records: `Moodle/<student>` or `<platform>/<assignment>/<student>`.
+//!
+//! Gradebooks store these keys, so their format must not change.
+
+use super::super::entry::Entry;
+use crate::person::{IdKind, Person};
+
+/// A participant number is specific to one assignment, so Moodle's keys need not name that.
+pub(super) fn for_worksheet(person: &Person) -> String {
+    format!("Moodle/{}", stable_id(person))
+}
+
+pub(super) fn for_gradebook(entry: &Entry, person: &Person) -> String {
+    let id = stable_id(person);
+    format!("{}/{}/{id}", entry.platform.name(), entry.assignment)
+}
+
+/// Returns the assignment's id if `key` belongs to Canvas.
+pub(super) fn canvas_assignment(key: &str) -> Option<&str> {
+    key.strip_prefix("Canvas/")?.split('/').next()
+}
+
+/// Picks an id that is the same in every download, even after anonymous students are revealed.
+fn stable_id(person: &Person) -> &str {
+    let kinds = [
+        IdKind::MoodleParticipant,
+        IdKind::CanvasUser,
+        IdKind::Username,
+    ];
+    let id = kinds.into_iter().find_map(|kind| person.id(kind));
+    id.or(person.ids.first()).map_or("", |id| &id.text)
+}
