@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::{ErrorKind, Read};
 use std::path::Path;
 
+use toml::de::DeTable;
 use zip::result::ZipError;
 
 use super::error::DownloadError;
@@ -240,10 +241,10 @@ fn package_name(folder: &Item) -> Option<String> {
     let bytes = file.read_up_to(MAX_MANIFEST_BYTES).ok()?;
     let text = String::from_utf8_lossy(&bytes);
 
-    text.lines().find_map(|line| {
-        let value = line.trim().strip_prefix("name")?.trim().strip_prefix('=')?;
-        Some(value.trim().trim_matches(['"', '\'']).to_owned())
-    })
+    // The manifest may be truncated or have mistakes, which need not affect the name.
+    let (manifest, _errors) = DeTable::parse_recoverable(&text);
+    let package = manifest.get_ref().get("package")?.get_ref();
+    Some(package.get("name")?.get_ref().as_str()?.to_owned())
 }
 
 /// Whether a folder is a repository, or was made from one.

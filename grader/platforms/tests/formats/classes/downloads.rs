@@ -445,3 +445,24 @@ fn the_crates_of_a_single_student_are_not_mistaken_for_a_class() {
     let files = [("ada/Cargo.toml", &*own), ("bo/Cargo.toml", &*clock)];
     each_way(&files, |download, _| assert_eq!(download.hand_ins.len(), 2));
 }
+
+#[test]
+fn the_package_name_is_found_in_any_toml_spelling() {
+    let too_long = format!("package.name = 'clock'\nnote = '{}'", "x".repeat(20_000));
+    for manifest in [
+        "[package]\nname = \"clock\" # Do not rename this.\n",
+        "[lib]\nname = \"other\"\n[package]\nname = \"clock\"\n",
+        "package = { \"name\" = 'clock' }\n",
+        "\u{feff}[package]\r\nname = \"clock\"\r\n",
+        "[package]\nname = \"clock\"\n[dependencies]\nunfinished =\n",
+        &too_long,
+    ] {
+        each_way(
+            &[("ada/clock/Cargo.toml", manifest)],
+            |download, fixture| {
+                let found: Vec<String> = download.hand_ins.iter().flat_map(ids).collect();
+                assert_eq!(found, ["Folder:ada"], "{}: {manifest:.80}", fixture.form);
+            },
+        );
+    }
+}
