@@ -1,4 +1,5 @@
-//! Packs the course into the program: `course.tar.gz`, and a list of its files to know it again by.
+//! Packs the course for embedding in the program. It writes `course.tar.gz`, and a list of the
+//! files with which the program checks an unpacked copy.
 
 #[path = "../../grader/course/src/files.rs"]
 mod files;
@@ -12,10 +13,10 @@ use flate2::write::GzEncoder;
 use flate2::{Compression, GzBuilder};
 use sha2::{Digest, Sha256};
 
-/// The time of every file, so that the same files give the same archive.
-const WRITTEN_AT: u64 = 1_577_836_800;
-/// How many digits tell one course from another.
-const DIGITS: usize = 12;
+/// The modification time of every file. It is fixed to make the archive reproducible.
+const MTIME: u64 = 1_577_836_800;
+/// The number of hex digits of the digest that identify a version of the course.
+const DIGEST_LEN: usize = 12;
 
 fn main() {
     if let Err(error) = pack() {
@@ -26,8 +27,8 @@ fn main() {
 }
 
 fn pack() -> Result<(), Box<dyn Error>> {
-    let own = PathBuf::from(std::env::var("CARGO_MANIFEST_DIR")?);
-    let root = own
+    let package = PathBuf::from(std::env::var("CARGO_MANIFEST_DIR")?);
+    let root = package
         .ancestors()
         .nth(2)
         .ok_or("no folder lies around this one")?;
@@ -41,6 +42,8 @@ fn pack() -> Result<(), Box<dyn Error>> {
         println!("cargo::rerun-if-changed=build.rs");
         Vec::new()
     };
+
+    // Write the archive and the list, and hash the files along the way.
     let mut digest = Sha256::new();
     let mut list = String::new();
     let mut archive = tar::Builder::new(compressor(File::create(out.join("course.tar.gz"))?));
@@ -52,7 +55,7 @@ fn pack() -> Result<(), Box<dyn Error>> {
         let mut header = tar::Header::new_gnu();
         header.set_size(bytes.len().try_into()?);
         header.set_mode(0o644);
-        header.set_mtime(WRITTEN_AT);
+        header.set_mtime(MTIME);
         archive.append_data(&mut header, path, bytes.as_slice())?;
     }
     archive.into_inner()?.finish()?;
@@ -63,21 +66,21 @@ fn pack() -> Result<(), Box<dyn Error>> {
         .iter()
         .map(|byte| format!("{byte:02x}"))
         .collect();
-    tell("SPLITBRAIN_DIGEST", &digest[..DIGITS]);
-    tell("SPLITBRAIN_WRITTEN_AT", &WRITTEN_AT.to_string());
+    set_env("SPLITBRAIN_DIGEST", &digest[..DIGEST_LEN]);
+    set_env("SPLITBRAIN_WRITTEN_AT", &MTIME.to_string());
     let commit = commit(root).unwrap_or_default();
     let version = std::env::var("CARGO_PKG_VERSION")?;
     let version = match commit.as_str() {
         "" => version,
         commit => format!("{version} ({commit})"),
     };
-    tell("SPLITBRAIN_VERSION", &version);
-    tell("SPLITBRAIN_COMMIT", &commit);
-    tell("SPLITBRAIN_TARGET", &std::env::var("TARGET")?);
+    set_env("SPLITBRAIN_VERSION", &version);
+    set_env("SPLITBRAIN_COMMIT", &commit);
+    set_env("SPLITBRAIN_TARGET", &std::env::var("TARGET")?);
     Ok(())
 }
 
-/// Compresses well for a program that is given away; one that is built to be tried has no time for it.
+/// Compresses only in release builds, to keep development builds fast.
 fn compressor(file: File) -> GzEncoder<File> {
     let released = std::env::var("PROFILE").is_ok_and(|profile| profile == "release");
     let level = if released {
@@ -85,37 +88,37 @@ fn compressor(file: File) -> GzEncoder<File> {
     } else {
         Compression::none()
     };
-    // Without a time and the name of this system.
+    // 255 means "unknown", so the header is the same on every operating system.
     GzBuilder::new().operating_system(255).write(file, level)
 }
 
-/// Hands a value to the program that is compiled next.
-fn tell(name: &str, value: &str) {
+/// Sets a variable that the program can read with `env!`.
+fn set_env(name: &str, value: &str) {
     println!("cargo::rustc-env={name}={value}");
 }
 
-/// The commit that is checked out, marked if files have been changed since. Somebody else's repository
-/// around the course says nothing of it.
+/// Describes the current commit, with a suffix if there are uncommitted changes. Returns `None`
+/// unless git tracks the course, which may merely have been unpacked inside another repository.
 fn commit(root: &Path) -> Option<String> {
     files::run_git(root, &["ls-files", "--error-unmatch", "Cargo.toml"]).ok()?;
     let commit = files::run_git(root, &["describe", "--always", "--dirty"]).ok()?;
     Some(commit.trim().to_owned())
 }
 
-/// Has this script run again when a file changes, comes or goes, or another commit is checked out.
+/// Tells Cargo to rerun this script when the course's files or the current commit change.
 fn watch(root: &Path, paths: &[String]) {
-    let mut tops: Vec<&str> = paths
+    let mut top_level: Vec<&str> = paths
         .iter()
         .filter_map(|path| path.split('/').next())
         .collect();
-    tops.dedup();
-    for top in tops {
+    top_level.dedup();
+    for top in top_level {
         println!("cargo::rerun-if-changed={}", root.join(top).display());
     }
     for name in ["HEAD", "logs/HEAD"] {
         let path = files::run_git(root, &["rev-parse", "--git-path", name]).ok();
         let path = path.map(|path| root.join(path.trim()));
-        // For a file that does not exist, it would run each time.
+        // Watching a missing file would make Cargo rerun the script on every build.
         if let Some(path) = path.filter(|path| path.is_file()) {
             println!("cargo::rerun-if-changed={}", path.display());
         }

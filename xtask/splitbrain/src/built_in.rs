@@ -1,7 +1,7 @@
-//! The course that is built into this program, unpacked where it can be worked with.
+//! Unpacks the course that is embedded in this program.
 //!
-//! Every version has a folder of its own in the user's cache, with the course and what is compiled
-//! for it. There it stays until other versions have been used for a long time.
+//! Each version gets its own folder in the user's cache, for the course and its build output.
+//! Unpacking one version also removes those that have not been used for a long time.
 
 use std::fs::{self, File};
 use std::io;
@@ -16,26 +16,26 @@ use grader::course::{Carried, Course};
 
 /// The version of this program, and the commit that it was built from.
 pub const VERSION: &str = env!("SPLITBRAIN_VERSION");
-/// The commit alone; empty if it is not known.
+/// The commit, or an empty string if it is unknown.
 const COMMIT: &str = env!("SPLITBRAIN_COMMIT");
-/// The course, and a line for each of its files: how many bytes it has, and its path.
 const PACKED: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/course.tar.gz"));
+/// The size and path of each file in the archive, one file per line.
 const FILES: &str = include_str!(concat!(env!("OUT_DIR"), "/course.txt"));
-/// What a version's folder is called.
+/// The name of this version's folder in the cache.
 const FOLDER: &str = concat!(env!("CARGO_PKG_VERSION"), "-", env!("SPLITBRAIN_DIGEST"));
-/// The time that every file of the course has until somebody changes it.
-const WRITTEN_AT: &str = env!("SPLITBRAIN_WRITTEN_AT");
-/// A version that nobody has used for so long goes when a new one comes.
-const FORGOTTEN_AFTER: Duration = Duration::from_secs(60 * 24 * 60 * 60);
+/// The modification time of the packed files, in seconds since 1970.
+const MTIME: &str = env!("SPLITBRAIN_WRITTEN_AT");
+/// How long an unused version stays in the cache.
+const MAX_UNUSED_AGE: Duration = Duration::from_secs(60 * 24 * 60 * 60);
 /// The file that is touched whenever a version is used.
-const USED: &str = "used";
+const LAST_USED_MARKER: &str = "used";
 
-/// The course of this program.
+/// Opens the embedded course, unpacking it first if necessary.
 pub fn course() -> Result<Course, Failure> {
     let cache = cache()?;
     let folder = cache.join(FOLDER);
     let root = folder.join("course");
-    if !is_whole(&root) {
+    if !is_intact(&root) {
         unpack(&cache, &root).map_err(|error| {
             Failure::setup(format!(
                 "the course cannot be unpacked to {}: {error}; check its permissions and the free \
@@ -44,8 +44,8 @@ pub fn course() -> Result<Course, Failure> {
             ))
         })?;
     }
-    // Only the clearing away of old versions asks for it.
-    let _ = File::create(folder.join(USED));
+    // The marker only matters for cleaning up the cache, so a failure can be ignored.
+    let _ = File::create(folder.join(LAST_USED_MARKER));
     let carried = Carried {
         work_folder: folder.join("work"),
         commit: (!COMMIT.is_empty()).then(|| COMMIT.to_owned()),
@@ -70,54 +70,56 @@ fn cache() -> Result<PathBuf, Failure> {
     Ok(cache.join("splitbrain"))
 }
 
-/// The time that every packed file has, since 1970.
-pub fn written_at() -> Duration {
-    Duration::from_secs(WRITTEN_AT.parse().expect("it is a number"))
+/// Returns the modification time of the packed files, measured from the Unix epoch.
+pub fn mtime() -> Duration {
+    Duration::from_secs(MTIME.parse().expect("it is a number"))
 }
 
-/// Whether every file of the course lies below `root` as it was packed.
-fn is_whole(root: &Path) -> bool {
-    let written_at = SystemTime::UNIX_EPOCH + written_at();
+/// Checks that every file in `root` still has its original size and modification time.
+fn is_intact(root: &Path) -> bool {
+    let mtime = SystemTime::UNIX_EPOCH + mtime();
     FILES.lines().all(|line| {
         let (bytes, path) = line
             .split_once(' ')
             .expect("every line is a size and a path");
         fs::metadata(root.join(path)).is_ok_and(|file| {
-            file.len().to_string() == bytes && file.modified().is_ok_and(|time| time == written_at)
+            file.len().to_string() == bytes && file.modified().is_ok_and(|time| time == mtime)
         })
     })
 }
 
-/// Unpacks the course to `root`, in one step for everybody else. Of several that try, one does it.
+/// Unpacks the course into a temporary folder and renames that to `root`, so that other processes
+/// never see a partial copy.
 fn unpack(cache: &Path, root: &Path) -> io::Result<()> {
-    private(cache)?;
-    // Held until this function ends, or the process.
+    create_private_folder(cache)?;
+    // Another process may unpack the course while we wait for the lock, so check again afterwards.
     let lock = File::create(cache.join("lock"))?;
     FileExt::lock_exclusive(&lock)?;
-    if is_whole(root) {
+    if is_intact(root) {
         return Ok(());
     }
-    clear(cache);
+
+    remove_unused_versions(cache);
     let folder = root
         .parent()
         .expect("the course lies in its version's folder");
     let fresh = folder.join("unpacking");
     if fresh.exists() {
-        // Somebody was killed on the way.
+        // An earlier process was killed while unpacking.
         fs::remove_dir_all(&fresh)?;
     }
     fs::create_dir_all(&fresh)?;
     tar::Archive::new(GzDecoder::new(PACKED)).unpack(fresh.join("course"))?;
     if root.exists() {
-        // It was changed, and reports would not say so.
+        // Discard the modified copy, because reports would attribute its results to this version.
         fs::rename(root, fresh.join("changed"))?;
     }
     fs::rename(fresh.join("course"), root)?;
     fs::remove_dir_all(&fresh)
 }
 
-/// Makes the folder, which holds hidden tests and solutions, for nobody but its owner.
-fn private(folder: &Path) -> io::Result<()> {
+/// Creates a folder that only its owner can read, since it will hold hidden tests and solutions.
+fn create_private_folder(folder: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true);
     #[cfg(unix)]
@@ -125,15 +127,15 @@ fn private(folder: &Path) -> io::Result<()> {
     builder.create(folder)
 }
 
-/// Removes the versions that nobody uses any more. What cannot be removed harms nobody.
-fn clear(cache: &Path) {
-    let is_forgotten = |folder: &Path| {
-        let used = fs::metadata(folder.join(USED)).and_then(|file| file.modified());
+/// Removes versions that have not been used for a long time. A failure only wastes disk space.
+fn remove_unused_versions(cache: &Path) {
+    let is_expired = |folder: &Path| {
+        let used = fs::metadata(folder.join(LAST_USED_MARKER)).and_then(|file| file.modified());
         let age = used.map(|time| SystemTime::now().duration_since(time).unwrap_or_default());
-        age.is_ok_and(|age| age > FORGOTTEN_AFTER)
+        age.is_ok_and(|age| age > MAX_UNUSED_AGE)
     };
     for version in fs::read_dir(cache).into_iter().flatten().flatten() {
-        if is_forgotten(&version.path()) {
+        if is_expired(&version.path()) {
             let _ = fs::remove_dir_all(version.path());
         }
     }

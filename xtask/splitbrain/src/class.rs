@@ -1,4 +1,4 @@
-//! `splitbrain grade --class`: from the command line to `classroom`.
+//! `splitbrain grade --class`, which grades a whole class with the `classroom` library.
 
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};
@@ -16,28 +16,31 @@ use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 use gradebook::{Gradebook, Rules};
-use grader::course::Exercise;
+use grader::course::{Course, Exercise};
 use grader::grade::Options;
 
 use crate::outputs::{Outputs, Results, refuse_overwriting};
 use crate::upload;
 
-/// The exit code of a program that Ctrl-C has ended, as shells have it.
+/// The conventional exit code after Ctrl-C.
 const INTERRUPTED: i32 = 130;
 
-/// Why a merge has anything to run.
-const MISSING_RESULTS: &str = "\nSome submissions have no result in the gradebooks of --results-of. Name the gradebooks \
-    of all shards, and use the same download, options and versions of splitbrain and rustc as the shards did.";
+/// The hint that is added when a merge unexpectedly needs the sandbox.
+const MISSING_RESULTS: &str = "\n\
+    Some submissions have no result in the gradebooks of --results-of. Name the gradebooks of all \
+    shards, and use the same download, options and versions of splitbrain and rustc as the shards \
+    did.";
 
-/// Why a run has entered nothing.
-struct Stop(Failure);
+/// Wraps a [`Failure`] so that `classroom` can convert its own errors into it.
+struct RunError(Failure);
 
-impl From<ClassError> for Stop {
+impl From<ClassError> for RunError {
     fn from(error: ClassError) -> Self {
         Self(failure(error))
     }
 }
 
+/// Tells `classroom` which exercises this machine can run safely.
 struct Machine(Confinement);
 
 impl Sandbox for Machine {
@@ -50,120 +53,70 @@ impl Sandbox for Machine {
     }
 }
 
-/// Grades the class that the arguments name.
+/// The command line of a class run, with the download and the rules that it names.
+struct Request<'a> {
+    arguments: &'a GradeArgs,
+    class: &'a Path,
+    rules: Rules,
+    session: Session,
+}
+
+/// Grades the class that the arguments name, and returns the exit code.
 pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let whole = &arguments.whole_class;
-    let class = whole
+    let flags = &arguments.whole_class;
+    let class = flags
         .class
         .as_deref()
         .ok_or_else(|| Failure::usage("name the class with `--class DIR|ZIP`"))?;
-    let rules = rules(whole.rules.as_deref(), class)?;
-    let book = whole.gradebook.clone();
-    let book = book.unwrap_or_else(|| beside(class, "gradebook.db"));
+    let rules = rules(flags.rules.as_deref(), class)?;
+    let rules_path = rules_path(flags.rules.as_deref(), class);
+    let gradebook_path = flags
+        .gradebook
+        .clone()
+        .unwrap_or_else(|| beside(class, "gradebook.db"));
 
     // Check the output files first, so that a bad path fails before the slow work starts.
-    refuse_overwriting(
-        whole,
-        &book,
-        &rules_path(whole.rules.as_deref(), class),
-        &rules,
-    )?;
-    let outputs = Outputs::open(whole)?;
-    let maximum = maximum_of_grades(whole)?;
+    refuse_overwriting(flags, &gradebook_path, &rules_path, &rules)?;
+    let outputs = Outputs::open(flags)?;
+    let maximum = maximum_of_grades(flags)?;
+
+    // Read the download before opening the gradebook, so that bad input does not create one.
     let session = Session::new(host)?.with_diagnosis(!arguments.no_diagnosis);
-    let (exercises, named) = (&arguments.exercises, arguments.overlay.as_deref());
-    let intake = Intake::read(&Class {
-        course: session.course(),
-        exercises,
-        path: class,
-        rosters: &whole.roster,
-        rules: &rules,
-        prefix: whole.prefix.as_deref(),
-    });
-    let intake = intake.map_err(failure)?;
-    let parts = whole.results_of.iter().map(|path| open_part(path));
-    let parts: Vec<Gradebook> = parts.collect::<Result<_, _>>()?;
-    let mut gradebook = Gradebook::open(&book).map_err(Failure::usage)?;
-    let overlays = Overlays::choose(session.course(), exercises, named, &gradebook, &parts);
-    let mut overlays = overlays.map_err(overlay_failure)?;
-    let course = overlays.course().map_err(overlay_failure)?;
-    for part in parts {
-        gradebook.take_results_of(&part).map_err(Failure::usage)?;
-    }
-    let machine = Machine(Confinement::new(arguments.sandbox)?);
-    say_goodbye_when_interrupted();
-    let began = Instant::now();
-
-    let gradebook = Mutex::new(gradebook);
-    let run = session
-        .with_progress(arguments.jobs, |options| {
-            let order = Order {
-                course: &course,
-                exercises,
-                class,
-                rosters: &whole.roster,
-                trust_rosters: whole.trust_roster,
-                rules: &rules,
-                prefix: whole.prefix.as_deref(),
-                part: whole.shard.map_or(Part::ALL, |shard| Part {
-                    number: shard.part,
-                    of: shard.of,
-                }),
-                limit: whole.limit.map(Duration::from_secs),
-                options: Options {
-                    profile: machine.0.profile(),
-                    seed: arguments.seed.clone().unwrap_or(options.seed),
-                    progress: None,
-                    ..options
-                },
-            };
-            let progress = crate::progress::Line::new();
-            let show = |at: Progress| progress.show(at);
-            let check = |run: &Run, gradebook: &Gradebook| {
-                upload::check(whole, run, gradebook).map_err(Stop)
-            };
-            classroom::run_checked(&machine, &order, intake, &gradebook, &show, check)
-        })
-        .map_err(|Stop(failure)| failure)?
-        .map_err(|refused| {
-            let mut failure = machine.0.refusal(&refused.exercises);
-            if !whole.results_of.is_empty() {
-                failure.message += MISSING_RESULTS;
-            }
-            failure
-        })?;
-
-    let mut gradebook = gradebook
-        .into_inner()
-        .unwrap_or_else(PoisonError::into_inner);
-    let rules = match (maximum, run.exercises.as_slice()) {
-        (Some(maximum), [exercise]) => rules.with_maximum(&exercise.name, maximum),
-        _ => rules,
+    let mut request = Request {
+        arguments,
+        class,
+        rules,
+        session,
     };
+    let intake = request.read_download()?;
+    let (gradebook, mut overlays, course) = request.open_gradebook(&gradebook_path)?;
+
+    // Grade the submissions that have no stored result.
+    let machine = Machine(Confinement::new(arguments.sandbox)?);
+    install_interrupt_handler();
+    let began = Instant::now();
+    let (run, mut gradebook) = request.grade_submissions(&machine, &course, intake, gradebook)?;
+
+    // Turn the results into grades, on the platform's scale if we know it.
+    if let (Some(maximum), [exercise]) = (maximum, run.exercises.as_slice()) {
+        request.rules = request.rules.with_maximum(&exercise.name, maximum);
+    }
+    let rules = &request.rules;
     let (course, overlay_notes) = overlays
         .remember(&run, &mut gradebook)
         .map_err(overlay_failure)?;
     let all =
-        classroom::all_standings_with(&mut gradebook, &rules, &course, classroom::Detail::Points);
-    let all = all.map_err(failure)?;
-    let is_of_run = |one: &&Standings| {
-        let mut exercises = run.exercises.iter();
-        exercises.any(|exercise| exercise.name == one.exercise.name)
-    };
-    let standings: Cow<'_, [Standings]> = if all.iter().all(|one| is_of_run(&one)) {
-        Cow::Borrowed(&all)
-    } else {
-        all.iter().filter(is_of_run).cloned().collect()
-    };
-    let left = gradebook.leavers().map_err(Failure::setup)?;
-    let (of_run, current) = (
-        without_leavers(&standings, &left),
-        without_leavers(&all, &left),
-    );
-    let ineffective = classroom::ineffective_settings(&gradebook, &rules, &course);
+        classroom::all_standings_with(&mut gradebook, rules, &course, classroom::Detail::Points)
+            .map_err(failure)?;
+    let standings = standings_of_run(&all, &run);
+    let leavers = gradebook.leavers().map_err(Failure::setup)?;
+    let current = without_leavers(&all, &leavers);
+
+    // Print the summary, which covers only the students who are still enrolled.
+    let ineffective = classroom::ineffective_settings(&gradebook, rules, &course);
     output::print(&classroom::summary_with_settings(
         &run,
-        &of_run,
+        &without_leavers(&standings, &leavers),
         &current,
         began.elapsed(),
         ineffective.map_err(Failure::setup)?,
@@ -172,43 +125,162 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     for note in overlay_notes {
         output::print(&format!("\n{note}\n"))?;
     }
-    let overwrite = upload::students(whole, &gradebook)?;
-    let upload = upload::prepare(whole, &standings, &rules, &overwrite, &mut gradebook)?;
+
+    // Write the output files.
+    let overwrite = upload::students(flags, &gradebook)?;
+    let upload = upload::prepare(flags, &standings, rules, &overwrite, &mut gradebook)?;
     let notes = outputs.write(&Results {
         upload: upload.as_ref(),
-        title: &format!("{}: {}", session.course().title(), name_of(class)),
+        title: &format!("{}: {}", request.session.course().title(), name_of(class)),
         run: &run,
         standings: &standings,
         all: &all,
         current: &current,
         gradebook: &gradebook,
-        rules: &rules,
+        rules,
     })?;
     output::print(&notes)?;
     Ok(exit_code(&run))
 }
 
-/// What full marks are worth in the file that the grades go into. A file that takes none is refused
-/// before anything is graded.
-fn maximum_of_grades(whole: &ClassArgs) -> Result<Option<f64>, Failure> {
-    let Some(file) = &whole.grades else {
-        return Ok(None);
-    };
-    classroom::tables::maximum_in(file, whole.column.as_deref()).map_err(Failure::usage)
+impl Request<'_> {
+    /// Reads the download and the rosters.
+    fn read_download(&self) -> Result<Intake, Failure> {
+        let flags = &self.arguments.whole_class;
+        let class = Class {
+            course: self.session.course(),
+            exercises: &self.arguments.exercises,
+            path: self.class,
+            rosters: &flags.roster,
+            rules: &self.rules,
+            prefix: flags.prefix.as_deref(),
+        };
+        Intake::read(&class).map_err(failure)
+    }
+
+    /// Opens the gradebook, chooses the overlays, and merges in the results of any shards.
+    ///
+    /// The returned course has the overlays applied. It may refer to their temporary folders, so
+    /// they must outlive it.
+    fn open_gradebook(&self, path: &Path) -> Result<(Gradebook, Overlays, Course), Failure> {
+        let shard_paths = &self.arguments.whole_class.results_of;
+        let shards: Vec<Gradebook> = shard_paths
+            .iter()
+            .map(|path| open_shard(path))
+            .collect::<Result<_, _>>()?;
+        let mut gradebook = Gradebook::open(path).map_err(Failure::usage)?;
+
+        let mut overlays = Overlays::choose(
+            self.session.course(),
+            &self.arguments.exercises,
+            self.arguments.overlay.as_deref(),
+            &gradebook,
+            &shards,
+        )
+        .map_err(overlay_failure)?;
+        let course = overlays.course().map_err(overlay_failure)?;
+
+        for shard in shards {
+            gradebook.take_results_of(&shard).map_err(Failure::usage)?;
+        }
+        Ok((gradebook, overlays, course))
+    }
+
+    /// Grades the submissions while showing progress, and returns the updated gradebook.
+    fn grade_submissions(
+        &self,
+        machine: &Machine,
+        course: &Course,
+        intake: Intake,
+        gradebook: Gradebook,
+    ) -> Result<(Run, Gradebook), Failure> {
+        let flags = &self.arguments.whole_class;
+        let gradebook = Mutex::new(gradebook);
+        let outcome = self.session.with_progress(self.arguments.jobs, |options| {
+            let order = self.order(machine, course, options);
+            let line = crate::progress::Line::new();
+            let show = |progress: Progress| line.show(progress);
+            let check = |run: &Run, gradebook: &Gradebook| {
+                upload::check(flags, run, gradebook).map_err(RunError)
+            };
+            classroom::run_checked(machine, &order, intake, &gradebook, &show, check)
+        });
+        let gradebook = gradebook
+            .into_inner()
+            .unwrap_or_else(PoisonError::into_inner);
+
+        match outcome {
+            Ok(Ok(run)) => Ok((run, gradebook)),
+            Ok(Err(refused)) => {
+                let mut failure = machine.0.refusal(&refused.exercises);
+                if !flags.results_of.is_empty() {
+                    failure.message += MISSING_RESULTS;
+                }
+                Err(failure)
+            }
+            Err(RunError(failure)) => Err(failure),
+        }
+    }
+
+    /// Translates the flags into an order for `classroom`.
+    fn order<'a>(&'a self, machine: &Machine, course: &'a Course, defaults: Options) -> Order<'a> {
+        let flags = &self.arguments.whole_class;
+        Order {
+            course,
+            exercises: &self.arguments.exercises,
+            class: self.class,
+            rosters: &flags.roster,
+            trust_rosters: flags.trust_roster,
+            rules: &self.rules,
+            prefix: flags.prefix.as_deref(),
+            part: flags.shard.map_or(Part::ALL, |shard| Part {
+                number: shard.part,
+                of: shard.of,
+            }),
+            limit: flags.limit.map(Duration::from_secs),
+            options: Options {
+                profile: machine.0.profile(),
+                seed: self.arguments.seed.clone().unwrap_or(defaults.seed),
+                progress: None,
+                ..defaults
+            },
+        }
+    }
 }
 
-/// Ctrl-C ends the run at once, and tells that nothing is lost. Without the words it ends all the
-/// same.
-fn say_goodbye_when_interrupted() {
+/// Selects the standings of the exercises that `run` has graded.
+fn standings_of_run<'a>(all: &'a [Standings], run: &Run) -> Cow<'a, [Standings]> {
+    let is_graded = |standings: &Standings| {
+        let mut exercises = run.exercises.iter();
+        exercises.any(|exercise| exercise.name == standings.exercise.name)
+    };
+    if all.iter().all(is_graded) {
+        Cow::Borrowed(all)
+    } else {
+        all.iter().filter(|one| is_graded(one)).cloned().collect()
+    }
+}
+
+/// Reads the maximum points from the file of `--grades`. Fails if that file cannot take grades.
+fn maximum_of_grades(flags: &ClassArgs) -> Result<Option<f64>, Failure> {
+    let Some(file) = &flags.grades else {
+        return Ok(None);
+    };
+    classroom::tables::maximum_in(file, flags.column.as_deref()).map_err(Failure::usage)
+}
+
+/// Makes Ctrl-C explain how to resume before it exits. If the handler cannot be installed, only
+/// that message is lost.
+fn install_interrupt_handler() {
     let _ = ctrlc::set_handler(|| {
         eprintln!("\nstopped; run the same command again to continue: finished results are kept");
         std::process::exit(INTERRUPTED);
     });
 }
 
-/// A gradebook of `--results-of`.
-fn open_part(path: &Path) -> Result<Gradebook, Failure> {
-    // Opening would make one.
+/// Opens a gradebook that was passed with `--results-of`.
+fn open_shard(path: &Path) -> Result<Gradebook, Failure> {
+    // `Gradebook::open` would create a missing file.
     if !path.is_file() {
         return Err(Failure::usage(format!(
             "there is no gradebook {}; correct the path",
@@ -218,7 +290,7 @@ fn open_part(path: &Path) -> Result<Gradebook, Failure> {
     Gradebook::open(path).map_err(Failure::usage)
 }
 
-/// 0 once every hand-in has a verdict, whatever that says.
+/// A run succeeds if every submission has a verdict, even a failing one.
 fn exit_code(run: &Run) -> u8 {
     if !run.faults.is_empty() {
         SETUP_FAULT
@@ -229,7 +301,7 @@ fn exit_code(run: &Run) -> u8 {
     }
 }
 
-/// The rules in the file that is named, else those beside the class.
+/// Reads the rules from the named file, or else from `class.toml` beside the class if it exists.
 pub fn rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
     let path = rules_path(named, class);
     if named.is_none() && !path.is_file() {
@@ -258,7 +330,7 @@ pub fn usage_or_setup(is_usage: bool, error: impl std::fmt::Display) -> Failure 
     }
 }
 
-/// What the class is called: as its folder or zip is.
+/// Returns the name of the class's folder, or of its zip without the extension.
 fn name_of(class: &Path) -> String {
     let path = class.canonicalize().unwrap_or_else(|_| class.to_owned());
     let name = if path.is_dir() {
@@ -269,12 +341,12 @@ fn name_of(class: &Path) -> String {
     name.unwrap_or_default().to_string_lossy().into_owned()
 }
 
-/// The path of a file that lies in the same folder as the class.
+/// Returns the path of the file `name` in the folder that contains `class`.
 pub fn beside(class: &Path, name: &str) -> PathBuf {
     if class.file_name().is_some() {
         return class.with_file_name(name);
     }
-    // What `.` and `..` are called, only the system knows.
+    // Paths such as `.` and `..` have no file name until they are resolved.
     let named = class.canonicalize().unwrap_or_else(|_| class.to_owned());
     named.with_file_name(name)
 }
@@ -286,7 +358,7 @@ mod tests {
     use super::beside;
 
     #[test]
-    fn the_gradebook_lies_in_the_folder_around_the_class_however_that_is_named() {
+    fn beside_finds_the_parent_folder_for_any_form_of_path() {
         let name = "gradebook.db";
         for (class, expected) in [
             ("hw1", "gradebook.db"),

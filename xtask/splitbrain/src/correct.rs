@@ -1,4 +1,4 @@
-//! An instructor's own decision: points that no run changes.
+//! `splitbrain correct`, which overrides a student's points until the correction is withdrawn.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use commands::session::Session;
 use gradebook::{Correction, Gradebook, Student};
 use jiff::Timestamp;
 
-/// Enters the correction, or takes it back.
+/// Enters the correction, or withdraws it if no points are given.
 pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     let exercise = session
@@ -21,8 +21,9 @@ pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
     let student = gradebook
         .student(&arguments.student)
         .map_err(Failure::usage)?;
+
     let name = name(&student);
-    let said = match (arguments.points, &arguments.reason) {
+    let message = match (arguments.points, &arguments.reason) {
         (Some(points), Some(reason)) => {
             let correction = Correction {
                 points: points.into(),
@@ -32,31 +33,36 @@ pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
             let corrected = gradebook.correct(student.key, exercise, &correction);
             corrected.map_err(Failure::setup)?;
             format!(
-                "{name} now has {points} of 100 points for `{exercise}`, regardless of the test results"
+                "{name} now has {points} of 100 points for `{exercise}`, regardless of the test \
+                 results"
             )
         }
-        _ => match gradebook
-            .withdraw_correction(student.key, exercise)
-            .map_err(Failure::setup)?
-        {
-            true => format!(
-                "withdrew the correction of {name} for `{exercise}`: the points from the tests count \
-                 again"
-            ),
-            false => format!("{name} had no correction for `{exercise}`; nothing has changed"),
-        },
+        _ => {
+            let existed = gradebook
+                .withdraw_correction(student.key, exercise)
+                .map_err(Failure::setup)?;
+            if existed {
+                format!(
+                    "withdrew the correction of {name} for `{exercise}`: the points from the \
+                     tests count again"
+                )
+            } else {
+                format!("{name} had no correction for `{exercise}`; nothing has changed")
+            }
+        }
     };
     output::print(&format!(
-        "{said}\nGrade the class again to write the updated files; this takes seconds.\n"
+        "{message}\nGrade the class again to write the updated files; this takes seconds.\n"
     ))?;
     Ok(SUCCESS)
 }
 
-/// The gradebook, which must be there: a new one would have no students.
+/// Opens a gradebook, but fails instead of creating a new one.
 pub fn open(path: &Path) -> Result<Gradebook, Failure> {
     if !path.is_file() {
         return Err(Failure::usage(format!(
-            "there is no gradebook {}; `grade` creates it next to the class's folder or zip, so pass that file with --gradebook",
+            "there is no gradebook {}; `grade` creates it next to the class's folder or zip, so \
+             pass that file with --gradebook",
             path.display()
         )));
     }

@@ -1,4 +1,4 @@
-//! `splitbrain dist`: the program of a checkout, packed for machines that have none.
+//! `splitbrain dist`, which builds a release archive for machines without a checkout.
 
 use std::fs;
 use std::io;
@@ -15,8 +15,8 @@ use sha2::{Digest, Sha256};
 
 /// The platform that this program was built for.
 const TARGET: &str = env!("SPLITBRAIN_TARGET");
-/// How the oldest C library is named that a program on Linux runs with.
-const C_LIBRARY: &[u8] = b"GLIBC_2.";
+/// The prefix of glibc's symbol versions in a Linux executable.
+const GLIBC_PREFIX: &[u8] = b"GLIBC_2.";
 
 pub fn run(host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
@@ -36,8 +36,7 @@ pub fn run(host: &dyn Host) -> Result<u8, Failure> {
     Ok(SUCCESS)
 }
 
-/// Has cargo build the program of this checkout, which need not be the one that runs; where it
-/// lies.
+/// Builds the checkout's program, which may differ from the running one, and returns its path.
 fn build(course: &Course) -> Result<PathBuf, Failure> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let output = Command::new(cargo)
@@ -48,16 +47,20 @@ fn build(course: &Course) -> Result<PathBuf, Failure> {
         .stderr(Stdio::inherit())
         .output()
         .map_err(|error| Failure::setup(format!("cargo could not be started: {error}")))?;
-    let said = String::from_utf8_lossy(&output.stdout);
-    let messages = said
+
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let messages = stdout
         .lines()
         .filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
     let built = messages
         .filter_map(|message| Some(PathBuf::from(message.get("executable")?.as_str()?)))
         .next_back();
-    built
-        .filter(|_| output.status.success())
-        .ok_or_else(|| Failure::setup("the program does not build; see cargo's errors above"))
+    match built {
+        Some(path) if output.status.success() => Ok(path),
+        _ => Err(Failure::setup(
+            "the program does not build; see cargo's errors above",
+        )),
+    }
 }
 
 /// Writes the archive and its checksum into `folder`.
@@ -69,7 +72,7 @@ fn pack(course: &Course, built: &Path, rust: &str, folder: &Path) -> io::Result<
     let start = how_to_start(&version, rust, &program);
     let file = format!("splitbrain{}", std::env::consts::EXE_SUFFIX);
 
-    // Neither times nor owners: the same program gives the same archive.
+    // Use fixed times and no owners, so that the archive is reproducible.
     let compressed = GzBuilder::new()
         .operating_system(255)
         .write(Vec::new(), Compression::best());
@@ -82,7 +85,7 @@ fn pack(course: &Course, built: &Path, rust: &str, folder: &Path) -> io::Result<
         let mut header = tar::Header::new_gnu();
         header.set_size(bytes.len() as u64);
         header.set_mode(mode);
-        header.set_mtime(crate::built_in::written_at().as_secs());
+        header.set_mtime(crate::built_in::mtime().as_secs());
         archive.append_data(&mut header, format!("{name}/{path}"), bytes)?;
     }
     let packed = archive.into_inner()?.finish()?;
@@ -93,7 +96,7 @@ fn pack(course: &Course, built: &Path, rust: &str, folder: &Path) -> io::Result<
     fs::write(&archive, &packed)?;
     let digest = Sha256::digest(&packed);
     let digest: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
-    // As `sha256sum --check` reads it.
+    // This is the format that `sha256sum --check` reads.
     let checksum = folder.join(format!("{file}.sha256"));
     fs::write(&checksum, format!("{digest}  {file}\n"))?;
     Ok([archive, checksum])
@@ -111,33 +114,33 @@ fn rust_version(root: &Path) -> Result<String, Failure> {
 }
 
 fn how_to_start(version: &str, rust: &str, program: &[u8]) -> String {
-    let system = match c_library(program) {
+    let system = match required_glibc(program) {
         Some(minor) => format!(", with glibc 2.{minor} or newer"),
         None => String::new(),
     };
     format!(
         "Splitbrain {version}: a distributed systems course in Rust that grades itself.\n\
-         For {TARGET}{system}.\n\
-         \n\
-         1. Install Rust from https://rustup.rs and a C linker (the package gcc, or Xcode's tools).\n\
+         For {TARGET}{system}.\n\n\
+         1. Install Rust from https://rustup.rs and a C linker (the package gcc, or Xcode's \
+         tools).\n\
          2. Install the compiler that this release uses:  rustup toolchain install {rust}\n\
          \x20  Choose it in each shell in which you grade:  export RUSTUP_TOOLCHAIN={rust}\n\
          3. Put the file splitbrain into a folder of your PATH, such as ~/.local/bin.\n\
          4. Check whether this machine can grade:  splitbrain doctor\n\
-         5. Grade a submission:  splitbrain grade vector-clock --submission submissions/ada\n\
-         \n\
-         The first run compiles what the exercise needs, which takes a minute. The result is kept in\n\
+         5. Grade a submission:  splitbrain grade vector-clock --submission submissions/ada\n\n\
+         The first run compiles what the exercise needs, which takes a minute. The result is kept \
+         in\n\
          your cache folder, with the course itself. Grading other people's code needs Linux.\n\
          splitbrain --help lists all commands.\n"
     )
 }
 
-/// The oldest version 2.x of the C library that has all that the program uses, if it names one.
-fn c_library(program: &[u8]) -> Option<u32> {
-    let places = program.windows(C_LIBRARY.len()).enumerate();
-    let places = places.filter(|(_, bytes)| *bytes == C_LIBRARY);
+/// Returns the minor version of glibc that the program requires, if it uses glibc.
+fn required_glibc(program: &[u8]) -> Option<u32> {
+    let places = program.windows(GLIBC_PREFIX.len()).enumerate();
+    let places = places.filter(|(_, bytes)| *bytes == GLIBC_PREFIX);
     let minors = places.filter_map(|(place, _)| {
-        let rest = &program[place + C_LIBRARY.len()..];
+        let rest = &program[place + GLIBC_PREFIX.len()..];
         let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
         std::str::from_utf8(&rest[..digits]).ok()?.parse().ok()
     });
@@ -146,7 +149,7 @@ fn c_library(program: &[u8]) -> Option<u32> {
 
 #[cfg(test)]
 mod tests {
-    use super::{c_library, how_to_start};
+    use super::{how_to_start, required_glibc};
 
     #[test]
     fn assistants_are_told_how_to_choose_the_instructor_s_compiler() {
@@ -156,9 +159,9 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_part_of_the_c_library_that_is_used_says_how_old_a_system_may_be() {
+    fn the_newest_symbol_version_is_the_required_glibc() {
         let program = b"..GLIBC_2.2.5\0GLIBC_2.34\0GLIBC_2.4\0GLIBC_2.x..";
-        assert_eq!(c_library(program), Some(34));
-        assert_eq!(c_library(b"another system"), None);
+        assert_eq!(required_glibc(program), Some(34));
+        assert_eq!(required_glibc(b"another system"), None);
     }
 }

@@ -1,4 +1,4 @@
-//! `splitbrain exam`.
+//! `splitbrain exam`, which writes a personal exam sheet for each student, and an answer key.
 
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
@@ -24,6 +24,8 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
         Some(plan) => Scope::in_plan(outline, &exercise.name, plan).map_err(Failure::usage)?,
         None => Scope::of_exercise(outline, &exercise.name),
     };
+
+    // Read the students and, if they were passed, their submissions.
     let mut exam = Exam::new(&arguments.roster).map_err(failure)?;
     if exam.students().is_empty() {
         return Err(Failure::usage(
@@ -43,6 +45,8 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
             .map_err(Failure::setup)?
             .map_err(failure)?;
     }
+
+    // Sheets from an earlier run may have been handed out, so they can only be added to.
     let folder = arguments
         .to
         .clone()
@@ -57,16 +61,15 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
         ["sheets", "key"].map(|part| folder.join(format!("{}-{part}.html", exercise.name)));
     let printed = Printed::read(&sheets, &key).map_err(Failure::usage)?;
     let other_exam = || {
-        let remedy = match sheets.exists() && key.exists() {
-            true => "to add students to it, pass the seed from its key with `--seed`",
-            false => {
-                "to write its missing file again, use the version of the course that made the exam, and pass its \
-                 seed with `--seed`"
-            }
+        let remedy = if sheets.exists() && key.exists() {
+            "to add students to it, pass the seed from its key with `--seed`"
+        } else {
+            "to write its missing file again, use the version of the course that made the exam, \
+             and pass its seed with `--seed`"
         };
         Failure::usage(format!(
-            "{} holds another exam of {}, which may have been handed out; {remedy}; for a new exam, name another folder with \
-             `--to`, or delete its files",
+            "{} holds another exam of {}, which may have been handed out; {remedy}; for a new \
+             exam, name another folder with `--to`, or delete its files",
             folder.display(),
             exercise.name
         ))
@@ -74,10 +77,12 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
     let seed = match (&arguments.seed, printed.seed()) {
         (Some(seed), _) => seed.clone(),
         (None, Some(seed)) if printed.has_any_of(exam.students()) => seed.to_owned(),
-        // The course's own seed is public.
+        // Use a random seed, because students know the course's own.
         (None, _) if printed.is_empty() => format!("{:016x}", RandomState::new().hash_one(())),
         (None, _) => return Err(other_exam()),
     };
+
+    // Generate the papers.
     let papers = session.with_progress(None, |options| {
         options.report_step(&exercise.name, "running the stories");
         exam.papers_after(&printed, session.course(), &exercise, &seed, &scope)
@@ -91,7 +96,8 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
         .find(|it| papers.kept > 0 && !it.exists());
     exam.notes
         .extend(lost.map(|it| format!("{} was missing, and has been written again", it.display())));
-    // The key comes first, so that no sheet is without its answers.
+
+    // Write the key first, so that a failure cannot leave a sheet without its answers.
     for (path, text) in [(&key, &papers.key), (&sheets, &papers.sheets)] {
         if !fs::read(path).is_ok_and(|old| grader::text::decode(&old).as_ref() == Ok(text)) {
             Outlet::open(path)
@@ -99,11 +105,12 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
                 .map_err(Failure::setup)?;
         }
     }
+
     let notes = exam.notes.iter().chain(&papers.notes);
     let notes = notes.map(|note| format!("note: {}\n", note.replace(char::is_control, " ")));
     output::print(&format!(
         "{}Students: {}\nSheets:   {} ({})\nKey:      {}\nSeed:     {seed} (keep it secret)\n",
-        String::from_iter(notes),
+        notes.collect::<String>(),
         exam.students().len(),
         sheets.display(),
         what_to_print(&papers),

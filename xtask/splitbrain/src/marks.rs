@@ -1,6 +1,6 @@
-//! `splitbrain grade --final`: the marks at the end of the term.
+//! `splitbrain grade --final`, which computes the marks at the end of the term.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use classroom::Overlays;
 use classroom::term::{Term, TermError};
@@ -10,85 +10,99 @@ use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 use gradebook::{Contradiction, Gradebook, Rules};
+use grader::course::Course;
 use grader::output_file::Outlet;
 use platforms::grades::Filled;
 
 use crate::class::{self, beside, overlay_failure};
-use crate::outputs::{flavour, graded, refuse_overwriting, tell};
+use crate::outputs::{flavour, graded, open_optional, refuse_overwriting, report_file};
 use crate::{correct, upload};
 
 /// Writes the marks to the table `to`, and into the file of `--grades`.
 pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let book = arguments
+    let gradebook_path = arguments
         .gradebook
         .clone()
         .unwrap_or_else(|| "gradebook.db".into());
-    let mut gradebook = correct::open(&book)?;
-    let rules_path = arguments
-        .rules
-        .clone()
-        .unwrap_or_else(|| beside(&book, "class.toml"));
-    let rules = match arguments.rules.is_some() || rules_path.exists() {
-        true => Rules::read(&rules_path).map_err(Failure::usage)?,
-        false => Rules::default(),
-    };
-    refuse_overwriting(arguments, &book, &rules_path, &rules)?;
+    let mut gradebook = correct::open(&gradebook_path)?;
+    let (rules, rules_path) = read_rules(arguments, &gradebook_path)?;
+    refuse_overwriting(arguments, &gradebook_path, &rules_path, &rules)?;
     let table = Outlet::open(to).map_err(Failure::usage)?;
 
+    // Use the overlays that the exercises were graded with.
     let session = Session::new(host)?;
-    let overlays = Overlays::choose(session.course(), &[], None, &gradebook, &[]);
-    let mut overlays = overlays.map_err(overlay_failure)?;
+    let mut overlays =
+        Overlays::choose(session.course(), &[], None, &gradebook, &[]).map_err(overlay_failure)?;
     let course = overlays.course().map_err(overlay_failure)?;
-    let contradiction = match arguments.trust_roster {
-        true => Contradiction::TrustTheList,
-        false => Contradiction::Ask,
-    };
-    let upload = match &arguments.grades {
-        Some(file) => {
-            let outlet = Outlet::open(&graded(file)).map_err(Failure::usage)?;
-            Some((file, outlet))
-        }
-        None => None,
-    };
-    // The roster and the records are stored only if every input is accepted.
-    let computed = gradebook.all_or_nothing(|gradebook| {
-        for export in arguments.roster.iter().chain(&arguments.grades) {
-            Term::note_scores(gradebook, export).map_err(failure)?;
-        }
-        let term = Term::new(
-            gradebook,
-            &course,
-            &rules,
-            &rules_path,
-            &arguments.roster,
-            contradiction,
-        );
-        let term = term.map_err(failure)?;
-        let filled = match &arguments.grades {
-            Some(file) => Some(fill(&term, file, arguments, gradebook)?),
-            None => None,
-        };
-        Ok((term, filled))
-    });
-    let (term, filled) = computed.map_err(|error| class::failure(error.into()))??;
 
-    let mut said = term.summary();
+    // Store the roster and the upload records only if every file is accepted.
+    let upload = open_optional(arguments.grades.as_deref().map(graded))?;
+    let (term, filled) = gradebook
+        .all_or_nothing(|gradebook| compute(arguments, gradebook, &course, &rules, &rules_path))
+        .map_err(|error| class::failure(error.into()))??;
+
+    // Write the files, and then print the summary.
+    let mut message = term.summary();
     let what = "the marks, each with its explanation";
-    tell(&mut said, to, what, &term.notes_on_table());
-    if let Some(((file, outlet), filled)) = upload.zip(filled) {
+    report_file(&mut message, to, what, &term.notes_on_table());
+    if let (Some((path, outlet)), Some(filled)) = (upload, filled) {
         outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
         let what = format!("{} marks, ready to upload", filled.filled);
-        tell(&mut said, &graded(file), &what, &filled.notes);
+        report_file(&mut message, &path, &what, &filled.notes);
     }
     table
         .write_bytes(&term.csv(flavour(arguments)))
         .map_err(Failure::setup)?;
-    output::print(&said)?;
+    output::print(&message)?;
     Ok(if term.is_complete() {
         SUCCESS
     } else {
         FINDINGS
     })
+}
+
+/// Reads the file of `--rules`, or else `class.toml` beside the gradebook, and also returns its
+/// path.
+fn read_rules(arguments: &ClassArgs, gradebook: &Path) -> Result<(Rules, PathBuf), Failure> {
+    let path = arguments
+        .rules
+        .clone()
+        .unwrap_or_else(|| beside(gradebook, "class.toml"));
+    let rules = if arguments.rules.is_some() || path.exists() {
+        Rules::read(&path).map_err(Failure::usage)?
+    } else {
+        Rules::default()
+    };
+    Ok((rules, path))
+}
+
+/// Computes the marks, and fills them into the file of `--grades` if there is one.
+fn compute<'a>(
+    arguments: &ClassArgs,
+    gradebook: &mut Gradebook,
+    course: &Course,
+    rules: &'a Rules,
+    rules_path: &Path,
+) -> Result<(Term<'a>, Option<Filled>), Failure> {
+    // Any of these files may be a Canvas export that shows what its late policy has deducted.
+    for export in arguments.roster.iter().chain(&arguments.grades) {
+        Term::note_scores(gradebook, export).map_err(failure)?;
+    }
+
+    let contradiction = if arguments.trust_roster {
+        Contradiction::TrustTheList
+    } else {
+        Contradiction::Ask
+    };
+    let rosters = &arguments.roster;
+    let term =
+        Term::new(gradebook, course, rules, rules_path, rosters, contradiction).map_err(failure)?;
+
+    let filled = match &arguments.grades {
+        Some(file) => Some(fill(&term, file, arguments, gradebook)?),
+        None => None,
+    };
+    Ok((term, filled))
 }
 
 /// Fills the marks into a platform's file, and records that in the gradebook.

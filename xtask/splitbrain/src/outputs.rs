@@ -13,7 +13,7 @@ use gradebook::{Gradebook, Rules};
 use grader::output_file::Outlet;
 use platforms::grades::{Flavour, Note};
 
-/// What was asked for, and can be written.
+/// The requested output files, which have been checked to be writable.
 pub struct Outputs<'a> {
     arguments: &'a ClassArgs,
     html: Option<(PathBuf, Outlet)>,
@@ -23,15 +23,15 @@ pub struct Outputs<'a> {
     graded: Option<(PathBuf, Outlet)>,
 }
 
-/// What the files are made from.
+/// The data that goes into the output files.
 pub struct Results<'a> {
     pub title: &'a str,
     pub run: &'a Run,
-    /// Of the exercises that were graded now.
+    /// The standings in the exercises that this run has graded.
     pub standings: &'a [Standings],
-    /// Of everything in the gradebook.
+    /// The standings in every exercise of the gradebook.
     pub all: &'a [Standings],
-    /// The same without the students who have left.
+    /// The standings in every exercise, without the students who have left.
     pub current: &'a [Standings],
     pub gradebook: &'a Gradebook,
     pub rules: &'a Rules,
@@ -40,27 +40,20 @@ pub struct Results<'a> {
 }
 
 impl<'a> Outputs<'a> {
-    /// Tries every file that was asked for, and changes none.
+    /// Checks that every requested file can be written, without changing any.
     pub fn open(arguments: &'a ClassArgs) -> Result<Self, Failure> {
-        let open = |path: &Option<PathBuf>| {
-            let outlet = path.as_deref().map(Outlet::open).transpose();
-            outlet
-                .map(|outlet| path.clone().zip(outlet))
-                .map_err(Failure::usage)
-        };
-        let graded = arguments.grades.as_deref().map(graded);
         let similar = arguments.similar.as_deref().map(similar::read).transpose();
         Ok(Self {
             similar: similar.map_err(Failure::usage)?.unwrap_or_default(),
             arguments,
-            html: open(&arguments.html)?,
-            csv: open(&arguments.csv)?,
-            junit: open(&arguments.junit)?,
-            graded: open(&graded)?,
+            html: open_optional(arguments.html.clone())?,
+            csv: open_optional(arguments.csv.clone())?,
+            junit: open_optional(arguments.junit.clone())?,
+            graded: open_optional(arguments.grades.as_deref().map(graded))?,
         })
     }
 
-    /// Writes them all; gives what the instructor has to know about them.
+    /// Writes all files, and returns the text that tells the instructor about them.
     pub fn write(&self, results: &Results<'_>) -> Result<String, Failure> {
         let standings = results.standings;
         let gradebook = results.gradebook;
@@ -68,7 +61,8 @@ impl<'a> Outputs<'a> {
             gradebook,
             standings,
         };
-        let mut said = String::new();
+        let mut message = String::new();
+
         if let Some((path, outlet)) = &self.html {
             let asked = match results.run.exercises.as_slice() {
                 [one] => one.name.as_str(),
@@ -85,25 +79,29 @@ impl<'a> Outputs<'a> {
             outlet
                 .write_with(|file| all.write_page(&overview, file))
                 .map_err(Failure::setup)?;
-            tell(&mut said, path, "an overview of the class", &[]);
+            report_file(&mut message, path, "an overview of the class", &[]);
         }
+
         if let Some((path, outlet)) = &self.csv {
             let flavour = flavour(self.arguments);
             let table =
                 tables::csv_of_gradebook(gradebook, results.all, flavour, &results.rules.zone());
             let table = table.map_err(Failure::setup)?;
             outlet.write_bytes(&table).map_err(Failure::setup)?;
-            tell(&mut said, path, "a table of all grades", &[]);
+            report_file(&mut message, path, "a table of all grades", &[]);
         }
+
         if let Some((path, outlet)) = &self.junit {
             outlet
                 .write_with(|file| reports.write_junit(file))
                 .map_err(Failure::setup)?;
-            tell(&mut said, path, "the test results of every student", &[]);
+            report_file(&mut message, path, "the test results of every student", &[]);
         }
+
         if let Some(folder) = &self.arguments.feedback {
-            let lists = self.arguments.roster.iter().chain(&self.arguments.grades);
-            let lists: Vec<&PathBuf> = lists.collect();
+            let rosters = self.arguments.roster.iter().chain(&self.arguments.grades);
+            let rosters: Vec<&PathBuf> = rosters.collect();
+            // If the platform keeps a grade that was entered by hand, the feedback must show that.
             let shown = match results.upload {
                 Some(Ok(upload)) => upload.shown(standings),
                 _ => standings.into(),
@@ -112,18 +110,28 @@ impl<'a> Outputs<'a> {
                 gradebook,
                 standings: &shown,
             };
-            let notes = reports.write_feedback(results.run, &lists, folder);
+            let notes = reports.write_feedback(results.run, &rosters, folder);
             let notes = notes.map_err(Failure::setup)?;
-            tell(&mut said, folder, "feedback for every student", &notes);
+            report_file(&mut message, folder, "feedback for every student", &notes);
         }
+
         if let (Some(upload), Some((path, outlet))) = (results.upload, &self.graded) {
             let filled = &upload.as_ref().map_err(Failure::usage)?.filled;
             outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
             let what = format!("{} grades, ready to upload", filled.filled);
-            tell(&mut said, path, &what, &filled.notes);
+            report_file(&mut message, path, &what, &filled.notes);
         }
-        Ok(said)
+        Ok(message)
     }
+}
+
+/// Opens an output file, if one was requested.
+pub fn open_optional(path: Option<PathBuf>) -> Result<Option<(PathBuf, Outlet)>, Failure> {
+    let Some(path) = path else {
+        return Ok(None);
+    };
+    let outlet = Outlet::open(&path).map_err(Failure::usage)?;
+    Ok(Some((path, outlet)))
 }
 
 /// Fails if an output would replace another output, an input, or the `gradebook`.
@@ -162,7 +170,7 @@ pub fn refuse_overwriting(
     files.check()
 }
 
-/// Whom the table is for, by `--excel`.
+/// Returns the CSV flavour that `--excel` selects.
 pub fn flavour(arguments: &ClassArgs) -> Flavour {
     match arguments.excel {
         None => Flavour::Plain,
@@ -171,16 +179,16 @@ pub fn flavour(arguments: &ClassArgs) -> Flavour {
     }
 }
 
-/// One line for a file, and one below it for each thing to know about it.
-pub fn tell(said: &mut String, path: &Path, what: &str, notes: &[Note]) {
+/// Appends a line about a written file to `message`, followed by one line for each note.
+pub fn report_file(message: &mut String, path: &Path, what: &str, notes: &[Note]) {
     let path = path.display();
-    writeln!(said, "\nWrote {path}: {what}").expect("a string takes all");
+    writeln!(message, "\nWrote {path}: {what}").expect("writing to a String cannot fail");
     for note in notes {
-        writeln!(said, "  {note}").expect("a string takes all");
+        writeln!(message, "  {note}").expect("writing to a String cannot fail");
     }
 }
 
-/// Where a filled-in file goes: beside the one that was downloaded, which stays as it is.
+/// Returns the path for the filled-in copy of a downloaded file.
 pub fn graded(file: &Path) -> PathBuf {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
     file.with_file_name(format!("{stem}-graded.csv"))

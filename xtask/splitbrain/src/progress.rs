@@ -1,4 +1,4 @@
-//! How far a class is, and how long it will still take, on one line that is overwritten.
+//! Shows the progress of a class run, with an estimate of the remaining time.
 
 use std::io::Write;
 use std::sync::{Mutex, PoisonError};
@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 
 use classroom::{Progress, time};
 
-/// Off a terminal, such as in a log, a line comes this often.
-const EVERY: Duration = Duration::from_secs(60);
+/// How often progress is printed when stderr is not a terminal.
+const LOG_INTERVAL: Duration = Duration::from_secs(60);
 
-/// So many hand-ins say how long the others take: before the first one, dependencies are built.
-const FIRST: usize = 4;
+/// The estimate ignores this many submissions at the start, which wait for dependencies to build.
+const WARM_UP: usize = 4;
 
-/// The line.
+/// A progress line, which is overwritten in place on a terminal.
 pub struct Line {
     on_terminal: bool,
     state: Mutex<State>,
@@ -21,8 +21,8 @@ pub struct Line {
 struct State {
     /// When a line was last written to a log.
     written: Instant,
-    /// When the first hand-ins were done.
-    first: Option<Instant>,
+    /// When the [`WARM_UP`] submissions were finished.
+    warmed_up: Option<Instant>,
 }
 
 impl Line {
@@ -31,52 +31,68 @@ impl Line {
             on_terminal: commands::output::stderr_columns().is_some(),
             state: Mutex::new(State {
                 written: Instant::now(),
-                first: None,
+                warmed_up: None,
             }),
         }
     }
 
-    /// Shows how far the class is.
-    pub fn show(&self, at: Progress) {
+    pub fn show(&self, progress: Progress) {
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        if at.done >= FIRST {
-            state.first.get_or_insert_with(Instant::now);
+        if progress.done >= WARM_UP {
+            state.warmed_up.get_or_insert_with(Instant::now);
         }
-        let left = state.first.and_then(|first| left(at, first.elapsed()));
-        let left = left.map_or(String::new(), |left| format!(", about {} left", time(left)));
-        let text = format!("graded {} of {} submissions{left}", at.done, at.of);
-        // Progress that cannot be shown is no reason to stop grading.
+        let time_left = state
+            .warmed_up
+            .and_then(|warmed_up| time_left(progress, warmed_up.elapsed()));
+        let time_left = time_left.map_or(String::new(), |time_left| {
+            format!(", about {} left", time(time_left))
+        });
+        let text = format!(
+            "graded {} of {} submissions{time_left}",
+            progress.done, progress.of
+        );
+
+        // Ignore write errors, which are no reason to stop grading.
         let mut out = std::io::stderr().lock();
         if self.on_terminal {
-            let end = if at.done == at.of { "\r\x1b[2K" } else { "" };
+            let end = if progress.done == progress.of {
+                "\r\x1b[2K"
+            } else {
+                ""
+            };
             let _ = write!(out, "\r\x1b[2K{text}{end}").and_then(|()| out.flush());
-        } else if state.written.elapsed() >= EVERY {
+        } else if state.written.elapsed() >= LOG_INTERVAL {
             let _ = writeln!(out, "{text}");
             state.written = Instant::now();
         }
     }
 }
 
-/// The time that is left, if those to come are like those since the first, which took `passed`.
-fn left(at: Progress, passed: Duration) -> Option<Duration> {
-    let (since, to_come) = (at.done.checked_sub(FIRST)?, at.of - at.done);
-    (at.ran > 0 && since > 0 && to_come > 0).then(|| passed.mul_f64(to_come as f64 / since as f64))
+/// Estimates the remaining time from the time that has `passed` since the warm-up.
+fn time_left(progress: Progress, passed: Duration) -> Option<Duration> {
+    let measured = progress.done.checked_sub(WARM_UP)?;
+    let remaining = progress.of - progress.done;
+    (progress.ran > 0 && measured > 0 && remaining > 0)
+        .then(|| passed.mul_f64(remaining as f64 / measured as f64))
 }
 
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
 
-    use super::{FIRST, left};
+    use super::{WARM_UP, time_left};
     use classroom::Progress;
 
     #[test]
-    fn what_is_left_takes_as_long_as_what_was() {
-        let at = |done, ran| Progress { done, of: 200, ran };
+    fn the_estimate_extrapolates_from_the_pace_after_the_warm_up() {
+        let progress = |done, ran| Progress { done, of: 200, ran };
         let minute = Duration::from_secs(60);
-        assert_eq!(left(at(FIRST + 49, 50), minute), Some(3 * minute));
-        assert_eq!(left(at(FIRST, 4), minute), None);
-        assert_eq!(left(at(200, 200), minute), None);
-        assert_eq!(left(at(50, 0), minute), None);
+        assert_eq!(
+            time_left(progress(WARM_UP + 49, 50), minute),
+            Some(3 * minute)
+        );
+        assert_eq!(time_left(progress(WARM_UP, 4), minute), None);
+        assert_eq!(time_left(progress(200, 200), minute), None);
+        assert_eq!(time_left(progress(50, 0), minute), None);
     }
 }

@@ -1,4 +1,4 @@
-//! `splitbrain similar`.
+//! `splitbrain similar`, which looks for submissions that resemble each other.
 
 use classroom::{Class, similar};
 use commands::args::SimilarArgs;

@@ -1,4 +1,4 @@
-//! `splitbrain simulate-class`.
+//! `splitbrain simulate-class`, which invents a class for trying out the grader.
 
 use classroom::simulation::{self, Plan};
 use commands::args::{Platform, SimulateArgs};

@@ -9,7 +9,7 @@ use commands::exit::Failure;
 use gradebook::{Directory, Gradebook, Rules};
 use platforms::grades::Records;
 
-/// The students that the flags name.
+/// Resolves `--overwrite` and `--overwrite-all` to the students whose grades may be replaced.
 pub fn students(arguments: &ClassArgs, gradebook: &Gradebook) -> Result<Overwrite, Failure> {
     if arguments.overwrite_all {
         return Ok(Overwrite::All);
@@ -26,7 +26,7 @@ pub fn students(arguments: &ClassArgs, gradebook: &Gradebook) -> Result<Overwrit
     Ok(Overwrite::Students(students.collect::<Result<_, _>>()?))
 }
 
-/// Refuses the flags that turn out to be wrong only once the hand-ins and their students are known.
+/// Checks the flags that can only be validated once the submissions and students are known.
 pub fn check(arguments: &ClassArgs, run: &Run, gradebook: &Gradebook) -> Result<(), Failure> {
     let Some(file) = &arguments.grades else {
         return Ok(());
@@ -41,8 +41,10 @@ pub fn check(arguments: &ClassArgs, run: &Run, gradebook: &Gradebook) -> Result<
     students(arguments, gradebook).map(drop)
 }
 
-/// The file of `--grades`, or why it takes no grades. Without that flag, a worksheet among the
-/// rosters still tells the feedback which grades stay in Moodle; nothing is recorded then.
+/// Fills in the file of `--grades`. The inner error says why that file cannot take the grades.
+///
+/// Without that flag, a Moodle worksheet among the rosters is filled in instead, so that the
+/// feedback can show the grades that stay in Moodle. Nothing is recorded in that case.
 pub fn prepare(
     arguments: &ClassArgs,
     standings: &[Standings],
@@ -55,14 +57,16 @@ pub fn prepare(
     let fill = |file: &Path, column: Option<&str>, records: &mut Records| {
         Upload::new(file, column, standings, rules, overwrite, records)
     };
+
     let Some(file) = &arguments.grades else {
-        let lists = arguments
-            .roster
-            .iter()
-            .filter(|_| arguments.feedback.is_some() && !records.is_empty());
-        let mut uploads = lists.flat_map(|list| fill(list, None, &mut records.clone()));
+        if arguments.feedback.is_none() || records.is_empty() {
+            return Ok(None);
+        }
+        let rosters = arguments.roster.iter();
+        let mut uploads = rosters.flat_map(|roster| fill(roster, None, &mut records.clone()));
         return Ok(uploads.find(|upload| upload.platform == "Moodle").map(Ok));
     };
+
     let upload = fill(file, arguments.column.as_deref(), &mut records);
     if upload.is_ok() {
         gradebook

@@ -1,4 +1,4 @@
-//! The program as somebody meets it who has installed it and has no checkout.
+//! Tests the program as it runs once installed, outside any checkout.
 
 #[cfg(target_os = "linux")]
 #[path = "installed/clusters.rs"]
@@ -32,7 +32,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-/// An empty folder to work in, and a user's cache, which is empty too.
+/// An empty working folder and an empty user cache.
 struct Machine {
     here: tempfile::TempDir,
     cache: tempfile::TempDir,
@@ -77,14 +77,14 @@ fn checkout() -> &'static Path {
 
 #[track_caller]
 fn check(output: &Output, code: i32, says: &str) {
-    let said = [&output.stdout[..], &output.stderr].concat();
-    let said = String::from_utf8_lossy(&said);
-    assert_eq!(output.status.code(), Some(code), "{said}");
-    assert!(said.contains(says) && !said.contains("panicked"), "{said}");
+    let text = [&output.stdout[..], &output.stderr].concat();
+    let text = String::from_utf8_lossy(&text);
+    assert_eq!(output.status.code(), Some(code), "{text}");
+    assert!(text.contains(says) && !text.contains("panicked"), "{text}");
 }
 
 #[test]
-fn several_that_start_at_once_unpack_one_course_and_all_can_use_it() {
+fn concurrent_first_runs_share_one_unpacked_course() {
     let machine = Machine::fresh();
     let start = |_| {
         machine
@@ -107,7 +107,7 @@ fn several_that_start_at_once_unpack_one_course_and_all_can_use_it() {
 }
 
 #[test]
-fn a_course_that_somebody_changed_or_lost_a_part_of_is_unpacked_again() {
+fn a_modified_course_is_unpacked_again() {
     let machine = Machine::fresh();
     check(&machine.run(&["concepts"]), 0, "vector-clock");
     let course = machine.versions().remove(0).join("course");
@@ -115,7 +115,7 @@ fn a_course_that_somebody_changed_or_lost_a_part_of_is_unpacked_again() {
     let tests = course.join("crates/vector-clock/hidden");
     let original = fs::read(&spec).unwrap();
 
-    // As many bytes as before.
+    // Keep the size, so that only the modification time reveals this change.
     fs::write(&spec, vec![b' '; original.len()]).unwrap();
     fs::remove_dir_all(&tests).unwrap();
     check(
@@ -141,7 +141,7 @@ fn a_checkout_around_the_current_folder_is_used_instead() {
 }
 
 #[test]
-fn what_writes_into_the_course_asks_for_a_checkout() {
+fn commands_that_modify_the_course_require_a_checkout() {
     let machine = Machine::fresh();
     for verb in [
         &["new", "leader-lease"][..],
@@ -153,7 +153,7 @@ fn what_writes_into_the_course_asks_for_a_checkout() {
 }
 
 #[test]
-fn a_cache_that_cannot_be_written_is_named_with_a_way_out() {
+fn an_unwritable_cache_is_reported_with_a_remedy() {
     let machine = Machine::fresh();
     let file = machine.here.path().join("file");
     fs::write(&file, "").unwrap();
@@ -180,7 +180,7 @@ fn an_autograder_stops_before_the_longest_timeout_of_gradescope() {
 }
 
 #[test]
-fn the_program_tells_its_version_and_its_own_name() {
+fn the_program_prints_its_own_name_and_version() {
     let machine = Machine::fresh();
     let version = format!("splitbrain {}", env!("CARGO_PKG_VERSION"));
     check(&machine.run(&["--version"]), 0, &version);

@@ -1,5 +1,5 @@
-//! The examples in `grader/classroom/clusters`: their commands grade a class with the real program. The platforms are
-//! stand-ins.
+//! Runs the examples in `grader/classroom/clusters` with the real program, and with stand-ins for
+//! the job schedulers.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -9,7 +9,8 @@ use saphyr::{LoadableYamlNode, Yaml};
 use crate::school::{Namespaces, RIGHT, School, WRONG};
 use crate::{check, checkout};
 
-/// Runs each job at once with `/bin/sh`, and refuses what Slurm refuses. It names a cluster if `CLUSTER` is set.
+/// A fake `sbatch` that runs each job immediately and checks its dependency as Slurm does. If
+/// `CLUSTER` is set, it prints that name after the job id.
 const SBATCH: &str = r#"#!/bin/sh
 set -eu
 tasks=1 cluster='' dependency=''
@@ -79,7 +80,7 @@ fn the_workflow_merges_on_a_runner_that_refuses_namespaces() {
     let school = school_with_class("hw1");
     let text = example("github.yml").replace("vector-clock", "leases");
     let workflow = &Yaml::load_from_str(&text).unwrap()[0];
-    // Runs the step of a job that grades.
+    // Runs a job's grading step, with namespaces only if an earlier step enables them.
     let run = |job: &str, part: usize, parts: usize| {
         let steps = workflow["jobs"][job]["steps"].as_sequence().unwrap().iter();
         let scripts = steps.filter_map(|step| step.as_mapping_get("run")?.as_str());
@@ -87,11 +88,13 @@ fn the_workflow_merges_on_a_runner_that_refuses_namespaces() {
         let grades = scripts
             .iter()
             .position(|it| it.contains("splitbrain grade"));
-        let (before, script) = (&scripts[..grades.unwrap()], scripts[grades.unwrap()]);
+        let before = &scripts[..grades.unwrap()];
+        let script = scripts[grades.unwrap()];
         let allow = "sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0";
-        let namespaces = match before.contains(&allow) {
-            true => Namespaces::Allowed,
-            false => Namespaces::Refused,
+        let namespaces = if before.contains(&allow) {
+            Namespaces::Allowed
+        } else {
+            Namespaces::Refused
         };
         let mut command = school.command(namespaces, "bash");
         command.args(["-e", "-c", script]);

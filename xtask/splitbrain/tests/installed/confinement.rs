@@ -68,12 +68,12 @@ fn one_submission_and_a_student_s_tests_follow_the_same_rule() {
     ] {
         check(&school.run(Refused, words), 3, REFUSAL);
     }
-    // The references are the course's own code.
+    // The reference is trusted, so it needs no sandbox.
     check(&school.run(Refused, "grade leases"), 0, "100 of 100");
 }
 
-/// As in a container of Docker or Kubernetes that allows namespaces: a part of `/proc` is covered, and the user is not
-/// root and has no capability.
+/// Imitates a Docker or Kubernetes container that allows namespaces: part of `/proc` is masked, and
+/// the user is not root and has no capabilities.
 #[test]
 #[ignore = "needs unshare and user namespaces"]
 fn the_profile_full_works_in_a_container() {

@@ -1,4 +1,4 @@
-//! A mark is final only when it is right, and the platform shows it as it is meant.
+//! Tests when a mark becomes final, and how it is uploaded.
 
 use std::fs::File;
 use std::process::Output;
@@ -25,14 +25,16 @@ fn days_ago(days: i64) -> Timestamp {
 }
 
 #[test]
-fn a_mark_stays_open_until_the_students_own_time_is_over() {
+fn a_mark_stays_open_until_the_students_own_deadline() {
     let school = School::new();
     school.write("hw/ada/notes.txt", "");
     school.write(
         "worksheet.csv",
-        "Identifier,Full name,Username,Group,Status\nParticipant 1,Ada,ada,,Submitted for grading\n\
+        "Identifier,Full name,Username,Group,Status\n\
+         Participant 1,Ada,ada,,Submitted for grading\n\
          Participant 2,Bob,bob,Night Owls,No submission\n\
-         Participant 3,Cy,cy,,\"No submission - Extension granted until: Friday, 18 December 2099, 11:59 PM\"\n",
+         Participant 3,Cy,cy,,\"No submission - Extension granted until: Friday, 18 December \
+         2099, 11:59 PM\"\n",
     );
     check(
         &school.run(Allowed, "grade quorum --class hw --roster worksheet.csv"),
@@ -86,7 +88,7 @@ fn a_mark_stays_open_until_the_students_own_time_is_over() {
         check(&marks(&school, ""), 1, says);
         assert_eq!(column(&school, "mark"), expected, "{rules}");
     }
-    // A roster that is no worksheet says nothing about extensions, so it withdraws none.
+    // Only a worksheet lists extensions, so a plain roster must not withdraw them.
     school.write("list.csv", "username\nada\nbob\ncy\n");
     let again = school.run(Allowed, "grade quorum --class hw --roster list.csv");
     check(&again, 0, "");
@@ -106,7 +108,7 @@ fn a_download_from_before_the_deadline_makes_no_mark_final() {
     school.write("list.csv", "username\nada\nbob\n");
     let due = days_ago(3).strftime("%Y-%m-%d");
     school.write("class.toml", &format!("due = {due}\n{SCHEME}"));
-    // The feedback is a zip with a folder for each student, as a download is.
+    // A feedback zip has a folder for each student, so it can serve as a zipped download.
     let pack = "grade quorum --class hw --feedback hw.zip --gradebook other.db";
     check(&school.run(Allowed, pack), 0, "");
     for (age, code, says) in [
@@ -130,7 +132,10 @@ fn a_late_hand_in_counts_with_the_penalty_of_canvas() {
     let school = School::new();
     let export = |ada: &str, bob: &str| {
         let text = format!(
-            "Student,ID,SIS Login ID,Section,Quorum (55)\nPoints Possible,,,,20.00\nAda,1,ada,A,{ada}\nBob,2,bob,A,{bob}\n"
+            "Student,ID,SIS Login ID,Section,Quorum (55)\n\
+             Points Possible,,,,20.00\n\
+             Ada,1,ada,A,{ada}\n\
+             Bob,2,bob,A,{bob}\n"
         );
         school.write("canvas.csv", &text);
     };
@@ -173,8 +178,10 @@ fn a_student_below_a_hurdle_does_not_pass_on_the_platform_and_a_bonus_comes_on_t
     let school = small_class();
     school.write(
         "class.toml",
-        "[final]\nletters = { pass = 50, fail = 0 }\n\
-         groups = [{ items = ['essay'] }, { items = ['exam'], at-least = 50 }, { items = ['talk'], bonus = true, weight = 5 }]\n\
+        "[final]\n\
+         letters = { pass = 50, fail = 0 }\n\
+         groups = [{ items = ['essay'] }, { items = ['exam'], at-least = 50 }, { items = \
+         ['talk'], bonus = true, weight = 5 }]\n\
          columns.essay = { file = 'other.csv', maximum = 20 }\n\
          columns.exam = { file = 'other.csv', maximum = 300, bonus-points = 30 }\n\
          columns.talk = { file = 'other.csv', maximum = 10 }\n",
@@ -187,7 +194,8 @@ fn a_student_below_a_hurdle_does_not_pass_on_the_platform_and_a_bonus_comes_on_t
     check(
         &output,
         0,
-        "attention\n  these students are below a group's `at-least`, so they get the lowest letter (1)\n    Ada (ada): exam; the platform gets 49\n",
+        "attention\n  these students are below a group's `at-least`, so they get the lowest \
+         letter (1)\n    Ada (ada): exam; the platform gets 49\n",
     );
     check(&output, 0, "Import the column `platform mark`");
     let table = school.read("marks.csv");
@@ -220,7 +228,9 @@ fn work_that_the_platform_hides_or_has_not_graded_is_not_missing() {
     let school = small_class();
     school.write(
         "class.toml",
-        "[final]\ngroups = [{ items = ['exam'] }]\ncolumns.exam = { file = 'exam.csv', maximum = 60, blank-is-missing = true }\n",
+        "[final]\n\
+         groups = [{ items = ['exam'] }]\n\
+         columns.exam = { file = 'exam.csv', maximum = 60, blank-is-missing = true }\n",
     );
     school.write(
         "exam.csv",

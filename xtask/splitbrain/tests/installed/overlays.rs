@@ -1,10 +1,11 @@
-//! An overlay belongs to the course: the gradebook remembers it, and the reference must pass its tests.
+//! Tests that the gradebook remembers overlays, and that the reference must pass their tests.
 
 use crate::check;
 use crate::school::Namespaces::Allowed;
 use crate::school::{RIGHT, School, WRONG};
 
-/// Writes an overlay in which the tests of `majority` in `exercise` are worth `points`, which is what [`WRONG`] earns.
+/// Writes an overlay in which the tests of `majority` in `exercise` are worth `points`, which is
+/// what [`WRONG`] earns.
 fn weigh(school: &School, folder: &str, exercise: &str, points: u32) {
     let spec = school.read(&format!("spec/{exercise}.json"));
     let spec = spec.replace("\"points\": 40", &format!("\"points\":{}", 100 - points));
@@ -18,17 +19,15 @@ fn add_test(school: &School, body: &str) {
         "ours/quorum/house_rules.rs",
         &format!("#[test]\nfn five() {{\n    {body}\n}}\n"),
     );
-    let (test, spec) = (
-        "\"decisions::a_majority_decides\"",
-        school.read("spec/quorum.json"),
-    );
+    let test = "\"decisions::a_majority_decides\"";
+    let spec = school.read("spec/quorum.json");
     school.write(
         "ours/quorum.json",
         &spec.replace(test, &format!("{test}, \"house_rules::five\"")),
     );
 }
 
-/// Grades with these words, and checks what is said and the points in all exercises.
+/// Runs `grade` with these arguments, and checks its output and the points in all exercises.
 #[track_caller]
 fn grade(school: &School, words: &str, says: &str, points: &[&str]) {
     check(
@@ -40,7 +39,7 @@ fn grade(school: &School, words: &str, says: &str, points: &[&str]) {
 }
 
 #[test]
-fn earlier_grades_stay_whatever_happens_to_the_overlay_until_it_is_named_for_them() {
+fn a_changed_overlay_affects_earlier_grades_only_when_they_are_regraded_with_it() {
     let school = School::new();
     school.write("hw1/ada/quorum/src/lib.rs", WRONG);
     school.write("hw2/ada/leases/src/lib.rs", WRONG);
@@ -52,7 +51,7 @@ fn earlier_grades_stay_whatever_happens_to_the_overlay_until_it_is_named_for_the
         &["ada 30"],
     );
 
-    // The folder gets a spec for the next exercise, and another one for the first.
+    // Add a spec for the next exercise to the overlay, and change the first exercise's spec.
     weigh(&school, "ours", "leases", 20);
     weigh(&school, "ours", "quorum", 35);
     let differs = "differs from what `quorum` was graded with";
@@ -98,7 +97,7 @@ fn a_gradebook_without_a_copy_asks_once_for_the_overlay_that_its_results_name() 
     school.write("hw2/ada/leases/notes.txt", "");
     weigh(&school, "ours", "quorum", 30);
     grade(&school, "--class hw1 --overlay ours", "", &["ada 30"]);
-    // As after a migration from format 2.
+    // Imitate a gradebook migrated from format 2, which has no copies of overlays.
     let mut gradebook = gradebook::Gradebook::open(&school.path("gradebook.db")).unwrap();
     let nothing = [("quorum".to_owned(), gradebook::Overlay::default())];
     gradebook.keep_overlays(&nothing.into()).unwrap();
@@ -120,7 +119,8 @@ fn a_merge_takes_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_other
     let class = "grade --class hw --roster list.csv";
     for part in [1, 2] {
         let words = format!(
-            "{class} --overlay ours --shard {part}/2 --gradebook {part}.db --csv {part}.csv --html {part}.html"
+            "{class} --overlay ours --shard {part}/2 --gradebook {part}.db --csv {part}.csv \
+             --html {part}.html"
         );
         check(&school.run(Allowed, &words), 0, "submitted nothing (1)");
     }

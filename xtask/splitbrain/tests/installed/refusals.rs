@@ -1,4 +1,4 @@
-//! Input that is refused gets exit code 2 and its cause, and changes nothing.
+//! Tests that invalid input is refused with exit code 2 and an explanation, and changes no file.
 
 use std::fs::{self, File};
 
@@ -7,7 +7,9 @@ use crate::school::Namespaces::Allowed;
 use crate::school::School;
 use crate::term::small_class;
 
-const SCHEME: &str = "[final]\ngroups = [{ items = ['exam'] }]\ncolumns.exam = { file = 'exam.csv', maximum = 60 }\n";
+const SCHEME: &str = "[final]\n\
+    groups = [{ items = ['exam'] }]\n\
+    columns.exam = { file = 'exam.csv', maximum = 60 }\n";
 
 #[test]
 fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
@@ -37,15 +39,35 @@ fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
     };
     let before = state();
     let marks = "grade --final marks.csv --roster";
+    let roster = "--class hw --roster new.csv";
+    let upload = "--grades canvas.csv --column 55";
     for (command, says) in [
         (format!("{marks} swapped.csv"), "--trust-roster"),
-        (format!("{marks} new.csv --rules wrong.toml"), "more than the column's maximum"),
+        (
+            format!("{marks} new.csv --rules wrong.toml"),
+            "more than the column's maximum",
+        ),
         (format!("{marks} new.csv --rules excuse.toml"), "`eve`"),
-        (format!("{marks} new.csv --grades canvas.csv --column 55"), "has 20 points"),
-        (format!("{marks} new.csv --grades canvas.csv --column 56 --overwrite eve"), "--overwrite: no student"),
-        ("grade quorum --class hw --roster new.csv --grades canvas.csv --column 55 --overwrite eve".to_owned(), "--overwrite: no student"),
-        ("grade quorum leases --class hw --roster new.csv --grades canvas.csv --column 55".to_owned(), "can hold the grades of only one exercise"),
-        ("grade --class hw --roster new.csv".to_owned(), "no submission is named after an exercise"),
+        (
+            format!("{marks} new.csv --grades canvas.csv --column 55"),
+            "has 20 points",
+        ),
+        (
+            format!("{marks} new.csv --grades canvas.csv --column 56 --overwrite eve"),
+            "--overwrite: no student",
+        ),
+        (
+            format!("grade quorum {roster} {upload} --overwrite eve"),
+            "--overwrite: no student",
+        ),
+        (
+            format!("grade quorum leases {roster} {upload}"),
+            "can hold the grades of only one exercise",
+        ),
+        (
+            "grade --class hw --roster new.csv".to_owned(),
+            "no submission is named after an exercise",
+        ),
     ] {
         check(&school.run(Allowed, &command), 2, says);
         assert!(state() == before, "`{command}` has changed a file");

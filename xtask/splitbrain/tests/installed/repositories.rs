@@ -1,4 +1,4 @@
-//! `start` among the repositories and git settings that a learner already has.
+//! Tests how `start` deals with a learner's existing repositories and git settings.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -9,7 +9,7 @@ use grader::course::files::run_git;
 
 use crate::{Machine, check, checkout};
 
-/// Starts the small course of the tests in `to`, for a learner with these settings of git.
+/// Creates a workspace for the small test course in `to`, with `settings` as the global git config.
 fn start(to: &Path, settings: &str) -> Output {
     let machine = Machine::fresh();
     let file = machine.here.path().join("gitconfig");
@@ -28,7 +28,7 @@ fn assert_has_its_first_commit(workspace: &Path) {
 }
 
 #[test]
-fn a_workspace_in_another_repository_gets_none_of_its_own_unless_that_one_ignores_it() {
+fn a_nested_workspace_gets_its_own_repository_only_if_it_is_ignored() {
     let outer = tempfile::tempdir().unwrap();
     run_git(outer.path(), &["init"]).unwrap();
     let inner = outer.path().join("course");

@@ -1,4 +1,4 @@
-//! A class from Moodle's download to the files that go back, graded by several assistants.
+//! Tests the round trip from a platform's download to the files that are uploaded.
 
 use std::os::unix::fs::PermissionsExt;
 
@@ -6,9 +6,10 @@ use crate::check;
 use crate::school::Namespaces::Allowed;
 use crate::school::{RIGHT, School, WRONG};
 
-const WORKSHEET: &str = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Grade can be changed,\
-    Last modified (submission),Last modified (grade),Feedback comments\n\
-    Participant 1,Ada,ada@x.org,Submitted for grading - Graded,0.00,20.00,Yes,2026-12-13 10:00,2026-12-15 10:00,Plagiarism\n\
+const WORKSHEET: &str = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Grade can \
+    be changed,Last modified (submission),Last modified (grade),Feedback comments\n\
+    Participant 1,Ada,ada@x.org,Submitted for grading - Graded,0.00,20.00,Yes,2026-12-13 \
+    10:00,2026-12-15 10:00,Plagiarism\n\
     Participant 2,Bob,bob@x.org,Submitted for grading,,20.00,Yes,2026-12-13 10:00,-,\n\
     Participant 3,Cy,cy@x.org,Draft (not submitted),,20.00,Yes,2026-12-13 10:00,-,\n\
     Participant 4,Di,di@x.org,Submitted for grading,,20.00,Yes,2026-12-13 10:00,-,\n\
@@ -83,11 +84,12 @@ fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten(
 #[test]
 fn every_file_has_the_permissions_that_the_umask_allows() {
     let school = School::new();
-    // Nothing in it is compiled.
+    // A submission without sources keeps the test fast.
     school.write("hw/ada/notes.txt", "");
     for (umask, expected) in [("002", 0o664), ("077", 0o600)] {
         let script = format!(
-            "umask {umask}; splitbrain grade quorum --class hw --gradebook {umask}.db --csv {umask}.csv --feedback {umask}.zip"
+            "umask {umask}; splitbrain grade quorum --class hw --gradebook {umask}.db --csv \
+             {umask}.csv --feedback {umask}.zip"
         );
         check(
             &school

@@ -1,4 +1,4 @@
-//! A small course and a class of it, on this machine or on one that refuses namespaces.
+//! A small course in a temporary folder, for tests that grade a class.
 
 use std::ffi::OsString;
 use std::fs;
@@ -12,7 +12,7 @@ use crate::checkout;
 pub const RIGHT: &str = "pub fn majority(nodes: usize) -> usize { nodes / 2 + 1 }
 pub fn is_decided(votes: usize, nodes: usize) -> bool { votes >= majority(nodes) }
 ";
-/// It earns the 60 points for `majority`.
+/// A solution that earns only the 60 points for `majority`.
 pub const WRONG: &str = "pub fn majority(nodes: usize) -> usize { nodes / 2 + 1 }
 pub fn is_decided(_votes: usize, _nodes: usize) -> bool { false }
 ";
@@ -20,11 +20,12 @@ pub fn is_decided(_votes: usize, _nodes: usize) -> bool { false }
 #[derive(Clone, Copy)]
 pub enum Namespaces {
     Allowed,
-    /// In a user namespace of the test's own; the machine's settings stay as they are.
+    /// Namespaces are disabled inside a private user namespace, without affecting the machine.
     Refused,
 }
 
-/// The course has the exercise `quorum`, and `leases`, which is the same but may open sockets.
+/// A test course. By default it has the exercise `quorum` and a copy, `leases`, that may open
+/// sockets.
 pub struct School {
     folder: tempfile::TempDir,
 }
@@ -84,7 +85,8 @@ impl School {
         fs::write(path, text).unwrap();
     }
 
-    /// `program` in the course's folder, with `splitbrain` and the folder `bin` on its `PATH`.
+    /// Prepares to run `program` in the course's folder, with `splitbrain` and `bin/` on its
+    /// `PATH`.
     pub fn command(&self, namespaces: Namespaces, program: &str) -> Command {
         let mut command = match namespaces {
             Namespaces::Allowed => Command::new(program),
@@ -116,7 +118,7 @@ impl School {
         command
     }
 
-    /// Runs `splitbrain` with these words.
+    /// Runs `splitbrain` with arguments that are separated by spaces.
     pub fn run(&self, namespaces: Namespaces, words: &str) -> Output {
         let mut command = self.command(namespaces, "splitbrain");
         command.args(words.split(' ')).output().unwrap()

@@ -1,9 +1,10 @@
-//! From the first hand-in to the final mark.
+//! Tests a whole term, from the first submission to the final marks.
 //!
-//! `term/hand-ins.csv` has the points that the tests give each of 30 students, with `+N` for the days that the hand-in is
-//! late. `term/expected.csv` was computed from it and the scheme without this program, with exact fractions and by trying
-//! every choice of dropped exercises. Students 12 and 30 spend their late day on an exercise that is dropped, so the day
-//! moves to their next late exercise.
+//! `term/hand-ins.csv` has the points that the tests give each of 30 students, with `+N` for the
+//! days that the submission is late. `term/expected.csv` was computed from it and the scheme
+//! without this program, with exact fractions and by trying every choice of dropped exercises.
+//! Students 12 and 30 spend their late day on an exercise that is dropped, so the day moves to
+//! their next late exercise.
 
 use std::process::Output;
 
@@ -13,7 +14,8 @@ use crate::check;
 use crate::school::Namespaces::Allowed;
 use crate::school::{RIGHT, School, WRONG};
 
-/// The exercises in the order of their deadlines, each with its week and the day of its deadline in 2020.
+/// The exercises in the order of their deadlines, each with its week and the day of its deadline
+/// in 2020.
 const EXERCISES: [(&str, u32, (u32, u32)); 7] = [
     ("quorum", 1, (10, 5)),
     ("leases", 2, (10, 12)),
@@ -33,7 +35,7 @@ fn is_enrolled(student: u32, week: u32) -> bool {
     }
 }
 
-/// These `columns` of each row, joined by commas.
+/// Returns the given `columns` of each row, joined by commas.
 pub fn rows(table: &str, columns: &[&str]) -> Vec<String> {
     let table = Table::from_bytes(table.as_bytes()).unwrap();
     let columns = columns
@@ -73,7 +75,8 @@ fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32)
         }
         let day = day + days_late.parse::<u32>().unwrap();
         roster += &format!(
-            "Student {student:02},s{student:02}@example.org,0047{student:02},{folder},2020-{month}-{day:02} 12:00\n"
+            "Student {student:02},s{student:02}@example.org,0047{student:02},{folder},\
+             2020-{month}-{day:02} 12:00\n"
         );
     }
     school.write("roster.csv", &roster);
@@ -105,7 +108,7 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
                 &school.read("marks.csv"),
                 &["mark", "letter", "so far", "raft (of 100)"],
             );
-            // 55 parts of 100 and 30 parts of 66.67.
+            // This is the weighted mean of 100 (weight 55) and 66.67 (weight 30).
             assert_eq!(so_far[0], ",,88.2,not graded yet");
         }
     }
@@ -128,12 +131,13 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
     assert_eq!(cells[6], "missing,excused");
     assert_eq!(
         rows(&table, &["explanation"])[2],
-        "Mark: 86 of 100 (85.9687... rounded), grade B. labs is 55% of the mark, with 88.125%: quorum 100, leases 100, \
-         clocks 52.5 (after a late penalty of 7.5), raft 60 (dropped), sagas 100. electives is 15% of the mark, with \
-         100%: gossip 100, tracing 60 (dropped). exam is 30% of the mark, with 75%: 45 of 60."
+        "Mark: 86 of 100 (85.9687... rounded), grade B. labs is 55% of the mark, with 88.125%: \
+         quorum 100, leases 100, clocks 52.5 (after a late penalty of 7.5), raft 60 (dropped), \
+         sagas 100. electives is 15% of the mark, with 100%: gossip 100, tracing 60 (dropped). \
+         exam is 30% of the mark, with 75%: 45 of 60."
     );
 
-    // The marks have not used up the report of the correction.
+    // The next run still reports the correction, although the marks have already used it.
     check(
         &grade(&school, EXERCISES[6]),
         0,
@@ -153,11 +157,19 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
     );
 }
 
-const EXAM: &str = "[[final.groups]]\nitems = [\"exam\"]\n[final.columns.exam]\nfile = \"exam.csv\"\nmaximum = 60\n";
-const CANVAS: &str = "Student,ID,SIS Login ID,Section,Quorum (55),Course mark (56)\nPoints Possible,,,,20.00,100.00\n\
-                      Ada,1,ada,A,15.00,\nBob,2,bob,A,EX,\nCy,3,cy,A,,70.00\n";
+const EXAM: &str = "[[final.groups]]\n\
+    items = [\"exam\"]\n\
+    [final.columns.exam]\n\
+    file = \"exam.csv\"\n\
+    maximum = 60\n";
+const CANVAS: &str = "Student,ID,SIS Login ID,Section,Quorum (55),Course mark (56)\n\
+    Points Possible,,,,20.00,100.00\n\
+    Ada,1,ada,A,15.00,\n\
+    Bob,2,bob,A,EX,\n\
+    Cy,3,cy,A,,70.00\n";
 
-/// Ada, Bob and Cy are on the roster, and Ada has 0 points in `quorum`, for which nothing is compiled.
+/// Ada, Bob and Cy are on the roster, and Ada has 0 points in `quorum`, for which nothing is
+/// compiled.
 pub fn small_class() -> School {
     let school = School::new();
     school.write("hw/ada_1_901_notes.txt", "");
@@ -168,7 +180,7 @@ pub fn small_class() -> School {
 }
 
 #[test]
-fn a_result_that_is_lacking_or_doubtful_is_never_a_silent_zero() {
+fn a_missing_or_doubtful_result_is_never_a_silent_zero() {
     let school = small_class();
     school.write("class.toml", EXAM);
     let marks = |exam: &str| {
@@ -233,7 +245,7 @@ fn a_result_that_is_lacking_or_doubtful_is_never_a_silent_zero() {
         "would replace exam.csv",
     );
 
-    // Saved as Windows saves "Unicode".
+    // Save the rules in UTF-16, which Windows calls "Unicode".
     let rules = format!("\u{feff}{EXAM}blank-is-missing = true\n").replace('\n', "\r\n");
     let rules: Vec<u8> = rules.encode_utf16().flat_map(u16::to_le_bytes).collect();
     std::fs::write(school.path("class.toml"), rules).unwrap();
@@ -268,7 +280,8 @@ fn marks_go_into_canvas_and_what_was_entered_there_is_named() {
     check(
         &marks(""),
         0,
-        "(2)\n    Ada (ada), quorum: 75 of 100 on the platform, 0 in the gradebook\n    Bob (bob), quorum: excused on the platform",
+        "(2)\n    Ada (ada), quorum: 75 of 100 on the platform, 0 in the gradebook\n    Bob \
+         (bob), quorum: excused on the platform",
     );
     check(
         &school.run(Allowed, "correct ada quorum 75 --reason Canvas"),
@@ -299,7 +312,7 @@ fn marks_go_into_canvas_and_what_was_entered_there_is_named() {
 }
 
 #[test]
-fn a_roster_that_hides_the_names_makes_no_student_leave() {
+fn an_anonymous_roster_does_not_unenrol_students() {
     let school = small_class();
     school.write(
         "anonymous/Participant_7_assignsubmission_file/notes.txt",
