@@ -1,4 +1,4 @@
-//! The given modules of all exercises belong to their `.proto` files, and a faulty file is located.
+//! Tests the generator, and that the exercises' generated modules are up to date.
 
 use std::path::Path;
 
@@ -48,12 +48,12 @@ fn a_package_becomes_a_module_with_client_and_server() {
 }
 
 #[test]
-fn a_fault_is_reported_with_its_place() {
+fn an_error_includes_its_line_and_column() {
     let folder = tempfile::tempdir().unwrap();
     let text = "syntax = \"proto3\";\nmessage User { strin name = 1; }";
     std::fs::write(folder.path().join("users.proto"), text).unwrap();
-    let fault = protobuf::modules(folder.path()).unwrap_err().to_string();
+    let error = protobuf::modules(folder.path()).unwrap_err().to_string();
     for part in ["users.proto", "2:16", "strin"] {
-        assert!(fault.contains(part), "expected `{part}` in: {fault}");
+        assert!(error.contains(part), "expected `{part}` in: {error}");
     }
 }
