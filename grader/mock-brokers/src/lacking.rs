@@ -1,4 +1,4 @@
-//! Commands that a real broker has and these do not. A test that fails after one of them names it.
+//! Records the unimplemented commands that clients send, so that a failing test can name them.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -9,13 +9,13 @@ thread_local! {
     static LACKING: RefCell<Arc<Mutex<BTreeSet<String>>>> = RefCell::default();
 }
 
-/// The commands that clients have sent to a broker of this thread, and that the broker does not implement.
+/// Returns the unimplemented commands that were sent to brokers started by this thread.
 #[must_use]
 pub fn lacking_commands() -> Vec<String> {
     LACKING.with_borrow(|names| names.lock().unwrap().iter().cloned().collect())
 }
 
-/// Starts a broker's thread, which reports to the calling thread what it lacks.
+/// Spawns a broker's thread, which shares the caller's record of unimplemented commands.
 pub(crate) fn spawn_broker(serve: impl FnOnce() + Send + 'static) {
     let names = LACKING.with_borrow(Arc::clone);
     std::thread::spawn(move || {
@@ -28,7 +28,7 @@ pub(crate) fn spawn_broker(serve: impl FnOnce() + Send + 'static) {
 pub(crate) fn lacks(command: &str) -> String {
     let text = format!("the test's server lacks `{command}`");
     if LACKING.with_borrow(|names| names.lock().unwrap().insert(command.to_owned())) {
-        // The client may hide the error, and a test that hangs has no message of its own.
+        // Print it too, because the client may swallow the error and leave the test hanging.
         eprintln!("{text}");
     }
     text

@@ -30,14 +30,14 @@ struct Transaction {
 #[derive(Default)]
 struct Session {
     name: Option<String>,
-    /// A read that waits for entries, and since when.
+    /// The read that is waiting for entries, and when it started.
     blocked: Option<(Read, Instant)>,
-    /// Keys, each with the number of its changes at the time of `WATCH`.
+    /// The watched keys, each with its change count at the time of `WATCH`.
     watched: Vec<(String, u64)>,
     transaction: Option<Transaction>,
 }
 
-/// A Redis server with strings and streams that syncs each write. It has no scripts.
+/// A Redis server with strings and streams, but no scripts. Every write survives a crash.
 #[derive(Default)]
 pub struct Redis {
     keyspace: Keyspace,
@@ -47,13 +47,13 @@ pub struct Redis {
 }
 
 impl MockBroker<Redis> {
-    /// Moves the clock for ids, for the idle time of pending entries and for keys that expire. It otherwise
-    /// stands still.
+    /// Advances the clock that determines entry ids, idle times and key expiry. Nothing else moves
+    /// this clock.
     pub fn advance(&self, time: Duration) {
         self.with(|redis| redis.keyspace.advance(time.as_millis() as usize));
     }
 
-    /// Lets the next command with this name wait until [`release`](Self::release).
+    /// Delays the next command with this name until [`release`](Self::release) is called.
     pub fn hold(&self, command: &'static str) {
         self.with(|redis| redis.held = Some((command, None)));
     }
@@ -64,7 +64,7 @@ impl MockBroker<Redis> {
         self.with(|redis| matches!(redis.held, Some((_, Some(_)))))
     }
 
-    /// Ends [`hold`](Self::hold).
+    /// Lets the command that [`hold`](Self::hold) has delayed proceed.
     pub fn release(&self) {
         self.with(|redis| redis.held = None);
     }
@@ -79,7 +79,7 @@ impl MockBroker<Redis> {
         })
     }
 
-    /// For each entry of `stream`, as text: the value of its field `payload`, or else of its first field.
+    /// Returns the `payload` field of each entry in `stream`, or its first field if it has none.
     #[must_use]
     pub fn values(&self, stream: &str) -> Vec<String> {
         let value = |fields: &Vec<Vec<u8>>| {
@@ -95,7 +95,8 @@ impl MockBroker<Redis> {
         })
     }
 
-    /// Appends an entry that a member named `other` of each group has had for `idle`, without acknowledging it.
+    /// Appends an entry that, in every group, has been pending for `idle` with the consumer
+    /// `other`.
     ///
     /// # Panics
     ///
@@ -122,7 +123,7 @@ impl MockBroker<Redis> {
 }
 
 impl Session {
-    /// The reply, or `None` while the command waits.
+    /// Runs a command and returns its reply, or `None` while it is blocked.
     fn run(
         &mut self,
         client: ClientId,
@@ -170,7 +171,7 @@ impl Session {
         Ok(Some(reply))
     }
 
-    /// The commands that concern the connection.
+    /// Runs a command that reads or changes the state of the connection.
     fn run_own(
         &mut self,
         client: ClientId,
@@ -216,7 +217,7 @@ impl Session {
         }
         Ok(array(transaction.queued.iter().map(|command| {
             let reply = self.run(client, command, keys);
-            // No read waits inside a transaction.
+            // Reads never block inside a transaction.
             self.blocked = None;
             encode(reply.map(|reply| reply.unwrap_or(NIL_ARRAY.into())))
         })))

@@ -1,4 +1,4 @@
-//! NATS, RabbitMQ and Redis, each on free ports of loopback and with its data on disk.
+//! Starts real NATS, RabbitMQ and Redis servers on free loopback ports.
 
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::{Server, free_port, program};
 
-/// How to see that a broker serves clients: it accepts connections earlier.
+/// A request that shows whether a broker is ready. Brokers accept connections before they are.
 #[derive(Debug, Clone, Copy)]
 struct Probe {
     port: u16,
@@ -40,7 +40,7 @@ pub struct Broker {
 }
 
 impl Broker {
-    /// `nats-server` without JetStream.
+    /// Starts `nats-server` without JetStream.
     ///
     /// # Errors
     ///
@@ -65,7 +65,7 @@ impl Broker {
         })
     }
 
-    /// `redis-server`, which syncs each write before it answers.
+    /// Starts `redis-server`, configured to sync each write before it answers.
     ///
     /// # Errors
     ///
@@ -81,7 +81,8 @@ impl Broker {
         ])
     }
 
-    /// `redis-server` with its default settings: a crash loses all writes since the last snapshot.
+    /// Starts `redis-server` with its defaults, so a crash loses all writes since the last
+    /// snapshot.
     ///
     /// # Errors
     ///
@@ -111,7 +112,7 @@ impl Broker {
         })
     }
 
-    /// `rabbitmq-server` without plugins. It needs `epmd` too.
+    /// Starts `rabbitmq-server` without plugins, along with the `epmd` that it needs.
     ///
     /// # Errors
     ///
@@ -155,7 +156,8 @@ impl Broker {
                 ("RABBITMQ_NODE_IP_ADDRESS", "127.0.0.1"),
                 ("RABBITMQ_NODE_PORT", &probe.port.to_string()),
                 ("RABBITMQ_DIST_PORT", &distribution_port.to_string()),
-                // With this the script becomes the server, instead of starting a child that `kill` would miss.
+                // This makes the script exec the server, instead of starting a child that `kill`
+                // would miss.
                 ("RABBITMQ_ALLOW_INPUT", "1"),
                 (
                     "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
@@ -189,8 +191,8 @@ impl Broker {
         self.server.restart(|| self.probe.succeeds())
     }
 
-    /// As [`kill_and_restart`](Self::kill_and_restart), with so low a limit of memory that RabbitMQ blocks all
-    /// publishers.
+    /// Works like [`kill_and_restart`](Self::kill_and_restart), but sets the memory limit so low
+    /// that RabbitMQ blocks all publishers.
     ///
     /// # Errors
     ///
@@ -202,7 +204,7 @@ impl Broker {
     }
 }
 
-/// The script behind the `rabbitmq-server` on `PATH`, which is a wrapper that changes user and folder.
+/// Finds RabbitMQ's real start script. The one on `PATH` is a wrapper that changes user and folder.
 fn rabbitmq_script() -> io::Result<PathBuf> {
     let wrapper = program("rabbitmq-server").unwrap_or_default();
     let scripts = ["sbin", "bin"]

@@ -1,4 +1,5 @@
-//! The messages on one channel: publishes with their confirms, and deliveries until they are acknowledged.
+//! The messages on one channel: publishes with their confirms, and deliveries until they are
+//! acknowledged.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,7 @@ use crate::server::Outbox;
 
 const NO_ROUTE: u16 = 312;
 
-/// A publish. It is complete when its body has `size` bytes.
+/// A message being published, which is complete once its body has `size` bytes.
 pub(super) struct Publish {
     pub(super) message: Stored,
     pub(super) mandatory: bool,
@@ -23,16 +24,16 @@ pub(super) struct Publish {
 /// A delivery that is not acknowledged.
 pub(super) struct Unacked {
     queue: String,
-    /// `None` after `basic.get`.
+    /// The consumer's tag, or `None` if the message was fetched with `basic.get`.
     consumer: Option<ShortString>,
     message: Stored,
 }
 
-/// What takes effect with the commit of a transaction.
+/// The operations that are deferred until a commit.
 #[derive(Default)]
 pub(super) struct Transaction {
     publishes: Vec<Publish>,
-    /// Delivery tags with their deliveries, and whether these return to their queues.
+    /// The settled deliveries, each with its tag and whether to requeue it.
     settled: Vec<(u64, Unacked, bool)>,
 }
 
@@ -41,10 +42,11 @@ pub(super) struct Channel {
     pub(super) confirms: bool,
     pub(super) transaction: Option<Transaction>,
     pub(super) incoming: Option<Publish>,
-    /// For each consumer that starts later, and for all together; 0 is no limit.
+    /// The limit on unacknowledged deliveries for each new consumer, or 0 for no limit.
     pub(super) prefetch: usize,
+    /// The limit that all consumers of the channel share, or 0 for no limit.
     pub(super) global_prefetch: usize,
-    /// By delivery tag.
+    /// The unacknowledged deliveries, keyed by delivery tag.
     pub(super) unacked: BTreeMap<u64, Unacked>,
     published: u64,
     confirmed: u64,
@@ -67,7 +69,7 @@ impl Channel {
         }
     }
 
-    /// `refuses` says that the queues take no message.
+    /// Routes a message, or defers it in a transaction. If `refuses` is set, no queue accepts it.
     pub(super) fn publish(
         &mut self,
         publish: Publish,
@@ -113,7 +115,7 @@ impl Channel {
         }
     }
 
-    /// As RabbitMQ does, it confirms several publishes with one acknowledgement.
+    /// Confirms all outstanding publishes with a single acknowledgement, as RabbitMQ does.
     pub(super) fn confirm(&mut self, out: &Outbox) {
         if self.confirmed < self.published {
             let ack = basic::Ack {
@@ -199,7 +201,7 @@ impl Channel {
         );
     }
 
-    /// An ack, a nack or a reject. With `multiple`, the tag 0 stands for all deliveries.
+    /// Handles an ack, a nack or a reject. With `multiple`, tag 0 means all deliveries.
     pub(super) fn settle(
         &mut self,
         tag: u64,
@@ -255,7 +257,7 @@ impl Channel {
         Ok(())
     }
 
-    /// The next transaction begins at once.
+    /// Returns the current transaction, and begins the next one.
     fn end_transaction(&mut self) -> Outcome<Transaction> {
         let transaction = self.transaction.as_mut().map(std::mem::take);
         transaction.ok_or_else(|| Refusal::precondition_failed("channel is not transactional"))

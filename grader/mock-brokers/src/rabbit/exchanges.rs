@@ -13,8 +13,8 @@ pub(super) struct Exchange {
     pub(super) bindings: BTreeSet<(String, String)>,
 }
 
-/// All but the default exchange, which has no bindings and cannot be changed. As in RabbitMQ 4, a crash
-/// leaves even those that are not durable.
+/// All exchanges except the default one, which has no bindings and cannot be changed. As in
+/// RabbitMQ 4, even non-durable exchanges survive a crash.
 pub(super) struct Exchanges(BTreeMap<String, Exchange>);
 
 impl Default for Exchanges {
@@ -123,7 +123,7 @@ impl Exchanges {
         Ok(())
     }
 
-    /// The names of the queues that a message reaches, if they exist.
+    /// Returns the names of the queues that a message is routed to. They need not exist.
     pub(super) fn route(&self, exchange: &str, routing_key: &str) -> BTreeSet<String> {
         if exchange.is_empty() {
             return [routing_key.to_owned()].into();

@@ -7,7 +7,7 @@ use super::message::Stored;
 use crate::server::{ClientId, Outbox};
 
 pub(super) const FRAME_MAX: u32 = 131_072;
-/// The bytes of a frame around its payload.
+/// The size of a frame's header and end marker.
 const FRAME_OVERHEAD: usize = 8;
 const BASIC_CLASS: u16 = 60;
 

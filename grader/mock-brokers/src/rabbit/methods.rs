@@ -8,16 +8,16 @@ use super::queues::{Consumer, Queues};
 use super::refusal::{Outcome, Refusal};
 use crate::server::Outbox;
 
-/// One method on its way through the broker.
+/// The state that is needed to handle one method.
 pub(super) struct Call<'a> {
     pub(super) channel: &'a mut Channel,
     pub(super) queues: &'a mut Queues,
-    /// Whether the queues take no message.
+    /// Whether the queues reject all messages.
     pub(super) refuses: bool,
     pub(super) out: &'a Outbox,
 }
 
-/// The error for a method that is not implemented, under its name in lapin.
+/// Builds the error for an unimplemented method, using the name that lapin gives it.
 pub(super) fn lacking(method: &AMQPClass) -> Refusal {
     let text = format!("{method:?}").to_lowercase();
     Refusal::lacking(&text.split('(').take(2).collect::<Vec<_>>().join("_"))

@@ -1,4 +1,4 @@
-//! RabbitMQ's queues with their consumers, and what a crash leaves of them.
+//! RabbitMQ's queues and their consumers.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -20,7 +20,7 @@ pub(super) struct Consumer {
     pub(super) tag: ShortString,
     pub(super) no_ack: bool,
     pub(super) exclusive: bool,
-    /// The limit that its channel had when it started; 0 is none.
+    /// The channel's prefetch limit when this consumer started, or 0 for no limit.
     pub(super) prefetch: usize,
 }
 
@@ -28,10 +28,10 @@ pub(super) struct Consumer {
 pub(super) struct Queue {
     durable: bool,
     auto_delete: bool,
-    /// The connection of an exclusive queue.
+    /// The connection that owns the queue, if it is exclusive.
     owner: Option<ClientId>,
     pub(super) ready: BTreeMap<u64, Stored>,
-    /// In the order of their turns.
+    /// The consumers in round-robin order.
     pub(super) consumers: VecDeque<Consumer>,
 }
 
@@ -72,7 +72,7 @@ impl Queues {
                 name = self.generate_name("amq.gen");
             }
             let arguments = declare.arguments.inner().keys();
-            // The queue works without them, which most tests cannot tell.
+            // Record unsupported arguments but carry on, since few tests depend on them.
             for argument in arguments.filter(|name| name.as_str() != "x-queue-type") {
                 lacks(&format!("queue_declare with {argument}"));
             }
@@ -102,7 +102,7 @@ impl Queues {
         })
     }
 
-    /// How many messages were waiting in the queue. Its consumers are told that they have ended.
+    /// Deletes a queue, cancels its consumers, and returns how many messages were waiting in it.
     pub(super) fn delete(
         &mut self,
         delete: &queue::Delete,
@@ -133,7 +133,7 @@ impl Queues {
         Ok(count)
     }
 
-    /// Whether a queue took the message.
+    /// Adds the message to each matching queue, and returns whether there was one.
     pub(super) fn route(&mut self, message: &Stored) -> bool {
         self.serial += 1;
         let position = self.serial;
@@ -163,7 +163,7 @@ impl Queues {
         }
     }
 
-    /// Ends these consumers. A queue with `auto_delete` ends with its last one.
+    /// Removes the selected consumers, and any `auto_delete` queue that thereby loses its last one.
     pub(super) fn cancel(&mut self, is_cancelled: impl Fn(&Consumer) -> bool) {
         self.remove(|_, queue| {
             let had_consumers = !queue.consumers.is_empty();
@@ -176,7 +176,8 @@ impl Queues {
         self.remove(|_, queue| queue.owner == Some(client));
     }
 
-    /// After a crash RabbitMQ does not know which messages it has delivered, and marks them all.
+    /// Keeps only the persistent messages in durable queues. All are marked as redelivered, because
+    /// after a crash RabbitMQ does not know which it has delivered.
     pub(super) fn keep_what_is_on_disk(&mut self) {
         self.remove(|_, queue| !queue.durable);
         for queue in self.by_name.values_mut() {

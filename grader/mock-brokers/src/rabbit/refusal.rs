@@ -37,7 +37,7 @@ impl Refusal {
         Self::new(NOT_ALLOWED, "NOT_ALLOWED", reason)
     }
 
-    /// `method` is a name of lapin, such as `exchange_bind`.
+    /// Refuses an unimplemented method. `method` is its name in lapin, such as `exchange_bind`.
     pub(super) fn lacking(method: &str) -> Self {
         Self::new(540, "NOT_IMPLEMENTED", &lacks(method))
     }

@@ -8,7 +8,8 @@ pub(super) type Handler = fn(&mut Keyspace, &mut Args<'_>) -> Outcome;
 
 const MANY: usize = usize::MAX;
 
-/// The handler of the command `name`, if it may have `words` words. `None` if it needs the connection.
+/// Looks up a command's handler, and checks its length in `words`. Returns `None` for commands that
+/// the session handles itself.
 pub(super) fn find(name: &str, words: usize) -> Outcome<Option<Handler>> {
     let (length, handler): (_, Option<Handler>) = match name {
         "MULTI" | "EXEC" | "DISCARD" | "UNWATCH" => (1..=1, None),

@@ -4,7 +4,7 @@ use super::keyspace::Keyspace;
 use super::resp::{Args, NIL, NIL_ARRAY, Outcome, SYNTAX, array, integer, lacks, number};
 use super::stream::{EntryId, Interval, Stream, entry_reply, id_reply, parse_id};
 
-/// Redis keeps this many small entries in one node, and trims only whole nodes after `~`.
+/// The number of small entries that Redis stores in a node. With `~`, it trims only whole nodes.
 const NODE: usize = 100;
 
 /// `MAXLEN` or `MINID`, with its arguments.
@@ -38,7 +38,7 @@ impl Trim {
         }))
     }
 
-    /// How many entries it has removed.
+    /// Trims the stream, and returns the number of entries removed.
     fn apply(&self, stream: &mut Stream) -> usize {
         let length = stream.entries.len();
         let too_old = stream.entries.range(..self.min_id).count();
@@ -151,7 +151,7 @@ pub(super) fn trim(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
     remove(keys, &key, |stream| trim.apply(stream))
 }
 
-/// `change` returns how many entries it has removed.
+/// Applies `change` to a stream, and replies with the number of entries that it removed.
 fn remove(keys: &mut Keyspace, key: &str, change: impl FnOnce(&mut Stream) -> usize) -> Outcome {
     let count = keys.stream(key)?.map_or(0, change);
     if count > 0 {

@@ -71,7 +71,7 @@ fn parse_start(word: &str, last_id: EntryId) -> Outcome<EntryId> {
     }
 }
 
-/// It leaves out the fields that describe the memory and the statistics of the real server.
+/// Handles `XINFO`, omitting the fields about the real server's memory and statistics.
 pub(super) fn describe(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
     let (subject, key, now) = (args.keyword()?, args.text()?, keys.now);
     let stream = keys.stream(&key)?.ok_or("ERR no such key")?;

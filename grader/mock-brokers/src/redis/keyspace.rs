@@ -15,11 +15,11 @@ pub(super) enum Value {
 
 #[derive(Default)]
 pub(super) struct Keyspace {
-    /// Milliseconds.
+    /// The current time in milliseconds.
     pub(super) now: usize,
     pub(super) values: BTreeMap<String, Value>,
     pub(super) deadlines: BTreeMap<String, usize>,
-    /// For `WATCH`. As in Redis, reading or acknowledging in a group is no change.
+    /// Each key's change count, for `WATCH`. As in Redis, group reads and acks do not count.
     changes: BTreeMap<String, u64>,
 }
 
@@ -58,7 +58,7 @@ impl Keyspace {
         self.touch(key);
     }
 
-    /// Whether the key existed.
+    /// Deletes a key, and returns whether it existed.
     pub(super) fn delete(&mut self, key: &str) -> bool {
         self.deadlines.remove(key);
         let existed = self.values.remove(key).is_some();

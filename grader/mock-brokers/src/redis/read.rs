@@ -15,7 +15,7 @@ pub(super) struct Read {
     /// The group and the consumer.
     member: Option<(String, String)>,
     no_ack: bool,
-    /// With `CLAIM`: entries that are pending for so many milliseconds come first.
+    /// The argument of `CLAIM`. Entries that have been pending this many milliseconds come first.
     min_idle: Option<usize>,
     /// Each key with the id after which it is read; `None` for `>`.
     streams: Vec<(String, Option<EntryId>)>,
@@ -74,7 +74,7 @@ impl Read {
         Ok(read)
     }
 
-    /// Nil if there is nothing to return yet.
+    /// Tries the read once. The reply is nil if there is nothing to return yet.
     pub(super) fn run(&self, keys: &mut Keyspace) -> Outcome {
         let mut rows = Vec::new();
         for (key, start) in &self.streams {
@@ -98,7 +98,7 @@ impl Read {
         })
     }
 
-    /// New entries without a `start`, else the consumer's pending ones after it.
+    /// Reads the consumer's pending entries after `start`, or new entries if there is no `start`.
     fn read_in_group(
         &self,
         keys: &mut Keyspace,
@@ -127,7 +127,7 @@ impl Read {
             let new = Interval::after(group.last_delivered).of(entries);
             for (id, _) in new.take(self.count - ids.len()) {
                 group.last_delivered = id;
-                // After `XGROUP SETID`, it may be pending from an earlier round.
+                // If `XGROUP SETID` has rewound the group, the entry may still be pending.
                 group.pending.remove(&id);
                 ids.push(id);
             }

@@ -1,4 +1,4 @@
-//! RESP2, the protocol of Redis: commands in, replies out.
+//! Parses commands and encodes replies in RESP2, the protocol of Redis.
 
 use std::fmt::Display;
 use std::str::FromStr;
@@ -34,7 +34,7 @@ pub(super) fn array(items: impl IntoIterator<Item = Reply>) -> Reply {
     [format!("*{}\r\n", items.len()).into_bytes(), items.concat()].concat()
 }
 
-/// Names and values, in turns.
+/// Encodes a map as an array of alternating names and values.
 pub(super) fn map<const N: usize>(fields: [(&str, Reply); N]) -> Reply {
     array(
         fields
@@ -57,7 +57,7 @@ pub(super) fn number<T: FromStr>(word: &str) -> Outcome<T> {
         .map_err(|_| "ERR value is not an integer or out of range".to_owned())
 }
 
-/// The arguments of a command that are not read yet.
+/// The remaining arguments of a command.
 pub(super) struct Args<'a>(pub(super) &'a [Vec<u8>]);
 
 impl<'a> Args<'a> {
@@ -77,7 +77,7 @@ impl<'a> Args<'a> {
         Ok(String::from_utf8_lossy(self.bytes()?).into())
     }
 
-    /// All that are left.
+    /// Reads all remaining arguments.
     pub(super) fn texts(&mut self) -> Vec<String> {
         std::iter::from_fn(|| self.text().ok()).collect()
     }
@@ -86,7 +86,7 @@ impl<'a> Args<'a> {
         number(&self.text()?)
     }
 
-    /// In upper case: Redis ignores the case of commands and options.
+    /// Reads the next argument in upper case, since Redis ignores the case of commands and options.
     pub(super) fn keyword(&mut self) -> Outcome<String> {
         Ok(self.text()?.to_uppercase())
     }
@@ -103,7 +103,7 @@ impl<'a> Args<'a> {
     }
 }
 
-/// The first command of `input`, and its length.
+/// Parses the first command in `input`, and also returns its length in bytes.
 pub(super) fn parse(input: &[u8]) -> Option<(Command, usize)> {
     let (head, mut length) = first_line(input)?;
     let mut words = Vec::new();

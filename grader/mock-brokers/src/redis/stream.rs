@@ -8,7 +8,7 @@ use super::resp::{NIL_ARRAY, Outcome, Reply, array, bulk};
 
 /// Milliseconds and a sequence number.
 pub(super) type EntryId = (usize, usize);
-/// Each entry has the names and values of its fields, in turns.
+/// The entries of a stream, each as a list of alternating field names and values.
 pub(super) type Entries = BTreeMap<EntryId, Vec<Vec<u8>>>;
 
 pub(super) fn parse_id(word: &str) -> Outcome<EntryId> {
@@ -17,7 +17,7 @@ pub(super) fn parse_id(word: &str) -> Outcome<EntryId> {
     Ok(id.ok_or("ERR Invalid stream ID specified as stream command argument")?)
 }
 
-/// The ids between two words such as `-`, `+`, `5`, `5-1` and `(5-1`.
+/// A range of ids, whose bounds are written as `-`, `+`, `5`, `5-1` or `(5-1`.
 pub(super) struct Interval(Bound<EntryId>, Bound<EntryId>);
 
 impl Interval {
@@ -43,7 +43,7 @@ impl Interval {
         Self(Excluded(id), Unbounded)
     }
 
-    /// Unlike `BTreeMap::range`, it takes an end that lies before the start.
+    /// Iterates over this range of `map`. Unlike `BTreeMap::range`, it allows a reversed range.
     pub(super) fn of<T>(self, map: &BTreeMap<EntryId, T>) -> impl Iterator<Item = (EntryId, &T)> {
         let later = map
             .range((self.0, Unbounded))
@@ -56,7 +56,7 @@ pub(super) fn id_reply((time, sequence): EntryId) -> Reply {
     bulk(format!("{time}-{sequence}"))
 }
 
-/// The id and the fields, which are nil for an entry that was deleted.
+/// Encodes an entry's id and fields. The fields are nil if the entry was deleted.
 pub(super) fn entry_parts(entries: &Entries, id: EntryId) -> [Reply; 2] {
     let fields = entries
         .get(&id)
@@ -71,7 +71,7 @@ pub(super) fn entry_reply(entries: &Entries, id: EntryId) -> Reply {
 #[derive(Default)]
 pub(super) struct Pending {
     pub(super) consumer: String,
-    /// It wraps around if `XCLAIM` has set it to a time before the start of the clock.
+    /// The time of the last delivery. It wraps around if `XCLAIM` sets it to before time 0.
     delivered_at: usize,
     pub(super) deliveries: usize,
 }
@@ -86,7 +86,7 @@ impl Pending {
 pub(super) struct Group {
     pub(super) last_delivered: EntryId,
     pub(super) pending: BTreeMap<EntryId, Pending>,
-    /// Each with the time of its last read or claim.
+    /// The time of each consumer's last read or claim.
     pub(super) consumers: BTreeMap<String, usize>,
 }
 
@@ -108,7 +108,7 @@ impl Group {
 #[derive(Default)]
 pub(super) struct Stream {
     pub(super) entries: Entries,
-    /// It stays when its entry is deleted.
+    /// The highest id so far, even if its entry has been deleted.
     pub(super) last_id: EntryId,
     pub(super) added: usize,
     pub(super) groups: BTreeMap<String, Group>,

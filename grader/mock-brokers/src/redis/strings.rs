@@ -1,4 +1,5 @@
-//! The commands for strings, and for keys of any type. `UNIT` is the length of a time's unit in milliseconds.
+//! The commands for strings, and for keys of any type. `UNIT` is 1000 for commands that count in
+//! seconds, and 1 for those that count in milliseconds.
 
 use super::keyspace::{Keyspace, Value};
 use super::resp::{Args, NIL, Outcome, SYNTAX, bulk, integer, lacks, number, ok};

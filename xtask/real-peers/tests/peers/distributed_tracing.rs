@@ -74,7 +74,8 @@ pub fn tests() -> Vec<Trial> {
     ]
 }
 
-/// A shop, instrumented with `tracing`, calls a bank that uses a tracer and refuses the payment. Returns the trace id.
+/// A shop, instrumented with `tracing`, calls a bank that uses a tracer and refuses the payment.
+/// Returns the trace id.
 fn record_order<E: SpanExporter + 'static>(exporter: impl Fn() -> E) -> String {
     let [shop, bank] = ["shop", "bank"].map(|service| {
         let builder = TracerProvider::builder().with_service_name(service);

@@ -1,4 +1,5 @@
-//! `grpc-service` against other implementations of gRPC: `grpcurl`, and Python's grpcio on both sides.
+//! `grpc-service` against other implementations of gRPC: `grpcurl`, and Python's grpcio on both
+//! sides.
 
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
@@ -60,7 +61,7 @@ fn serve(runtime: &Runtime) -> Result<SocketAddr, Failed> {
     Ok(address)
 }
 
-/// The output of a program, errors included.
+/// Runs a program, and returns its stdout followed by its stderr.
 fn output(command: &mut Command) -> Result<String, Failed> {
     let output = command.output()?;
     let text = [output.stdout, output.stderr].concat();
@@ -133,7 +134,8 @@ afterwards OK
     expect(&seen, &[wanted])
 }
 
-/// Two servers take turns; while one is down, every call still succeeds; when it is back, it has its turns again.
+/// Checks that the client alternates between two servers, avoids one while it is down, and uses it
+/// again after its restart.
 fn calls_grpcio() -> Result<(), Failed> {
     let ports = [free_port()?, free_port()?];
     let answers = |port: u16| move || TcpStream::connect(("127.0.0.1", port)).is_ok();
@@ -162,7 +164,7 @@ fn calls_grpcio() -> Result<(), Failed> {
                 .await
         }))
     };
-    // The servers that answer ten calls, by their ports.
+    // Makes ten calls, and returns the ports of the servers that answered.
     let answering = || -> Result<Vec<String>, ClientError> {
         let mut titles = (0..10)
             .map(|_| call("1").map(|task| task.title))

@@ -1,5 +1,5 @@
-//! One module for each exercise, and one for the helpers that they share. The name of a module is a filter:
-//! `cargo test -p real-peers message_queues`.
+//! Tests against real servers, with one module for each exercise. To run a single module, use its
+//! name as a filter: `cargo test -p real-peers message_queues`.
 
 mod distributed_tracing;
 mod grpc_service;
@@ -19,7 +19,7 @@ fn main() -> ExitCode {
     if let Some(code) = openraft_node::become_node_if_asked() {
         return code;
     }
-    // The longest come first, so that short tests fill the end.
+    // Start the slowest tests first, so that all threads finish at about the same time.
     let modules = [
         ("openraft_node", openraft_node::tests()),
         ("message_queues", message_queues::tests()),

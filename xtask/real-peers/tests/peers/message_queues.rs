@@ -1,5 +1,5 @@
-//! `message-queues` with NATS, RabbitMQ and Redis, each killed and restarted under load, and with three brokers
-//! of librdkafka's mock cluster, which go down together.
+//! `message-queues` with NATS, RabbitMQ and Redis, each killed and restarted under load, and with
+//! three brokers of librdkafka's mock cluster, which go down together.
 
 mod doubles;
 mod load;
@@ -25,9 +25,9 @@ use tokio::time::{sleep, timeout};
 
 use load::{PAUSE, consume, distinct, number, publish_through, until};
 
-/// For a whole test, with two starts of RabbitMQ on a busy machine.
+/// The time limit for a test, which allows for starting RabbitMQ twice on a busy machine.
 const LIMIT: Duration = Duration::from_secs(420);
-/// For the subscribers to get a message that they still lack, once publishing has ended.
+/// How long subscribers may take to receive the next missing message once publishing has ended.
 const CATCH_UP: Duration = Duration::from_secs(45);
 
 pub fn tests() -> Vec<Trial> {
@@ -109,14 +109,16 @@ fn block_on(test: impl Future<Output = Result<(), Failed>>) -> Result<(), Failed
     runtime.block_on(async { timeout(LIMIT, test).await }.boxed_local())?
 }
 
-/// Kills and restarts the broker, while the other futures of the test go on. The broker stays in `slot`.
+/// Kills and restarts the broker, while the other futures of the test go on. The broker stays in
+/// `slot`.
 async fn crash(slot: &mut Option<Broker>) {
     let mut broker = slot.take().expect("a running broker");
     let restart = tokio::task::spawn_blocking(move || broker.kill_and_restart().map(|()| broker));
     *slot = Some(restart.await.unwrap().expect("the broker starts again"));
 }
 
-/// Two workers and a listener; a third worker takes a message and fails.
+/// Checks that a pair of workers and a listener both receive every confirmed message despite
+/// `crash`. That includes a message which a third worker took and abandoned.
 async fn nothing_confirmed_is_lost(
     name: &str,
     queue: &MessageQueue,
@@ -157,7 +159,8 @@ async fn nothing_confirmed_is_lost(
         confirmed.insert(abandoned);
         let missing = |group: &[_]| confirmed.difference(&distinct(group).0).count();
         let all_missing = || missing(&[&a, &b]) + missing(&[&audit]);
-        // On Kafka each `ack` waits for a commit, so on a busy machine the rest can take minutes. That is no loss.
+        // On Kafka each `ack` waits for a commit, so catching up can take minutes on a busy
+        // machine. Fail only if progress stops.
         while let before @ 1.. = all_missing() {
             let progress = timeout(CATCH_UP, until(|| all_missing() < before)).await;
             assert!(
@@ -214,8 +217,8 @@ async fn rabbitmq() -> Result<(), Failed> {
     nothing_confirmed_is_lost("RabbitMQ", &queue, crash(&mut Some(broker))).await
 }
 
-/// Runs `story` while pending entries are made idle for `CLAIM_AFTER` again and again. That spares the test
-/// the wait, and lets workers claim entries that others are still working on.
+/// Runs `story` while repeatedly setting the idle time of pending entries to `CLAIM_AFTER`. This
+/// saves waiting, and lets workers claim entries that others are still processing.
 async fn with_early_claims(
     url: &str,
     story: impl Future<Output = Result<(), Failed>>,
@@ -235,7 +238,7 @@ async fn with_early_claims(
     let keep_aging = async {
         loop {
             for group in ["jobs:", "jobs:audit"] {
-                // It fails during the outage, and if nothing is pending.
+                // Errors are expected during the outage, and when nothing is pending.
                 let _ = age(group).await;
             }
             sleep(PAUSE).await;
@@ -297,7 +300,8 @@ async fn redis_exactly_once() -> Result<(), Failed> {
             .subscribe("done", "reader", PubSub, AtMostOnce)
             .await?;
         let outputs = RefCell::<Vec<u64>>::default();
-        // After the last expected output, long enough for a slow worker to publish a second one.
+        // After the last expected output, wait long enough for a slow worker to publish a
+        // duplicate.
         loop {
             let is_complete = confirmed.is_subset(&distinct(&[&outputs]).0);
             match reader

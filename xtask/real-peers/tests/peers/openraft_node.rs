@@ -1,4 +1,4 @@
-//! `openraft-node` as processes that are killed, on slow links, and under the storage tests of openraft itself.
+//! Tests `openraft-node` with killed processes, slow links and openraft's own storage suite.
 
 mod crashes;
 mod disk;
@@ -51,7 +51,7 @@ pub fn tests() -> Vec<Trial> {
     ]
 }
 
-/// One type for both, because the whole suite is compiled once for each type.
+/// Both kinds of storage share a type, because the whole suite is compiled once for each type.
 enum Storage {
     InMemory,
     OnDisk,

@@ -1,4 +1,4 @@
-//! The helpers themselves, with a server that every Linux machine with Python has.
+//! Tests the helpers themselves, with a small Python server.
 
 use std::net::TcpStream;
 use std::process::Command;

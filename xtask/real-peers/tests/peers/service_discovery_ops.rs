@@ -1,4 +1,5 @@
-//! `service-discovery-ops` against etcd, Consul and dnsmasq, each of which is also killed and restarted.
+//! `service-discovery-ops` against etcd, Consul and dnsmasq, each of which is also killed and
+//! restarted.
 
 use std::time::{Duration, Instant};
 
@@ -110,7 +111,8 @@ pub fn tests() -> Vec<Trial> {
     ]
 }
 
-/// The test's own future has a thread to itself: tasks go on while it waits for a server to start.
+/// Creates an async test. Its body gets its own thread, so that spawned tasks keep running while it
+/// waits for a server to start.
 fn trial<F: Future<Output = Result<(), Failed>> + 'static>(
     name: &str,
     programs: &[&str],
@@ -126,7 +128,7 @@ fn trial<F: Future<Output = Result<(), Failed>> + 'static>(
     })
 }
 
-/// Waits until `holds`.
+/// Polls until `holds` returns true, and panics after [`DEADLINE`].
 async fn until(expected: &str, mut holds: impl AsyncFnMut() -> bool) {
     let started = Instant::now();
     while !holds().await {

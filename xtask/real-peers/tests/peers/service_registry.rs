@@ -1,5 +1,5 @@
-//! `service-registry` beside a real etcd: the same calls give the same answers and events, and the health checks see
-//! that a server dies and returns.
+//! Compares `service-registry` with a real etcd, which must give the same answers and events for
+//! the same calls. Also tests that health checks notice when a server dies and returns.
 
 use std::path::Path;
 use std::process::Command;
@@ -34,7 +34,7 @@ pub fn tests() -> Vec<Trial> {
     ]
 }
 
-/// An etcd of one node, and the port of its clients.
+/// Starts a single etcd node, and returns it with its client port.
 fn etcd() -> std::io::Result<(Server, u16)> {
     let (port, peers) = (free_port()?, free_port()?);
     let url = |port: u16| format!("http://127.0.0.1:{port}");
@@ -86,7 +86,7 @@ fn same_as_etcd() -> Result<(), Failed> {
     Ok(())
 }
 
-/// etcd has all that can be checked: an HTTP page, a port, and gRPC's health service.
+/// Runs health checks against etcd, which supports all three kinds: HTTP, TCP and gRPC.
 fn dies_and_returns() -> Result<(), Failed> {
     let (mut server, port) = etcd()?;
     let address = format!("127.0.0.1:{port}");

@@ -1,4 +1,4 @@
-//! `tonic-grpc` with the gRPC of others: Google's for Python, as client and as server, and grpcurl.
+//! Tests `tonic-grpc` against grpcurl, and against Google's Python gRPC as client and as server.
 
 use std::net::TcpStream;
 use std::process::Command;
@@ -15,10 +15,10 @@ use tonic_grpc::{
 /// Where `users.proto` is.
 const PROTO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../crates/tonic-grpc/proto");
 const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/peers/tonic_grpc");
-/// What both scripts expect and send as the text of a status.
+/// The status message that both scripts send and expect.
 const TEXT: &str = "Größe 100% überschritten: 値";
 
-/// All codes but `Ok`, from 1 on.
+/// All status codes except `Ok`, in numerical order.
 const CODES: [Code; 16] = [
     Code::Cancelled,
     Code::Unknown,
@@ -54,7 +54,7 @@ pub fn tests() -> Vec<Trial> {
     ]
 }
 
-/// Users in memory, and ids that ask for a status, a late answer, or the metadata.
+/// An in-memory user service, in which special ids request a status, a delay or the metadata.
 struct Service(UserServiceServer);
 
 impl UserService for Service {
@@ -94,7 +94,8 @@ fn copy(from: &MetadataMap, to: &mut MetadataMap) {
     to.insert_bin("trace-bin", from.get_bin("trace-bin").expect("bytes"));
 }
 
-/// Runs `client` while the server is at the address that it gets. Returns whether it succeeded, and its output.
+/// Starts a server, and runs the command that `client` builds for its address. Returns whether the
+/// command succeeded, and its output.
 fn with_server(client: impl FnOnce(&str) -> Command) -> Result<(bool, String), Failed> {
     let runtime = Runtime::new()?;
     let address = format!("127.0.0.1:{}", free_port()?);

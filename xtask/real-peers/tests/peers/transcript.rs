@@ -1,4 +1,4 @@
-//! What a server has answered to a script, for comparing a double with the real server.
+//! Records a server's answers to a script, for comparing a double with the real server.
 
 use libtest_mimic::Failed;
 
@@ -11,7 +11,7 @@ impl Transcript {
         self.0.push((step.to_owned(), answer.into()));
     }
 
-    /// Fails with each step at which this transcript of a double differs from that of the `real` server.
+    /// Compares a double's transcript with the `real` one. The error lists every step that differs.
     pub fn compare_with(self, real: Self) -> Result<(), Failed> {
         assert_eq!(self.0.len(), real.0.len(), "the steps on both sides");
         let steps = self.0.iter().zip(&real.0).zip(1..);

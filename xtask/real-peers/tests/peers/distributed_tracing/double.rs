@@ -1,6 +1,7 @@
-//! The collector of the hidden tests and Rotel get the same requests, and must give the same answers.
+//! The collector of the hidden tests and Rotel get the same requests, and must give the same
+//! answers.
 
-/// The hidden tests use more of it than the comparison does.
+/// The hidden tests' collector, of which this comparison uses only a part.
 #[allow(dead_code)]
 #[path = "../../../../../crates/distributed-tracing/hidden/collector.rs"]
 mod collector;
@@ -86,7 +87,7 @@ async fn answers(endpoint: String) -> Result<Transcript, Failed> {
     Ok(transcript)
 }
 
-/// The response, or the code of the refusal.
+/// Formats the response, or the status code of an error.
 fn text(answer: Result<Response<impl Debug>, Status>) -> String {
     match answer {
         Ok(response) => format!("{:?}", response.get_ref()),

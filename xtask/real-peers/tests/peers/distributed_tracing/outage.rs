@@ -12,11 +12,11 @@ use libtest_mimic::Failed;
 
 /// The limit for anything that takes milliseconds on an idle machine.
 pub const TIMEOUT: Duration = Duration::from_secs(30);
-/// The service whose spans the load consists of.
+/// The service name of the spans that the test generates.
 pub const SERVICE: &str = "load";
 const MAX_SPANS: u64 = 1_000_000;
 
-/// A server that takes spans, and can say which it has.
+/// A tracing server that can be asked which spans it has received.
 pub trait Backend: Sized {
     fn start() -> io::Result<Self>;
 
@@ -42,7 +42,8 @@ pub fn eventually<T>(what: &str, mut find: impl FnMut() -> Option<T>) -> Result<
     Err(format!("expected {what} within {TIMEOUT:?}").into())
 }
 
-/// Records the ids of confirmed spans. A test that holds the lock keeps the next export from starting.
+/// Records the ids of confirmed spans. A test that holds the lock keeps the next export from
+/// starting.
 struct Confirming<E> {
     exporter: E,
     confirmed: Arc<Mutex<BTreeSet<String>>>,
@@ -66,9 +67,10 @@ impl Drop for StopOnDrop<'_> {
     }
 }
 
-/// Both servers confirm a batch when it is in their memory. So the test looks for the confirmed spans twice: just
-/// before the kill, which comes between two batches, and at the end for those that the second process has
-/// confirmed.
+/// Checks that every confirmed span reaches the server.
+///
+/// Both servers keep spans only in memory, so the test checks twice: just before the kill, which
+/// falls between two batches, and at the end, for the spans confirmed since the restart.
 pub fn killed_under_load<B: Backend + 'static>() -> Result<(), Failed> {
     let mut backend = B::start()?;
     let confirmed = Arc::new(Mutex::new(BTreeSet::new()));

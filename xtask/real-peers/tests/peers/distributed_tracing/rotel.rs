@@ -18,7 +18,7 @@ pub struct Rotel {
 }
 
 impl Rotel {
-    /// The values of the lines `label: value`, of all its processes so far.
+    /// Returns the value of every `label: value` line that Rotel has printed, across restarts.
     pub fn values(&self, label: &str) -> Vec<String> {
         let output = std::fs::read_to_string(self.server.folder().join("output.txt"));
         let output = output.unwrap_or_default();

@@ -1,4 +1,4 @@
-//! The two scenarios of the syllabus that change the whole process, and so run in one of their own.
+//! The two scenarios of the syllabus that set global state, and therefore run in a child process.
 
 use std::env;
 use std::process::Command;
@@ -10,7 +10,7 @@ use super::outage::{Backend, TIMEOUT, eventually};
 use super::rotel::Rotel;
 
 pub const NAME: &str = "Rotel gets the spans of the global subscriber and provider";
-/// Set for the process that stands for the service.
+/// The environment variable that makes the child process act as the service.
 const ENDPOINT: &str = "DISTRIBUTED_TRACING_ENDPOINT";
 
 pub fn global_setup() -> Result<(), Failed> {

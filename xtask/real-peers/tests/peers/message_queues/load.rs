@@ -65,7 +65,7 @@ pub async fn consume(mut subscription: Subscription, taken: &RefCell<Vec<u64>>) 
         match subscription.next(Duration::from_millis(200)).await {
             Ok(Some(message)) => {
                 taken.borrow_mut().push(number(&message));
-                // It fails during the outage, and the message comes again.
+                // An ack may fail during the outage, in which case the message is redelivered.
                 let _ = subscription.ack(&message).await;
             }
             Ok(None) => {}
@@ -74,7 +74,7 @@ pub async fn consume(mut subscription: Subscription, taken: &RefCell<Vec<u64>>) 
     }
 }
 
-/// The different numbers of `taken`, and how many came more than once.
+/// Returns the distinct numbers in `taken`, and the number of duplicates.
 pub fn distinct(taken: &[&RefCell<Vec<u64>>]) -> (BTreeSet<u64>, usize) {
     let all: Vec<u64> = taken
         .iter()

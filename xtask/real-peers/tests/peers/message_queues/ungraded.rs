@@ -1,4 +1,4 @@
-//! What the reference does where the handout grades nothing: lost data, alarms, refusals and rebalances.
+//! Tests ungraded behaviour of the reference: lost data, alarms, refusals and rebalances.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use tokio::time::sleep;
 
 use super::load::{PAUSE, number};
 
-/// For an effect that a correct client shows within seconds.
+/// A generous time limit for effects that normally take seconds.
 const WAIT: Duration = Duration::from_secs(90);
 
 fn job(number: u64) -> Message {
@@ -31,7 +31,7 @@ async fn worker(queue: &MessageQueue) -> Result<Subscription, QueueError> {
         .await
 }
 
-/// The first publishes after a restart of the broker may fail.
+/// Retries a publish, since the first ones after a broker's restart may fail.
 async fn publish_until_confirmed(queue: &MessageQueue, message: &Message) {
     while queue.publish(message).await.is_err() {
         sleep(PAUSE).await;
@@ -77,7 +77,7 @@ pub async fn rabbitmq_alarm() -> Result<(), Failed> {
 
     broker.restart_rabbitmq_with_memory_alarm()?;
     let queue = MessageQueue::Rabbit(RabbitConnection::connect(&broker.url()).await?);
-    // The broker stops reading a connection once that has published.
+    // During the alarm, the broker stops reading from a connection as soon as it publishes.
     while queue.publish(&job(backlog)).await.is_ok() {}
     let mut worker = worker(&queue).await?;
     let mut missing: Vec<u64> = (0..backlog).collect();
@@ -160,7 +160,7 @@ pub async fn kafka_revocation() -> Result<(), Failed> {
     let producer = FutureProducer::new(config.clone());
     let mut consumer = StreamConsumer::new(config.clone().option("group.protocol", "consumer"));
     let (mut polled, mut partitions) = (Vec::new(), TopicPartitionList::new());
-    // The second subscription takes the partition of the first away.
+    // The second subscription revokes the first one's partition.
     for topic in ["jobs", "mail"] {
         cluster.create_topic(topic, 1, 1)?;
         partitions.add_partition(topic, 0);

@@ -1,4 +1,4 @@
-//! Three processes that are killed.
+//! Kills and restarts the processes of a three-node cluster.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::os::unix::net::UnixStream;
@@ -51,7 +51,7 @@ impl Cluster {
         })
     }
 
-    /// Asks all nodes in turn until one gives an answer that is no error. Returns its index and the answer.
+    /// Asks the nodes in turn until one answers successfully, and returns its index and the answer.
     fn ask_leader(&self, words: &[&str]) -> Result<(usize, String), Failed> {
         let start = Instant::now();
         while start.elapsed() < PATIENCE {
@@ -135,10 +135,11 @@ pub fn killed_nodes() -> Result<(), Failed> {
     Ok(())
 }
 
-/// openraft restores a leader without an election, and its first message to a follower covers only part of a long log.
+/// Checks the first read after a full restart. It could be stale, because openraft restores a
+/// leader without an election, and its first message to a follower covers only part of a long log.
 pub fn restarted_leader() -> Result<(), Failed> {
     const WRITES: u32 = 1_000;
-    // The library's default, so that the log has no snapshot.
+    // With the library's default threshold, these writes do not trigger a snapshot.
     let mut cluster = Cluster::form(&Transport::Unix, 5_000)?;
     let mut leader = 0;
     for n in 1..=WRITES {
@@ -147,7 +148,7 @@ pub fn restarted_leader() -> Result<(), Failed> {
     for server in &mut cluster.servers {
         server.kill()?;
     }
-    // The leader comes first, so that the others elect no new one, and a read waits for them.
+    // Restart the leader first, so that it stays leader and the read has to wait for the others.
     cluster.restart(leader)?;
     let client = cluster.clients[leader].clone();
     let first_read = std::thread::spawn(move || {

@@ -1,4 +1,4 @@
-//! A disk in a file.
+//! A node's disk, backed by a real file.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -8,7 +8,7 @@ use std::sync::{Mutex, PoisonError};
 
 use openraft_node::Disk;
 
-/// Changes in the order in which they were made, in one file. Each is synced before `write` returns.
+/// An append-only file of changes. Each is synced before `write` returns.
 pub struct FileDisk {
     file: Mutex<File>,
     records: BTreeMap<String, Vec<u8>>,
@@ -27,7 +27,7 @@ impl FileDisk {
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
         let (mut records, mut rest) = (BTreeMap::new(), &bytes[..]);
-        // The last change may be incomplete: its write did not return.
+        // The last change may be incomplete if the process was killed while writing it.
         while let Some((length, after)) = rest.split_first_chunk() {
             let Some((changes, after)) =
                 after.split_at_checked(u32::from_be_bytes(*length) as usize)

@@ -1,4 +1,5 @@
-//! A node in a process of its own, with its disk in the current folder. A client sends a line and gets one.
+//! Runs a node in its own process, with its disk in the current folder. Each request from a client
+//! is one line, and so is the answer.
 
 use std::error::Error;
 use std::io;
@@ -15,11 +16,13 @@ use tokio::net::{TcpListener, UnixListener, UnixStream};
 
 use super::disk::FileDisk;
 
-/// Makes this program a node. The value has the arguments of [`command`], one a line.
+/// The environment variable that makes this program run as a node. It holds the arguments of
+/// [`command`], one per line.
 const NODE: &str = "OPENRAFT_NODE";
 
-/// Starts a node that takes a snapshot after every `snapshot_every` entries. Other nodes reach it at `addr`, which is
-/// `host:port` or the absolute path of a Unix socket, and clients at the Unix socket `clients`.
+/// Starts a node that takes a snapshot after every `snapshot_every` entries. Other nodes reach it
+/// at `addr`, which is `host:port` or the absolute path of a Unix socket, and clients at the Unix
+/// socket `clients`.
 pub fn command(id: u64, addr: &str, clients: &Path, snapshot_every: u64) -> io::Result<Command> {
     let mut command = Command::new(std::env::current_exe()?);
     let clients = clients.display();
@@ -88,7 +91,7 @@ async fn serve(settings: &str) -> Result<(), Box<dyn Error>> {
     }
 }
 
-/// Binds a Unix socket whose file a killed process may have left.
+/// Binds a Unix socket, removing any file that a killed process has left behind.
 fn bind_again(path: &str) -> io::Result<UnixListener> {
     let _ = std::fs::remove_file(path);
     UnixListener::bind(path)

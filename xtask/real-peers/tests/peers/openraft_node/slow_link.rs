@@ -1,4 +1,5 @@
-//! The library's timeouts on links of 100 Mbit/s, in memory and on paused time: the figures of the handout's 1.5.
+//! Checks the figures in section 1.5 of the handout: the library's timeouts must suffice at 100
+//! Mbit/s. The links are simulated in memory, with the clock paused.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,11 +16,11 @@ use testbed::{lock, paused_runtime};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex, split};
 use tokio::time::sleep;
 
-/// What 100 Mbit/s carry in [`TICK`].
+/// The bytes that a link of 100 Mbit/s carries in one [`TICK`].
 const BYTES_PER_TICK: usize = 62_500;
 const TICK: Duration = Duration::from_millis(5);
 
-/// The nodes, by address. Requests are slowed down; answers are short.
+/// The nodes, keyed by address. Only requests are throttled, because answers are short.
 #[derive(Clone, Default)]
 struct Nodes(Arc<Mutex<BTreeMap<String, RaftNode>>>);
 
@@ -51,7 +52,7 @@ fn info(id: u64) -> NodeInfo {
     NodeInfo { id, addr }
 }
 
-/// Node 1, which leads alone, and node 2, which is empty.
+/// Starts node 1 as the leader of a one-node cluster, and node 2 with no state.
 async fn leader_and_empty_node(config: Config) -> Result<[RaftNode; 2], Failed> {
     let nodes = Nodes::default();
     let start = async |id: u64| {
@@ -89,7 +90,7 @@ pub fn large_writes() -> Result<(), Failed> {
             ..Config::default()
         };
         let [leader, _] = leader_and_empty_node(config).await?;
-        // They make the longest message that `encode` allows.
+        // Together, these writes make the longest message that `encode` allows.
         for key in 0..4 {
             write(&leader, key, MAX_REQUEST_BYTES - 1_000).await?;
         }

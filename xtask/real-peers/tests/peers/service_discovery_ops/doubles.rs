@@ -4,7 +4,7 @@ pub mod consul;
 pub mod dns;
 pub mod etcd;
 
-/// The hidden tests use more of these than the comparisons do.
+/// The hidden tests' servers, of which the comparisons use only a part.
 #[allow(dead_code)]
 #[path = "../../../../../crates/service-discovery-ops/hidden"]
 mod hidden {

@@ -1,4 +1,4 @@
-//! Calls in the background, while a test kills their server.
+//! Keeps calling a server in the background while a test kills it.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -9,13 +9,13 @@ use tokio::time::sleep;
 use super::until;
 
 pub struct Load {
-    /// Whether each call has succeeded, by its number.
+    /// Whether each call succeeded, in order.
     results: Arc<Mutex<Vec<bool>>>,
     task: JoinHandle<()>,
 }
 
 impl Load {
-    /// Makes one call after the other, each with its number.
+    /// Starts making calls one after another, passing each its sequence number.
     pub fn start<F: Future<Output = bool> + Send>(
         call: impl Fn(usize) -> F + Send + 'static,
     ) -> Self {

@@ -1,4 +1,4 @@
-//! What the reference does about the pitfalls of real servers (handout 1.13). None of it is graded.
+//! Tests how the reference handles the ungraded pitfalls in section 1.13 of the handout.
 
 use std::io;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ use super::{in_time, until};
 
 const KEY: &str = "/w/key";
 
-/// A watch of `KEY` that is connected, and the gate that its next connection must pass.
+/// Returns a connected watch on `KEY`, and a gate that can delay its reconnection.
 async fn connected_watch(direct: &EtcdClient) -> Result<(WatchStream, Arc<Gate>), Failed> {
     let gate = Arc::new(Gate::default());
     let gated = direct.clone().with_transport(gate.clone());
@@ -33,7 +33,7 @@ async fn connected_watch(direct: &EtcdClient) -> Result<(WatchStream, Arc<Gate>)
     Ok((watch, gate))
 }
 
-/// The value of `KEY` in the caller's copy after the next event.
+/// Waits for the next event, and returns the value that it implies for `KEY`.
 async fn next_value(watch: &mut WatchStream) -> Result<Option<String>, EtcdError> {
     Ok(match in_time("an event", watch.next()).await? {
         WatchEvent::Snapshot(mut pairs) => pairs.pop().map(|(_, value)| value),
@@ -101,7 +101,7 @@ pub async fn restore_that_has_caught_up() -> Result<(), Failed> {
     let (key, value) = later();
     assert_eq!(event, WatchEvent::Put { key, value }, "no sign of the loss");
 
-    // What `--bump-revision` and `--mark-compacted` do.
+    // Imitate a restore with `--bump-revision` and `--mark-compacted`.
     compact(&members[0])?;
     drop(second_closed);
     let event = in_time("an event", told.next()).await?;
@@ -121,7 +121,7 @@ pub async fn defaults_of_consul() -> Result<(), Failed> {
         assert_eq!(value, Some(b"kept".to_vec()), "`a` after a put of {key:?}");
     }
 
-    // It never listens, so the check fails.
+    // This socket never listens, so the health check fails.
     let closed = TcpSocket::new_v4()?;
     closed.bind(([127, 0, 0, 1], 0).into())?;
     let check = Some(HealthCheck {
@@ -153,7 +153,8 @@ pub async fn defaults_of_consul() -> Result<(), Failed> {
     Ok(())
 }
 
-/// Answers each request at once with status 200, a header, and a body for the number of the request.
+/// A transport that answers immediately with status 200, a fixed header, and a body that depends on
+/// the request's number.
 struct Prepared {
     header: (&'static str, &'static str),
     body: fn(u16) -> String,

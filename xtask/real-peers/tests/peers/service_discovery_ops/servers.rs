@@ -1,4 +1,4 @@
-//! The three servers, on free ports of loopback.
+//! Starts etcd, Consul and dnsmasq on free loopback ports.
 
 use std::io::Result;
 use std::net::{SocketAddr, TcpStream};
@@ -9,10 +9,10 @@ use std::time::Duration;
 use real_peers::{Server, free_port};
 use serde_json::json;
 
-/// The token that Consul knows.
+/// The ACL token that Consul is configured to accept.
 pub const TOKEN: &str = "3f1c2a9e-5b7d-4e86-9c40-d1a2b3c4e5f6";
 
-/// A server with the address of its clients.
+/// A running server, and the address that clients connect to.
 pub struct Backend {
     pub server: Server,
     pub address: SocketAddr,
@@ -62,7 +62,7 @@ fn etcd_is_healthy(address: SocketAddr) -> bool {
     answers(&format!("http://{address}/health"), "true")
 }
 
-/// The members of a cluster that has a leader. Each keeps its data in `data` below its folder.
+/// Starts a cluster and waits for a leader. Each member keeps its data in the subfolder `data`.
 pub fn etcd<const N: usize>() -> Result<[Backend; N]> {
     let peers: Vec<SocketAddr> = (0..N).map(|_| free_address()).collect::<Result<_>>()?;
     let cluster: Vec<String> = peers
@@ -96,7 +96,7 @@ pub fn etcd<const N: usize>() -> Result<[Backend; N]> {
         .unwrap_or_else(|_| unreachable!("one member for each peer")))
 }
 
-/// A server that keeps its data, and the address of its name server. It refuses unknown tokens.
+/// Starts a persistent Consul server that refuses unknown tokens. Also returns its DNS address.
 pub fn consul() -> Result<(Backend, SocketAddr)> {
     consul_with_policy("allow")
 }
@@ -138,7 +138,7 @@ pub fn consul_with_policy(policy: &str) -> Result<(Backend, SocketAddr)> {
     Ok((backend, dns))
 }
 
-/// A name server for `shop.test` alone, with these records of TTL 0. It asks no other server.
+/// Starts a name server for `shop.test` that serves `records` with TTL 0, and forwards no queries.
 pub fn dnsmasq(records: &[String]) -> Result<Backend> {
     let address = free_address()?;
     Backend::start(address, accepts, |_| {

@@ -1,4 +1,4 @@
-//! All three servers behind one lookup.
+//! Tests `UnifiedDiscovery` with etcd, Consul and dnsmasq together.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! etcd through its JSON gateway: the calls of a script, with the same texts as answers.
+//! Runs a script's calls through etcd's JSON gateway, and formats the answers like the registry's.
 
 use std::io::{BufRead as _, BufReader, Error, Result};
 
@@ -11,7 +11,7 @@ use super::registry_calls::{Call, text};
 
 pub struct Etcd {
     port: u16,
-    /// The revision at which the script began. The script counts from there.
+    /// The revision at which the script began. The script's revisions are relative to it.
     start: u64,
     leases: Vec<u64>,
 }
@@ -25,7 +25,7 @@ impl Etcd {
         })
     }
 
-    /// Deletes all keys.
+    /// Prepares etcd for a new script by deleting all keys.
     pub fn new(port: u16) -> Result<Self> {
         let mut etcd = Self {
             port,
@@ -103,7 +103,7 @@ impl Etcd {
         )
     }
 
-    /// The revision in etcd; 0 stands for a key that does not exist in both.
+    /// Converts a script's revision to etcd's. In both, 0 means that the key does not exist.
     fn revision(&self, revision: u64) -> u64 {
         match revision {
             0 => 0,
@@ -196,9 +196,9 @@ impl Etcd {
         format!("[{}]", kvs.collect::<Vec<_>>().join(", "))
     }
 
-    /// All events from a revision on.
+    /// Returns all events, starting at revision `from`.
     pub fn events(&self, from: u64) -> Result<Vec<String>> {
-        // A last write says where they end.
+        // Write a marker, so that we know when to stop reading the watch.
         let last = json!({"key": BASE64.encode("last")});
         let last = number(&self.post("kv/put", &last)?["header"]["revision"]);
         let mut request = range("", true);
@@ -230,7 +230,8 @@ impl Etcd {
     }
 }
 
-/// The key, or all keys that begin with it: etcd wants the first key behind them. No key is empty, nor beyond ASCII.
+/// Builds the range for a key or a prefix. For a prefix, etcd needs the first key after it. The
+/// script's keys are never empty, and always ASCII.
 fn range(key: &str, prefix: bool) -> Value {
     let mut end = key.as_bytes().to_vec();
     match end.last_mut() {
@@ -244,7 +245,7 @@ fn range(key: &str, prefix: bool) -> Value {
     }
 }
 
-/// A number, which the gateway writes as a text and leaves out if it is 0.
+/// Parses a number, which the gateway encodes as a string and omits if it is 0.
 fn number(value: &Value) -> u64 {
     value
         .as_str()

@@ -1,4 +1,4 @@
-//! Random calls, and the registry of the exercise, which answers them with a text.
+//! Generates random calls, runs them on the exercise's registry, and formats its answers.
 
 use service_registry::{
     Compare, CompareResult, CompareTarget, GetOptions, KeyValue, PutOptions, RegistryConfig,
@@ -8,7 +8,7 @@ use service_registry::{
 use testbed::Random;
 use tokio::time::{Duration, timeout};
 
-/// A call of a script. `lease` in its options is the number of a grant, counted from 0.
+/// One call in a script. In its options, `lease` is the index of an earlier grant.
 #[derive(Debug, Clone)]
 pub enum Call {
     Run(TxnOp),
@@ -25,7 +25,7 @@ pub enum Call {
 pub struct Script {
     random: Random,
     leases: usize,
-    /// The revision of the compaction, of which a script has one at most.
+    /// The compacted revision. A script compacts at most once.
     pub compacted: u64,
 }
 
@@ -126,7 +126,8 @@ impl Script {
                 success: vec![self.operation(current)],
                 failure: vec![self.operation(current)],
             },
-            // etcd refuses a transaction whose other branch writes a key twice, so there is none.
+            // Leave the other branch empty: etcd refuses duplicate writes even in a branch not
+            // taken.
             9..12 => Call::Txn {
                 compare: Vec::new(),
                 success: (0..3).map(|_| self.operation(current)).collect(),
@@ -156,7 +157,7 @@ impl Ours {
 
     pub async fn call(&mut self, call: &Call) -> String {
         let answer = match call.clone() {
-            // Alone, `get` refuses an absent key; etcd answers as our transactions do.
+            // Use a transaction, because a plain `get` fails for an absent key and etcd's does not.
             Call::Run(op) => self.run(Vec::new(), vec![op], Vec::new()).await,
             Call::Txn {
                 compare,
@@ -227,7 +228,7 @@ impl Ours {
         format!("[{}]", kvs.collect::<Vec<_>>().join(", "))
     }
 
-    /// All events from a revision on.
+    /// Returns all events, starting at revision `from`.
     pub async fn events(&self, from: u64) -> Vec<String> {
         let options = WatchOptions {
             start_revision: Some(from),
@@ -257,7 +258,7 @@ impl Ours {
     }
 }
 
-/// A key with its value, its three numbers, and the number of the grant of its lease.
+/// Formats a key with its value, its revisions and version, and the index of its lease.
 pub fn text(key: &str, value: &[u8], numbers: [u64; 3], lease: Option<usize>) -> String {
     let value = String::from_utf8_lossy(value);
     format!("{key}={value} {numbers:?} {lease:?}")

@@ -1,4 +1,4 @@
-//! Subjects, queue groups, limits and requests, on both servers.
+//! Compares the mock NATS with the real one on subjects, queue groups, limits and requests.
 
 use async_nats::{Client, ConnectOptions, HeaderMap, Subscriber};
 use futures_util::{FutureExt, StreamExt};
@@ -15,7 +15,8 @@ pub async fn compare() -> Result<(), Failed> {
         .compare_with(run(&real.url()).await?)
 }
 
-/// The answer to a request without responders. It follows all that the server has sent to this client before.
+/// Sends a request that has no responders. Once its answer arrives, so has everything that the
+/// server sent earlier.
 async fn round_trip(client: &Client) -> String {
     let answer = client.request("unused", "".into()).await;
     format!("{:?}", answer.map(drop).map_err(|error| error.kind()))

@@ -1,4 +1,4 @@
-//! The methods of `rabbitmq.txt` on both servers, and what a crash leaves.
+//! Runs the script `rabbitmq.txt`, including a crash, on the mock and on the real server.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::transcript::{Transcript, steps};
 
-/// For an effect that RabbitMQ does not confirm.
+/// How long to wait for an effect that RabbitMQ does not confirm.
 const LIMIT: Duration = Duration::from_secs(20);
 
 pub async fn compare() -> Result<(), Failed> {

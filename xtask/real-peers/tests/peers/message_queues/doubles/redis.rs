@@ -1,4 +1,4 @@
-//! The commands of `redis.txt`, on both servers.
+//! Runs the script `redis.txt` on the mock and on the real server.
 
 use libtest_mimic::Failed;
 use mock_brokers::{MockBroker, Redis, lacking_commands};
@@ -59,7 +59,7 @@ async fn send(connection: &mut MultiplexedConnection, line: &str) -> RedisResult
     Ok(text)
 }
 
-/// Without idle times, and with only the code of an error.
+/// Formats a reply for comparison, omitting idle times and reducing errors to their codes.
 fn show(reply: &Value) -> String {
     let list = |items: &mut dyn Iterator<Item = &Value>| {
         format!("[{}]", items.map(show).collect::<Vec<_>>().join(" "))

@@ -1,4 +1,4 @@
-//! The requests of `consul.txt`, on both servers.
+//! Runs the script `consul.txt` on the double and on the real server.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ pub async fn compare() -> Result<(), Failed> {
     let double = Arc::new(Consul::default());
     double.set_index(100);
     double.state().token = Some(TOKEN);
-    // It never listens, so checks fail.
+    // This socket never listens, so health checks on it fail.
     let closed = TcpSocket::new_v4()?;
     closed.bind(([127, 0, 0, 1], 0).into())?;
     let script = include_str!("consul.txt").replace("CLOSED", &closed.local_addr()?.to_string());
@@ -65,7 +65,7 @@ async fn run(address: &str, script: &str) -> Result<Transcript, Failed> {
     Ok(transcript)
 }
 
-/// What describes a key or an instance, without the order of lists.
+/// Keeps only the fields that describe a key or an instance, and sorts lists for comparison.
 fn essentials(body: &str) -> Value {
     let Ok(Value::Array(entries)) = serde_json::from_str(body) else {
         return body.trim().into();

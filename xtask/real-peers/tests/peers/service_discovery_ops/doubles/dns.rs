@@ -1,4 +1,4 @@
-//! The same questions to both name servers, over UDP and TCP.
+//! Sends the same queries to the double and to the real name server, over UDP and TCP.
 
 use std::net::SocketAddr;
 
@@ -89,7 +89,8 @@ async fn over_tcp(server: SocketAddr, query: &[u8]) -> std::io::Result<Vec<u8>> 
     Ok(answer)
 }
 
-/// A client uses no record of a truncated answer.
+/// Formats an answer for comparison. The records of a truncated answer are omitted, because clients
+/// do not use them.
 fn show(answer: &[u8]) -> Result<String, Failed> {
     let answer = Message::from_vec(answer)?;
     if answer.truncation {

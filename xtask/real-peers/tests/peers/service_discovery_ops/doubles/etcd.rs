@@ -1,4 +1,4 @@
-//! The requests of `etcd.txt`, on both servers.
+//! Runs the script `etcd.txt` on the double and on the real server.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -29,7 +29,7 @@ async fn run(address: &str) -> Result<Transcript, Failed> {
         let answer = match (response.status().as_u16(), results.parse()) {
             (200, Ok(results)) => read_watch(response, results).await?,
             (200, Err(_)) => without_noise(response.json().await?),
-            // Versions differ in the texts, and in the status for a failed precondition.
+            // Error texts, and the status for a failed precondition, vary between etcd versions.
             (status, _) => {
                 json!({"is 404": status == 404, "class": status / 100, "code": response.json::<Value>().await?["code"]})
             }
@@ -39,7 +39,7 @@ async fn run(address: &str) -> Result<Transcript, Failed> {
     Ok(transcript)
 }
 
-/// Encodes the parts of `body` that stand in single quotes.
+/// Encodes the single-quoted parts of `body` in Base64.
 fn with_base64(body: &str) -> String {
     let encode = |(index, part): (usize, &str)| match index % 2 {
         0 => part.to_owned(),
@@ -48,7 +48,8 @@ fn with_base64(body: &str) -> String {
     body.split('\'').enumerate().map(encode).collect()
 }
 
-/// The first `count` results of a watch, where each event is one: the lines may group them in any way.
+/// Reads the first `count` results of a watch. Each event counts separately, because the server may
+/// batch events in any way.
 async fn read_watch(mut response: reqwest::Response, count: usize) -> Result<Value, Failed> {
     let (mut results, mut unread) = (Vec::new(), Vec::new());
     while results.len() < count {
@@ -69,7 +70,8 @@ async fn read_watch(mut response: reqwest::Response, count: usize) -> Result<Val
     Ok(results.into())
 }
 
-/// Leaves out the ids of the cluster, the headers inside a transaction, and the seconds that a lease has left.
+/// Leaves out the ids of the cluster, the headers inside a transaction, and the seconds that a
+/// lease has left.
 fn without_noise(mut answer: Value) -> Value {
     if let Some(result) = answer.get_mut("result") {
         *result = without_noise(result.take());
