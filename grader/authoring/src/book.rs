@@ -20,6 +20,7 @@ mod run;
 mod story;
 mod unit;
 
+pub(crate) use lectures::decks_with_previews;
 pub use links::{DeadLink, dead_links};
 pub use live::{Live, LiveError};
 

@@ -2,10 +2,13 @@
 
 /** @import { Ask, Frame } from "./playground-types.js" */
 /** @import { Engine, Outline } from "./types.js" */
+import { fill, html } from "./dom.js";
 import { drawGallery } from "./gallery.js";
 import { openHunt } from "./hunt.js";
 import { Player } from "./player.js";
 import { Playground } from "./playground.js";
+import { SlidePlayground, stillOfPlayground } from "./slide-playground.js";
+import { SlideStory } from "./slide-story.js";
 import { wasmEngine } from "./wasm.js";
 
 /**
@@ -23,15 +26,12 @@ import { wasmEngine } from "./wasm.js";
 const enginesOfCluster = new WeakMap();
 
 /**
- * @param {HTMLElement} figure
  * @param {Cluster} cluster
- * @param {string} id The name of a story, or `hunt-NUMBER`.
+ * @param {string} story
  */
-async function startFigure(figure, cluster, id) {
+async function loadStory(cluster, story) {
   const engines = enginesOfCluster.get(cluster) ?? cluster.modules.map((module) => wasmEngine(module));
   enginesOfCluster.set(cluster, engines);
-  const isHunt = figure.classList.contains("hunt");
-  const story = isHunt ? cluster.hunts[Number(id.slice("hunt-".length)) - 1] : id;
   const [module, mutant] = cluster.mistakes[story];
   /** @type {Engine} */
   const engine = (request, isWithoutRule) =>
@@ -40,6 +40,18 @@ async function startFigure(figure, cluster, id) {
   const outline = await engine({ ask: "outline", stories: cluster.stories });
   const plot = outline.plots.find((it) => it.narration.name === story);
   if (!plot) throw new Error(`there is no story \`${story}\``);
+  return { engine, outline, plot };
+}
+
+/**
+ * @param {HTMLElement} figure
+ * @param {Cluster} cluster
+ * @param {string} id The name of a story, or `hunt-NUMBER`.
+ */
+async function startFigure(figure, cluster, id) {
+  const isHunt = figure.classList.contains("hunt");
+  const story = isHunt ? cluster.hunts[Number(id.slice("hunt-".length)) - 1] : id;
+  const { engine, outline, plot } = await loadStory(cluster, story);
   if (isHunt) {
     const sheet = await engine({ ask: "hunt", story, stories: cluster.stories }, true);
     const handout = JSON.parse(figure.dataset.handout ?? "");
@@ -61,8 +73,9 @@ function askerOf({ modules, mistakes }, livesOn) {
 
 /**
  * @param {HTMLElement} place It names the exercise in `data-playground`. A template in it replaces the stories' switches.
+ * @param {import("./playground-types.js").PlaygroundSetting["showStory"]} [showStory]
  */
-function startPlayground(place) {
+function startPlayground(place, showStory) {
   /** @type {Cluster} */
   const cluster = /** @type {any} */ (globalThis).liveClusters[place.dataset.playground ?? ""];
   const items = place.querySelector("template")?.content.querySelectorAll("li") ?? [];
@@ -73,8 +86,56 @@ function startPlayground(place) {
     stories: cluster.stories,
     rules: rules.length > 0 ? rules : cluster.rules,
     readings: cluster.readings,
+    showStory,
   };
   return new Playground(place, setting);
+}
+
+/**
+ * What a deck's keys do to a live figure. `forward` and `back` return whether there was a step to take.
+ * @typedef {{forward: () => boolean, back: () => boolean, toggleRule: () => void}} SlideFigure
+ */
+
+/**
+ * Starts the story or playground of a slide, and draws its pictures into the key frames that are printed in its place.
+ * @param {HTMLElement} figure
+ * @param {HTMLElement[]} keyFrames
+ * @param {() => void} onChange
+ * @returns {Promise<SlideFigure>}
+ */
+async function startSlide(figure, keyFrames, onChange) {
+  const { cluster: exercise = "", run, shows = "both" } = figure.dataset;
+  /** @type {Cluster} */
+  const cluster = /** @type {any} */ (globalThis).liveClusters[exercise];
+  const framed = (/** @type {Element} */ picture) =>
+    html("div", { class: "still" }, html("div", { class: "live" }, picture));
+  const startStory = async (/** @type {string} */ name) => {
+    const { engine, plot } = await loadStory(cluster, name);
+    const story = new SlideStory(engine, plot, onChange);
+    await story.start(shows);
+    return story;
+  };
+
+  if (!run) {
+    const [first, ...others] = keyFrames;
+    fill(first, framed(await stillOfPlayground(askerOf(cluster, false))));
+    others.forEach((it) => it.closest(".page")?.remove());
+    const { element } = startPlayground(figure, async (name, reason) => {
+      const story = await startStory(name);
+      story.announce(`${reason} This story shows what goes wrong.`);
+      playground.setStory(story);
+    });
+    const playground = new SlidePlayground(element, onChange);
+    return playground;
+  }
+
+  const story = await startStory(run);
+  figure.append(story.element);
+  for (const frame of keyFrames) {
+    const picture = await story.stillOf(Number(frame.dataset.scene), frame.matches(".with"));
+    frame.querySelector(".still")?.replaceWith(framed(picture));
+  }
+  return story;
 }
 
 /** @param {Record<string, Frame>} frames */
@@ -85,4 +146,4 @@ function startFrontPage(frames) {
 }
 
 // Tests and the recorder of the gallery ask a simulation directly.
-Object.assign(globalThis, { startFigure, startPlayground, startFrontPage, askerOf });
+Object.assign(globalThis, { startFigure, startPlayground, startSlide, startFrontPage, askerOf });

@@ -45,7 +45,9 @@ export const paragraph = (kind, label, text) =>
  */
 export function button(key, label, action, attributes = {}) {
   // Without a `tabindex`, Safari does not focus a clicked button, and the arrow keys would turn the book's page.
-  const made = html("button", { type: "button", tabindex: 0, "data-key": key, ...attributes }, ...prose(label));
+  const made = html("button", { type: "button", tabindex: 0, "data-key": key, ...attributes });
+  // A switch is a flex container, which would put each piece of code in its label into a column of its own.
+  fill(made, ...(attributes.role === "switch" ? [html("span", {}, ...prose(label))] : prose(label)));
   made.addEventListener("click", action);
   return made;
 }

@@ -4,6 +4,16 @@
 import { Drawing } from "./picture.js";
 import { motionOfFrame, stillOfFrame } from "./playback.js";
 
+/** @param {Frame} frame */
+export function pictureOfFrame(frame) {
+  const drawing = new Drawing({ isWide: true });
+  const still = stillOfFrame(frame);
+  drawing.prepareFor(still.nodes);
+  drawing.show(still);
+  drawing.move(motionOfFrame(frame, frame.now));
+  return drawing.element;
+}
+
 /**
  * Fills each element that names an exercise in `data-picture`, shortly before it comes into sight.
  * @param {Record<string, Frame>} frames
@@ -14,13 +24,7 @@ export function drawGallery(frames) {
       for (const { target } of entries.filter((entry) => entry.isIntersecting)) {
         observer.unobserve(target);
         const frame = frames[target.getAttribute("data-picture") ?? ""];
-        if (!frame) continue;
-        const drawing = new Drawing({ isWide: true });
-        const still = stillOfFrame(frame);
-        drawing.prepareFor(still.nodes);
-        drawing.show(still);
-        drawing.move(motionOfFrame(frame, frame.now));
-        target.append(drawing.element);
+        if (frame) target.append(pictureOfFrame(frame));
       }
     },
     { rootMargin: "600px" },

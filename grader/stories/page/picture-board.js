@@ -12,22 +12,36 @@ const MAX_FLIGHTS = 6;
 const drawnNodes = ({ nodes, pictures }) =>
   nodes.map(({ state }, node) => ({ name: state.name, is_down: state.is_down, picture: pictures[node] }));
 
-/** @type {(board: Board) => Still} */
-function stillOfBoard({ view, names, chosen }) {
+/**
+ * The part of a board that its picture shows. With `hidesHarm`, nothing is marked as wrong, since that would answer a
+ * question that is still to be asked.
+ * @typedef {Pick<Board, "view" | "firstNew"> & {chosen?: Board["chosen"], hidesHarm?: boolean}} Moment
+ */
+
+/** @type {(nodes: DrawnNode[]) => DrawnNode[]} */
+const withoutHarm = (nodes) =>
+  JSON.parse(JSON.stringify(nodes), (_, value) => {
+    if (Array.isArray(value)) return value.filter((item) => item?.mark !== "missing");
+    return value?.mark === "wrong" ? { ...value, mark: "firm" } : value;
+  });
+
+/** @type {(moment: Moment) => Still} */
+function stillOfMoment({ view, chosen, hidesHarm }) {
   const held = view.kept.flatMap((it) => (it.is_released ? [] : it.messages));
-  const waiting = names.flatMap((_, from) =>
-    names.flatMap((_, to) => {
+  const waiting = view.nodes.flatMap((_, from) =>
+    view.nodes.flatMap((_, to) => {
       const [flying, kept] = [view.in_flight, held].map(
         (list) => list.filter((it) => it.from === from && it.to === to).length,
       );
       return flying + kept > 0 ? { from, to, count: flying + kept, isHeld: flying === 0 } : [];
     }),
   );
-  const breach = view.timeline.find((entry) => entry.broken)?.event;
+  const breach = hidesHarm ? undefined : view.timeline.find((entry) => entry.broken)?.event;
   return {
-    nodes: drawnNodes(view),
+    nodes: hidesHarm ? withoutHarm(drawnNodes(view)) : drawnNodes(view),
     cutLinks: view.cut_links,
     culprit: breach?.delivered?.[1] ?? breach?.local?.[0],
+    hidesConflicts: hidesHarm,
     chosen,
     waiting,
   };
@@ -37,7 +51,9 @@ export class BoardPicture {
   /** @type {Board | undefined} */
   #board;
   #frame = 0;
-  #drawing = new Drawing({
+  #drawing;
+  /** @type {import("./picture.js").DrawingOptions} */
+  #clicks = {
     onNode: (node) => this.#board?.choose({ node }),
     onMessages: (from, to) => this.#board?.choose({ from, to }),
     onLink: (low, high) => {
@@ -47,8 +63,12 @@ export class BoardPicture {
       play(`${isCut ? "heal" : "cut"} ${names[low]} ${names[high]}`);
     },
     nodeLabel: (node) => `Show the moves of ${node.name}${node.is_down ? ", which is down" : ""}`,
-  });
-  element = this.#drawing.element;
+  };
+
+  constructor({ isInteractive = true } = {}) {
+    this.#drawing = new Drawing(isInteractive ? this.#clicks : {});
+    this.element = this.#drawing.element;
+  }
 
   /** @param {View[]} endings Of the story. The charts that all of them leave empty are not drawn. */
   prepareFor(endings) {
@@ -61,8 +81,13 @@ export class BoardPicture {
    */
   draw(board, hasAdvanced = false) {
     this.#board = board;
-    const { view, firstNew } = board;
-    this.#drawing.show(stillOfBoard(board));
+    this.drawMoment(board, hasAdvanced);
+  }
+
+  /** @param {Moment} moment */
+  drawMoment(moment, hasAdvanced = false) {
+    const { view, firstNew } = moment;
+    this.#drawing.show(stillOfMoment(moment));
     const isAnimated = hasAdvanced && !matchMedia("(prefers-reduced-motion: reduce)").matches;
     const events = isAnimated ? view.timeline.slice(firstNew) : [];
     const flights = events.flatMap(({ event }) => (event.delivered ? [event.delivered] : [])).slice(0, MAX_FLIGHTS);

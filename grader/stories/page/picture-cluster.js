@@ -5,7 +5,7 @@
 import { NODE_RADIUS, alongRoute, routeLength, routeOf } from "./picture-layout.js";
 import { hasRival, linksOf } from "./picture-meaning.js";
 import { CROWN_PATH, OPINION_COLOURS, boxAt, chipOf, groupAt, hueOf, pathOf, sketch } from "./picture-sketch.js";
-import { textAt, textWidth } from "./picture-sketch.js";
+import { IS_ON_SLIDE, MIN_TEXT_SIZE, textAt, textWidth } from "./picture-sketch.js";
 
 /** @typedef {{x: number, y: number, halfWidth: number, halfHeight: number}} Area A rectangle around its centre. */
 
@@ -51,7 +51,7 @@ function outlineOf(shape) {
 
 /** A voter's name stands in its dot if it fits. @type {(votes: {from: number[], of: number}, nodes: DrawnNode[]) => Sketch} */
 function voteDots({ from, of }, nodes) {
-  const step = Math.min(15, 90 / of);
+  const step = Math.min(Math.max(15, MIN_TEXT_SIZE + 5), 90 / of);
   const dots = [...Array(of).keys()].map((place) => {
     const name = nodes[from[place]]?.name;
     return groupAt(
@@ -81,7 +81,7 @@ const shapeButton = (key, kind, label, more, ...shapes) =>
  * @param {number} index
  */
 function labelsOf({ picture: { role, votes, holds }, is_down: isDown }, { places, scale, width }, index) {
-  const held = holds && chipOf(holds, { room: 108 });
+  const held = holds && chipOf(holds, { room: IS_ON_SLIDE ? 124 : 108 });
   const caption = isDown ? "down" : role;
   // A long caption at the edge moves inwards.
   const half = textWidth(caption ?? "", 11) / 2;
@@ -119,7 +119,7 @@ function nodeSketch({ nodes, chosen, culprit }, layout, index, label) {
       "g",
       { class: "look" },
       ...outlineOf(shape),
-      sketch("text", { class: "name", y: nameY, "font-size": Math.max(8, size).toFixed(1) }, node.name),
+      sketch("text", { class: "name", y: nameY, "font-size": Math.max(MIN_TEXT_SIZE, size).toFixed(1) }, node.name),
       term && textAt(0, 10, "term", term[1] > 99 ? term[1] : term.join(" ")),
       held ? held.at(-held.width / 2, NODE_RADIUS + 3) : votes && voteDots(votes, nodes),
     ),
@@ -237,7 +237,7 @@ const withoutAction = ({ attributes, children }) =>
  * @param {Layout} layout
  * @param {import("./picture.js").DrawingOptions} options
  */
-export function clusterSketch(still, layout, { onNode, onLink, nodeLabel = (node) => node.name }) {
+export function clusterSketch(still, layout, { onNode, onLink, onMessages, nodeLabel = (node) => node.name }) {
   const frames = layout.frames.map(({ name, x, y, width, height }) =>
     groupAt(x, y, "group", boxAt(0, 0, width, height, "", 12), textAt(9, 12, "start small", name)),
   );
@@ -248,6 +248,6 @@ export function clusterSketch(still, layout, { onNode, onLink, nodeLabel = (node
   const waiting = (still.waiting ?? []).map((it) => waitingSketch(still, layout, it, taken));
   return {
     below: [...frames, ...(onLink ? links : links.map(withoutAction)), sketch("g", { class: "moving" }, ...arrows)],
-    above: [...(onNode ? nodes : nodes.map(withoutAction)), ...waiting],
+    above: [...(onNode ? nodes : nodes.map(withoutAction)), ...(onMessages ? waiting : waiting.map(withoutAction))],
   };
 }

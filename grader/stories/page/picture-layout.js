@@ -17,14 +17,15 @@ const ABOVE_NODE = 54;
 const BELOW_NODE = 62;
 const TIER_DISTANCE = 138;
 
-/** @type {(count: number, width: number) => Layout} */
-function circleLayout(count, width) {
+/** @type {(count: number, width: number, maxHeight: number) => Layout} */
+function circleLayout(count, width, maxHeight) {
   const first = count % 2 ? -Math.PI / 2 : -Math.PI / 2 - Math.PI / count;
   const angles = Array.from({ length: count }, (_, index) => first + (2 * Math.PI * index) / count);
   const [xs, ys] = [angles.map(Math.cos), angles.map(Math.sin)];
   const [top, bottom] = [Math.min(...ys), Math.max(...ys)];
-  const reach = Math.min(width / 2 - 50, Math.max(100, 26 * count));
-  const across = count < 3 ? 0 : Math.min(2 * reach + 20, 70 + 26 * count);
+  // A circle whose height is limited makes up for it in width.
+  const reach = Math.min(width / 2 - 50, Math.max(100, (maxHeight < Infinity ? 34 : 26) * count));
+  const across = count < 3 ? 0 : Math.min(2 * reach + 20, 70 + 26 * count, maxHeight - ABOVE_NODE - BELOW_NODE);
   const places = angles.map((_, index) => ({
     x: width / 2 + (count > 1 ? (reach * xs[index]) / Math.max(...xs) : 0),
     y: ABOVE_NODE + (across && (across * (ys[index] - top)) / (bottom - top)),
@@ -65,9 +66,11 @@ function tierLayout(nodes, width) {
   return { ...layout, height: y + BELOW_NODE };
 }
 
-/** @type {(nodes: DrawnNode[], width: number) => Layout} */
-export const layoutOf = (nodes, width) =>
-  nodes.some((it) => it.picture.tier !== undefined) ? tierLayout(nodes, width) : circleLayout(nodes.length, width);
+/** @type {(nodes: DrawnNode[], width: number, maxHeight: number) => Layout} */
+export const layoutOf = (nodes, width, maxHeight) =>
+  nodes.some((it) => it.picture.tier !== undefined)
+    ? tierLayout(nodes, width)
+    : circleLayout(nodes.length, width, maxHeight);
 
 /**
  * The way from the rim of one node to that of another, as a quadratic curve. It bends around the nodes between them.

@@ -75,13 +75,18 @@ export const logEntryAt = (log, index) => log.entries[index - log.first];
 /** @type {(log: LogPart) => number} */
 export const logEnd = (log) => log.first + log.entries.length - 1;
 
+/** The highest index in any of the nodes' logs. @param {DrawnNode[]} nodes */
+export const lastLogIndex = (nodes) =>
+  Math.max(0, ...nodes.flatMap((node) => node.picture.parts).map((part) => (part.kind === "log" ? logEnd(part) : 0)));
+
 /**
  * For each index at which the logs contradict each other, the rows that take part.
  * @param {Chart<LogPart>} chart
  * @returns {Map<number, Set<number>>}
  */
-export function logConflicts({ rows }) {
+export function logConflicts({ rows, hidesConflicts }) {
   const conflicts = new Map();
+  if (hidesConflicts) return conflicts;
   rows.forEach(({ node, part }, row) => {
     part.entries.forEach((entry, offset) => {
       const index = part.first + offset;

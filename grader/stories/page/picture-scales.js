@@ -2,9 +2,11 @@
 
 /** @import { AxisPart, Block, Chart, Lane, RingPart, Sketch, SketchChild } from "./picture-types.js" */
 import { boxAt, chipOf, groupAt, hueOf, pathOf, sketch, textAt, textWidth, textWithin } from "./picture-sketch.js";
+import { IS_ON_SLIDE } from "./picture-sketch.js";
 import { timeInWords } from "./picture-words.js";
 
-const AXIS_LANE = 30;
+const MAX_RING_SIZE = IS_ON_SLIDE ? 240 : 290;
+const AXIS_LANE = IS_ON_SLIDE ? 26 : 30;
 const AXIS_HEAD = 18;
 /** A linear axis shows at least so many milliseconds, and at most twice as many. */
 const AXIS_WINDOW = 75_000;
@@ -71,7 +73,7 @@ function ringSketch(part, radius) {
 /** @type {(chart: Chart<RingPart>, width: number) => Block} */
 export function ringChart({ rows }, width) {
   const across = Math.min(2, rows.length);
-  const size = Math.min(290, width / across);
+  const size = Math.min(MAX_RING_SIZE, width / across);
   const shapes = rows.map(({ node, part }, index) =>
     groupAt(
       width / 2 + size * ((index % across) - (across - 1) / 2),
@@ -156,7 +158,7 @@ export function axisChart({ rows }, width) {
       AXIS_HEAD + AXIS_LANE * (index + 0.5),
       isDown ? "row down" : "row",
       textAt(left - 8, 0, "end lane label", textWithin(lane.name, 11, left - 10)),
-      boxAt(left, -13, width - left, 26, "blank", 4),
+      boxAt(left, 2 - AXIS_LANE / 2, width - left, AXIS_LANE - 4, "blank", 4),
     ),
   );
   const bars = lanes.map(({ lane, isDown }, index) => {

@@ -5,6 +5,10 @@ import { svg } from "./dom.js";
 
 /** As in `picture.css`. */
 const SKETCH_FONT = "system-ui, sans-serif";
+/** Whether this page is a deck of slides, whose pictures must be legible from the back of a hall. */
+export const IS_ON_SLIDE = document.body.matches(".presenting");
+/** The smallest text, in a picture's units. `slides.css` raises the smaller sizes of `picture.css` to match. */
+export const MIN_TEXT_SIZE = IS_ON_SLIDE ? 12 : 8;
 const HUE_COUNT = 8;
 const CHIP_HEIGHT = 22;
 const MAX_KNOWN_WIDTHS = 2000;
@@ -77,7 +81,7 @@ export function textWidth(text, size) {
   if (knownWidths.size > MAX_KNOWN_WIDTHS) knownWidths.clear();
   const width = knownWidths.get(text) ?? textRuler?.measureText(text).width ?? 60 * text.length;
   knownWidths.set(text, width);
-  return Math.ceil((width * size) / 100);
+  return Math.ceil((width * Math.max(size, MIN_TEXT_SIZE)) / 100);
 }
 
 /** @type {(text: string, size: number, room: number) => string} */

@@ -4,11 +4,13 @@
 /** @import { OpinionsPart, Sketch, SketchChild, SlotsPart } from "./picture-types.js" */
 import { ballotRounds, logConflicts, logEnd, logEntryAt } from "./picture-meaning.js";
 import { CROWN_PATH, OPINION_COLOURS, boxAt, chipOf, groupAt, hueOf, sketch } from "./picture-sketch.js";
-import { textAt, textWidth, textWithin } from "./picture-sketch.js";
+import { IS_ON_SLIDE, textAt, textWidth, textWithin } from "./picture-sketch.js";
 
 const TABLE_ROW = 28;
 const TABLE_HEAD = 16;
 const LOG_ROW = 32;
+const MAX_LOG_COLUMN = 84;
+const BALLOT_COLUMN = IS_ON_SLIDE ? 76 : 66;
 /** Of the items that belong to the whole cluster. */
 const COMMON_LINES = 4;
 
@@ -45,8 +47,8 @@ const logCell = ({ text, note, colour, mark }, x, width, isAtFault) =>
     0,
     `item ${mark} ${hueOf(colour)}${isAtFault ? " at-fault" : ""}`,
     boxAt(-width / 2, -14, width, 28, "box", 4),
-    textAt(0, note ? -4.5 : 0, "main", textWithin(text, 12, width - 2)),
-    note && textAt(0, 7.5, "tiny", note),
+    textAt(0, note ? (IS_ON_SLIDE ? -6 : -4.5) : 0, "main", textWithin(text, 12, width - 2)),
+    note && textAt(0, IS_ON_SLIDE ? 6.5 : 7.5, "tiny", note),
   );
 
 /** @type {(chart: Chart<LogPart>, width: number, left: number) => Block} */
@@ -56,11 +58,13 @@ export function logTable(chart, width, left) {
     0,
     ...logs.flatMap((log) => log.entries.map((it) => Math.max(textWidth(it.text, 12), textWidth(it.note ?? "", 8)))),
   );
-  const count = Math.floor((width - left) / (Math.min(60, Math.max(30, widest + 6)) + 3));
-  const step = (width - left) / count;
+  const capacity = Math.floor((width - left) / (Math.min(60, Math.max(30, widest + 6)) + 3));
+  const count = Math.min(capacity, chart.lastIndex ?? Infinity);
+  const step = Math.min(MAX_LOG_COLUMN, (width - left) / count);
   const conflicts = logConflicts(chart);
   // One column stays free for the next entry, unless a conflict would be out of sight.
-  const first = Math.max(1, Math.min(Math.max(...logs.map(logEnd)) + 2 - count, ...conflicts.keys()));
+  const last = Math.min(Math.max(...logs.map(logEnd)) + 1, chart.lastIndex ?? Infinity);
+  const first = Math.max(1, Math.min(last + 1 - count, ...conflicts.keys()));
   // An index keeps its element while the log moves to the left, so that only one column is drawn anew.
   const columns = [...Array(count).keys()].sort((one, other) => ((first + one) % count) - ((first + other) % count));
   const height = TABLE_HEAD + LOG_ROW * logs.length;
@@ -134,7 +138,9 @@ function flowingChips({ items, omitted }, room, lines) {
 export function itemsTable(chart, width, left) {
   const isCommon = !chart.rows[0].node;
   const start = isCommon ? 4 : left;
-  const lines = isCommon ? COMMON_LINES : 1;
+  // The larger text of a slide needs a second line, for which a chart with one row has room.
+  const linesPerNode = IS_ON_SLIDE && chart.rows.length === 1 ? 2 : 1;
+  const lines = isCommon ? COMMON_LINES : linesPerNode;
   const rows = namedRows(chart, { left: start, top: 0, step: TABLE_ROW }, (part) => [
     boxAt(-2, -13, width - start + 2, TABLE_ROW * lines - 2, "blank", 6),
     ...flowingChips(part, width - start - 2, lines),
@@ -201,7 +207,7 @@ export function opinionsTable(chart, width, left, nodes) {
 
 /** @type {(chart: Chart<BallotsPart>, width: number, left: number) => Block} */
 export function ballotsTable(chart, width, left) {
-  const count = Math.floor((width - left) / 66);
+  const count = Math.floor((width - left) / BALLOT_COLUMN);
   const step = (width - left) / count;
   const all = ballotRounds(chart);
   // The first round in which each value was chosen stays in sight.
@@ -220,7 +226,7 @@ export function ballotsTable(chart, width, left) {
     ),
   );
   const rows = namedRows(chart, { left, top: TABLE_HEAD, step: TABLE_ROW }, (_, row) =>
-    Array.from({ length: count }, (_, column) => {
+    Array.from({ length: IS_ON_SLIDE ? Math.max(1, rounds.length) : count }, (_, column) => {
       const cell = rounds[column]?.cells[row];
       if (cell?.vote) return chipOf(cell.vote, { width: step - 6 }).at(step * column, 0);
       if (!cell) return emptyCell(step * column, step - 6);

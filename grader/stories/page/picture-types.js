@@ -40,6 +40,7 @@
  * @property {DrawnNode[]} nodes
  * @property {[low: number, high: number][]} cutLinks
  * @property {number} [culprit] The node whose step has broken a guarantee.
+ * @property {boolean} [hidesConflicts] Whether logs that contradict each other are left unmarked.
  * @property {import("./types.js").Chosen} [chosen]
  * @property {{from: number, to: number, count: number, isHeld: boolean}[]} [waiting] Messages that wait for a click.
  */
@@ -52,9 +53,9 @@
  */
 
 /**
- * The parts that have one title. A common part has no node.
+ * The parts that have one title. A common part has no node. Logs get no columns beyond `lastIndex`, if that is set.
  * @template {Content} [T=Content]
- * @typedef {{title: string, rows: {node?: DrawnNode, part: T}[]}} Chart
+ * @typedef {{title: string, lastIndex?: number, hidesConflicts?: boolean, rows: {node?: DrawnNode, part: T}[]}} Chart
  */
 
 /**

@@ -4,9 +4,9 @@
 import { html, svg } from "./dom.js";
 import { clusterSketch } from "./picture-cluster.js";
 import { NODE_RADIUS, alongRoute, layoutOf, routeOf } from "./picture-layout.js";
-import { chartsAmong, chartsInUse, chartsOf } from "./picture-meaning.js";
+import { chartsAmong, chartsInUse, chartsOf, lastLogIndex } from "./picture-meaning.js";
 import { axisChart, ringChart } from "./picture-scales.js";
-import { groupAt, hueOf, paint, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
+import { IS_ON_SLIDE, groupAt, hueOf, paint, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
 import { ballotsTable, barsTable, itemsTable, logTable } from "./picture-tables.js";
 import { nameColumn, opinionsTable, slotsTable } from "./picture-tables.js";
 import { pictureInWords } from "./picture-words.js";
@@ -26,6 +26,11 @@ const WIDE_PICTURE = 720;
 const NARROW_PICTURE = 350;
 /** In pixels. From here on, the charts stand beside the cluster. */
 const WIDE_FROM = 580;
+/** The height that a slide has for a wide picture. A taller one is scaled down. */
+const SLIDE_PICTURE_HEIGHT = 282;
+const MAX_LOG_ZOOM = 1.5;
+/** From this many nodes on, a slide gives its spare room to the cluster rather than to the log. */
+const LARGE_CLUSTER = 5;
 const CHART_TITLE = 24;
 const CHART_GAP = 10;
 const MAX_PACKETS = 200;
@@ -50,18 +55,64 @@ const CHART_KINDS = {
   axis: axisChart,
 };
 
+const kindOf = (/** @type {Chart} */ chart) => chart.rows[0].part.kind;
+
+/**
+ * Returns the width of the picture, and how much of it the cluster gets.
+ * @type {(nodes: DrawnNode[], charts: Chart[], isWide: boolean) => {width: number, clusterWidth: number}}
+ */
+function widthsOf(nodes, charts, isWide) {
+  const width = isWide ? WIDE_PICTURE : NARROW_PICTURE;
+  if (!isWide || charts.length === 0) return { width, clusterWidth: width };
+  const clusterWidth = [0, 120, 270][nodes.length] ?? NARROW_PICTURE;
+  if (IS_ON_SLIDE && charts.length === 1) {
+    // The narrower a picture is, the more the slide enlarges it.
+    if (nodes.length === 2) return { width: 600, clusterWidth };
+    if (nodes.length >= LARGE_CLUSTER && kindOf(charts[0]) === "log") return { width, clusterWidth: 430 };
+  }
+  return { width, clusterWidth };
+}
+
 /** @type {(charts: Chart[], nodes: DrawnNode[], width: number) => Block} */
 function stackedCharts(charts, nodes, width) {
   const left = nameColumn(nodes);
   let height = 0;
   const shapes = charts.map((chart) => {
-    const { kind } = chart.rows[0].part;
+    const kind = kindOf(chart);
     const block = CHART_KINDS[kind](chart, width, left, nodes);
     const top = height + CHART_TITLE;
     height = top + block.height + CHART_GAP;
     return groupAt(0, top, `chart ${kind}-chart`, textAt(0, -13, "start title", chart.title), ...block.shapes);
   });
   return { height, shapes };
+}
+
+/**
+ * Fits the charts to a slide. A lone log is enlarged, and a ring gets a column of its own.
+ * @type {(charts: Chart[], nodes: DrawnNode[], width: number) => Block}
+ */
+function slideCharts(charts, nodes, width) {
+  /** @type {(some: Chart[], room: number) => Block} */
+  const column = (some, room) => {
+    const { height, shapes } = stackedCharts(some, nodes, room);
+    return { height: Math.max(0, height - CHART_GAP), shapes };
+  };
+  const single = column(charts, width);
+  if (charts.length === 1 && kindOf(charts[0]) === "log" && nodes.length < LARGE_CLUSTER) {
+    const zoom = Math.min(MAX_LOG_ZOOM, SLIDE_PICTURE_HEIGHT / single.height);
+    const { shapes } = column(charts, width / zoom);
+    return { height: single.height * zoom, shapes: [sketch("g", { transform: `scale(${zoom})` }, ...shapes)] };
+  }
+  const startsWithOneRing = charts.length > 1 && kindOf(charts[0]) === "ring" && charts[0].rows.length === 1;
+  if (!startsWithOneRing) return single;
+
+  const half = (width - CHART_GAP) / 2;
+  const left = column(charts.slice(0, 1), half);
+  const right = column(charts.slice(1), half);
+  return {
+    height: Math.max(left.height, right.height),
+    shapes: [...left.shapes, groupAt(width - half, 0, "", ...right.shapes)],
+  };
 }
 
 /** @type {(kind: number, isReply?: boolean) => import("./dom.js").Attributes} */
@@ -129,6 +180,8 @@ export class Drawing {
   #inUse;
   /** It stays there when a chart is added. @type {number | undefined} */
   #clusterTop;
+  /** The highest log index that the run is known to reach. */
+  #lastIndex = 1;
 
   /** @param {DrawingOptions} options */
   constructor(options = {}) {
@@ -137,8 +190,8 @@ export class Drawing {
     this.#canvas.addEventListener("keydown", (event) => {
       if (event.key === "Enter" || event.key === " ") this.#activate(event);
     });
-    this.#isWide = options.isWide ?? this.#isWide;
-    if (options.isWide !== undefined) return;
+    this.#isWide = IS_ON_SLIDE || (options.isWide ?? this.#isWide);
+    if (IS_ON_SLIDE || options.isWide !== undefined) return;
     new ResizeObserver(([{ contentRect }]) => {
       if (contentRect.width === 0 || this.#isWide === contentRect.width >= WIDE_FROM) return;
       this.#isWide = !this.#isWide;
@@ -156,6 +209,7 @@ export class Drawing {
   prepareFor(nodes) {
     const names = chartsInUse(nodes);
     if (names.length > 0) this.#inUse = new Set(names);
+    this.#lastIndex = lastLogIndex(nodes);
   }
 
   /** @param {Event} event */
@@ -170,6 +224,17 @@ export class Drawing {
     else this.#options.onMessages?.(one, other);
   }
 
+  /** @type {(still: Still) => Chart[]} */
+  #chartsToDraw({ nodes, hidesConflicts }) {
+    if (this.#inUse) for (const name of chartsInUse(nodes)) this.#inUse.add(name);
+    const charts = this.#inUse ? chartsAmong(chartsOf(nodes), this.#inUse) : chartsOf(nodes);
+    if (!IS_ON_SLIDE) return charts;
+    const lastIndex = Math.max(this.#lastIndex, lastLogIndex(nodes));
+    return charts
+      .filter((it) => kindOf(it) !== "log" || lastIndex > 0)
+      .map((it) => ({ ...it, lastIndex, hidesConflicts }));
+  }
+
   /**
    * Draws the nodes, the links and the charts. It costs next to nothing if they have not changed.
    * @param {Still} still
@@ -180,15 +245,13 @@ export class Drawing {
     this.#drawn = text;
     this.#still = still;
     const { nodes } = still;
-    if (this.#inUse) for (const name of chartsInUse(nodes)) this.#inUse.add(name);
-    const charts = this.#inUse ? chartsAmong(chartsOf(nodes), this.#inUse) : chartsOf(nodes);
+    const charts = this.#chartsToDraw(still);
     const isBeside = this.#isWide && charts.length > 0;
-    const width = this.#isWide ? WIDE_PICTURE : NARROW_PICTURE;
-    const clusterWidth = isBeside ? ([0, 120, 270][nodes.length] ?? NARROW_PICTURE) : width;
+    const { width, clusterWidth } = widthsOf(nodes, charts, this.#isWide);
     const chartsLeft = isBeside ? clusterWidth + 16 : 2;
-    const layout = layoutOf(nodes, clusterWidth);
     const key = packetKey(this.#options.kinds ?? [], clusterWidth);
-    const stack = stackedCharts(charts, nodes, width - chartsLeft - 2);
+    const layout = layoutOf(nodes, clusterWidth, IS_ON_SLIDE ? SLIDE_PICTURE_HEIGHT - key.height : Infinity);
+    const stack = (IS_ON_SLIDE ? slideCharts : stackedCharts)(charts, nodes, width - chartsLeft - 2);
     const clusterHeight = layout.height + key.height;
     const height = isBeside ? Math.max(clusterHeight, stack.height) : clusterHeight + stack.height;
 

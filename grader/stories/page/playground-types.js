@@ -46,6 +46,7 @@
  * @property {Ask} askForFrame Asks a process that lives on between requests.
  * @property {[name: string, text: string][]} [stories]
  * @property {Rule[]} [rules]
+ * @property {(story: string, reason: string) => Promise<void>} [showStory] Lets a slide show the written story in its own way.
  * @property {Record<string, {lesson: [address: string, heading: string] | null, story: string}>} [readings] Where the book explains the rule of each story.
  */
 

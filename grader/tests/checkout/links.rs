@@ -45,8 +45,9 @@ fn leads_somewhere(page: &Path, link: &str) -> bool {
 
 #[test]
 fn the_manual_has_no_dead_links() {
+    let entrances = ["docs/book/start.md", "docs/lectures/README.md"].map(|it| root().join(it));
     let mut dead = Vec::new();
-    for page in pages() {
+    for page in pages().into_iter().chain(entrances) {
         for event in Parser::new_ext(&read(&page), Options::ENABLE_TABLES) {
             if let Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) = event
                 && !dest_url.contains("://")

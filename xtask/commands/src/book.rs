@@ -1,5 +1,6 @@
 //! `cargo xtask book`.
 
+use std::cell::Cell;
 use std::io::ErrorKind;
 use std::process::Command;
 
@@ -35,12 +36,7 @@ pub fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
             ));
         }
     };
-    let live = session.with_progress(None, |options| {
-        let begins =
-            |name: &str| options.report_step(name, "compiling the stories for the browser");
-        Live::build(course, !arguments.no_hunts, &begins)
-    });
-    let live = match live {
+    let live = match build_figures(&session, !arguments.no_hunts) {
         Err(error @ LiveError::MissingTarget) => {
             anstream::eprintln!(
                 "note: this book shows the stories as drawings only, so readers cannot run them. \
@@ -50,6 +46,7 @@ pub fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
         }
         live => live.map_err(Failure::setup)?,
     };
+    anstream::eprintln!("building the pages");
     book::write_live(course, edition, &live, &folder).map_err(Failure::setup)?;
     let built = Command::new("mdbook")
         .arg("build")
@@ -84,4 +81,23 @@ pub fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
         output::print(&format!("{link}\n"))?;
     }
     Ok(FINDINGS)
+}
+
+/// Compiles the live figures. That takes minutes, so it shows its progress even without a terminal.
+fn build_figures(session: &Session, has_hunts: bool) -> Result<Live, LiveError> {
+    const STEP: &str = "compiling the stories for the browser";
+    let course = session.course();
+    let total = Live::exercise_count(course);
+    let started = Cell::new(0);
+    session.with_progress(None, |options| {
+        Live::build(course, has_hunts, &|name| {
+            started.set(started.get() + 1);
+            let exercise = format!("{name} ({} of {total})", started.get());
+            if output::stderr_columns().is_some() {
+                options.report_step(&exercise, STEP);
+            } else {
+                anstream::eprintln!("{exercise}: {STEP}");
+            }
+        })
+    })
 }

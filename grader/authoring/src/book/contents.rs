@@ -48,15 +48,16 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
         next_part: None,
         files: Files::new(),
     };
+    let lectures = lectures::files(course, &units)?;
     let mut start = repository::fill(&book.read("start.md")?);
-    if let Some(files) = front::files(course.title(), &folder, &units)? {
+    if let Some(files) = front::files(course.title(), &folder, &units, !lectures.is_empty())? {
         book.files.extend(files);
         start += "\nOn the [front page](index.html), a Raft cluster runs in your browser, above a gallery of the other protocols.\n";
     }
     book.add("Start", "start.md", start);
     book.add("The path", "path.md", path(course, &units)?);
     book.add_existing(&GUIDES)?;
-    book.files.extend(lectures::files(course, &units)?);
+    book.files.extend(lectures);
     if let Some(index) = book.files.remove(lectures::INDEX) {
         book.add("Lectures", lectures::INDEX, index);
     }

@@ -36,6 +36,7 @@ pub(super) fn files(
     title: &str,
     folder: &Path,
     units: &[Unit],
+    has_lectures: bool,
 ) -> Result<Option<Files>, BookError> {
     if !folder.join(TEMPLATE).exists() {
         return Ok(None);
@@ -58,7 +59,13 @@ pub(super) fn files(
     let address = address.map_or(String::new(), |url| {
         format!("{}/", url.trim_end_matches('/'))
     });
+    // A course without decks has no page for such a link to lead to.
+    let template: String = template
+        .split_inclusive('\n')
+        .filter(|line| has_lectures || !line.contains("{{lectures}}"))
+        .collect();
     let page = repository::fill(&template)
+        .replace("{{lectures}}", "lectures.html")
         .replace("{{gallery}}", &cards.collect::<String>())
         .replace("{{address}}", &entities(&address))
         .replace("{{title}}", &entities(title));

@@ -1,8 +1,7 @@
 //! The lectures: a page of slides for each deck in `docs/lectures`, and a chapter that lists them.
 //!
-//! Slides use the book's interactive figures, which `assets/slides.js` advances by clicking their
-//! buttons. Each page also has static drawings of them, for printing and for a book that was built
-//! without WebAssembly.
+//! `deck` splits a deck into slides, `references` parses the comments that name figures and
+//! questions, and `content` renders those. `assets/slides.js` presents the result.
 
 use std::io;
 use std::path::Path;
@@ -15,8 +14,10 @@ use crate::chapter;
 use rules::source::Files;
 use verdict::course::Course;
 
+mod content;
 mod deck;
 mod html;
+mod preview;
 mod references;
 #[cfg(test)]
 mod tests;
@@ -67,7 +68,28 @@ pub(super) fn files(course: &Course, units: &[Unit]) -> Result<Files, BookError>
     Ok(files)
 }
 
-/// The file name of each deck in `folder`, with the name of its page.
+/// Returns the path of each deck, and its text with up-to-date previews. Decks and exercises that
+/// cannot be read are skipped, because `book` and `verify` report them.
+pub(crate) fn decks_with_previews(course: &Course) -> Files {
+    let decks = decks(&course.root().join(FOLDER)).unwrap_or_default();
+    if decks.is_empty() {
+        return Files::new();
+    }
+    let units: Vec<Unit> = course
+        .written()
+        .into_iter()
+        .filter_map(|name| Unit::load(course.exercise(name).ok()?).ok())
+        .collect();
+
+    let updated = decks.keys().filter_map(|file| {
+        let path = format!("{FOLDER}/{file}");
+        let text = read(&course.root().join(&path)).ok()?;
+        Some((path, preview::update(&text, course, &units)))
+    });
+    updated.collect()
+}
+
+/// Returns the file name of each deck in `folder`, with the name of its page.
 fn decks(folder: &Path) -> io::Result<Files> {
     let mut decks = Files::new();
     if folder.is_dir() {

@@ -44,6 +44,8 @@ const MODULES: &[&str] = &[
     "found",
     "playground",
     "gallery",
+    "slide-story",
+    "slide-playground",
     "worker",
     "wasm",
     "book",
@@ -171,6 +173,18 @@ impl Live {
             })?;
         }
         Ok(live)
+    }
+
+    /// Returns how many exercises [`Self::build`] will compile.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn exercise_count(course: &Course) -> usize {
+        course
+            .written()
+            .into_iter()
+            .filter_map(|name| course.exercise(name).ok())
+            .filter(|exercise| !patches::mutant_names(exercise).is_empty())
+            .count()
     }
 
     fn add(

@@ -11,6 +11,12 @@ use crate::lesson;
 use crate::markdown::{label, plain, replaced};
 use rules::outline::Chapter;
 
+/// The pages that exist only in the book, each after the link that stands for it in the checkout.
+const GENERATED_PAGES: [(&str, &str); 2] = [
+    ("../../README.md#the-course", "path.md"),
+    ("concepts.json", "concepts.md"),
+];
+
 /// A sentence of a spec or a mutant as Markdown: `Vec<u8>` is no tag and `a*b*c` no emphasis, but code stays code.
 pub(super) fn escaped(text: &str) -> String {
     let parts = text
@@ -55,6 +61,9 @@ pub(super) fn with_links(text: &str, folder: &Path, units: &[Unit]) -> String {
         Event::Start(Tag::Link { dest_url, .. }) if !dest_url.starts_with('#') => {
             let (file, anchor) = dest_url.split_at(dest_url.find('#').unwrap_or(dest_url.len()));
             let (label, path) = (label(source)?, plain(&folder.join(file)));
+            if let Some((_, page)) = GENERATED_PAGES.iter().find(|(link, _)| *link == &*dest_url) {
+                return Some(format!("[{label}]({page})"));
+            }
             match page_of(&path, units) {
                 Some(page) => Some(format!("[{label}]({page}{anchor})")),
                 None => path.exists().then(|| label.to_owned()),

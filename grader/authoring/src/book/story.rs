@@ -92,7 +92,7 @@ fn runs(story: &Recording) -> [(&str, &[Frame]); 2] {
     [(WITHOUT, &story.without_rule), (WITH, &story.with_rule)]
 }
 
-pub(super) fn stem(unit: &Unit, story: &Recording, run: &str, scene: usize) -> String {
+fn stem(unit: &Unit, story: &Recording, run: &str, scene: usize) -> String {
     format!(
         "drawings/{}/{}-{run}-{scene}",
         unit.name(),
@@ -146,7 +146,7 @@ pub(super) fn paragraph(class: &str, label: &str, text: &str) -> String {
     format!("<p class=\"{class}\"><b>{label}:</b> {}</p>", html(text))
 }
 
-pub(super) fn picture(stem: &str, frame: &Frame) -> String {
+fn picture(stem: &str, frame: &Frame) -> String {
     format!(
         "<picture><source media=\"(max-width: 560px)\" srcset=\"{stem}-narrow.svg\"><img src=\"{stem}.svg\" alt=\"{}\"></picture>",
         entities(&in_words(frame))

@@ -215,6 +215,7 @@ fn links_of_the_checkout_lead_to_pages_of_the_book() {
             "[a][b]\n\n[b]: README.md",
             "[a](raft-core.md)\n\n[b]: README.md",
         ),
+        ("[a](../../README.md#the-course)", "[a](path.md)"),
         ("[the code](src/lib.rs)", "the code"),
         (
             "![A\nring.](../../docs/book/drawings/a.svg)",
@@ -372,6 +373,10 @@ fn the_book_opens_on_a_cluster_only_if_that_cluster_runs() {
     assert!(!front.contains("{{"), "a placeholder is left in {front}");
     let start = &without["src/start.md"];
     assert!(!start.contains("{{"), "a placeholder is left in {start}");
-    let first_lesson = format!("href=\"{}-lesson.html\">Start here", course().written()[0]);
-    assert!(front.contains(&first_lesson), "expected {first_lesson}");
+    for link in [
+        "start.html\">Start here",
+        "lectures.html\">Teach this course",
+    ] {
+        assert!(front.contains(link), "expected {link}");
+    }
 }

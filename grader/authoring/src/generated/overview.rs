@@ -17,7 +17,10 @@ pub(super) fn files(course: &Course) -> Vec<(String, String)> {
         _ => plan(course.outline(), kind.strip_prefix("plan ")?),
     };
     let fill = |path: &str| Some((path.to_owned(), marked::fill(&read(path)?, block)));
-    PAGES.into_iter().filter_map(fill).collect()
+    let pages = PAGES.into_iter().filter_map(fill);
+    pages
+        .chain(crate::book::decks_with_previews(course))
+        .collect()
 }
 
 /// Links to the handouts of `packages`. `root` is the path from the page to the checkout's root.

@@ -1,26 +1,56 @@
-// Presses a clicker's button through a whole deck, and returns what overflows and which live figures never move.
+// Presses a clicker's button through a whole deck, and returns everything that would bother a class.
 // oxlint-disable-next-line no-unused-expressions
 async () => {
+  const MIN_PIXELS = 20;
   /** @type {(selector: string) => HTMLElement[]} */
   const find = (selector) => [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(selector))];
   /** @param {() => unknown} condition */
   const until = async (condition) => {
-    while (!(await condition())) await new Promise((done) => setTimeout(done));
+    while (!condition()) await new Promise((done) => setTimeout(done));
   };
-  const state = () => location.hash + find(".waiting").length + find(".shown")[0].textContent;
-  const [faults, still] = [new Set(), new Set(find("figure"))];
-  for (let before = ""; await until(() => !find("[aria-busy=true]")[0]), state() !== before;) {
+  /** @param {string} key */
+  const press = (key) => {
+    document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
+    return until(() => !find("[aria-busy=true]")[0]);
+  };
+  const state = () => location.hash + find(".shown .waiting").length + find(".shown")[0].textContent;
+  const problems = new Set();
+  const report = (/** @type {string} */ problem) => problems.add(`${location.hash} ${problem}`);
+
+  const checkLayout = () => {
+    for (const box of find(".shown, .shown :is(figure, .words, .caption, .still, pre)")) {
+      if (box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1) report("overflows");
+    }
+    for (const text of find(".shown figure :is(text, p:not(.in-words), li, span, code, button)")) {
+      if (!text.textContent || !text.checkVisibility()) continue;
+      const scale = text instanceof SVGTextElement ? (text.getScreenCTM()?.a ?? 0) : 1;
+      const pixels = parseFloat(getComputedStyle(text).fontSize) * scale;
+      if (pixels < MIN_PIXELS) report(`has text of ${pixels.toFixed(1)} pixels`);
+      const { left, right, bottom } = text.getBoundingClientRect();
+      if (left < 0 || right > innerWidth || bottom > innerHeight) report(`cuts off "${text.textContent}"`);
+    }
+  };
+
+  const unmoved = new Set(find("figure"));
+  await press("Home");
+  for (let before = ""; state() !== before;) {
     // With reduced motion, a playground waits for its button.
     find(".shown [data-key=pause]")[0]?.click();
     await until(() => find(".shown .time .reading").every((it) => parseFloat(it.textContent) > 0));
-    if (find(".shown :is(.move, .time .reading)")[0]) still.delete(find(".shown figure")[0]);
-    for (const box of find(".shown, .shown :is(figure, .key-frame > div, pre)")) {
-      if (box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1)
-        faults.add(`${location.hash} overflows`);
+    if (find(".shown :is(.move, .time .reading)")[0]) unmoved.delete(find(".shown figure")[0]);
+
+    checkLayout();
+    if (find(".shown .playground")[0]) {
+      await press("r");
+      checkLayout();
     }
+    if (find(".shown:has(.words .question) .picture :is(.wrong, .missing, .alarm, .conflict, .rival)")[0])
+      report("shows the harm before the prediction");
+    if (find(".shown [data-shows=without] .rule")[0]) report("gives its rule away");
+
     before = state();
-    document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
+    await press("PageDown");
   }
-  if (location.hash !== `#${find("main > section").length}`) faults.add(`the deck ends at ${location.hash}`);
-  return [...faults, ...[...still].map((it) => `the figure of #${it.closest("section")?.id} takes no step`)];
+  if (location.hash !== `#${find("main > section").length}`) report("ends the deck too early");
+  return [...problems, ...[...unmoved].map((it) => `the figure of #${it.closest("section")?.id} takes no step`)];
 };

@@ -1,13 +1,18 @@
 // Presents a deck. A slide is a `section` with one page, or with a live figure and a page for each of its key frames.
 "use strict";
 {
+  /** @typedef {import("../../../../stories/page/book.js").SlideFigure} SlideFigure */
+
   /** @type {(selector: string, parent?: ParentNode) => HTMLElement[]} */
   const find = (selector, parent = document) =>
     [...parent.querySelectorAll(selector)].map((it) => /** @type {HTMLElement} */ (it));
   const slides = find("main > section");
   const [nav] = find("nav");
   /** The current slide, and how many of its pauses or key frames have been passed. */
-  let [index, step] = [0, 0];
+  let index = 0;
+  let step = 0;
+  /** The live figure of each slide, once it has loaded. @type {Map<HTMLElement, SlideFigure>} */
+  const figures = new Map();
   /** @type {Window | null} */
   let speaker = null;
   let startTime = Date.now();
@@ -16,9 +21,9 @@
   const fit = (page) => {
     for (let size = 32; size >= 22; size--) {
       page.style.setProperty("--size", `${size}px`);
-      const boxes = [page, ...find("figure, .key-frame > div, pre", page)];
+      const boxes = [page, ...find("figure, .words, .caption, .still:has(.card), pre", page)];
       const overflows = boxes.some((it) => it.scrollHeight > it.clientHeight || it.scrollWidth > it.clientWidth);
-      const reachesMargin = find(":scope > *", page).some((it) => it.offsetTop + it.offsetHeight > 670);
+      const reachesMargin = find(":scope > :not(.key-frame)", page).some((it) => it.offsetTop + it.offsetHeight > 670);
       if (!overflows && !reachesMargin) return;
     }
   };
@@ -40,57 +45,83 @@
     return loaded.get(path) ?? loaded.set(path, loading()).get(path);
   };
 
-  /** @param {HTMLElement} figure */
-  const start = async (figure) => {
-    const { cluster = "", run } = figure.dataset;
+  /** Starts the live figure of a slide, which also draws the slide's key frames. @param {HTMLElement} slide */
+  const loadFigure = async (slide) => {
+    const [figure] = find("figure", slide);
     const page = /** @type {HTMLElement} */ (figure.parentElement);
-    figure.ariaBusy = "true";
+    const refresh = () => slide === slides[index] && show(index, step);
     try {
-      await Promise.all(["live/page.css", "live/page.js", `live/${cluster}.js`].map(load));
-      const { startFigure, startPlayground, liveClusters } = /** @type {any} */ (globalThis);
-      figure.dataset.playground = cluster;
-      await (run ? startFigure(figure, liveClusters[cluster], run) : startPlayground(figure));
-      // Only a new text can change what fits, and a playground redraws its picture all the time.
-      const observer = new MutationObserver(() => page.matches(".shown") && show(index, step));
-      find(".narration, .news, .caption [role=status]", figure).forEach((it) =>
-        observer.observe(it, { childList: true }),
-      );
+      await Promise.all(["live/page.css", "live/page.js", `live/${figure.dataset.cluster}.js`].map(load));
+      const { startSlide } = /** @type {any} */ (globalThis);
+      figures.set(slide, await startSlide(figure, find(".key-frame", slide), refresh));
     } catch (error) {
-      console.error("This figure cannot run here, so the slide shows its recorded drawings.", error);
+      console.error("This figure cannot run here, so the slide shows its recorded states.", error);
       page.remove();
     }
     figure.ariaBusy = "false";
-    show(index, step);
+    refresh();
   };
+
+  /** Loads the figures one by one, the current slide's first. A browser does not wait for them when it prints. */
+  const loadFigures = async () => {
+    const pending = new Set(find("section:has(figure)"));
+    find("figure").forEach((it) => (it.ariaBusy = "true"));
+    while (pending.size > 0) {
+      const slide = pending.has(slides[index]) ? slides[index] : [...pending][0];
+      pending.delete(slide);
+      await loadFigure(slide);
+    }
+  };
+
+  /** Hides or reveals the answers to all questions, and the text after all pauses. @param {boolean} areHidden */
+  const hideAnswers = (areHidden) => find(".step").forEach((it) => it.classList.toggle("waiting", areHidden));
+  const isOverview = () => document.body.matches(".overview");
 
   /** @type {(newIndex: number, newStep?: number) => void} */
   const show = (newIndex, newStep = 0) => {
     const slide = slides[newIndex];
     if (!slide) return;
-    [index, step] = [newIndex, Math.min(newStep, lastStep(slide))];
+    index = newIndex;
+    step = Math.min(newStep, lastStep(slide));
     const page = pagesOf(slide)[step] ?? pagesOf(slide)[0];
     find(".page").forEach((it) => it.classList.toggle("shown", it === page));
-    find(".step").forEach((it) => it.classList.remove("waiting"));
+    hideAnswers(true);
     find(".step", page).forEach((it, place) => it.classList.toggle("waiting", place >= step));
-    find("figure:not([aria-busy])", slide).forEach(start);
-    fit(page);
+    if (isOverview()) slide.scrollIntoView({ block: "nearest" });
+    else fit(page);
     if (location.hash !== `#${index + 1}`) history.replaceState(null, "", `#${index + 1}`);
     drawSpeakerView();
   };
 
-  /** Presses the live figure's button that matches `selector`, and tells whether it could. @param {string} selector */
-  const press = (selector) => {
-    const [button] = find(`.toolbar ${selector}:not([aria-disabled=true])`, slides[index]);
-    button?.click();
-    return Boolean(button);
-  };
+  const isLoading = () => find("figure[aria-busy=true]", slides[index]).length > 0;
   const forward = () => {
-    // At the end of a story, the next press shows how the same moves end with the rule.
-    if (press("[data-key=next]") || press("[data-key=switch][aria-checked=true]")) return;
+    if (isOverview()) return show(index + 1);
+    if (isLoading() || figures.get(slides[index])?.forward()) return;
     if (step < lastStep(slides[index])) show(index, step + 1);
     else show(index + 1);
   };
-  const back = () => press("[data-key=back]") || (step > 0 ? show(index, step - 1) : show(index - 1, Infinity));
+  const back = () => {
+    if (isOverview()) return show(index - 1);
+    if (figures.get(slides[index])?.back()) return;
+    if (step > 0) show(index, step - 1);
+    else show(index - 1, Infinity);
+  };
+
+  /** @param {boolean} isOpen */
+  const setOverview = (isOpen) => {
+    document.body.classList.toggle("overview", isOpen);
+    show(index, step);
+  };
+
+  /** @param {string} selector */
+  const openDialog = (selector) => /** @type {HTMLDialogElement} */ (find(selector)[0]).showModal();
+
+  /** @param {string} edition One of `slides`, `notes` and `questions`, which the style sheet tells apart. */
+  const printDeck = async (edition) => {
+    await figuresLoaded;
+    document.body.dataset.print = edition;
+    print();
+  };
 
   const openSpeakerView = () => {
     if (speaker && !speaker.closed) return speaker.focus();
@@ -122,10 +153,9 @@
     const copies = (/** @type {Node[]} */ nodes) => nodes.filter(Boolean).map((it) => it.cloneNode(true));
     body.style.setProperty("--scale", String(Math.min(speaker.innerWidth / 2400, speaker.innerHeight / 1330)));
     find("div", body)[0].replaceChildren(...copies([...find(".shown"), next]));
+    find(".page:not(.shown) .waiting", body).forEach((it) => it.classList.remove("waiting"));
     // The speaker also sees the texts of a story that the slide leaves out.
-    find("article", body)[0].replaceChildren(
-      ...copies(find(".live :is(.scene, .fork, .answer)", slides[index]).concat(find("aside", slides[index]))),
-    );
+    find("article", body)[0].replaceChildren(...copies(find(".for-speaker, aside", slides[index])));
     drawClock();
   };
 
@@ -150,7 +180,10 @@
     [["ArrowUp"], () => show(index - 1)],
     [["Home"], () => show(0)],
     [["End"], () => show(slides.length - 1)],
-    [["r", "R"], () => press("[data-key=switch]")],
+    [["r", "R"], () => figures.get(slides[index])?.toggleRule()],
+    [["o", "O"], () => setOverview(!isOverview())],
+    [["p", "P"], () => openDialog("#print")],
+    [["?"], () => openDialog("#keys")],
     [["b", "B", "."], () => document.body.classList.add("blank")],
     [
       ["f", "F"],
@@ -163,19 +196,25 @@
 
   /** @param {KeyboardEvent} event */
   const onKey = (event) => {
-    const action = actionOf(event.key);
-    if (!action || event.ctrlKey || event.metaKey || event.altKey) return;
+    const closesOverview =
+      isOverview() && ["Enter", "Escape"].includes(event.key) && !nav.matches(":has(:focus-visible)");
+    const action = actionOf(closesOverview ? "o" : event.key);
+    if (!action || event.ctrlKey || event.metaKey || event.altKey || find("dialog[open]").length > 0) return;
     // A figure has keys of its own, and Space would also press the button that was clicked last.
     event.preventDefault();
     event.stopPropagation();
     /** @type {HTMLElement} */ (event.target).blur?.();
     if (document.body.matches(".blank")) document.body.classList.remove("blank");
-    else if (!find("[aria-busy=true]", slides[index]).length || (action !== forward && action !== back)) action();
+    else action();
   };
 
   const followAddress = () => show(Math.min(Number(location.hash.slice(1)) || index + 1, slides.length) - 1);
-  const scale = () =>
-    document.body.style.setProperty("--scale", String(Math.min(innerWidth / 1280, innerHeight / 720)));
+  const scale = () => {
+    const navHeight = parseFloat(getComputedStyle(nav).getPropertyValue("--nav-height")) || 0;
+    const { clientWidth, clientHeight } = document.documentElement;
+    document.body.style.setProperty("--scale", String(Math.min(clientWidth / 1280, (clientHeight - navHeight) / 720)));
+  };
+
   let sleep = 0;
   addEventListener("pointermove", () => {
     nav.classList.add("awake");
@@ -187,12 +226,25 @@
   addEventListener("hashchange", followAddress);
   addEventListener("resize", scale);
   addEventListener("pagehide", () => speaker?.close());
-  addEventListener("beforeprint", () => find(".waiting").forEach((it) => it.classList.remove("waiting")));
-  addEventListener("afterprint", () => show(index, step));
+  addEventListener("beforeprint", () => hideAnswers(document.body.dataset.print === "questions"));
+  addEventListener("afterprint", () => {
+    delete document.body.dataset.print;
+    show(index, step);
+  });
+  for (const [number, slide] of slides.entries()) {
+    slide.addEventListener("click", () => {
+      if (!isOverview()) return;
+      setOverview(false);
+      show(number);
+    });
+  }
+  for (const button of find("#print [value]")) button.onclick = () => printDeck(button.getAttribute("value") ?? "");
   for (const button of find("button", nav)) button.onclick = () => actionOf(button.getAttribute("value") ?? "")?.();
+
   // All pages are fitted now, while they are visible, so that they also fit on paper.
   find(".page").forEach(fit);
   document.body.classList.add("presenting");
   scale();
   followAddress();
+  const figuresLoaded = loadFigures();
 }

@@ -5,7 +5,8 @@ use pulldown_cmark::{Event, Parser, Tag};
 use super::super::markdown::page_of;
 use super::super::story::entities;
 use super::super::unit::Unit;
-use super::{FOLDER, html, references};
+use super::content::Content;
+use super::{FOLDER, html, preview, references};
 use crate::handout::{Handout, HandoutBreach};
 use crate::{lesson, markdown};
 use verdict::course::Course;
@@ -19,6 +20,7 @@ struct Slide {
 
 /// Returns the HTML of all slides, or the deck's first mistake.
 pub(super) fn slides(text: &str, course: &Course, units: &[Unit]) -> Result<String, HandoutBreach> {
+    let text = &preview::blank_out(text);
     let page = Handout::from_markdown(text.to_owned(), FOLDER.as_ref());
     if let Some(dead) = lesson::dead_links(&page, course, FOLDER).into_iter().next() {
         return Err(dead);
@@ -32,11 +34,12 @@ pub(super) fn slides(text: &str, course: &Course, units: &[Unit]) -> Result<Stri
     }
     let mut all = String::new();
     for (number, slide) in (1..).zip(split(text)) {
-        let mut content = references::Content::default();
+        let mut content = Content::default();
         let body = html::render(&slide.body, &resolve, &mut |comment, offset| {
             let line = slide.lines_before + 1 + slide.body[..offset].matches('\n').count();
-            let expanded = content.expand(comment, course, units);
-            expanded.map_err(|(message, remedy)| HandoutBreach::at(line, message, remedy))
+            references::parse(comment, course, units)
+                .and_then(|reference| reference.map_or(Ok(String::new()), |it| content.add(it)))
+                .map_err(|error| HandoutBreach::at(line, error.message, error.remedy))
         })?;
         let (minutes, notes) = minutes_and_notes(slide.notes.as_deref().unwrap_or_default());
         all += &format!("<section id=\"{number}\" data-minutes=\"{minutes}\">\n");

@@ -1,7 +1,7 @@
 use std::sync::LazyLock;
 
 use super::super::unit::Unit;
-use super::{deck, files};
+use super::{deck, files, preview};
 use crate::fixtures::{folder_with, real_course, write};
 use verdict::course::Course;
 
@@ -49,6 +49,7 @@ fn a_mistake_in_a_deck_is_reported_with_its_line() {
         ("<!-- story: raft-core/no-leader -->", "no story of raft-core is called `no-leader`; choose one of "),
         ("<!-- playground: tonic-grpc -->", "no exercise with stories is called `tonic-grpc`"),
         ("<!-- playground: raft-core --><!-- playground: raft-core -->", "this is the slide's second figure"),
+        ("<!-- story: raft-core/two-leaders: on -->", "no run is called `on`; choose one of without"),
         ("<!-- quiz: raft: Why -->", "no quiz is called `raft`"),
         ("<!-- quiz: quorums:\n Nobody asks -->", "0 questions of quorums begin with `Nobody asks`"),
         ("<!-- quiz: raft-core: A -->", "questions of raft-core begin with `A`; copy the first words of exactly one"),
@@ -65,6 +66,67 @@ fn a_mistake_in_a_deck_is_reported_with_its_line() {
         assert!(
             error.starts_with("line 10: ") && error.contains(expected),
             "expected `{expected}`: {error}"
+        );
+    }
+}
+
+const MARKERS: &str = "<!-- generated: preview -->\n<!-- end generated -->\n";
+
+#[test]
+fn a_preview_is_written_on_request_and_does_not_change_the_slide() {
+    let course = real_course();
+    let update = |text: &str| preview::update(text, &course, &UNITS);
+    let slides = |text: &str| deck::slides(text, &course, &UNITS);
+    for (comment, expected) in [
+        (
+            "story: raft-core/two-leaders",
+            "who leads term 1?\n\n<details>",
+        ),
+        ("quiz: raft-core: A voter's log has ten", "\n- **D.** "),
+        (
+            "playground: raft-core",
+            "\n- A member votes for one candidate",
+        ),
+    ] {
+        let plain = format!("## Heading\n\n<!-- {comment} -->\n");
+        assert_eq!(update(&plain), plain);
+
+        let filled = update(&format!("{plain}{MARKERS}"));
+        assert!(filled.contains(expected), "expected {expected} in {filled}");
+        assert_eq!(update(&filled.replace(expected, "outdated")), filled);
+        assert_eq!(slides(&filled).unwrap(), slides(&plain).unwrap());
+
+        let error = slides(&format!("{filled}<!-- Pause -->")).unwrap_err();
+        assert_eq!(error.line, Some(filled.lines().count() + 1));
+    }
+}
+
+#[test]
+fn a_preview_without_an_end_or_with_an_unknown_story_is_left_alone() {
+    let text = format!(
+        "<!-- playground: raft-core -->\n<!-- generated: preview -->\n\nNotes: Mine.\n\n---\n\n\
+         <!-- story: raft-core/removed -->\n{MARKERS}"
+    );
+    assert_eq!(preview::update(&text, &real_course(), &UNITS), text);
+}
+
+#[test]
+fn a_story_slide_can_withhold_the_rule_or_the_failure() {
+    for (run, asks, states_rule) in [
+        ("", true, true),
+        (": without the rule", true, false),
+        (": with the rule", false, true),
+    ] {
+        let text = format!("<!-- story: raft-core/two-leaders{run} -->");
+        let html = deck::slides(&text, &real_course(), &UNITS).unwrap();
+        let (pages, notes) = html.split_once("<aside>").unwrap();
+        assert_eq!(pages.contains("Predict:"), asks, "{text}");
+        assert_eq!(pages.contains("With the rule:"), states_rule, "{text}");
+
+        let mistake = "votes for every candidate";
+        assert!(
+            notes.contains(mistake) && !pages.contains(mistake),
+            "{html}"
         );
     }
 }
