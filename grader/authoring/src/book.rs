@@ -1,4 +1,7 @@
-//! The course as a book: sources for mdBook, and a check of the links in what it has built.
+//! Turns the course into sources for mdBook, and checks the links in the built book.
+//!
+//! Start reading at `contents`, which assembles the pages. `lectures` adds the slides, and [`Live`]
+//! compiles the simulations that run in the browser.
 
 use std::path::{Path, PathBuf};
 
@@ -32,10 +35,10 @@ pub use LiveError as LiveFault;
 /// Why the book cannot be written.
 #[derive(Debug, thiserror::Error)]
 pub enum BookError {
-    /// An exercise, or the course, is not usable.
+    /// The course or one of its exercises cannot be loaded.
     #[error(transparent)]
     Course(#[from] verdict::course::CourseError),
-    /// The concept codes are not usable.
+    /// The concept codes cannot be loaded.
     #[error(transparent)]
     Concepts(#[from] crate::concepts::ConceptsError),
     /// A file cannot be read or written.
@@ -43,7 +46,7 @@ pub enum BookError {
     File {
         /// The file.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
 }
@@ -52,40 +55,40 @@ pub enum BookError {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Edition {
-    /// Has nothing that is withheld from students.
+    /// Contains nothing that is withheld from students.
     Students,
     /// Also describes the mistakes that fail each exercise, and names hidden tests.
     Instructors,
 }
 
 const SETTINGS: &str = "book.toml";
-/// The first line of the settings.
-const MARK: &str =
+/// The first line of `book.toml`, by which [`may_replace`] recognises an earlier book.
+const SETTINGS_HEADER: &str =
     "# Written by `cargo xtask book`, which replaces `src` and `book` beside this file.";
 
 /// Writes the sources of the students' book into the folder `to`, in place of an earlier book.
 ///
 /// # Errors
 ///
-/// [`BookError`].
+/// Fails if the course cannot be read, or if a file of the book cannot be written.
 pub fn write(course: &Course, to: &Path) -> Result<(), BookError> {
     write_edition(course, Edition::Students, to)
 }
 
-/// As [`write()`], for any edition.
+/// Writes the sources of the given edition into the folder `to`, without live figures.
 ///
 /// # Errors
 ///
-/// [`BookError`].
+/// Fails if the course cannot be read, or if a file of the book cannot be written.
 pub fn write_edition(course: &Course, edition: Edition, to: &Path) -> Result<(), BookError> {
     write_live(course, edition, &Live::default(), to)
 }
 
-/// As [`write_edition`], with figures that run.
+/// Writes the sources of the given edition into the folder `to`, with the figures in `live`.
 ///
 /// # Errors
 ///
-/// [`BookError`].
+/// Fails if the course cannot be read, or if a file of the book cannot be written.
 pub fn write_live(
     course: &Course,
     edition: Edition,
@@ -94,44 +97,49 @@ pub fn write_live(
 ) -> Result<(), BookError> {
     let files = files(course, edition, live)?;
     if to.join("src").exists() {
-        std::fs::remove_dir_all(to.join("src")).map_err(failed(to))?;
+        std::fs::remove_dir_all(to.join("src")).map_err(file_error(to))?;
     }
     for (path, text) in files {
         let path = to.join(path);
-        std::fs::create_dir_all(path.parent().unwrap_or(to)).map_err(failed(to))?;
-        std::fs::write(&path, text).map_err(failed(&path))?;
+        std::fs::create_dir_all(path.parent().unwrap_or(to)).map_err(file_error(to))?;
+        std::fs::write(&path, text).map_err(file_error(&path))?;
     }
+
     let preview = course.root().join(Chapter::FOLDER).join(front::PREVIEW);
     if preview.exists() {
-        std::fs::copy(&preview, to.join("src").join(front::PREVIEW)).map_err(failed(&preview))?;
+        std::fs::copy(&preview, to.join("src").join(front::PREVIEW))
+            .map_err(file_error(&preview))?;
     }
     figures::copy_drawings(course.root(), &to.join("src"))
 }
 
-/// Whether nothing is lost if a book is written into `folder`: it is new, empty, or an earlier book.
+/// Returns whether a book can safely be written into `folder`, because it is new, empty or holds an
+/// earlier book.
 #[must_use]
 pub fn may_replace(folder: &Path) -> bool {
     !folder.exists()
         || std::fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_none())
-        || read(&folder.join(SETTINGS)).is_ok_and(|text| text.starts_with(MARK))
+        || read(&folder.join(SETTINGS)).is_ok_and(|text| text.starts_with(SETTINGS_HEADER))
 }
 
-/// All sources by their path.
+/// Returns the book's text files, keyed by their paths.
 fn files(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookError> {
     let mut pages = contents::pages(course, edition, live)?;
-    // A missing description is no reason to withhold the book; a test asks for it.
+    // A figure without a description fails a test, but does not stop the book from building.
     figures::describe(&mut pages, course.root())?;
     pages.extend(live.files.clone());
     let mut files: Files = pages
         .into_iter()
         .map(|(name, text)| (format!("src/{name}"), text))
         .collect();
+
     let title = match edition {
         Edition::Students => course.title().to_owned(),
         Edition::Instructors => format!("{} for instructors", course.title()),
     };
     let settings = include_str!("book/assets/output.toml");
-    let settings = format!("{MARK}\n[book]\ntitle = {title:?}\nlanguage = \"en\"\n\n{settings}");
+    let settings =
+        format!("{SETTINGS_HEADER}\n[book]\ntitle = {title:?}\nlanguage = \"en\"\n\n{settings}");
     files.insert(SETTINGS.into(), settings);
     files.insert(
         "course.css".into(),
@@ -145,14 +153,14 @@ fn files(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookEr
 }
 
 fn read(path: &Path) -> Result<String, BookError> {
-    rules::text::read(path).map_err(failed(path))
+    rules::text::read(path).map_err(file_error(path))
 }
 
 fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T, BookError> {
-    serde_json::from_str(&read(path)?).map_err(|error| failed(path)(error.into()))
+    serde_json::from_str(&read(path)?).map_err(|error| file_error(path)(error.into()))
 }
 
-fn failed(path: &Path) -> impl FnOnce(std::io::Error) -> BookError {
+fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> BookError {
     let path = path.to_owned();
     move |error| BookError::File { path, error }
 }

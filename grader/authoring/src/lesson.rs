@@ -1,4 +1,4 @@
-//! The lesson of an exercise, `LESSON.md`, and whether everything that it names exists.
+//! Checks an exercise's `LESSON.md`, above all that everything it refers to exists.
 //!
 //! A lesson explains the ideas in numbered steps, and the handout beside it has the exact rules.
 //! Both are Markdown, so a lesson is read as a [`Handout`] too. An exercise need not have a lesson.
@@ -21,16 +21,16 @@ pub(crate) mod stories;
 /// The name of a lesson's file, in the exercise's folder.
 pub(crate) const FILE: &str = "LESSON.md";
 
-/// The columns of a figure that fit a terminal and the book.
-const FIGURE_WIDTH: usize = 80;
+/// The widest text figure that fits both a terminal and the book, in columns.
+const MAX_FIGURE_WIDTH: usize = 80;
 
-/// Where the lesson of `exercise` is, if it has one.
+/// Returns the path of the exercise's lesson, if it has one.
 pub(crate) fn path_of(exercise: &Exercise) -> Option<PathBuf> {
     Some(exercise.folder.join(FILE)).filter(|path| path.exists())
 }
 
-/// What a lesson may name.
-struct Surroundings<'a> {
+/// The files, exercises and tests that a lesson may refer to.
+struct Context<'a> {
     root: &'a Path,
     folder: &'a Path,
     exercise: &'a str,
@@ -38,13 +38,13 @@ struct Surroundings<'a> {
     exercises: Vec<&'a str>,
     /// The public tests, as `file::name`.
     tests: Vec<String>,
-    /// The starter's files; none if it cannot be derived, which another law reports.
+    /// The starter's files, or `None` if it cannot be derived, which another check reports.
     starter: Option<BTreeSet<String>>,
 }
 
-/// Everything that a machine can find wrong with the `lesson` of `exercise`.
+/// Runs all checks on the `lesson` of `exercise`, and returns the problems in line order.
 pub(crate) fn check(lesson: &Handout, course: &Course, exercise: &Exercise) -> Vec<HandoutBreach> {
-    let around = Surroundings {
+    let context = Context {
         root: course.root(),
         folder: &exercise.folder,
         exercise: &exercise.name,
@@ -52,15 +52,17 @@ pub(crate) fn check(lesson: &Handout, course: &Course, exercise: &Exercise) -> V
         tests: names_of_tests(&exercise.public_files().unwrap_or_default()),
         starter: starter_files(exercise),
     };
-    let mut breaches = check_in(lesson, &around);
+    let mut breaches = check_in(lesson, &context);
+
     // A hidden test may share its name with a public one.
     let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
-    let public = contract + &around.tests.join(" ");
-    let named = handout::secrets::named(&lesson.text, &exercise.spec, &public, around.folder);
+    let public = contract + &context.tests.join(" ");
+    let named = handout::secrets::named(&lesson.text, &exercise.spec, &public, context.folder);
     breaches.extend(named.into_iter().map(|(line, secret)| {
         let message = format!("the lesson names {secret}");
         HandoutBreach::at(line, message, "describe the case instead")
     }));
+
     breaches.sort_by_key(|breach| breach.line);
     breaches
 }
@@ -74,7 +76,7 @@ pub(crate) fn check_chapter(page: &Handout, course: &Course) -> Vec<HandoutBreac
 
 /// Reports the dead links and missing images of a page that is in this `folder` of the course.
 pub(crate) fn dead_links(page: &Handout, course: &Course, folder: &str) -> Vec<HandoutBreach> {
-    let around = Surroundings {
+    let context = Context {
         root: course.root(),
         folder: &course.root().join(folder),
         exercise: "",
@@ -83,13 +85,13 @@ pub(crate) fn dead_links(page: &Handout, course: &Course, folder: &str) -> Vec<H
         starter: None,
     };
     let remedy = "write a link like `../book/quorums.md` or `../../crates/raft-core/LESSON.md`";
-    links::dead_links(page, &around, "page", remedy)
+    links::dead_links(page, &context, "page", remedy)
 }
 
-fn check_in(lesson: &Handout, around: &Surroundings<'_>) -> Vec<HandoutBreach> {
-    let mut breaches = steps::check(lesson, around);
-    breaches.extend(stories::check(lesson, around));
-    breaches.extend(links::check(lesson, around));
+fn check_in(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreach> {
+    let mut breaches = steps::check(lesson, context);
+    breaches.extend(stories::check(lesson, context));
+    breaches.extend(links::check(lesson, context));
     breaches.extend(wide_figures(lesson));
     breaches
 }
@@ -106,24 +108,27 @@ fn wide_figures(lesson: &Handout) -> impl Iterator<Item = HandoutBreach> {
     figures.filter_map(|figure| {
         let widths = figure.code.lines().map(|line| line.chars().count());
         let (width, line) = widths.zip(figure.code_line..).max()?;
-        (width > FIGURE_WIDTH).then(|| {
+        (width > MAX_FIGURE_WIDTH).then(|| {
             let message = format!("the figure is {width} columns wide");
-            HandoutBreach::at(line, message, format!("narrow it to {FIGURE_WIDTH}"))
+            HandoutBreach::at(line, message, format!("narrow it to {MAX_FIGURE_WIDTH}"))
         })
     })
 }
 
-/// A call of cargo that a lesson shows.
+/// A `cargo` command that appears in a lesson.
 struct Command<'a> {
     line: usize,
-    /// Whether it stands behind a prompt, rather than in a sentence.
+    /// Whether the command follows a prompt in a code block, rather than being part of a sentence.
     has_prompt: bool,
-    /// The words behind `cargo`.
+    /// The arguments after `cargo`.
     words: Vec<&'a str>,
 }
 
 fn commands(passage: &Passage) -> impl Iterator<Item = Command<'_>> {
-    let lines = (passage.blocks.iter()).flat_map(|it| it.code.lines().zip(it.code_line..));
+    let lines = passage
+        .blocks
+        .iter()
+        .flat_map(|it| it.code.lines().zip(it.code_line..));
     let typed = lines.filter_map(|(text, line)| Some((text.strip_prefix("$ ")?, line, true)));
     let quoted = passage.code.iter().map(|it| (&*it.text, it.line, false));
     typed.chain(quoted).filter_map(|(text, line, has_prompt)| {

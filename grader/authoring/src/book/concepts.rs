@@ -9,21 +9,28 @@ use super::{BookError, read_json};
 use crate::concepts::Concepts;
 use verdict::course::Course;
 
-/// The codes that each name stands for. The syllabus gives a code other meanings in other exercises.
+/// Maps the name of each concept to its codes. Every exercise has its own map, because the syllabus
+/// reuses codes with different meanings.
 type Names = BTreeMap<String, Vec<String>>;
 
-/// `names` is a file with the [`Names`] of each exercise. A course need not have it.
+/// Renders the page. `names` is the path of an optional file with the [`Names`] of each exercise.
 pub(super) fn page(course: &Course, units: &[Unit], names: &Path) -> Result<String, BookError> {
     let concepts = Concepts::load(&course.concepts_path())?;
     let names = names.exists().then(|| read_json(names)).transpose()?;
     let mut names: BTreeMap<String, Names> = names.unwrap_or_default();
-    let mut page = "# Concepts\n\nThe concepts of the syllabus, with their codes and the sections of the handouts in which you \
-                    practise them. The syllabus gives some codes different meanings in different exercises, so read each code \
-                    together with its exercise.\n"
-        .to_owned();
+
+    let mut page =
+        "# Concepts\n\nThe concepts of the syllabus, with their codes and the sections of the \
+         handouts in which you practise them. The syllabus gives some codes different meanings \
+         in different exercises, so read each code together with its exercise.\n"
+            .to_owned();
+
     for unit in units {
         let codes = concepts.of(unit.name());
-        let mut rows = Vec::from_iter(names.remove(unit.name()).unwrap_or_default());
+        let named = names.remove(unit.name()).unwrap_or_default();
+        let mut rows: Vec<_> = named.into_iter().collect();
+
+        // A code that has no name gets a row of its own.
         for code in codes {
             if !rows.iter().any(|(_, named)| named.contains(code)) {
                 rows.push((String::new(), vec![code.clone()]));
@@ -33,6 +40,7 @@ pub(super) fn page(course: &Course, units: &[Unit], names: &Path) -> Result<Stri
             continue;
         }
         rows.sort_by_key(|(_, named)| codes.iter().position(|code| named.contains(code)));
+
         page += &format!(
             "\n## {} {{#{}}}\n\n| Concept | Codes | Where |\n|---|---|---|\n",
             cell(&unit.topic),
@@ -47,22 +55,25 @@ pub(super) fn page(course: &Course, units: &[Unit], names: &Path) -> Result<Stri
                 } else {
                     codes.join(", ")
                 },
-                places(unit, &codes)
+                section_links(unit, &codes)
             );
         }
     }
     Ok(page)
 }
 
-/// Links to the sections, or the other exercises, that are about these codes. A concept without a code is the whole
-/// exercise's.
-fn places(unit: &Unit, codes: &[String]) -> String {
+/// Returns links to the sections and the other exercises that cover `codes`. A concept without
+/// codes is covered by the whole exercise.
+fn section_links(unit: &Unit, codes: &[String]) -> String {
     let spec = &unit.exercise.spec;
-    let criteria = (spec.criteria.iter())
+    let criteria = spec
+        .criteria
+        .iter()
         .filter(|it| codes.is_empty() || it.concepts.iter().any(|code| codes.contains(code)));
     let mut places: Vec<_> = criteria
         .map(|it| unit.section_link(&cell(&it.passage)))
         .collect();
+
     let mut covers = spec
         .covered_by
         .iter()
@@ -74,6 +85,7 @@ fn places(unit: &Unit, codes: &[String]) -> String {
     );
     let mut seen = std::collections::BTreeSet::new();
     places.retain(|place| seen.insert(place.clone()));
+
     if places.is_empty() {
         return format!("the quiz of the [handout]({})", unit.handout_page());
     }

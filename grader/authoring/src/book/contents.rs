@@ -5,7 +5,7 @@ use std::path::Path;
 use super::markdown::{self, cell, escaped};
 use super::unit::Unit;
 use super::{
-    BookError, Edition, Live, concepts, failed, front, lectures, notes, read, repository, run,
+    BookError, Edition, Live, concepts, file_error, front, lectures, notes, read, repository, run,
     story,
 };
 use crate::chapter;
@@ -15,7 +15,7 @@ use verdict::course::Course;
 
 /// A course may lack any of these pages.
 const GUIDES: [&str; 2] = ["stories.md", "failed-runs.md"];
-/// A course file that lists no chapters gets those of these pages that exist, in a part of their own.
+/// If the course lists no chapters, whichever of these pages exist form a part of their own.
 const UNLISTED_CHAPTERS: [&str; 5] = [
     "system-models.md",
     "safety-and-liveness.md",
@@ -24,7 +24,7 @@ const UNLISTED_CHAPTERS: [&str; 5] = [
     "flp-and-cap.md",
 ];
 
-/// The files of mdBook's folder `src`.
+/// Returns the files for mdBook's `src` folder.
 pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookError> {
     let folder = course.root().join(Chapter::FOLDER);
     let cards = front::cards(&folder)?;
@@ -41,6 +41,7 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
         .into_iter()
         .map(load)
         .collect::<Result<_, _>>()?;
+
     let mut book = Contents {
         units: &units,
         folder: &folder,
@@ -48,19 +49,24 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
         next_part: None,
         files: Files::new(),
     };
+
+    // The introductory pages come first.
     let lectures = lectures::files(course, &units)?;
     let mut start = repository::fill(&book.read("start.md")?);
     if let Some(files) = front::files(course.title(), &folder, &units, !lectures.is_empty())? {
         book.files.extend(files);
-        start += "\nOn the [front page](index.html), a Raft cluster runs in your browser, above a gallery of the other protocols.\n";
+        start += "\nOn the [front page](index.html), a Raft cluster runs in your browser, above a \
+             gallery of the other protocols.\n";
     }
     book.add("Start", "start.md", start);
-    book.add("The path", "path.md", path(course, &units)?);
+    book.add("The path", "path.md", path_page(course, &units)?);
     book.add_existing(&GUIDES)?;
     book.files.extend(lectures);
     if let Some(index) = book.files.remove(lectures::INDEX) {
         book.add("Lectures", lectures::INDEX, index);
     }
+
+    // Each part of the course lists its exercises and chapters.
     let outline = course.outline();
     for (number, (part, places)) in (1..).zip(outline.by_part()) {
         book.next_part = Some(part_title(number, part));
@@ -82,6 +88,7 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
         book.next_part = Some("Theory".to_owned());
         book.add_existing(&UNLISTED_CHAPTERS)?;
     }
+
     book.next_part = Some("Reference".to_owned());
     book.add_existing(&["paxos-rules.md", "raft-rules.md"])?;
     let first_pages = units.iter().map(|it| (it.name(), it.first_page()));
@@ -89,6 +96,7 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
     book.add("Glossary", "glossary.md", glossary);
     let concepts = concepts::page(course, &units, &folder.join("concepts.json"))?;
     book.add("Concepts", "concepts.md", concepts);
+
     book.files.insert("SUMMARY.md".to_owned(), book.summary);
     Ok(book.files)
 }
@@ -130,8 +138,10 @@ impl Contents<'_> {
         is_elective: bool,
         edition: Edition,
     ) -> Result<(), BookError> {
-        let (name, topic) = (unit.name(), unit.topic.as_str());
+        let name = unit.name();
+        let topic = unit.topic.as_str();
         let linked = |text| markdown::with_links(text, &unit.exercise.folder, self.units);
+
         let mut pages = Vec::new();
         if let Some(lesson) = &unit.lesson {
             let text = story::embed(&linked(lesson), unit);
@@ -161,12 +171,17 @@ impl Contents<'_> {
         if edition == Edition::Instructors {
             pages.push(("Notes", format!("{name}-notes.md"), notes::page(unit)?));
         }
+
+        // Every page begins with tabs for the others. In the sidebar, they nest under the first.
         for (index, (kind, page, text)) in pages.iter().enumerate() {
-            let tabs = pages.iter().map(|(other, page, _)| match other == kind {
-                true => format!("**{other}**"),
-                false => format!("[{other}]({page})"),
+            let tabs = pages.iter().map(|(other, page, _)| {
+                if other == kind {
+                    format!("**{other}**")
+                } else {
+                    format!("[{other}]({page})")
+                }
             });
-            let tabs = Vec::from_iter(tabs).join(" ");
+            let tabs = tabs.collect::<Vec<_>>().join(" ");
             let title = match (index, is_elective) {
                 (0, true) => &format!("{topic} (elective)"),
                 (0, false) => topic,
@@ -176,7 +191,8 @@ impl Contents<'_> {
                 }
             };
             let text = format!(
-                "{{{{#title {topic}: {kind}}}}}\n\n<nav class=\"tabs\">\n\n`{name}` {tabs}\n\n</nav>\n\n{text}"
+                "{{{{#title {topic}: {kind}}}}}\n\n<nav class=\"tabs\">\n\n`{name}` {tabs}\n\n\
+                 </nav>\n\n{text}"
             );
             self.add(title, page, text);
         }
@@ -196,16 +212,18 @@ fn find<'a>(units: &'a [Unit], name: &str) -> Option<&'a Unit> {
 
 fn title_and_page(course: &Course, chapter: &Chapter) -> Result<(String, String), BookError> {
     let path = course.root().join(chapter.path());
-    let text = chapter::read(course, chapter).map_err(failed(&path))?;
+    let text = chapter::read(course, chapter).map_err(file_error(&path))?;
     let title = chapter::title(&text).unwrap_or(&chapter.name);
     Ok((title.to_owned(), format!("{}.md", chapter.name)))
 }
 
-/// The exercises and chapters in the order of the course, with what each exercise needs.
-fn path(course: &Course, units: &[Unit]) -> Result<String, BookError> {
-    let mut page = "# The path\n\nTake the exercises in this order. Those in **bold** are the core of the course, and you can \
-                    leave out any that is marked as an elective. All times are estimates.\n"
-        .to_owned();
+/// Renders the page that lists the exercises, their prerequisites and the chapters in order.
+fn path_page(course: &Course, units: &[Unit]) -> Result<String, BookError> {
+    let mut page =
+        "# The path\n\nTake the exercises in this order. Those in **bold** are the core of the \
+         course, and you can leave out any that is marked as an elective. All times are \
+         estimates.\n"
+            .to_owned();
     for (number, (part, places)) in (1..).zip(course.outline().by_part()) {
         page += &format!(
             "\n## {}\n\n{}\n\n| Exercise | Time | Builds on |\n|---|---|---|\n",
@@ -225,14 +243,15 @@ fn path(course: &Course, units: &[Unit]) -> Result<String, BookError> {
     Ok(page)
 }
 
-/// `None` for an exercise that is still to be written.
+/// Returns the table row of an exercise, or `None` if it has not been written yet.
 fn exercise_row(place: &Placement, units: &[Unit]) -> Option<String> {
     let link = |it: &Unit| format!("[{}]({})", cell(&it.topic), it.first_page());
     let unit = find(units, &place.package)?;
     let spec = &unit.exercise.spec;
-    let name = match place.is_elective() {
-        true => format!("{} (elective)", link(unit)),
-        false => format!("**{}**", link(unit)),
+    let name = if place.is_elective() {
+        format!("{} (elective)", link(unit))
+    } else {
+        format!("**{}**", link(unit))
     };
     let earlier = place.prerequisites.iter().filter_map(|it| find(units, it));
     Some(format!(
@@ -240,6 +259,6 @@ fn exercise_row(place: &Placement, units: &[Unit]) -> Option<String> {
         unit.name(),
         cell(spec.title.split_once(": ").map_or(&*spec.title, |it| it.1)),
         working_time(spec, Some(place)),
-        Vec::from_iter(earlier.map(link)).join(", ")
+        earlier.map(link).collect::<Vec<_>>().join(", ")
     ))
 }

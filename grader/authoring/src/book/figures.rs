@@ -1,77 +1,84 @@
-//! The figures that authors make by hand: drawings, and figures made of characters. The latter get a description, since a
-//! screen reader finds only the names of lines in them.
+//! Copies the authors' drawings into the book, and adds a description to each text figure, since a
+//! screen reader would only read out the names of its characters.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use rules::source::Files;
 
-use super::story::entities;
-use super::{BookError, failed, read_json};
+use super::story::escape_html;
+use super::{BookError, file_error, read_json};
 use crate::chapter::DRAWINGS;
 
-/// By page and by the first words of a figure, its description.
+/// The descriptions, keyed by page and then by a figure's first words.
 const FILE: &str = "docs/book/figures.json";
 const FENCE: &str = "```text\n";
 
 type Descriptions = BTreeMap<String, BTreeMap<String, String>>;
 
-/// Copies the drawings of the `course`, if it has any, into the folder `drawings` of the book's `sources`.
+/// Copies the drawings of the `course`, if it has any, into the folder `drawings` of the book's
+/// `sources`.
 pub(super) fn copy_drawings(course: &Path, sources: &Path) -> Result<(), BookError> {
     let to = sources.join("drawings");
-    std::fs::create_dir_all(&to).map_err(failed(&to))?;
+    std::fs::create_dir_all(&to).map_err(file_error(&to))?;
     let entries = std::fs::read_dir(course.join(DRAWINGS))
         .into_iter()
         .flatten();
     for entry in entries.flatten().filter(|it| it.path().is_file()) {
-        std::fs::copy(entry.path(), to.join(entry.file_name())).map_err(failed(&entry.path()))?;
+        std::fs::copy(entry.path(), to.join(entry.file_name()))
+            .map_err(file_error(&entry.path()))?;
     }
     Ok(())
 }
 
-/// Puts its description before each drawing of the `pages`, where only a screen reader shows it. Returns the drawings that
-/// have none, and the descriptions that have no drawing.
+/// Inserts a description for screen readers before each text figure in `pages`. Returns a message
+/// for each figure that lacks a description, and for each unused description.
 pub(super) fn describe(pages: &mut Files, course: &Path) -> Result<Vec<String>, BookError> {
     let path = course.join(FILE);
-    let mut unused: Descriptions = match path.exists() {
-        true => read_json(&path)?,
-        false => Descriptions::new(),
+    let mut unused: Descriptions = if path.exists() {
+        read_json(&path)?
+    } else {
+        Descriptions::new()
     };
-    let mut faults = Vec::new();
+
+    let mut problems = Vec::new();
     for (name, page) in pages.iter_mut() {
-        let own = unused.entry(name.clone()).or_default();
+        let descriptions = unused.entry(name.clone()).or_default();
         let mut parts = page.split(FENCE);
         let mut described = parts.next().unwrap_or_default().to_owned();
         for part in parts {
             if let Some(words) = words_of_drawing(part.split("```").next().unwrap_or_default()) {
-                let key = own
+                let key = descriptions
                     .keys()
                     .find(|key| words.starts_with(&format!("{key} ")))
                     .cloned();
-                match key.and_then(|key| own.remove(&key)) {
+                match key.and_then(|key| descriptions.remove(&key)) {
                     Some(text) => {
-                        let text = entities(&text);
+                        let text = escape_html(&text);
                         let indent = described.rsplit('\n').next().unwrap_or_default().to_owned();
                         described +=
                             &format!("<p class=\"spoken\">Figure: {text}</p>\n{indent}\n{indent}");
                     }
                     None => {
-                        faults.push(format!("{FILE} has no description for `{words}` in {name}"))
+                        problems.push(format!("{FILE} has no description for `{words}` in {name}"))
                     }
                 }
             }
             described = described + FENCE + part;
         }
         *page = described;
-        faults.extend(
-            own.keys()
+
+        problems.extend(
+            descriptions
+                .keys()
                 .map(|key| format!("{FILE} describes `{key}`, which {name} does not have")),
         );
     }
-    Ok(faults)
+    Ok(problems)
 }
 
-/// Each with a space after it. `None` for a block without lines or shapes, which can be read as it is.
+/// Returns the words of a text figure, each followed by a space. Returns `None` for a block without
+/// lines or shapes, which needs no description.
 fn words_of_drawing(block: &str) -> Option<String> {
     let is_drawn = block.contains(|it| ('─'..='◿').contains(&it))
         || block.contains("---")
@@ -95,8 +102,8 @@ mod tests {
         let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
         let mut pages =
             contents::pages(&course, Edition::Students, &crate::book::Live::default()).unwrap();
-        let faults = super::describe(&mut pages, course.root()).unwrap();
-        assert!(faults.is_empty(), "{faults:#?}");
+        let problems = super::describe(&mut pages, course.root()).unwrap();
+        assert!(problems.is_empty(), "{problems:#?}");
         assert!(pages["failed-runs.md"].contains("of the same term.</p>\n\n```text\n"));
     }
 }

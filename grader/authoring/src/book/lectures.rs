@@ -7,9 +7,9 @@ use std::io;
 use std::path::Path;
 
 use super::markdown::{LECTURES as FOLDER, cell, deck_page};
-use super::story::entities;
+use super::story::escape_html;
 use super::unit::Unit;
-use super::{BookError, failed, read};
+use super::{BookError, file_error, read};
 use crate::chapter;
 use rules::source::Files;
 use verdict::course::Course;
@@ -32,31 +32,37 @@ pub(super) fn files(course: &Course, units: &[Unit]) -> Result<Files, BookError>
     let mut index = include_str!("assets/lectures.md").to_owned() + "\n| Lecture |";
     index.extend(plans.iter().map(|it| format!(" Plan `{}` |", it.name)));
     index += &format!("\n|{}\n", "---|".repeat(plans.len() + 1));
+
     let mut files = Files::new();
-    for (file, page) in decks(&folder).map_err(failed(&folder))? {
+    for (file, page) in decks(&folder).map_err(file_error(&folder))? {
         let path = folder.join(&file);
         let text = read(&path)?;
         // Some editors begin a file with a byte order mark.
         let text = text.trim_start_matches('\u{feff}');
-        // An instructor who has removed an exercise that a deck refers to must still get the rest of the book.
+
+        // An instructor who has removed an exercise that a deck refers to must still get the rest
+        // of the book.
         let slides = deck::slides(text, course, units).unwrap_or_else(|mistake| {
             let message = format!("{FOLDER}/{file}: {mistake}");
             eprintln!("warning: the slides of one deck are left out: {message}");
             deck::placeholder(&message)
         });
         let title = chapter::title(text).unwrap_or(&file);
-        let html = include_str!("assets/slides.html").replace("{{title}}", &entities(title));
+        let html = include_str!("assets/slides.html").replace("{{title}}", &escape_html(title));
         files.insert(page.clone(), html.replace("{{slides}}", &slides));
+
         index += &format!("| [{}]({page}) |", cell(title));
         for plan in plans {
-            let weeks = (1..).zip(&plan.weeks);
-            let weeks =
-                weeks.filter(|(_, week)| week.slides.as_deref() == file.strip_suffix(".md"));
-            let weeks = Vec::from_iter(weeks.map(|(number, _)| format!("Week {number}")));
+            let weeks: Vec<_> = (1..)
+                .zip(&plan.weeks)
+                .filter(|(_, week)| week.slides.as_deref() == file.strip_suffix(".md"))
+                .map(|(number, _)| format!("Week {number}"))
+                .collect();
             index += &format!(" {} |", weeks.join(", "));
         }
         index.push('\n');
     }
+
     if !files.is_empty() {
         files.insert(INDEX.into(), index);
         files.insert(

@@ -1,4 +1,4 @@
-//! Links inside a built book that lead nowhere.
+//! Finds the dead links in a built book.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -7,12 +7,12 @@ use std::path::{Path, PathBuf};
 use super::BookError;
 use crate::markdown::plain;
 
-/// A link of a page whose file or place does not exist.
+/// A link to a file or an anchor that does not exist.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DeadLink {
-    /// The page, by its path inside the book.
+    /// The path of the page that has the link, relative to the book.
     pub page: PathBuf,
-    /// What it links to.
+    /// The link's target.
     pub link: String,
 }
 
@@ -27,31 +27,33 @@ impl fmt::Display for DeadLink {
     }
 }
 
-/// The dead links of all pages below the folder `html`. Addresses of other sites are not tried.
+/// Returns the dead links in all pages below the folder `html`. External links are not checked.
 ///
 /// # Errors
 ///
-/// The folder or a page cannot be read.
+/// Fails if the folder or a page cannot be read.
 pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
-    // Pages are looked up by their path, which therefore has no `.` or `..`.
-    let html = &html.canonicalize().map_err(super::failed(html))?;
+    // Pages are looked up by path, so their paths must not contain `.` or `..`.
+    let html = &html.canonicalize().map_err(super::file_error(html))?;
     let mut pages = BTreeMap::new();
     for entry in walkdir::WalkDir::new(html).into_iter().flatten() {
         if entry.path().extension().is_some_and(|end| end == "html") {
-            // The `base` of the 404 page is the book's address on its server, and no file.
+            // The 404 page's `base` is the book's path on its server, which is not a file.
             let text = super::read(entry.path())?.replace("<base href=", "<base ");
             pages.insert(entry.path().to_owned(), text);
         }
     }
-    let places: BTreeMap<&Path, BTreeSet<&str>> = pages
+
+    let anchors: BTreeMap<&Path, BTreeSet<&str>> = pages
         .iter()
-        .map(|(path, text)| (path.as_path(), values(text, "id").collect()))
+        .map(|(path, text)| (path.as_path(), attribute_values(text, "id").collect()))
         .collect();
+
     let mut dead = Vec::new();
     for (path, text) in &pages {
         let folder = path.parent().unwrap_or(html);
-        for link in values(text, "href").chain(values(text, "src")) {
-            let (file, place) = link.split_once('#').unwrap_or((link, ""));
+        for link in attribute_values(text, "href").chain(attribute_values(text, "src")) {
+            let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             if link.contains(':') || link.starts_with("//") {
                 continue;
             }
@@ -59,12 +61,12 @@ pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
                 "" => path.clone(),
                 file => plain(&folder.join(file)),
             };
-            let place = place.replace("&amp;", "&");
-            let is_there = match places.get(target.as_path()) {
-                Some(places) => place.is_empty() || places.contains(place.as_str()),
+            let anchor = anchor.replace("&amp;", "&");
+            let exists = match anchors.get(target.as_path()) {
+                Some(anchors) => anchor.is_empty() || anchors.contains(anchor.as_str()),
                 None => target.exists(),
             };
-            if !is_there {
+            if !exists {
                 let page = path.strip_prefix(html).unwrap_or(path).to_owned();
                 dead.push(DeadLink {
                     page,
@@ -76,8 +78,8 @@ pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
     Ok(dead)
 }
 
-/// The values of an attribute, as mdBook writes it.
-fn values<'a>(html: &'a str, attribute: &str) -> impl Iterator<Item = &'a str> {
+/// Returns every value of `attribute`, assuming that it is quoted the way mdBook does it.
+fn attribute_values<'a>(html: &'a str, attribute: &str) -> impl Iterator<Item = &'a str> {
     let start = format!(" {attribute}=\"");
     let parts: Vec<&str> = html.split(start.as_str()).skip(1).collect();
     parts

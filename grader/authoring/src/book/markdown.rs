@@ -1,4 +1,4 @@
-//! What changes in a text on its way from the checkout into the book.
+//! Adapts the checkout's Markdown to the book: its links, section numbers and prototypes.
 
 use std::ops::Range;
 use std::path::Path;
@@ -17,7 +17,8 @@ const GENERATED_PAGES: [(&str, &str); 2] = [
     ("concepts.json", "concepts.md"),
 ];
 
-/// A sentence of a spec or a mutant as Markdown: `Vec<u8>` is no tag and `a*b*c` no emphasis, but code stays code.
+/// Escapes a sentence for Markdown, so that `Vec<u8>` is not read as a tag, nor `a*b*c` as
+/// emphasis. Code in backticks is left alone.
 pub(super) fn escaped(text: &str) -> String {
     let parts = text
         .split('`')
@@ -26,15 +27,15 @@ pub(super) fn escaped(text: &str) -> String {
             0 => part.replace('<', "&lt;").replace('*', "\\*"),
             _ => part.to_owned(),
         });
-    Vec::from_iter(parts).join("`")
+    parts.collect::<Vec<_>>().join("`")
 }
 
-/// As [`escaped`], for a table.
+/// Escapes a sentence for a cell of a Markdown table.
 pub(super) fn cell(text: &str) -> String {
     escaped(text).replace('|', "\\|")
 }
 
-/// The events of `text`, except those inside of elements where no link can be added.
+/// Parses `text`, and skips the contents of elements in which no link can be added.
 fn linkable(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usize>)> {
     let mut skipped_to = 0;
     let events = Parser::new_ext(text, Options::ENABLE_TABLES).into_offset_iter();
@@ -50,8 +51,8 @@ fn linkable(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usize>)> {
     })
 }
 
-/// `text`, which is a file of `folder`, with links that lead to the pages of the book. The name of
-/// another exercise becomes a link, and a link to a file that the book lacks becomes plain text.
+/// Points the links in `text`, a file in `folder`, at the book's pages. The name of another
+/// exercise becomes a link, and a link to a file that the book lacks becomes plain text.
 pub(super) fn with_links(text: &str, folder: &Path, units: &[Unit]) -> String {
     let edit = |event, source: &str| match event {
         Event::Code(code) => {
@@ -60,7 +61,8 @@ pub(super) fn with_links(text: &str, folder: &Path, units: &[Unit]) -> String {
         }
         Event::Start(Tag::Link { dest_url, .. }) if !dest_url.starts_with('#') => {
             let (file, anchor) = dest_url.split_at(dest_url.find('#').unwrap_or(dest_url.len()));
-            let (label, path) = (label(source)?, plain(&folder.join(file)));
+            let label = label(source)?;
+            let path = plain(&folder.join(file));
             if let Some((_, page)) = GENERATED_PAGES.iter().find(|(link, _)| *link == &*dest_url) {
                 return Some(format!("[{label}]({page})"));
             }
@@ -80,8 +82,10 @@ pub(super) fn with_links(text: &str, folder: &Path, units: &[Unit]) -> String {
     replaced(text, edits.collect())
 }
 
+/// Returns the book's page for a file of the checkout, if it has one.
 pub(super) fn page_of(path: &Path, units: &[Unit]) -> Option<String> {
-    let (folder, file) = (path.parent()?, path.file_name()?.to_str()?);
+    let folder = path.parent()?;
+    let file = path.file_name()?.to_str()?;
     let unit = units.iter().find(|it| plain(&it.exercise.folder) == folder);
     match (unit, file) {
         (Some(unit), lesson::FILE) => Some(unit.first_page()),
@@ -95,23 +99,24 @@ pub(super) fn page_of(path: &Path, units: &[Unit]) -> Option<String> {
 /// The folder of the lectures' decks.
 pub(super) const LECTURES: &str = "docs/lectures";
 
-/// The page of the book that shows this file of [`LECTURES`].
+/// Returns the book's page for a file in [`LECTURES`], or `None` if the file is not a deck.
 pub(super) fn deck_page(file: &str) -> Option<String> {
-    let name = file
-        .strip_suffix(".md")
-        .filter(|_| file != "README.md" && !file.starts_with('.'))?;
+    if file == "README.md" || file.starts_with('.') {
+        return None;
+    }
+    let name = file.strip_suffix(".md")?;
     let name = name.replace(|it: char| !it.is_ascii_alphanumeric() && it != '_', "-");
     Some(format!("slides-{name}.html"))
 }
 
-/// A handout in which references to its sections, such as "(1.5)" or "as in 1.7", are links.
+/// Turns a handout's references to its own sections, such as "(1.5)" or "as in 1.7", into links.
 pub(super) fn with_section_links(text: &str, unit: &Unit) -> String {
     let mut edits = Vec::new();
     let mut is_anecdote = false;
     for (event, place) in linkable(text) {
         let source = &text[place.clone()];
         match event {
-            // The numbers there are the versions of other software.
+            // In that section, such numbers are versions of other software.
             Event::Start(Tag::Heading { .. }) => is_anecdote = source.contains("Did you know?"),
             Event::Text(_) if !is_anecdote => {
                 for (offset, _) in source.match_indices("1.") {
@@ -132,27 +137,34 @@ pub(super) fn with_section_links(text: &str, unit: &Unit) -> String {
     replaced(text, edits)
 }
 
-/// Whether the number between these texts means a section of the same page, and no quantity or version.
+/// Guesses from the surrounding text whether a number refers to a section of the same page, rather
+/// than to a quantity or a version.
 fn refers_to_section(before: &str, after: &str) -> bool {
-    const LEADS: [&str; 9] = [
+    const WORDS_BEFORE_SECTION: [&str; 9] = [
         "in", "of", "see", "section", "sections", "and", "or", "to", "|",
     ];
-    const OTHERS: [&str; 8] = ["s", "ms", "seconds", "times", "million", "MB", "MiB", "of"];
+    const WORDS_AFTER_QUANTITY: [&str; 8] =
+        ["s", "ms", "seconds", "times", "million", "MB", "MiB", "of"];
+
     let lead = before.split_whitespace().next_back().unwrap_or_default();
     let lead = lead.trim_start_matches('(').to_lowercase();
-    let is_led = before.ends_with('(')
-        || LEADS.contains(&&*lead)
+    let is_introduced = before.ends_with('(')
+        || WORDS_BEFORE_SECTION.contains(&&*lead)
         || (lead.starts_with("1.") && lead.ends_with(','));
+
     let next = after
         .trim_start()
         .split(|it: char| !it.is_alphabetic())
         .next();
-    let goes_on =
-        (after.trim_start_matches('.')).starts_with(|it: char| it.is_alphanumeric() || it == '%');
-    is_led && !goes_on && !next.is_some_and(|word| OTHERS.contains(&word))
+    let number_continues = after
+        .trim_start_matches('.')
+        .starts_with(|it: char| it.is_alphanumeric() || it == '%');
+    is_introduced
+        && !number_continues
+        && !next.is_some_and(|word| WORDS_AFTER_QUANTITY.contains(&word))
 }
 
-/// A handout whose prototype, hundreds of lines ahead of the rules, opens on a click.
+/// Folds a handout's prototype, which would otherwise put hundreds of lines before the rules.
 pub(super) fn with_folded_prototype(text: &str) -> String {
     let mut edits = Vec::new();
     let mut is_prototype = false;

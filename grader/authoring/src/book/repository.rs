@@ -1,30 +1,34 @@
 //! The address of the course's repository, which the pages show if the build's settings have it.
 
-/// mdBook's setting `git-repository-url`. mdBook reads this variable too, and links every page to the repository.
-const VARIABLE: &str = "MDBOOK_OUTPUT__HTML__GIT_REPOSITORY_URL";
-const WORDS: &str = "the course's repository";
+/// mdBook's setting `git-repository-url`. mdBook reads this variable too, and links every page to
+/// the repository.
+const URL_VARIABLE: &str = "MDBOOK_OUTPUT__HTML__GIT_REPOSITORY_URL";
+const LINK_TEXT: &str = "the course's repository";
 
 /// Fills in `{{repository}}` and `{{clone}}` in a page of HTML or Markdown.
 pub(super) fn fill(page: &str) -> String {
-    fill_with(page, std::env::var(VARIABLE).ok().as_deref())
+    fill_with(page, std::env::var(URL_VARIABLE).ok().as_deref())
 }
 
-/// Without an address, `{{repository}}` becomes plain words, and a line with `{{clone}}` is left out.
+/// Without an address, `{{repository}}` becomes plain words, and a line with `{{clone}}` is left
+/// out.
 fn fill_with(page: &str, address: Option<&str>) -> String {
     let address = address.map(|it| it.trim().trim_end_matches('/'));
     let Some(address) = address.filter(|it| is_plain_web_address(it)) else {
         let lines = page.split_inclusive('\n');
         let page: String = lines.filter(|line| !line.contains("{{clone}}")).collect();
-        return page.replace("{{repository}}", WORDS);
+        return page.replace("{{repository}}", LINK_TEXT);
     };
+
     let name = address.rsplit('/').next().unwrap_or(address);
     let folder = name.strip_suffix(".git").unwrap_or(name);
-    let link = format!("<a href=\"{address}\">{WORDS}</a>");
+    let link = format!("<a href=\"{address}\">{LINK_TEXT}</a>");
     page.replace("{{clone}}", &format!("git clone {address} && cd {folder}"))
         .replace("{{repository}}", &link)
 }
 
-/// Readers paste the address into a shell, so it must need no quotes. This also keeps a password out of the command.
+/// Readers paste the address into a shell, so it must need no quotes. This also keeps a password
+/// out of the command.
 fn is_plain_web_address(address: &str) -> bool {
     let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "-._~:/%".contains(letter);
     matches!(address.split_once("://"), Some(("http" | "https", rest)) if rest.contains('/'))
@@ -41,7 +45,8 @@ mod tests {
     fn an_address_becomes_a_link_and_a_command() {
         for address in ["https://example.org/a/b", "https://example.org/a/b.git"] {
             let expected = format!(
-                "Clone <a href=\"{address}\">the course's repository</a>.\n$ git clone {address} && cd b\n$ cargo xtask start\n"
+                "Clone <a href=\"{address}\">the course's repository</a>.\n$ git clone \
+                 {address} && cd b\n$ cargo xtask start\n"
             );
             assert_eq!(fill_with(PAGE, Some(&format!("{address}/"))), expected);
         }

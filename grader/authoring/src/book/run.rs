@@ -1,4 +1,4 @@
-//! The run that the book explains: a member of a cluster votes twice.
+//! The example in the chapter on failed runs, in which a member of a cluster votes twice.
 
 use spacetime::{Row, Run};
 
@@ -17,7 +17,9 @@ pub(super) fn example() -> Run {
     };
     let candidate = Some("Candidate in term 2");
     let leader = Some("Leader in term 2");
-    let (ask, vote) = ("RequestVote(term 2)", "vote granted(term 2)");
+    let ask = "RequestVote(term 2)";
+    let vote = "vote granted(term 2)";
+
     let mut run = Run {
         steps: 13,
         lanes: Vec::new(),

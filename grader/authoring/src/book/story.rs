@@ -1,5 +1,6 @@
-//! Recorded stories as drawings. The markup holds every step of both runs, and `course.js` shows one at a time.
-//! Where the figures run, these drawings are for print, and for readers without scripts.
+//! Renders recorded stories as drawings. The markup holds every step of both runs, and `course.js`
+//! shows one at a time. A book with live figures still needs the drawings for printing, and for
+//! readers without JavaScript.
 
 use spacetime::story::{Event, Finding, Frame, Recording, narrow_svg, svg};
 
@@ -11,29 +12,34 @@ use rules::source::Files;
 pub(super) const WITHOUT: &str = "without";
 pub(super) const WITH: &str = "with";
 
-/// The lesson with drawings in place of its stories' text figures.
+/// Replaces the text figure of each story in `lesson` with its drawings.
 pub(super) fn embed(lesson: &str, unit: &Unit) -> String {
     let edits = embedded(lesson).filter_map(|shown| {
-        let story = (unit.stories.iter()).find(|it| it.narration.name == shown.name)?;
+        let story = unit
+            .stories
+            .iter()
+            .find(|it| it.narration.name == shown.name)?;
         let caption = format!("<figcaption>{}</figcaption>", html(&story.narration.title));
         Some((shown.place?, figure(unit, story, &caption)))
     });
     replaced(lesson, edits.collect())
 }
 
-/// All stories of an exercise.
+/// Renders the page with all stories of an exercise.
 pub(super) fn page(unit: &Unit) -> String {
-    let (exercise, topic) = (unit.name(), html(&unit.topic));
+    let exercise = unit.name();
+    let topic = html(&unit.topic);
     let mut page = format!(
-        "# {topic}: stories\n\nEach story takes one rule away, and shows what goes wrong. Both of its runs come \
-         from real code.\n"
+        "# {topic}: stories\n\nEach story takes one rule away, and shows what goes wrong. Both \
+         of its runs come from real code.\n"
     );
     for story @ Recording { narration, .. } in &unit.stories {
         let sections = narration.sections.iter().map(|it| unit.section_link(it));
         page += &format!(
-            "\n## {} {{#{name}}}\n\nIn the handout: {}. In a terminal: `cargo xtask why {exercise} {name}`.\n\n{}",
+            "\n## {} {{#{name}}}\n\nIn the handout: {}. In a terminal: `cargo xtask why \
+             {exercise} {name}`.\n\n{}",
             html(&narration.title),
-            Vec::from_iter(sections).join(", "),
+            sections.collect::<Vec<_>>().join(", "),
             figure(unit, story, ""),
             name = narration.name
         );
@@ -41,16 +47,17 @@ pub(super) fn page(unit: &Unit) -> String {
     page
 }
 
-/// A figure for each hunt. The page does not say which story a hunt comes from.
+/// Renders the page with a figure for each hunt. It does not say which story a hunt comes from.
 pub(super) fn hunts_page(unit: &Unit, count: usize) -> String {
     let topic = html(&unit.topic);
     let mut page = format!(
-        "# {topic}: hunts\n\nIn each hunt, the nodes run a solution with one mistake. You are the network: \
-         make them break a guarantee of the [handout]({}), and then say which rule is missing. Par is the length \
-         of the shortest winning run that the course knows, and you can make each of its moves with a button.\n",
+        "# {topic}: hunts\n\nIn each hunt, the nodes run a solution with one mistake. You are \
+         the network: make them break a guarantee of the [handout]({}), and then say which rule \
+         is missing. Par is the length of the shortest winning run that the course knows, and \
+         you can make each of its moves with a button.\n",
         unit.handout_page()
     );
-    let links = entities(&unit.handout_links().to_string());
+    let links = escape_html(&unit.handout_links().to_string());
     for number in 1..=count {
         page += &format!(
             "\n## Hunt {number}\n\n<figure class=\"story hunt\"{} data-handout=\"{links}\">\
@@ -61,19 +68,19 @@ pub(super) fn hunts_page(unit: &Unit, count: usize) -> String {
     page
 }
 
-/// Tells `course.js` what the figure runs.
+/// Returns the attributes that tell `course.js` what to run, if the exercise has live figures.
 fn live_attributes(unit: &Unit, run: &str) -> String {
-    let attributes = |_| {
-        format!(
-            " data-cluster=\"{}\" data-run=\"{}\"",
-            unit.name(),
-            entities(run)
-        )
-    };
-    unit.live_hunts.map(attributes).unwrap_or_default()
+    if unit.live_hunts.is_none() {
+        return String::new();
+    }
+    format!(
+        " data-cluster=\"{}\" data-run=\"{}\"",
+        unit.name(),
+        escape_html(run)
+    )
 }
 
-/// The drawing of each scene, for a desk and for a phone.
+/// Returns two SVG files for each scene: a wide one, and a narrow one for phones.
 pub(super) fn drawings(unit: &Unit) -> Files {
     let mut files = Files::new();
     for story in &unit.stories {
@@ -100,13 +107,16 @@ fn stem(unit: &Unit, story: &Recording, run: &str, scene: usize) -> String {
     )
 }
 
-/// One block of HTML: an empty line in it would hand the rest back to Markdown.
+/// Renders a story as one block of HTML. It must have no empty line, after which Markdown would
+/// resume.
 fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
     let narration = &story.narration;
     let mut pairs = story.without_rule.iter().zip(&story.with_rule);
-    let fork = pairs.position(|(one, other)| one != other).unwrap_or(0) + 1;
+    let first_difference = pairs.position(|(one, other)| one != other).unwrap_or(0) + 1;
     let live = live_attributes(unit, &narration.name);
-    let mut text = format!("<figure class=\"story\" data-fork=\"{fork}\"{live}>{caption}\n");
+    let mut text =
+        format!("<figure class=\"story\" data-fork=\"{first_difference}\"{live}>{caption}\n");
+
     for ((run, frames), (label, premise)) in runs(story).into_iter().zip([
         ("Without the rule", &narration.mistake),
         ("With the rule", &narration.rule),
@@ -122,18 +132,23 @@ fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
             let step = |class, body| {
                 format!("<div class=\"{class}\" data-scene=\"{number}\">{plot}{body}</div>\n")
             };
+
+            // A question gets a step of its own, which repeats the previous scene's drawing.
             let mut answer = String::new();
             if run == WITHOUT && !scene.question.is_empty() {
                 let mut question = paragraph("question", "Before you go on", &scene.question);
                 if number > 1 {
                     question += &format!(
-                        "<div class=\"earlier\"><p>Here is the previous scene again:</p>{drawing}</div>"
+                        "<div class=\"earlier\"><p>Here is the previous scene \
+                         again:</p>{drawing}</div>"
                     );
                 }
                 text += &step("step asks", question);
-                let (question, reply) = (html(&scene.question), html(&scene.answer));
+                let question = html(&scene.question);
+                let reply = html(&scene.answer);
                 answer = format!("<p class=\"answer\"><b>{question}</b> {reply}</p>");
             }
+
             drawing = picture(&stem(unit, story, run, number), frame);
             text += &step("step", answer + &drawing);
         }
@@ -148,12 +163,14 @@ pub(super) fn paragraph(class: &str, label: &str, text: &str) -> String {
 
 fn picture(stem: &str, frame: &Frame) -> String {
     format!(
-        "<picture><source media=\"(max-width: 560px)\" srcset=\"{stem}-narrow.svg\"><img src=\"{stem}.svg\" alt=\"{}\"></picture>",
-        entities(&in_words(frame))
+        "<picture><source media=\"(max-width: 560px)\" srcset=\"{stem}-narrow.svg\"><img \
+         src=\"{stem}.svg\" alt=\"{}\"></picture>",
+        escape_html(&in_words(frame))
     )
 }
 
-/// The drawing in sentences. A screen reader reads them as one line, so neither arrows nor columns would be understood.
+/// Describes a drawing in sentences. A screen reader reads them as one line, so they use neither
+/// arrows nor columns.
 fn in_words(frame: &Frame) -> String {
     let name = |index: &usize| frame.nodes.get(*index).map_or("?", |node| &node.name);
     let events = frame.events.iter().map(|event| match event {
@@ -166,20 +183,24 @@ fn in_words(frame: &Frame) -> String {
         _ => String::new(),
     });
     let states = frame.nodes.iter().map(|node| {
-        let facts = Vec::from_iter(
-            node.facts
-                .iter()
-                .map(|(name, value)| format!("{name} = {value}")),
-        );
+        let facts: Vec<_> = node
+            .facts
+            .iter()
+            .map(|(name, value)| format!("{name} = {value}"))
+            .collect();
         format!("State of {}: {}", node.label(), facts.join(", "))
     });
     let broken = frame.findings.iter().filter(|it| it.is_broken_guarantee());
-    Vec::from_iter(events.chain(states).chain(broken.map(Finding::to_string))).join(". ")
+    let sentences: Vec<_> = events
+        .chain(states)
+        .chain(broken.map(Finding::to_string))
+        .collect();
+    sentences.join(". ")
 }
 
-/// A story's sentence, in which backticks mark code.
+/// Converts a story's sentence, in which backticks mark code, to HTML.
 fn html(text: &str) -> String {
-    let parts = text.split('`').map(entities).enumerate();
+    let parts = text.split('`').map(escape_html).enumerate();
     parts
         .map(|(index, part)| {
             if index % 2 == 0 {
@@ -191,7 +212,7 @@ fn html(text: &str) -> String {
         .collect()
 }
 
-pub(super) fn entities(text: &str) -> String {
+pub(super) fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('<', "&lt;")
         .replace('"', "&quot;")

@@ -20,7 +20,7 @@ fn course() -> Course {
 }
 
 #[test]
-fn each_term_of_the_glossary_stands_where_its_link_leads() {
+fn each_term_of_the_glossary_appears_on_the_page_it_links_to() {
     let files = &*STUDENTS_BOOK;
     let mut terms = 0;
     for line in files["src/glossary.md"].replace("\n  ", " ").lines() {
@@ -51,7 +51,8 @@ fn dead_links_are_found_and_others_are_not() {
     let page = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
     page(
         "a.html",
-        "<h2 id=\"x\"><a href=\"#x\">x</a> <a href=\"b.html#y\">y</a> <a href=\"https://example.org\">z</a>",
+        "<h2 id=\"x\"><a href=\"#x\">x</a> <a href=\"b.html#y\">y</a> <a \
+         href=\"https://example.org\">z</a>",
     );
     page("b.html", "<p id=\"y\"><img src=\"./a.html\">");
     assert_eq!(dead_links(folder.path()).unwrap(), []);
@@ -74,7 +75,7 @@ fn neither_a_relative_folder_nor_the_site_s_path_makes_a_link_dead() {
     let up = "../".repeat(std::env::current_dir().unwrap().components().count() - 1);
     let relative = Path::new(&up).join(folder.path().strip_prefix("/").unwrap());
     let dead = dead_links(&relative).unwrap();
-    let dead = Vec::from_iter(dead.iter().map(ToString::to_string));
+    let dead: Vec<_> = dead.iter().map(ToString::to_string).collect();
     assert_eq!(dead, ["404.html links to 404.html#y, which does not exist"]);
 }
 
@@ -228,7 +229,8 @@ fn links_of_the_checkout_lead_to_pages_of_the_book() {
     ] {
         assert_eq!(linked(text), expected);
     }
-    let kept = "# `raft-node`\n`raft-core` [a](#b) [a](dead.md) [a](https://example.org/README.md)\n```\n[a](README.md)\n```";
+    let kept = "# `raft-node`\n`raft-core` [a](#b) [a](dead.md) \
+         [a](https://example.org/README.md)\n```\n[a](README.md)\n```";
     assert_eq!(linked(kept), kept);
 }
 
@@ -238,7 +240,8 @@ fn sections_become_links_and_other_numbers_do_not() {
     let text = "Vote once (1.5), as in 1.5.";
     let expected = text.replace("1.5", "[1.5](raft-core.md#15-voting)");
     assert_eq!(markdown::with_section_links(text, &unit), expected);
-    let kept = "In 1.5 s, of 11.5, in 1.5.2, version 1.5, (1.99), `(1.5)`, in 1.5 of Paxos\n## 2. Did you know?\nNew in 1.5.";
+    let kept = "In 1.5 s, of 11.5, in 1.5.2, version 1.5, (1.99), `(1.5)`, in 1.5 of Paxos\n\
+         ## 2. Did you know?\nNew in 1.5.";
     assert_eq!(markdown::with_section_links(kept, &unit), kept);
 }
 
@@ -248,7 +251,8 @@ fn only_the_prototype_is_folded() {
     assert_eq!(
         markdown::with_folded_prototype(&format!("# Prototype\n{code}\n# Usage\n{code}")),
         format!(
-            "# Prototype\n<details><summary>Types and signatures (2 lines)</summary>\n\n{code}\n\n</details>\n\n# Usage\n{code}"
+            "# Prototype\n<details><summary>Types and signatures (2 lines)</summary>\n\n\
+             {code}\n\n</details>\n\n# Usage\n{code}"
         )
     );
 }
@@ -343,7 +347,7 @@ fn figures_run_and_hunts_have_a_page_only_where_the_book_has_them() {
     );
     let hunts = book.iter().filter(|(path, _)| path.ends_with("-hunts.md"));
     let hunts = hunts.map(|(path, text)| (path.as_str(), text.matches("<figure").count()));
-    assert_eq!(Vec::from_iter(hunts), [("src/raft-core-hunts.md", 2)]);
+    assert_eq!(hunts.collect::<Vec<_>>(), [("src/raft-core-hunts.md", 2)]);
 }
 
 #[test]
@@ -360,11 +364,10 @@ fn the_book_opens_on_a_cluster_only_if_that_cluster_runs() {
     assert!(!without.contains_key("src/index.html"));
 
     let front = &book_with(&["raft-core", "paxos-engine"])["src/index.html"];
-    let cards = Vec::from_iter(
-        front
-            .lines()
-            .filter(|line| line.contains("-playground.html")),
-    );
+    let cards: Vec<_> = front
+        .lines()
+        .filter(|line| line.contains("-playground.html"))
+        .collect();
     assert_eq!(cards.len(), 1, "{cards:?}");
     assert!(
         cards[0].contains("<h3>Paxos</h3>") && cards[0].contains("data-picture"),

@@ -1,11 +1,11 @@
-//! What the book shows of one exercise.
+//! Loads the texts and the recorded stories of one exercise.
 
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Finding, RECORDED, Recording, main_finding};
 
-use super::{BookError, failed, read, read_json};
+use super::{BookError, file_error, read, read_json};
 use crate::handout::Handout;
 use crate::lesson;
 use rules::catalogue::section_number;
@@ -17,9 +17,9 @@ pub(super) struct Unit {
     pub(super) topic: String,
     pub(super) lesson: Option<String>,
     pub(super) handout: String,
-    /// In the order of the handout's sections.
+    /// The recorded stories, in the order of the handout's sections.
     pub(super) stories: Vec<Recording>,
-    /// The number of hunts in the book; none if the stories do not run in it.
+    /// The number of hunts in the book, or `None` if the exercise has no live figures.
     pub(super) live_hunts: Option<usize>,
     /// The anchor of each section of the handout, by its number.
     anchors: BTreeMap<String, String>,
@@ -32,11 +32,12 @@ impl Unit {
         let anchors: Vec<_> = crate::handout::anchors(&handout)
             .map(|(heading, anchor)| (section_number(&heading.text).to_owned(), anchor))
             .collect();
+
         let mut stories: Vec<Recording> = Vec::new();
         let recorded = exercise.folder.join(FOLDER).join(RECORDED);
         if recorded.exists() {
-            for entry in std::fs::read_dir(&recorded).map_err(failed(&recorded))? {
-                let path = entry.map_err(failed(&recorded))?.path();
+            for entry in std::fs::read_dir(&recorded).map_err(file_error(&recorded))? {
+                let path = entry.map_err(file_error(&recorded))?.path();
                 if path.extension().is_some_and(|end| end == "json") {
                     stories.push(read_json(&path)?);
                 }
@@ -47,6 +48,7 @@ impl Unit {
             let place = anchors.iter().position(|(it, _)| Some(it) == section);
             (place, narration.name.clone())
         });
+
         let title = &exercise.spec.title;
         Ok(Self {
             topic: title.split(": ").next().unwrap_or(title).to_owned(),
@@ -67,7 +69,7 @@ impl Unit {
         format!("{}.md", self.name())
     }
 
-    /// The lesson, or else the handout.
+    /// Returns the lesson's page, or the handout's if there is no lesson.
     pub(super) fn first_page(&self) -> String {
         match self.lesson {
             Some(_) => format!("{}-lesson.md", self.name()),
@@ -79,7 +81,7 @@ impl Unit {
         format!("{}-stories.md", self.name())
     }
 
-    /// A section's number or heading as a link; as it is, if the handout has no such section.
+    /// Turns a section's number or heading into a link, provided that the handout has that section.
     pub(super) fn section_link(&self, section: &str) -> String {
         match self.anchors.get(section_number(section)) {
             Some(anchor) => format!("[{section}]({}#{anchor})", self.handout_page()),
@@ -87,7 +89,8 @@ impl Unit {
         }
     }
 
-    /// What a hunt links to, as `Handout` in `page/types.js` has it. A guarantee has the sections whose rules protect it.
+    /// Returns the links that a hunt offers, as the type `Handout` of `page/types.js`. Each
+    /// guarantee is mapped to the sections whose rules protect it.
     pub(super) fn handout_links(&self) -> Value {
         let page = format!("{}.html", self.name());
         let mut sections = BTreeMap::new();

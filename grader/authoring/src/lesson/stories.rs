@@ -1,10 +1,10 @@
-//! The stories that a lesson embeds, or tells its reader to watch.
+//! Finds the stories that a lesson embeds or tells its reader to watch, and checks that they exist.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::Path;
 
-use super::{Surroundings, commands};
+use super::{Context, commands};
 use crate::handout::{Handout, HandoutBreach};
 
 const START: &str = "<!-- story: ";
@@ -14,11 +14,11 @@ const END: &str = "<!-- end story -->";
 pub(crate) struct Embedded<'a> {
     pub(crate) name: &'a str,
     line: usize,
-    /// The bytes of both markers and the figure; none if the second marker is missing.
+    /// The byte range of the figure and its markers, or `None` if the end marker is missing.
     pub(crate) place: Option<Range<usize>>,
 }
 
-/// The stories that `text` embeds, in its order.
+/// Returns the stories that `text` embeds, in order.
 pub(crate) fn embedded(text: &str) -> impl Iterator<Item = Embedded<'_>> {
     text.match_indices(START).filter_map(|(start, _)| {
         let inside = start + START.len();
@@ -31,7 +31,7 @@ pub(crate) fn embedded(text: &str) -> impl Iterator<Item = Embedded<'_>> {
     })
 }
 
-pub(super) fn check(lesson: &Handout, around: &Surroundings<'_>) -> Vec<HandoutBreach> {
+pub(super) fn check(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreach> {
     let mut breaches = Vec::new();
     let missing = |line, exercise: &str, what: &str| {
         HandoutBreach::at(
@@ -40,22 +40,25 @@ pub(super) fn check(lesson: &Handout, around: &Surroundings<'_>) -> Vec<HandoutB
             "name a file of its `stories/`, or a section that one of them lists",
         )
     };
-    let own = sections_by_story(around.folder);
+
+    let own = sections_by_story(context.folder);
     for Embedded { name, line, place } in embedded(&lesson.text) {
         if !own.contains_key(name) {
-            breaches.push(missing(line, around.exercise, &format!("story `{name}`")));
+            breaches.push(missing(line, context.exercise, &format!("story `{name}`")));
         }
         if place.is_none() {
             let remedy = format!("put `{END}` after its figure");
             breaches.push(HandoutBreach::at(line, "the story has no end", remedy));
         }
     }
+
+    // `cargo xtask why` takes either the name of a story or the number of a section.
     for command in lesson.passages.iter().flat_map(commands) {
         let ["xtask", "why", exercise, rest @ ..] = &command.words[..] else {
             continue;
         };
         let wanted = rest.first().filter(|word| !word.starts_with('-'));
-        let stories = sections_by_story(&around.folder.with_file_name(exercise));
+        let stories = sections_by_story(&context.folder.with_file_name(exercise));
         let mut known = stories.keys().chain(stories.values().flatten());
         if !known.any(|known| wanted.is_none_or(|wanted| known == wanted)) {
             let what = wanted.map_or("stories".to_owned(), |it| format!("story `{it}`"));
@@ -65,7 +68,7 @@ pub(super) fn check(lesson: &Handout, around: &Surroundings<'_>) -> Vec<HandoutB
     breaches
 }
 
-/// The stories of the exercise in `folder`, each with the handout's sections that it is about.
+/// Maps each story of the exercise in `folder` to the sections of the handout that it is about.
 fn sections_by_story(folder: &Path) -> BTreeMap<String, Vec<String>> {
     let entries = std::fs::read_dir(folder.join("stories")).into_iter();
     let story = |entry: std::fs::DirEntry| {

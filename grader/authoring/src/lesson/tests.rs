@@ -1,4 +1,4 @@
-use super::{Surroundings, check, check_in, quiz};
+use super::{Context, check, check_in, quiz};
 use crate::fixtures::{real_course, write};
 use crate::handout::Handout;
 use rules::spec::Question;
@@ -26,8 +26,8 @@ $ cargo test -p votes a_majority_wins
 [A paper](https://example.org/paper.pdf#page=2)
 ";
 
-/// What is wrong with [`LESSON`] once `old` is replaced by `new`.
-fn faults(old: &str, new: &str) -> Vec<String> {
+/// Returns the problems of [`LESSON`] after `old` has been replaced with `new`.
+fn problems(old: &str, new: &str) -> Vec<String> {
     let root = tempfile::tempdir().unwrap();
     let folder = root.path().join("votes");
     for (path, text) in [
@@ -44,7 +44,7 @@ fn faults(old: &str, new: &str) -> Vec<String> {
         "ballots::first_wins",
         "count::a_majority_wins",
     ];
-    let around = Surroundings {
+    let context = Context {
         root: root.path(),
         folder: &folder,
         exercise: "votes",
@@ -54,26 +54,26 @@ fn faults(old: &str, new: &str) -> Vec<String> {
     };
     assert!(LESSON.contains(old), "the lesson has no {old}");
     let lesson = Handout::from_markdown(LESSON.replace(old, new), &folder);
-    let found = check_in(&lesson, &around).into_iter();
+    let found = check_in(&lesson, &context).into_iter();
     found
         .map(|it| format!("{}: {}", it.line.unwrap_or(0), it.message))
         .collect()
 }
 
 #[test]
-fn a_sound_lesson_passes() {
+fn a_correct_lesson_passes() {
     for (old, new) in [
         ("figure", &*"─".repeat(80)),
         ("a_majority_wins", "-- wins --skip ballots"),
         ("ballots::", "-- one_each first_wins"),
     ] {
-        assert_eq!(faults(old, new), [""; 0]);
+        assert_eq!(problems(old, new), [""; 0]);
     }
 }
 
 #[test]
 fn each_step_has_tests_of_its_own() {
-    for (old, new, fault) in [
+    for (old, new, problem) in [
         (
             "a_majority_wins",
             "wins",
@@ -93,13 +93,13 @@ fn each_step_has_tests_of_its_own() {
         ("-p votes`", "-p vote`", "2: `vote` is not an exercise"),
         (LESSON, "# Lesson", "0: the lesson has no steps"),
     ] {
-        assert_eq!(faults(old, new), [fault]);
+        assert_eq!(problems(old, new), [problem]);
     }
 }
 
 #[test]
 fn stories_exist_and_figures_fit() {
-    for (old, new, fault) in [
+    for (old, new, problem) in [
         (
             "story: twice",
             "story: once",
@@ -114,13 +114,13 @@ fn stories_exist_and_figures_fit() {
             "6: the figure is 81 columns wide",
         ),
     ] {
-        assert_eq!(faults(old, new), [fault]);
+        assert_eq!(problems(old, new), [problem]);
     }
 }
 
 #[test]
 fn files_and_headings_exist_for_students() {
-    for (old, new, fault) in [
+    for (old, new, problem) in [
         ("src/lib.rs", "src/private.rs", "the starter does not have"),
         ("src/lib.rs", "hidden/mod.rs", "students do not get"),
         ("src/lib.rs", "examples/demo.rs", "does not exist"),
@@ -132,15 +132,15 @@ fn files_and_headings_exist_for_students() {
             "is not a heading on that page",
         ),
     ] {
-        let found = faults(old, new);
-        let end = format!("{new}`, which {fault}");
+        let found = problems(old, new);
+        let end = format!("{new}`, which {problem}");
         assert!(found.len() == 1 && found[0].ends_with(&end), "{found:?}");
     }
 }
 
 #[test]
 fn a_drawing_exists_and_has_a_description() {
-    let shown = |image: &str| faults("## Read next", &format!("{image}\n## Read next"));
+    let shown = |image: &str| problems("## Read next", &format!("{image}\n## Read next"));
     assert_eq!(shown("![Two\n`votes`.](../drawings/votes.svg)"), [""; 0]);
     let missing = "19: the lesson shows `../drawings/vote.svg`, which does not exist";
     assert_eq!(shown("![Votes.](../drawings/vote.svg)"), [missing]);
@@ -157,7 +157,7 @@ fn a_lesson_names_no_mutant_and_no_hidden_test() {
     let lesson = Handout::from_markdown(text, &exercise.folder);
     let found = check(&lesson, &course, &exercise);
     assert_eq!(
-        Vec::from_iter(found.iter().map(|it| &it.message)),
+        found.iter().map(|it| &it.message).collect::<Vec<_>>(),
         [
             "the lesson has no steps",
             &format!("the lesson names the hidden test `{test}`"),
@@ -168,7 +168,7 @@ fn a_lesson_names_no_mutant_and_no_hidden_test() {
 
 #[test]
 fn no_way_of_guessing_answers_more_than_a_third() {
-    let faults = |answers: [usize; 4]| {
+    let problems = |answers: [usize; 4]| {
         let questions = answers.map(|answer| Question {
             question: String::new(),
             choices: ["a", "bb", "cc", "ddd"].map(str::to_owned).into(),
@@ -176,13 +176,15 @@ fn no_way_of_guessing_answers_more_than_a_third() {
             explanation: String::new(),
         });
         let found = quiz::check(&questions).into_iter();
-        Vec::from_iter(found.map(|it| {
-            it.message
-                .replace(" is the right answer to the quiz's questions", ":")
-        }))
+        found
+            .map(|it| {
+                it.message
+                    .replace(" is the right answer to the quiz's questions", ":")
+            })
+            .collect::<Vec<_>>()
     };
-    assert_eq!(faults([0, 3, 3, 0]), [""; 0]);
-    assert_eq!(faults([1, 1, 0, 1]), ["option B: 1, 2, 4"]);
-    assert_eq!(faults([3, 3, 3, 1])[0], "the longest option: 1, 2, 3");
-    assert_eq!(faults([2, 0, 0, 0])[0], "the shortest option: 2, 3, 4");
+    assert_eq!(problems([0, 3, 3, 0]), [""; 0]);
+    assert_eq!(problems([1, 1, 0, 1]), ["option B: 1, 2, 4"]);
+    assert_eq!(problems([3, 3, 3, 1])[0], "the longest option: 1, 2, 3");
+    assert_eq!(problems([2, 0, 0, 0])[0], "the shortest option: 2, 3, 4");
 }

@@ -7,7 +7,7 @@
 use spacetime::story::{Frame, Recording};
 
 use super::super::markdown::escaped;
-use super::super::story::{WITH, WITHOUT, entities, paragraph};
+use super::super::story::{WITH, WITHOUT, escape_html, paragraph};
 use super::super::unit::Unit;
 use super::html;
 use super::references::{Reference, ReferenceError, Runs};
@@ -44,7 +44,7 @@ impl Content {
     }
 
     fn add_story(&mut self, unit: &Unit, story: &Recording, runs: Runs) {
-        let name = entities(&story.narration.name);
+        let name = escape_html(&story.narration.name);
         let (shown, key_frames) = match runs {
             Runs::WithoutRule => (WITHOUT, key_frames_without_rule(story)),
             Runs::WithRule => (WITH, key_frames_with_rule(story, true)),
@@ -145,9 +145,16 @@ fn key_frame(run: &str, scene: usize, frame: &Frame, text: &str, is_answer: bool
 fn node_cards(frame: &Frame) -> String {
     let mut html = String::new();
     for node in &frame.nodes {
-        html += &format!("<div class=\"card\"><b>{}</b><dl>", entities(&node.label()));
+        html += &format!(
+            "<div class=\"card\"><b>{}</b><dl>",
+            escape_html(&node.label())
+        );
         for (fact, value) in &node.facts {
-            html += &format!("<dt>{}</dt><dd>{}</dd>", entities(fact), entities(value));
+            html += &format!(
+                "<dt>{}</dt><dd>{}</dd>",
+                escape_html(fact),
+                escape_html(value)
+            );
         }
         html += "</dl></div>";
     }

@@ -1,9 +1,10 @@
-//! Splits the Markdown of a deck into slides and notes. `docs/lectures/README.md` describes the format.
+//! Splits the Markdown of a deck into slides and notes. `docs/lectures/README.md` describes the
+//! format.
 
 use pulldown_cmark::{Event, Parser, Tag};
 
 use super::super::markdown::page_of;
-use super::super::story::entities;
+use super::super::story::escape_html;
 use super::super::unit::Unit;
 use super::content::Content;
 use super::{FOLDER, html, preview, references};
@@ -25,6 +26,7 @@ pub(super) fn slides(text: &str, course: &Course, units: &[Unit]) -> Result<Stri
     if let Some(dead) = lesson::dead_links(&page, course, FOLDER).into_iter().next() {
         return Err(dead);
     }
+
     let resolve = |target: &str| address(target, course, units);
     let mut images = markdown::images(text).into_iter();
     if let Some(image) = images.find(|it| resolve(&it.target).is_none()) {
@@ -32,7 +34,8 @@ pub(super) fn slides(text: &str, course: &Course, units: &[Unit]) -> Result<Stri
         let remedy = "move it to docs/book/drawings";
         return Err(HandoutBreach::at(image.line, message, remedy));
     }
-    let mut all = String::new();
+
+    let mut sections = String::new();
     for (number, slide) in (1..).zip(split(text)) {
         let mut content = Content::default();
         let body = html::render(&slide.body, &resolve, &mut |comment, offset| {
@@ -41,33 +44,36 @@ pub(super) fn slides(text: &str, course: &Course, units: &[Unit]) -> Result<Stri
                 .and_then(|reference| reference.map_or(Ok(String::new()), |it| content.add(it)))
                 .map_err(|error| HandoutBreach::at(line, error.message, error.remedy))
         })?;
+
         let (minutes, notes) = minutes_and_notes(slide.notes.as_deref().unwrap_or_default());
-        all += &format!("<section id=\"{number}\" data-minutes=\"{minutes}\">\n");
+        sections += &format!("<section id=\"{number}\" data-minutes=\"{minutes}\">\n");
         // Each key frame is a page of its own, under the slide's heading.
         if content.pages.is_empty() {
             content.pages.push(String::new());
         }
         for figure in content.pages {
-            all += &format!("<div class=\"page\" data-number=\"{number}\">{body}{figure}</div>\n");
+            sections +=
+                &format!("<div class=\"page\" data-number=\"{number}\">{body}{figure}</div>\n");
         }
         let notes = html::text(&format!("{notes}\n\n{}", content.notes), &resolve);
-        all += &format!("<aside>{notes}</aside></section>\n");
+        sections += &format!("<aside>{notes}</aside></section>\n");
     }
-    Ok(all)
+    Ok(sections)
 }
 
 /// Returns the HTML of a single slide that says why the deck could not be built.
 pub(super) fn placeholder(message: &str) -> String {
     let page = format!(
         "<h2>This deck has a mistake</h2><p>{}</p>",
-        entities(message)
+        escape_html(message)
     );
     format!(
-        "<section id=\"1\" data-minutes=\"0\">\n<div class=\"page\" data-number=\"1\">{page}</div>\n<aside></aside></section>\n"
+        "<section id=\"1\" data-minutes=\"0\">\n<div class=\"page\" \
+         data-number=\"1\">{page}</div>\n<aside></aside></section>\n"
     )
 }
 
-/// Where a link of a deck leads in the book, unless the book lacks that file.
+/// Returns the book's address for a link in a deck, or `None` if the book lacks that file.
 fn address(target: &str, course: &Course, units: &[Unit]) -> Option<String> {
     if target.contains(':') {
         return Some(target.to_owned());
@@ -80,12 +86,16 @@ fn address(target: &str, course: &Course, units: &[Unit]) -> Option<String> {
 fn split(text: &str) -> Vec<Slide> {
     let events = Parser::new(text).into_offset_iter();
     // Inside a code block or a comment, `---` and `Notes:` are ordinary text.
-    let code = Vec::from_iter(events.filter(|(event, place)| match event {
-        Event::Start(Tag::HtmlBlock) => text[place.clone()].trim_start().starts_with("<!--"),
-        _ => matches!(event, Event::Start(Tag::CodeBlock(_))),
-    }));
+    let code: Vec<_> = events
+        .filter(|(event, place)| match event {
+            Event::Start(Tag::HtmlBlock) => text[place.clone()].trim_start().starts_with("<!--"),
+            _ => matches!(event, Event::Start(Tag::CodeBlock(_))),
+        })
+        .collect();
+
     let mut slides = Vec::new();
-    let (mut slide, mut offset) = (Slide::default(), 0);
+    let mut slide = Slide::default();
+    let mut offset = 0;
     for (number, line) in (1..).zip(text.split_inclusive('\n')) {
         let is_code = code.iter().any(|(_, place)| place.contains(&offset));
         offset += line.len();
@@ -94,18 +104,19 @@ fn split(text: &str) -> Vec<Slide> {
             slide.lines_before = number;
         } else if let Some(notes) = &mut slide.notes {
             *notes += line;
-        } else if let Some(notes) = line.strip_prefix("Notes:").filter(|_| !is_code) {
+        } else if !is_code && let Some(notes) = line.strip_prefix("Notes:") {
             slide.notes = Some(notes.to_owned());
         } else {
             slide.body += line;
         }
     }
+
     slides.push(slide);
     slides.retain(|it| !it.body.trim().is_empty() || it.notes.is_some());
     slides
 }
 
-/// Notes may begin with the planned time, as in `(3 min)`.
+/// Splits off the planned time, such as `(3 min)`, with which notes may begin.
 fn minutes_and_notes(notes: &str) -> (u16, &str) {
     let timed = notes
         .trim_start()

@@ -1,8 +1,9 @@
-//! Turns the Markdown of a slide into HTML. Tags in the Markdown are shown as text, so `Vec<u8>` needs no escaping.
+//! Turns the Markdown of a slide into HTML. Tags in the Markdown are shown as text, so `Vec<u8>`
+//! needs no escaping.
 
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
-use super::super::story::entities;
+use super::super::story::escape_html;
 use crate::handout::HandoutBreach;
 
 /// Returns the address for a link's target, or `None` if the link is to be plain text.
@@ -10,17 +11,21 @@ type Resolve<'a> = dyn Fn(&str) -> Option<String> + 'a;
 /// Returns the HTML that replaces a comment, given the comment's text and its offset in the slide.
 type Expand<'a> = dyn FnMut(&str, usize) -> Result<String, HandoutBreach> + 'a;
 
-/// Renders Markdown whose comments mean nothing.
+/// Renders Markdown, and drops its comments.
 pub(super) fn text(markdown: &str, resolve: &Resolve<'_>) -> String {
     render(markdown, resolve, &mut |_, _| Ok(String::new())).unwrap_or_default()
 }
 
+/// Renders Markdown, and replaces each comment with the result of `expand`.
 pub(super) fn render(
     markdown: &str,
     resolve: &Resolve<'_>,
     expand: &mut Expand<'_>,
 ) -> Result<String, HandoutBreach> {
-    let (mut html, mut open, mut cell) = (String::new(), Vec::new(), "th");
+    let mut html = String::new();
+    let mut open_elements = Vec::new();
+    let mut cell = "th";
+
     let options = Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION;
     let mut events = Parser::new_ext(markdown, options).into_offset_iter();
     while let Some((event, place)) = events.next() {
@@ -33,16 +38,18 @@ pub(super) fn render(
                     html += &expand(comment, place.start)?;
                     rest = after;
                 }
-                html += &entities(rest.trim());
+                html += &escape_html(rest.trim());
             }
             Event::Start(Tag::Image { dest_url, .. }) => {
                 let end = Event::End(TagEnd::Image);
                 let inside = events.by_ref().take_while(|it| it.0 != end);
-                let words = String::from_iter(inside.map(|(event, _)| match event {
-                    Event::Text(text) | Event::Code(text) => entities(&text),
-                    _ => " ".to_owned(),
-                }));
-                let file = entities(&resolve(&dest_url).unwrap_or_default());
+                let words: String = inside
+                    .map(|(event, _)| match event {
+                        Event::Text(text) | Event::Code(text) => escape_html(&text),
+                        _ => " ".to_owned(),
+                    })
+                    .collect();
+                let file = escape_html(&resolve(&dest_url).unwrap_or_default());
                 html += &format!("<img src=\"{file}\" alt=\"{words}\">");
             }
             Event::Start(tag) => {
@@ -53,15 +60,15 @@ pub(super) fn render(
                 }
                 let element = element(&tag, cell, resolve);
                 html += &format!("<{element}>");
-                open.push(element);
+                open_elements.push(element);
             }
             Event::End(TagEnd::HtmlBlock) => {}
             Event::End(_) => {
-                let element = open.pop().unwrap_or_default();
+                let element = open_elements.pop().unwrap_or_default();
                 html += &format!("</{}>", element.split(' ').next().unwrap_or_default());
             }
-            Event::Text(text) => html += &entities(&text),
-            Event::Code(text) => html += &format!("<code>{}</code>", entities(&text)),
+            Event::Text(text) => html += &escape_html(&text),
+            Event::Code(text) => html += &format!("<code>{}</code>", escape_html(&text)),
             Event::SoftBreak => html.push('\n'),
             Event::HardBreak => html += "<br>",
             _ => {}
@@ -70,13 +77,13 @@ pub(super) fn render(
     Ok(html)
 }
 
-/// The name and the attributes of the element for `tag`.
+/// Returns the name and the attributes of the HTML element for `tag`.
 fn element(tag: &Tag<'_>, cell: &str, resolve: &Resolve<'_>) -> String {
     let name = match tag {
         Tag::Heading { level, .. } => return level.to_string(),
         Tag::List(Some(start)) => return format!("ol start=\"{start}\""),
         Tag::Link { dest_url, .. } => match resolve(dest_url) {
-            Some(address) => return format!("a href=\"{}\"", entities(&address)),
+            Some(address) => return format!("a href=\"{}\"", escape_html(&address)),
             None => "span",
         },
         Tag::List(None) => "ul",

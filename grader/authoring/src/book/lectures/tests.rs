@@ -19,8 +19,9 @@ fn every_week_has_a_deck_of_75_minutes_with_notes_and_questions() {
         let name = week.slides.as_ref().expect(&week.topic);
         let page = &files[&format!("slides-{name}.html")];
         let slides = page.split("data-minutes=\"").skip(1);
-        let minutes =
-            Vec::from_iter(slides.map(|it| it.split('"').next().unwrap().parse::<u16>().unwrap()));
+        let minutes: Vec<u16> = slides
+            .map(|it| it.split('"').next().unwrap().parse().unwrap())
+            .collect();
         assert_eq!(minutes.iter().sum::<u16>(), 75, "the minutes of {name}");
         assert!(
             (25..=35).contains(&minutes.len()),
@@ -44,19 +45,45 @@ fn every_week_has_a_deck_of_75_minutes_with_notes_and_questions() {
 
 #[test]
 fn a_mistake_in_a_deck_is_reported_with_its_line() {
-    #[rustfmt::skip]
     let cases = [
-        ("<!-- story: raft-core/no-leader -->", "no story of raft-core is called `no-leader`; choose one of "),
-        ("<!-- playground: tonic-grpc -->", "no exercise with stories is called `tonic-grpc`"),
-        ("<!-- playground: raft-core --><!-- playground: raft-core -->", "this is the slide's second figure"),
-        ("<!-- story: raft-core/two-leaders: on -->", "no run is called `on`; choose one of without"),
+        (
+            "<!-- story: raft-core/no-leader -->",
+            "no story of raft-core is called `no-leader`; choose one of ",
+        ),
+        (
+            "<!-- playground: tonic-grpc -->",
+            "no exercise with stories is called `tonic-grpc`",
+        ),
+        (
+            "<!-- playground: raft-core --><!-- playground: raft-core -->",
+            "this is the slide's second figure",
+        ),
+        (
+            "<!-- story: raft-core/two-leaders: on -->",
+            "no run is called `on`; choose one of without",
+        ),
         ("<!-- quiz: raft: Why -->", "no quiz is called `raft`"),
-        ("<!-- quiz: quorums:\n Nobody asks -->", "0 questions of quorums begin with `Nobody asks`"),
-        ("<!-- quiz: raft-core: A -->", "questions of raft-core begin with `A`; copy the first words of exactly one"),
+        (
+            "<!-- quiz: quorums:\n Nobody asks -->",
+            "0 questions of quorums begin with `Nobody asks`",
+        ),
+        (
+            "<!-- quiz: raft-core: A -->",
+            "questions of raft-core begin with `A`; copy the first words of exactly one",
+        ),
         ("<!-- Pause -->", "slides have no `Pause`; write `pause`"),
-        ("![A ring.](../book/drawings/none.svg)", "shows `../book/drawings/none.svg`, which does not exist"),
-        ("![A ring.](../../LICENSE)", "the book does not contain the image"),
-        ("[Quorums](../book/quorums.md#none)", "which is not a heading on that page"),
+        (
+            "![A ring.](../book/drawings/none.svg)",
+            "shows `../book/drawings/none.svg`, which does not exist",
+        ),
+        (
+            "![A ring.](../../LICENSE)",
+            "the book does not contain the image",
+        ),
+        (
+            "[Quorums](../book/quorums.md#none)",
+            "which is not a heading on that page",
+        ),
     ];
     for (line, expected) in cases {
         let text = format!("# Title\n\nNotes: Two\nlines.\n\n---\n\n## Heading\n\n{line}\n");
@@ -141,7 +168,8 @@ fn a_comment_can_hide_whole_slides() {
 
 #[test]
 fn an_instructor_s_deck_may_come_from_windows_and_lack_notes() {
-    let deck = "\u{feff}# Mine\r\n---\r\nA Vec<u8> <!-- To do. -->\r\n```\r\n---\r\nNotes:\r\n```\r\n## [Votes](../book/votes.md)\r\n---\r\n";
+    let deck = "\u{feff}# Mine\r\n---\r\nA Vec<u8> <!-- To do. -->\r\n```\r\n---\r\n\
+         Notes:\r\n```\r\n## [Votes](../book/votes.md)\r\n---\r\n";
     let folder = folder_with(&[
         (
             "spec/course.json",
