@@ -39,7 +39,7 @@ impl Spec {
     ///
     /// Fails in the same cases as [`Spec::load`].
     pub fn from_json(text: &str, path: &Path) -> Result<Self, SpecError> {
-        let mut spec: Self = serde_json::from_str(text)
+        let mut spec: Self = crate::json::from_str(text)
             .map_err(|error| SpecError::new(path, vec![format!("is not a valid spec: {error}")]))?;
         if spec.name.is_empty() {
             spec.name = spec.package.replace('-', "_");
