@@ -31,7 +31,9 @@ fn explain(text: &str, error: &serde_json::Error) -> Option<String> {
     }
 
     // The parser counts columns in bytes, from 1. Column 0 is the previous line's line break.
-    let earlier_lines = text.split_inclusive('\n').take(error.line().checked_sub(1)?);
+    let earlier_lines = text
+        .split_inclusive('\n')
+        .take(error.line().checked_sub(1)?);
     let line_start: usize = earlier_lines.map(str::len).sum();
     let offset = (line_start + error.column()).checked_sub(1)?;
     let (mut before, rest) = text.split_at_checked(offset)?;

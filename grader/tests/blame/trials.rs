@@ -1,9 +1,10 @@
 //! The trials.
 
+use std::path::Path;
 use std::process::Command;
 
 use grader::doctor;
-use grader::grade::{BuildRequest, Built, HIDDEN, Prepared, build, grade, notes};
+use grader::grade::{BuildRequest, Built, HIDDEN, Prepared, build, grade, grade_all, notes};
 use grader::run::Status;
 use grader::sandbox::{Ask, Limits, Runner, RunnerSpec};
 use grader::score::{Outcome, Verdict};
@@ -48,6 +49,7 @@ pub fn run() -> ! {
         a_submission_that_compiles_only_without_the_library_has_a_note,
         a_dependency_that_goes_while_a_class_is_graded_is_nobody_s_fault,
         a_hidden_test_that_does_not_compile_is_the_course_s_fault,
+        only_the_instructor_sees_the_compiler_errors_of_an_overlay,
         a_contract_that_the_reference_breaks_is_the_course_s_fault,
         an_error_that_only_the_tests_show_can_be_the_student_s,
         a_crate_that_is_not_listed_is_told_with_those_that_are,
@@ -238,6 +240,43 @@ fn a_hidden_test_that_does_not_compile_is_the_course_s_fault() {
     course.alter(TESTS, "Adder::new();", "Adder::secret();");
     let verdict = course.verdict_on(&CORRECT.replace("&self,", "&self, _: Unknown,"));
     assert_ne!(verdict.outcome, Outcome::Graded);
+}
+
+fn only_the_instructor_sees_the_compiler_errors_of_an_overlay() {
+    let tiny = TinyCourse::new();
+    tiny.write("ada/adder/src/lib.rs", CORRECT);
+    tiny.write("autumn/adder/ours.rs", "use super::sums::secret;\n");
+    let submission = tiny.path("ada/adder");
+    let message_for = |overlay: &str, submission: Option<&Path>| {
+        let course = tiny.course().with_overlay(&tiny.path(overlay)).unwrap();
+        let verdicts = grade_all(&course, &["adder".to_owned()], submission, &tiny.options());
+        let verdict = verdicts.unwrap().remove(0);
+        let message = check_fault_of_ours(&verdict);
+        assert!(
+            message.contains(&format!("{overlay}/adder/ours.rs:1")),
+            "{message}"
+        );
+        let remedy = verdict.findings[0].remedy.as_ref().unwrap();
+        assert!(remedy.contains("grade adder --overlay "), "{remedy}");
+        message
+    };
+
+    let message = message_for("autumn", None);
+    assert!(
+        message.contains("unresolved import `super::sums::secret`"),
+        "{message}"
+    );
+    let message = message_for("autumn", Some(&submission));
+    assert!(!message.contains("secret"), "{message}");
+
+    // The cached error must follow the overlay to its new folder.
+    std::fs::rename(tiny.path("autumn"), tiny.path("spring")).unwrap();
+    let message = message_for("spring", Some(&submission));
+    assert!(!message.contains("secret"), "{message}");
+
+    // A syntax error is found before the compiler runs, and needs the same path and advice.
+    tiny.write("spring/adder/ours.rs", "fn;\n");
+    message_for("spring", None);
 }
 
 fn a_contract_that_the_reference_breaks_is_the_course_s_fault() {

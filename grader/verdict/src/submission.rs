@@ -27,6 +27,7 @@ mod text;
 mod unused;
 
 pub use bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
+pub(crate) use error::quoted;
 pub use error::{SubmissionError, Unusable};
 use listing::{Content, Listing};
 

@@ -89,5 +89,8 @@ fn the_file_is_called_like_the_crate() {
 fn a_comment_is_named_as_the_cause() {
     let text = format!("// Our weights.\n{}", sound());
     let error = Spec::from_json(&text, Path::new("spec/a-b.json")).unwrap_err();
-    assert!(error.to_string().contains("does not allow comments"), "{error}");
+    assert!(
+        error.to_string().contains("does not allow comments"),
+        "{error}"
+    );
 }

@@ -5,15 +5,27 @@
 //! not be the submission's own. Where possible, its result is cached until the tests, the reference
 //! or the toolchain change.
 
+use serde::{Deserialize, Serialize};
+
 use super::admission::sources;
 use super::judge::{BuildRequest, Built, HIDDEN, TestBinary, build};
 use super::prepared::Prepared;
 use super::stopped::Stopped;
 use crate::cache::Cache;
 use crate::compile::{Diagnostic, Side, digest::Digest};
-use crate::score::Outcome;
+use crate::course::Exercise;
+use crate::score::{Outcome, Place};
 use rules::source::Files;
 use sandbox::Profile;
+
+/// Who may read a verdict.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Audience {
+    /// The verdict must not quote the hidden tests.
+    Student,
+    /// The reference itself is being graded, by a person who has the hidden tests.
+    Instructor,
+}
 
 /// Returns an error that blames the course if the submission was not admitted and the reference is
 /// not admitted either.
@@ -29,7 +41,7 @@ pub(super) fn check_admission(
     }
     match reference(prepared) {
         Ok(_) => Ok(()),
-        Err(error) => Err(course_error(prepared, &error)),
+        Err(error) => Err(Stopped::broken_exercise(&prepared.kit.exercise, &error)),
     }
 }
 
@@ -39,28 +51,51 @@ pub(super) fn check_build(
     prepared: &Prepared,
     built: &Built,
     profile: Profile,
+    audience: Audience,
 ) -> Result<(), Stopped> {
+    let exercise = &prepared.kit.exercise;
     let error = match built {
         Built::Ready(_) => None,
         // The machine may be overloaded or short of memory right now, so a cached result is no use.
-        Built::Stopped(_) => run_control(prepared, profile).fault().map(str::to_owned),
+        Built::Stopped(_) => build_reference(prepared, profile).err(),
         Built::Rejected(errors) if errors.iter().all(Diagnostic::is_of_the_submission) => None,
         Built::Rejected(errors) if errors.iter().any(|error| error.side == Side::Nowhere) => {
-            run_control(prepared, profile).fault().map(str::to_owned)
+            build_reference(prepared, profile).err()
+        }
+        // These are already the reference's errors, so a control would only repeat them.
+        Built::Rejected(errors)
+            if audience == Audience::Instructor && errors[0].hidden_place.is_some() =>
+        {
+            return Err(Stopped::broken_exercise(
+                exercise,
+                &quote_errors(exercise, errors),
+            ));
         }
         Built::Rejected(_) => cached_control(prepared, profile),
     };
-    error.map_or(Ok(()), |error| Err(course_error(prepared, &error)))
+    match error {
+        Some(error) => Err(Stopped::broken_exercise(
+            exercise,
+            &error.describe(exercise),
+        )),
+        None => Ok(()),
+    }
 }
 
-fn course_error(prepared: &Prepared, error: &str) -> Stopped {
-    let name = &prepared.kit.exercise.name;
-    Stopped::course_error(
-        error,
-        &format!(
-            "fix it (`cargo xtask verify {name}` checks the whole exercise), then grade again"
-        ),
-    )
+/// Lists the compiler's messages about the hidden tests. They quote the tests, so they are not for
+/// students.
+fn quote_errors(exercise: &Exercise, errors: &[Diagnostic]) -> String {
+    let mut text = "the hidden tests do not compile with the reference:".to_owned();
+    for error in errors {
+        if let Some(place) = &error.hidden_place {
+            let file = exercise.place_of_hidden(&place.file);
+            text += &format!("\n{file}:{}: {}", place.line, error.message);
+            if let Some(code) = &error.code {
+                text += &format!(" ({code})");
+            }
+        }
+    }
+    text
 }
 
 /// Returns the reference's sources as the compiler should see them, or the reason why they may not
@@ -83,34 +118,41 @@ pub(super) fn reference(prepared: &Prepared) -> Result<Files, String> {
     })
 }
 
-/// The result of compiling the reference as a control.
-enum ControlResult {
-    Compiles(TestBinary),
-    /// The course is at fault. This will not change until the course does, so it can be cached.
+/// The reason why the reference does not compile. A student may read it, so it never quotes the
+/// hidden tests.
+#[derive(Serialize, Deserialize)]
+pub(super) enum ControlError {
+    /// The error is in a hidden test. `place` is relative to the tests' folder, so that a cached
+    /// error stays correct when an overlay moves.
+    HiddenTest { code: String, place: Place },
+    /// The error is in another part of the course.
     Course(String),
     /// The machine seems to be at fault. This may be temporary, so it is not cached.
     Machine(String),
 }
 
-impl ControlResult {
-    fn fault(&self) -> Option<&str> {
+impl ControlError {
+    pub(super) fn describe(&self, exercise: &Exercise) -> String {
         match self {
-            Self::Compiles(_) => None,
-            Self::Course(error) | Self::Machine(error) => Some(error),
+            Self::HiddenTest { code, place } => format!(
+                "a hidden test does not compile with the reference either: {code} in {}:{}",
+                exercise.place_of_hidden(&place.file),
+                place.line
+            ),
+            Self::Course(message) | Self::Machine(message) => message.clone(),
         }
     }
 }
 
-fn cached_control(prepared: &Prepared, profile: Profile) -> Option<String> {
+fn cached_control(prepared: &Prepared, profile: Profile) -> Option<ControlError> {
     let name = &prepared.kit.exercise.name;
     let digest = digest(prepared);
     let cache = Cache::new(&prepared.kit.work_folder, "controls");
-    if let Some(answer) = cache.get::<Option<String>>(name, &digest) {
+    if let Some(answer) = cache.get(name, &digest) {
         return answer;
     }
-    let result = run_control(prepared, profile);
-    let error = result.fault().map(str::to_owned);
-    if !matches!(result, ControlResult::Machine(_)) {
+    let error = build_reference(prepared, profile).err();
+    if !matches!(error, Some(ControlError::Machine(_))) {
         // If the cache cannot be written, the next run repeats the control.
         let _ = cache.put(name, &digest, &error);
     }
@@ -129,21 +171,13 @@ fn digest(prepared: &Prepared) -> String {
     digest.text()
 }
 
-/// Compiles the reference with the hidden tests, or explains why that failed.
-pub(super) fn build_reference(prepared: &Prepared, profile: Profile) -> Result<TestBinary, String> {
-    match run_control(prepared, profile) {
-        ControlResult::Compiles(binary) => Ok(binary),
-        ControlResult::Course(error) | ControlResult::Machine(error) => Err(error),
-    }
-}
-
-/// Compiles the reference in the same way as a submission.
-fn run_control(prepared: &Prepared, profile: Profile) -> ControlResult {
+/// Compiles the reference with the hidden tests, in the same way as a submission.
+pub(super) fn build_reference(
+    prepared: &Prepared,
+    profile: Profile,
+) -> Result<TestBinary, ControlError> {
     let context = &prepared.kit;
-    let files = match reference(prepared) {
-        Ok(files) => files,
-        Err(error) => return ControlResult::Course(error),
-    };
+    let files = reference(prepared).map_err(ControlError::Course)?;
     let request = BuildRequest {
         files: &files,
         suites: &[(HIDDEN, &context.hidden)],
@@ -152,43 +186,39 @@ fn run_control(prepared: &Prepared, profile: Profile) -> ControlResult {
         names: &crate::stage::Names::fresh(),
     };
     match build(context, &request, profile) {
-        Ok(Built::Ready(binary)) => ControlResult::Compiles(binary),
-        Ok(Built::Rejected(errors)) => describe_error(prepared, &errors[0]),
-        Ok(Built::Stopped(why)) => {
-            ControlResult::Machine(format!("{why}, and did not compile the reference either"))
-        }
-        Err(error) => ControlResult::Machine(error.to_string()),
+        Ok(Built::Ready(binary)) => Ok(binary),
+        Ok(Built::Rejected(errors)) => Err(classify(prepared, &errors[0])),
+        Ok(Built::Stopped(why)) => Err(ControlError::Machine(format!(
+            "{why}, and did not compile the reference either"
+        ))),
+        Err(error) => Err(ControlError::Machine(error.to_string())),
     }
 }
 
-/// Describes a compiler error in the reference so that the author can find it. A student may read
-/// the message, so it never quotes the hidden tests.
-fn describe_error(prepared: &Prepared, error: &Diagnostic) -> ControlResult {
+/// Decides from its location what caused a compiler error in the reference's build.
+fn classify(prepared: &Prepared, error: &Diagnostic) -> ControlError {
     let name = &prepared.kit.exercise.name;
     let code = error.code.as_deref().unwrap_or("an error");
     if let Some(place) = &error.hidden_place {
-        let (file, line) = (
-            prepared.kit.exercise.place_of_hidden(&place.file),
-            place.line,
-        );
-        return ControlResult::Course(format!(
-            "a hidden test does not compile with the reference either: {code} in {file}:{line}"
-        ));
+        return ControlError::HiddenTest {
+            code: code.to_owned(),
+            place: place.clone(),
+        };
     }
     match &error.side {
-        Side::Student { place, .. } => ControlResult::Course(format!(
+        Side::Student { place, .. } => ControlError::Course(format!(
             "the reference does not compile: {code} in crates/{name}/{}:{}",
             place.file, place.line
         )),
         Side::Probe { line } => {
             let claim = prepared.kit.probes.explain(*line);
             let item = claim.map_or("an item", |claim| &claim.item);
-            ControlResult::Course(format!(
+            ControlError::Course(format!(
                 "the reference does not match the contract: {code} for `{item}` of the contract \
                  of `{name}`"
             ))
         }
-        Side::Hidden | Side::Nowhere => ControlResult::Machine(format!(
+        Side::Hidden | Side::Nowhere => ControlError::Machine(format!(
             "the reference does not compile either: {}",
             error.message
         )),

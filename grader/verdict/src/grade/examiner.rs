@@ -5,12 +5,12 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::advice;
-use super::control;
+use super::control::{self, Audience};
 use super::failure_findings;
 use super::options::Options;
 use super::overlay_control;
 use super::pipeline::grade_within;
-use super::prepared::Prepared;
+use super::prepared::{Prepared, PreparedError};
 use super::stopped::Stopped;
 use super::verdict::stopped;
 use crate::compile::digest::Digest;
@@ -41,7 +41,7 @@ pub struct Examiner<'a> {
     options: Options,
     limit: Option<Duration>,
     /// Each exercise that has been prepared, or the error from preparing it, by exercise name.
-    prepared: BTreeMap<String, Result<Prepared, String>>,
+    prepared: BTreeMap<String, Result<Prepared, Stopped>>,
     /// Whether the reference passes the overlay's tests, by the exercise's name.
     overlay_controls: BTreeMap<String, Result<(), Stopped>>,
 }
@@ -154,7 +154,7 @@ impl<'a> Examiner<'a> {
         {
             return stopped(&exercise.spec, origin, &self.options, error);
         }
-        self.judge(exercise, origin, submission)
+        self.judge(exercise, origin, submission, Audience::Student)
     }
 
     /// Grades the reference itself. This skips the overlay's control, so that the verdict shows how
@@ -165,7 +165,7 @@ impl<'a> Examiner<'a> {
         origin: &Path,
         reference: Result<Submission, SubmissionError>,
     ) -> Verdict {
-        let verdict = self.judge(exercise, origin, reference);
+        let verdict = self.judge(exercise, origin, reference, Audience::Instructor);
         if verdict.is_full()
             && let Some(fingerprint) = self.fingerprint_of_control(exercise)
             && let Ok(prepared) = &self.prepared[&exercise.name]
@@ -180,13 +180,14 @@ impl<'a> Examiner<'a> {
         exercise: &Exercise,
         origin: &Path,
         submission: Result<Submission, SubmissionError>,
+        audience: Audience,
     ) -> Verdict {
         self.prepare(exercise);
         let stop = |why| stopped(&exercise.spec, origin, &self.options, why);
         // Report an error of the course before any error of the submission.
         let prepared = match &self.prepared[&exercise.name] {
             Ok(prepared) => prepared,
-            Err(error) => return stop(Stopped::fault(error)),
+            Err(error) => return stop(error.clone()),
         };
         let submission = match submission {
             Ok(submission) => submission,
@@ -195,7 +196,7 @@ impl<'a> Examiner<'a> {
             }
             Err(error) => return stop(Stopped::fault(&error.to_string())),
         };
-        let mut verdict = grade_within(prepared, &submission, &self.options, self.limit);
+        let mut verdict = grade_within(prepared, &submission, &self.options, self.limit, audience);
         if verdict.outcome == Outcome::ContractBroken
             && let Some(found) =
                 advice::other_exercise(self.course, &exercise.name, &submission.files)
@@ -221,8 +222,23 @@ impl<'a> Examiner<'a> {
             .entry(exercise.name.clone())
             .or_insert_with(|| {
                 self.options.report_step(&exercise.name, "preparing");
-                Prepared::of(self.course, exercise).map_err(|error| error.to_string())
+                Prepared::of(self.course, exercise)
+                    .map_err(|error| cannot_prepare(exercise, &error))
             });
         prepared.as_ref().ok()
+    }
+}
+
+/// Adds advice to an error from preparing `exercise`. The usual advice is to run `doctor`, but that
+/// does not look at overlays.
+fn cannot_prepare(exercise: &Exercise, error: &PreparedError) -> Stopped {
+    let may_be_the_machine = matches!(
+        error,
+        PreparedError::Workplace(_) | PreparedError::Compile(_)
+    );
+    if exercise.overlay_origin().is_some() && !may_be_the_machine {
+        Stopped::broken_exercise(exercise, &error.to_string())
+    } else {
+        Stopped::fault(&error.to_string())
     }
 }

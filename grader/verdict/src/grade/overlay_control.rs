@@ -4,6 +4,7 @@
 //! the course's own tests, so an overlay needs this separate check.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use super::control;
@@ -15,11 +16,13 @@ use crate::cache::Cache;
 use crate::run::{Case, NegativeControls};
 use crate::score::{Status, TestResult};
 use rules::spec::Permission;
-use sandbox::tools::command;
 
-/// The results of the controls in this process, by fingerprint. The lock is held while a control
+/// A control's fingerprint, and the overlay's folder, which its error message names.
+type Key = (String, Option<PathBuf>);
+
+/// The results of the controls in this process. The lock is held while a control
 /// runs, so that other workers wait for its result instead of repeating it.
-static ANSWERS: Mutex<BTreeMap<String, Result<(), Stopped>>> = Mutex::new(BTreeMap::new());
+static ANSWERS: Mutex<BTreeMap<Key, Result<(), Stopped>>> = Mutex::new(BTreeMap::new());
 
 /// Returns the tests that the overlay adds or runs under different limits.
 pub(super) fn affected_tests(prepared: &Prepared) -> BTreeSet<&str> {
@@ -48,8 +51,10 @@ pub(super) fn check(
     options: &Options,
 ) -> Result<(), Stopped> {
     let name = &prepared.kit.exercise.name;
+    let folder = prepared.kit.exercise.overlay_origin().map(Path::to_owned);
+    let key = (fingerprint.to_owned(), folder);
     let mut answers = ANSWERS.lock().unwrap_or_else(PoisonError::into_inner);
-    let answer = answers.entry(fingerprint.to_owned()).or_insert_with(|| {
+    let answer = answers.entry(key).or_insert_with(|| {
         // Only a pass is cached on disk, because a failure may have been caused by the machine.
         if cache(prepared).get(name, fingerprint) != Some(true) {
             options.report_step(name, "testing the overlay on the reference");
@@ -73,8 +78,9 @@ fn cache(prepared: &Prepared) -> Cache {
 
 fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped> {
     let context = &prepared.kit;
+    let exercise = &context.exercise;
     let binary = control::build_reference(prepared, options.profile)
-        .map_err(|error| overlay_error(prepared, &error))?;
+        .map_err(|error| Stopped::broken_overlay(exercise, &error.describe(exercise)))?;
     let failures = |names: BTreeSet<&str>| {
         let tests = binary
             .tests
@@ -100,24 +106,8 @@ fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped>
         .iter()
         .map(|result| format!("`{}`", result.name))
         .collect();
-    Err(overlay_error(
-        prepared,
+    Err(Stopped::broken_overlay(
+        exercise,
         &format!("the reference solution fails {}", names.join(", ")),
     ))
-}
-
-fn overlay_error(prepared: &Prepared, error: &str) -> Stopped {
-    let exercise = &prepared.kit.exercise;
-    let folder = exercise
-        .overlay_origin()
-        .unwrap_or(&exercise.folder)
-        .display();
-    Stopped::course_error(
-        &format!(
-            "the instructor must correct the overlay {folder}: {error}; `{} grade {} --overlay {folder}` shows the failure",
-            command(),
-            exercise.name
-        ),
-        "no points are lost; grade again once the overlay is corrected",
-    )
 }

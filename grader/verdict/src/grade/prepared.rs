@@ -63,9 +63,7 @@ impl Prepared {
     ///
     /// Returns a [`PreparedError`], whose message names the file and says how to fix it.
     pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, PreparedError> {
-        let folder = exercise.folder.join("hidden");
-        let hidden =
-            Suite::read(&exercise.hidden_files()?, &folder).map_err(PreparedError::Suite)?;
+        let hidden = read_hidden_tests(exercise)?;
         check_tests_match_spec(course, exercise, &hidden)?;
         let contract = Contract::load(&exercise.contract_path())?;
         let probes = contract::probes(&contract);
@@ -100,6 +98,21 @@ impl Prepared {
     pub fn spec(&self) -> &Spec {
         self.kit.spec()
     }
+}
+
+fn read_hidden_tests(exercise: &Exercise) -> Result<Suite, PreparedError> {
+    let folder = exercise.folder.join("hidden");
+    Suite::read(&exercise.hidden_files()?, &folder).map_err(|mut errors| {
+        // The suite assumes that all files are in `folder`, but some may come from an overlay.
+        for error in &mut errors {
+            if exercise.overlay_origin().is_some()
+                && let Ok(file) = error.file.strip_prefix(&folder)
+            {
+                error.file = exercise.place_of_hidden(&file.to_string_lossy()).into();
+            }
+        }
+        PreparedError::Suite(errors)
+    })
 }
 
 /// Checks that every test in the spec exists, and that every hidden test is in the spec.
@@ -146,7 +159,8 @@ fn check_tests_match_spec(
             format!(", as a copy in {}", overlay.display())
         });
         return Err(PreparedError::Tests(format!(
-            "the hidden test `{test}` of `{}` earns no points: list it under a criterion of {file}{copy}",
+            "the hidden test `{test}` of `{}` earns no points: list it under a criterion of \
+             {file}{copy}",
             spec.package
         )));
     }

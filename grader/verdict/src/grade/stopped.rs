@@ -1,6 +1,10 @@
 //! The reason why grading stopped early.
 
+use std::path::Path;
+
+use crate::course::Exercise;
 use crate::score::{Finding, Outcome};
+use crate::submission::quoted;
 use sandbox::tools::command;
 
 /// The reason why grading stopped before the submission's tests could run.
@@ -35,11 +39,48 @@ impl Stopped {
         )
     }
 
-    /// Stops because the exercise itself is broken.
-    pub(super) fn course_error(why: &str, remedy: &str) -> Self {
+    /// Stops because the exercise or its overlay is broken.
+    pub(super) fn broken_exercise(exercise: &Exercise, why: &str) -> Self {
+        let name = &exercise.name;
+        let remedy = match exercise.overlay_origin() {
+            // `verify` ignores overlays, so it would not show the problem.
+            Some(folder) => format!(
+                "fix it (`{}` tries the tests on the reference), then grade again with `--overlay`",
+                overlay_command(name, folder)
+            ),
+            None => format!(
+                "fix it (`cargo xtask verify {name}` checks the whole exercise), then grade again"
+            ),
+        };
+        Self::course_error(why, &remedy)
+    }
+
+    /// Stops because the reference does not pass the tests of the exercise's overlay.
+    pub(super) fn broken_overlay(exercise: &Exercise, why: &str) -> Self {
+        let folder = exercise.overlay_origin().unwrap_or(&exercise.folder);
+        let message = format!(
+            "the instructor must correct the overlay {}: {why}; `{}` shows the failure",
+            folder.display(),
+            overlay_command(&exercise.name, folder)
+        );
+        // Without the flag, a gradebook would keep using its copy of the broken files.
+        let remedy = "no points are lost; grade again with `--overlay` once it is corrected";
+        Self::course_error(&message, remedy)
+    }
+
+    fn course_error(why: &str, remedy: &str) -> Self {
         Self::new(
             Outcome::GraderFault,
             vec![Finding::new("course", why, Some(remedy))],
         )
     }
+}
+
+/// Returns the command that grades the reference with the overlay in `folder`.
+fn overlay_command(exercise: &str, folder: &Path) -> String {
+    format!(
+        "{} grade {exercise} --overlay {}",
+        command(),
+        quoted(&folder.to_string_lossy())
+    )
 }

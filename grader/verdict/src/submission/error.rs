@@ -265,7 +265,7 @@ fn ambiguity(exercise: &str, candidates: &[PathBuf]) -> String {
 }
 
 /// Quotes `path` for a shell, if necessary.
-fn quoted(path: &str) -> String {
+pub(crate) fn quoted(path: &str) -> String {
     let is_plain =
         |character: char| character.is_alphanumeric() || "/._-+=:@%,".contains(character);
     if !path.is_empty() && path.chars().all(is_plain) {
