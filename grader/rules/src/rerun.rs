@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 pub use debugger::Stack;
 pub use output::{Line, Panic, Transcript};
-pub use process::{CAN_LIMIT_MEMORY, Finished, IsObsolete};
+pub use process::{CAN_LIMIT_MEMORY, Crash, Finished, IsObsolete};
 pub use search::STEP_SECONDS_VARIABLE;
 
 const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";

@@ -11,6 +11,7 @@ mod admission;
 mod advice;
 mod batch;
 mod build_context;
+mod compat;
 mod control;
 mod debug_build;
 mod examiner;
@@ -45,21 +46,8 @@ pub use verdict::{scored_anew, with_student_tests};
 
 pub use crate::run::{Case, NegativeControls};
 
-/// The name of [`BuildContext`] in version 0.1.0.
-pub use build_context::BuildContext as Kit;
-/// The name of [`BuildRequest`] in version 0.1.0.
-pub use judge::BuildRequest as Order;
-/// The name of [`TestBinary`] in version 0.1.0.
-pub use judge::TestBinary as Ready;
-
 #[doc(hidden)]
-pub use BatchError as BatchFault;
-#[doc(hidden)]
-pub use BuildError as BuildFault;
-#[doc(hidden)]
-pub use PreparedError as PreparedFault;
-#[doc(hidden)]
-pub use ReplayError as ReplayFault;
+pub use compat::*;
 
 #[cfg(test)]
 mod tests;

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 pub(crate) mod failure_group;
 mod finding_kind;
+mod finding_text;
 mod known_mistake;
 mod points;
 mod verdict;

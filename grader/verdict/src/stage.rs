@@ -9,6 +9,7 @@
 
 use std::path::{Path, PathBuf};
 
+mod compat;
 mod harness;
 mod mount;
 mod names;

@@ -7,7 +7,7 @@ use verdict::course::Course;
 use verdict::grade::{self, BatchError, DebugBuild, ReplayError};
 use verdict::output_file::Outlet;
 use verdict::report::{self, Format};
-use verdict::score::{Finding, Verdict};
+use verdict::score::Verdict;
 use verdict::submission::needs_archives;
 
 use crate::args::{GradeArgs, ResultsArgs};
@@ -157,12 +157,8 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
         });
         // Remove the pointers to stories. The workspace runs the stories itself, and mentions one
         // only if it fails.
-        for remedy in verdict
-            .findings
-            .iter_mut()
-            .filter_map(|it| it.remedy.as_mut())
-        {
-            remedy.truncate(remedy.find(Finding::BEFORE_STORY).unwrap_or(remedy.len()));
+        for finding in &mut verdict.findings {
+            finding.remove_story_advice();
         }
     }
     let render = |format| report::render(&verdicts, format, &output::style());

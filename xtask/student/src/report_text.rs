@@ -40,3 +40,8 @@ pub fn final_error(output: &str) -> &str {
     let error = output.rsplit("\nerror: ").next().unwrap_or_default();
     error.trim().trim_start_matches("error: ")
 }
+
+/// Shortens `quote`, such as the message of the student's panic, wherever `report` contains it.
+pub fn shorten_quote(report: &str, quote: &str, max_lines: usize) -> String {
+    report.replace(quote, &crate::excerpt::message(quote, max_lines))
+}

@@ -42,17 +42,48 @@ impl Finished {
         self.has_ended && self.status.success()
     }
 
-    /// Returns an explanation if the process crashed because it ran out of stack or memory.
+    /// Returns the cause if the process crashed because it ran out of stack or memory.
+    #[doc(hidden)]
     #[must_use]
-    pub fn crash(&self) -> Option<&'static str> {
+    pub fn crash_kind(&self) -> Option<Crash> {
+        // Rust's runtime aborts in both cases, so only its message tells them apart.
         if self.output.contains("has overflowed its stack") {
-            Some("the stack overflowed: look for a function that calls itself endlessly")
+            Some(Crash::StackOverflow)
         } else if self.output.contains("memory allocation of ") && self.status.code() != Some(101) {
-            Some(
-                "the test ran out of memory: something grows without bound, or far beyond what the task needs",
-            )
+            Some(Crash::OutOfMemory)
         } else {
             None
+        }
+    }
+}
+
+/// The reason why Rust's runtime aborted a process.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Crash {
+    /// A thread ran out of stack.
+    StackOverflow,
+    /// An allocation failed.
+    OutOfMemory,
+}
+
+impl Crash {
+    /// Says what happened and what to look for, mentioning the memory limit if one is given.
+    #[must_use]
+    pub fn explain(self, memory_mib: Option<u64>) -> String {
+        match self {
+            Self::StackOverflow => {
+                "the stack overflowed: look for a function that calls itself endlessly".to_owned()
+            }
+            Self::OutOfMemory => {
+                let limit = memory_mib.map(|mib| format!(" (the grader allows {mib} MiB)"));
+                format!(
+                    "the test ran out of memory{}: something grows without bound, or far beyond \
+                     what the task needs",
+                    limit.unwrap_or_default()
+                )
+            }
         }
     }
 }

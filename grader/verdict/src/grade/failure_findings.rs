@@ -23,7 +23,8 @@ pub(super) fn findings(verdict: &Verdict, files: &Files) -> Vec<Finding> {
 
 pub(super) fn finding(group: &FailureGroup<'_>, files: &Files) -> Finding {
     let test = group.example;
-    let mut finding = Finding::new(group.kind.title(), message(group), None);
+    let name = sentence(&test.name);
+    let mut finding = Finding::of_failed_tests(group.kind, group.count, &name, &details(group));
     let is_hang = group.kind == FindingKind::Hang;
     if let Some(place) = &test.place {
         let text = files.get(&place.file).map_or("", String::as_str);
@@ -39,7 +40,8 @@ pub(super) fn finding(group: &FailureGroup<'_>, files: &Files) -> Finding {
     finding
 }
 
-fn message(group: &FailureGroup<'_>) -> String {
+/// Describes the failure of the group's example, shortened to fit into a finding.
+fn details(group: &FailureGroup<'_>) -> String {
     let mut record = group.record.clone();
     let max_calls = match group.kind {
         FindingKind::Hang => MAX_CALLS_BEFORE_HANG,
@@ -59,11 +61,7 @@ fn message(group: &FailureGroup<'_>) -> String {
         *text =
             Vec::from_iter(lines.map(|line| sanitize::bounded(line, MAX_LINE_CHARS))).join("\n");
     }
-    let name = sentence(&group.example.name);
-    let mut message = match group.count {
-        1 => format!("In the test \"{name}\":\n{record}"),
-        count => format!("In {count} tests, such as \"{name}\":\n{record}"),
-    };
+    let mut message = record.to_string();
     let printed = sanitize::last_lines(group.example.printed());
     if !printed.is_empty() {
         message += &format!("\nit printed:\n  {}", printed.join("\n  "));

@@ -13,7 +13,7 @@ use crate::run::Status;
 use crate::score::failure_group::FailureGroup;
 use crate::score::{Finding, FindingKind, Place, Verdict};
 use crate::submission::Submission;
-use rules::rerun::{Line, Rerun};
+use rules::rerun::{Crash, Line, Rerun};
 use rules::source::{Enclosing, Files};
 
 /// The maximum number of callers that a finding lists.
@@ -81,7 +81,7 @@ pub fn add_backtraces_and_commands(
         let name = &group.example.name;
         let mut finding = failure_findings::finding(&group, &files);
         finding.message.extend(details.remove(name));
-        finding.remedy = Some(format!("cargo xtask replay {} {name}", exercise.name));
+        finding.suggest_replay(&exercise.name, name);
         findings.push(finding);
     }
     verdict.findings.retain(|old| !old.is_about_failed_tests());
@@ -104,7 +104,7 @@ fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
     } else {
         let stack = rerun.needs_a_debugger().then(|| rerun.stack());
         let stack = stack.flatten().unwrap_or_default();
-        let recurses = rerun.finished.output.contains("has overflowed its stack");
+        let recurses = rerun.finished.crash_kind() == Some(Crash::StackOverflow);
         (stack.frames, !stack.is_blocked && !recurses)
     };
     for frame in &mut frames {

@@ -82,11 +82,9 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
 /// cut would reach that line, the text before and after it is shortened instead.
 pub(super) fn lines_keeping_rule(raw: &str, limit: Limit) -> Vec<String> {
     let shown = lines(raw, limit);
-    let Some(start) = raw.find("\n  why: ") else {
+    let Some((before, rule, after)) = crate::run::split_at_rule(raw) else {
         return shown;
     };
-    let (before, rest) = (&raw[..start], &raw[start + 1..]);
-    let (rule, after) = rest.split_once('\n').unwrap_or((rest, ""));
     let rule = long_line(rule.trim_end());
     if shown.iter().any(|line| line.trim_end() == rule) {
         return shown;

@@ -5,9 +5,8 @@
 //! assertion of its own.
 
 use spacetime::failure::{Kind, Record};
-use spacetime::phrase::{BROKEN, IN_SETUP, NO_PROGRESS, NOT_RETURNED, PANICS};
 
-use super::explain::STACK_OVERFLOWED;
+use super::compat;
 use super::result::TestResult;
 use super::status::Status;
 use super::stored;
@@ -51,30 +50,8 @@ impl TestResult {
         if matches!(self.status, Status::Passed | Status::NotRun) {
             return None;
         }
-        stored::split(&self.output).failure.or_else(|| {
-            let mut record = Record::default();
-            record.what = self.message_without_picture();
-            record.kind = self.kind_by_phrases(&record.what);
-            Some(record)
-        })
-    }
-
-    /// Infers the kind of failure from the message, for results that an earlier version stored
-    /// without a record.
-    fn kind_by_phrases(&self, message: &str) -> Kind {
-        let says = |phrase| message.contains(phrase);
-        match self.status {
-            Status::Panicked => Kind::Panic,
-            Status::Failed | Status::TimedOut if says(PANICS) => Kind::Panic,
-            Status::TimedOut | Status::OutOfMemory | Status::Flooded => Kind::Hang,
-            Status::Crashed if says(STACK_OVERFLOWED) => Kind::Hang,
-            Status::Failed if says(NOT_RETURNED) => Kind::Hang,
-            Status::Failed if self.place.is_some() => Kind::Panic,
-            Status::Failed if says(NO_PROGRESS) => Kind::Stall,
-            Status::Failed if says(IN_SETUP) => Kind::Setup,
-            Status::Failed if message.starts_with(BROKEN) => Kind::BrokenGuarantee,
-            Status::Failed | Status::Swallowed => Kind::WrongValue,
-            _ => Kind::Other,
-        }
+        stored::split(&self.output)
+            .failure
+            .or_else(|| Some(compat::record_from_message(self)))
     }
 }

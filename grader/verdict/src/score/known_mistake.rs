@@ -1,29 +1,9 @@
 //! Stores the diagnosis of a known mistake as a finding, so that every report shows it. The package
 //! `authoring` makes the diagnosis.
 
-use super::finding_kind::FindingKind;
 use super::points::Points;
 use super::verdict::{Finding, Outcome, Verdict};
 use crate::run::Status;
-
-impl Finding {
-    /// The text that introduces the command for a story in the remedy of a known mistake. It is
-    /// followed by the command and a closing backtick.
-    pub const BEFORE_STORY: &str = " To see why the rule is needed, run `";
-
-    /// Creates a finding which suggests that the submission makes the known mistake called `title`.
-    #[must_use]
-    pub fn of_known_mistake(title: &str, explanation: &str, remedy: &str) -> Self {
-        let subject = format!("{}{title}", FindingKind::KnownMistake.title());
-        Self::new(&subject, explanation, Some(remedy))
-    }
-
-    /// Returns the title of the mistake, if this finding suggests a known mistake.
-    #[must_use]
-    pub fn known_mistake(&self) -> Option<&str> {
-        self.subject.strip_prefix(FindingKind::KnownMistake.title())
-    }
-}
 
 impl Verdict {
     /// Inserts findings about known mistakes after the findings about failed tests.

@@ -70,17 +70,7 @@ impl Suite {
         Self::read_by(Author::Ours, files, folder)
     }
 
-    /// Parses tests that a student has written. They may use glob imports, because they run against
-    /// the course's own code.
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases as [`Suite::read`], except for glob imports.
-    pub fn of_student(files: &Files, folder: &std::path::Path) -> Result<Self, Vec<SuiteError>> {
-        Self::read_by(Author::Student, files, folder)
-    }
-
-    fn read_by(
+    pub(super) fn read_by(
         author: Author,
         files: &Files,
         folder: &std::path::Path,
@@ -188,7 +178,7 @@ fn module_of(path: &str) -> String {
 
 /// Who wrote a suite.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Author {
+pub(super) enum Author {
     Ours,
     Student,
 }

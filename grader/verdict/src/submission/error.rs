@@ -32,7 +32,8 @@ pub enum SubmissionError {
     Unusable(Unusable),
 }
 
-/// The error message of a build that lacks the feature `archives`.
+/// The error message of a build that lacks the feature `archives`. It takes the place of a
+/// variant, because other programs match exhaustively on [`SubmissionError`].
 pub(super) const LACKS_ARCHIVES: &str =
     "the package `verdict` was built without its feature `archives`";
 

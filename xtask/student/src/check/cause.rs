@@ -29,7 +29,7 @@ impl Cause {
     /// or timeout in the test is only its consequence.
     pub fn of(finished: &Finished, transcript: &Transcript, program: &Program) -> Self {
         let own = transcript.students_panic();
-        let panic = if finished.crash().is_some() {
+        let panic = if finished.crash_kind().is_some() {
             None
         } else if finished.has_ended {
             own.or(transcript.panics.last())
@@ -61,12 +61,8 @@ impl Cause {
     /// Explains a crash, an early exit or a timeout.
     fn without_panic(finished: &Finished, program: &Program) -> Self {
         let limit = program.limit;
-        let mib = program.memory_mib;
-        let message = match finished.crash() {
-            Some(crash) => crash.replace(
-                "of memory",
-                &format!("of memory (the grader allows {mib} MiB)"),
-            ),
+        let message = match finished.crash_kind() {
+            Some(crash) => crash.explain(Some(program.memory_mib)),
             None if finished.has_ended => format!("the test ended with {}", finished.status),
             None => format!(
                 "a call does not return, so the test was stopped after {limit:?}: look for an \

@@ -7,6 +7,7 @@ use rules::source::{Enclosing, Place};
 
 use crate::excerpt::{self, last_lines};
 use crate::input;
+use crate::report_text;
 use crate::simulation::sources_folder;
 use crate::sources;
 use crate::terminal::{BAD, FAINT, wrap};
@@ -48,11 +49,10 @@ pub fn end_of(lines: &[String], transcript_path: &str) -> String {
 /// Returns the shortened result of a run. With `has_all_lines`, as for a whole schedule, only long
 /// lines are shortened.
 pub fn result(rerun: &Rerun, has_all_lines: bool) -> String {
-    let mut text = rerun.result.clone();
-    if let Some(panic) = rerun.transcript.students_panic() {
-        let shortened = excerpt::message(&panic.message, MAX_PANIC_LINES);
-        text = text.replace(&panic.message, &shortened);
-    }
+    let text = match rerun.transcript.students_panic() {
+        Some(panic) => report_text::shorten_quote(&rerun.result, &panic.message, MAX_PANIC_LINES),
+        None => rerun.result.clone(),
+    };
     let max_lines = if has_all_lines {
         usize::MAX
     } else {
@@ -104,8 +104,8 @@ pub fn failure(
 
     // The run crashed or hung, so only a debugger can show where it was.
     let finished = &rerun.finished;
-    let text = heading(&match finished.crash() {
-        Some(crash) => format!("The last call does not return; {crash}"),
+    let text = heading(&match finished.crash_kind() {
+        Some(crash) => format!("The last call does not return; {}", crash.explain(None)),
         None if finished.has_ended => format!("The test crashed ({})", finished.status),
         None => format!(
             "The last call does not return within {:?}",

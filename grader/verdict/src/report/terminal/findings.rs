@@ -34,9 +34,8 @@ pub(crate) fn listing(findings: &[Finding]) -> String {
 /// Adds only the subject of `finding` and, if it is about failed tests, the line that names them.
 pub(super) fn headline_only(page: &mut Page, finding: &Finding) {
     let mut line = finding.subject.clone();
-    if finding.is_about_failed_tests() {
-        let tests = finding.message.lines().next().unwrap_or_default();
-        line = sanitize::long_line(&format!("{line}. {}", tests.trim_end_matches(':')));
+    if let Some(tests) = finding.failed_tests() {
+        line = sanitize::long_line(&format!("{line}. {tests}"));
     }
     page.paragraph(&sign(page, finding), "    ", Tone::Plain, &line);
 }
@@ -58,7 +57,7 @@ pub(super) fn one(page: &mut Page, finding: &Finding) {
     if let Some(remedy) = &finding.remedy {
         let arrow = page.paint(Tone::Good, "    → ");
         // A command stays on one line, so that it can be copied.
-        if remedy.starts_with("cargo xtask replay ") {
+        if finding.suggests_replay() {
             page.line(&format!("{arrow}{}", sanitize::line(remedy)));
         } else {
             page.paragraph(&arrow, "      ", Tone::Plain, remedy);

@@ -1,0 +1,155 @@
+//! Decodes the messages of a failed test.
+//!
+//! A test fails by panicking in another process, so its failure arrives as text, with marks that
+//! [`Record`] can read. Tests in overlays and students' code may panic with any text at all. This
+//! module turns those messages into a [`Failure`] for the later stages.
+
+use super::deadlines::Deadline;
+use super::explain;
+use super::status::{Status, cause};
+use crate::stage::{IN_THE_BACKGROUND, Staged};
+use rules::source::Place;
+use sandbox::{Observation, PanicReport};
+use spacetime::Run;
+use spacetime::failure::{Kind, Record};
+use spacetime::phrase::PANICS_TOO_OFTEN;
+
+/// Everything that a test's messages say about its failure.
+pub(super) struct Failure {
+    /// The explanation for the student, without marks.
+    pub(super) message: String,
+    pub(super) record: Record,
+    pub(super) picture: Option<Run>,
+    /// Where the submission panicked, if it did.
+    pub(super) place: Option<Place>,
+}
+
+impl Failure {
+    /// Decodes the failure of a test whose marks begin with `secret`. `last_report` is what the
+    /// test sent to the grader while it was still running.
+    pub(super) fn decode(
+        status: Status,
+        deadline: Deadline,
+        observation: &Observation,
+        last_report: Option<&str>,
+        secret: &str,
+    ) -> Self {
+        let panic_mark = Kind::Panic.mark_with(Some(secret));
+        let message = match assertion_with_calls(observation, &panic_mark) {
+            Some(message) if status == Status::Failed => message,
+            _ => explain::explain(status, deadline, observation),
+        };
+        let (mut message, picture) = Run::of_message(&message);
+
+        // A test that timed out was killed, so only its last report can say what it was doing.
+        let mut timeout_kind = Kind::Hang;
+        if let Some(report) = last_report
+            && status == Status::TimedOut
+        {
+            match Record::read(report, secret).0.kind {
+                Kind::Hang => message = format!("{report}\n{message}"),
+                // Every call returned, but the nodes kept each other busy.
+                Kind::Stall => {
+                    timeout_kind = Kind::Stall;
+                    message = format!("{report}\n  The test ran out of time.");
+                }
+                _ => {}
+            }
+        }
+
+        // A panic in the submission is the real cause, even if the test saw only its effects.
+        let panic = submissions_panic(status, observation);
+        if let Some(panic) = panic
+            && status != Status::Panicked
+            && !message.contains(&panic_mark)
+        {
+            message = with_panic(&message, &panic.message);
+        }
+
+        let (mut record, message) = Record::read(&message, secret);
+        record.panic = panic.map(|panic| Record::read(&panic.message, secret).1);
+        record.kind = match status {
+            _ if panic.is_some() => Kind::Panic,
+            Status::Failed => record.kind,
+            Status::Swallowed => Kind::WrongValue,
+            Status::TimedOut => timeout_kind,
+            Status::OutOfMemory | Status::Flooded => Kind::Hang,
+            Status::Crashed if explain::has_overflowed(observation) => Kind::Hang,
+            _ => Kind::Other,
+        };
+        Self {
+            message,
+            record,
+            picture,
+            place: panic.and_then(place),
+        }
+    }
+}
+
+/// Splits a failure's message into the text before the line that states the rule, that line, and
+/// the text after it.
+pub(crate) fn split_at_rule(message: &str) -> Option<(&str, &str, &str)> {
+    let start = message.find("\n  why: ")?;
+    let rest = &message[start + 1..];
+    let (rule, after) = rest.split_once('\n').unwrap_or((rest, ""));
+    Some((&message[..start], rule, after))
+}
+
+/// Returns the location of a panic if it is in the submission. Locations in the hidden tests are
+/// never reported.
+fn place(panic: &PanicReport) -> Option<Place> {
+    let file = Staged::student_file(&panic.file)?.to_owned();
+    Some(Place {
+        file,
+        line: panic.line,
+        column: panic.column,
+    })
+}
+
+/// Repairs the message of a search that mistook a failed hidden assertion for a panic of the
+/// submission. The result keeps the calls from the search's message, but no longer speaks of a
+/// panic.
+fn assertion_with_calls(observation: &Observation, panic_mark: &str) -> Option<String> {
+    let [.., inner, last] = observation.panics.as_slice() else {
+        return None;
+    };
+    let quoted = format!("{panic_mark}{}{}", Kind::Panic.label(), inner.message);
+    let (calls, rest) = last.message.split_once(&quoted)?;
+    let rest = rest.replace(PANICS_TOO_OFTEN, "");
+    (inner.hidden && last.hidden).then(|| format!("{calls}{}{rest}", inner.message))
+}
+
+/// Adds the submission's panic `text` to the `message` of a test that did not notice the panic.
+fn with_panic(message: &str, text: &str) -> String {
+    let panics = Kind::Panic.label();
+    match message.split_once(text) {
+        Some((before, after)) => format!("{before}{panics}{text}{after}"),
+        None => format!("{panics}{text}\nThen the test failed: {message}"),
+    }
+}
+
+/// Finds the panic in the submission that made the test fail. The panic may have:
+///
+/// - ended the test,
+/// - been caught and quoted by a hidden test, or
+/// - ended a task or a thread, so that the test timed out or saw a wrong value.
+fn submissions_panic(status: Status, observation: &Observation) -> Option<&PanicReport> {
+    let mut panics = observation.panics.iter().filter(|panic| !panic.hidden);
+    let in_background = |panic: &&PanicReport| {
+        let is_theirs = place(panic).is_some() || panic.file.starts_with("/rustc/");
+        is_theirs && panic.message.ends_with(IN_THE_BACKGROUND)
+    };
+    let is_quoted = |panic: &&PanicReport| {
+        let text = panic.message.trim_end_matches(IN_THE_BACKGROUND);
+        !text.is_empty() && cause(observation).is_some_and(|cause| cause.message.contains(text))
+    };
+    match status {
+        Status::Panicked => cause(observation),
+        Status::Failed => panics
+            .clone()
+            .find(in_background)
+            .or(panics.rfind(is_quoted)),
+        Status::TimedOut => panics.find(in_background),
+        _ => None,
+    }
+}
