@@ -157,7 +157,7 @@ fn read(path: &Path) -> Result<String, BookError> {
 }
 
 fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T, BookError> {
-    serde_json::from_str(&read(path)?).map_err(|error| file_error(path)(error.into()))
+    rules::json::from_str(&read(path)?).map_err(|error| file_error(path)(error.into()))
 }
 
 fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> BookError {

@@ -42,7 +42,7 @@ impl Concepts {
         };
         let text =
             rules::text::read(path).map_err(|error| fault(format!("cannot be read: {error}")))?;
-        let codes: BTreeMap<String, Vec<String>> = serde_json::from_str(&text)
+        let codes: BTreeMap<String, Vec<String>> = rules::json::from_str(&text)
             .map_err(|error| fault(format!("is not an object of lists of codes: {error}")))?;
         for (package, list) in &codes {
             let mut seen = BTreeSet::new();

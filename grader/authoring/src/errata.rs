@@ -72,7 +72,7 @@ impl Errata {
         };
         let text =
             rules::text::read(path).map_err(|error| fault(format!("cannot be read: {error}")))?;
-        let errata: Self = serde_json::from_str(&text)
+        let errata: Self = rules::json::from_str(&text)
             .map_err(|error| fault(format!("is not a valid list of errata: {error}")))?;
         errata
             .first_problem()
