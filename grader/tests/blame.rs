@@ -1,9 +1,9 @@
-//! Whose fault it is: what the course or the machine does wrong takes no point from anybody, and is
-//! not called the student's.
+//! Checks that a student is never blamed, and loses no points, when the course or the machine
+//! fails.
 //!
-//! The trials grade submissions to a tiny course of their own, on a machine with odd cargo settings:
-//! the first run of this program starts it again among them. Not a libtest program: the sandbox and
-//! the compile stage start this binary again, too.
+//! The tests grade submissions to a tiny course. This program first restarts itself with unusual
+//! Cargo settings, which must not affect any grade. It cannot use libtest, because the grader also
+//! starts it as a helper process.
 
 #[cfg(target_os = "linux")]
 #[macro_use]

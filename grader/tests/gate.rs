@@ -1,7 +1,7 @@
-//! The gate itself: `verify` finds nothing in a tiny course that keeps every law, and in a copy with
-//! one planted breach that breach, by its name, and nothing beside it.
+//! Tests `verify` on a tiny course. It must accept the course as it is, and when we plant one
+//! mistake in a copy, it must report that mistake and nothing else.
 //!
-//! Not a libtest program: the compile stage starts this binary again.
+//! This program cannot use libtest, because the grader restarts it as a helper process.
 
 #[cfg(target_os = "linux")]
 #[macro_use]
@@ -19,7 +19,7 @@ mod gate {
 
 fn main() {
     grader::become_helper_if_asked();
-    // Graded code runs on Linux alone.
+    // The sandbox is available only on Linux.
     #[cfg(target_os = "linux")]
     gate::trials::run();
 }

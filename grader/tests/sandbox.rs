@@ -1,7 +1,7 @@
-//! The sandbox against honest and hostile programs.
+//! Tests the sandbox with honest and hostile programs.
 //!
-//! Not a libtest program: the sandbox starts this binary again as its worker, and the worker starts
-//! it once more as the test that is confined.
+//! This program cannot use libtest, because the sandbox restarts it as its worker, and the worker
+//! restarts it again as the confined test.
 
 #[cfg(not(target_os = "linux"))]
 fn main() {}
@@ -40,7 +40,7 @@ fn main() {
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
     arguments.test_threads.get_or_insert(processors.max(4));
     let trials = [
-        // These wait longest.
+        // Start the slowest tests first.
         stage::trials(),
         commands::trials(),
         tests_of_runs::trials(),

@@ -1,7 +1,7 @@
-//! Every sample submission gets the verdict that the table declares for it, and the layers
-//! behind the policy stop the cheats that get past it.
+//! Grades the sample submissions and checks their verdicts. It also checks that cheats fail at run
+//! time even if they get past the policy.
 //!
-//! Not a libtest program: the sandbox and the compile stage start this binary again.
+//! This program cannot use libtest, because the grader restarts it as a helper process.
 
 #[cfg(target_os = "linux")]
 #[macro_use]
@@ -20,7 +20,7 @@ mod submissions {
 
 fn main() {
     grader::become_helper_if_asked();
-    // Code that nobody trusts is confined or not run, and only Linux confines it.
+    // The hostile samples must run in the sandbox, which is available only on Linux.
     #[cfg(target_os = "linux")]
     submissions::trials::run();
 }

@@ -1,18 +1,18 @@
-//! `spec/course.json`.
+//! The format of `spec/course.json`.
 
 use serde::{Deserialize, Serialize};
 
 use rules::outline::{Chapter, Outline, Part, Placement, Plan};
 
-/// The course's own data, `spec/course.json`.
+/// The course's title, seed and exercises, from `spec/course.json`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Stored")]
 pub struct CourseFile {
-    /// What the course is called.
+    /// The course's title.
     pub title: String,
     /// Every random choice of a graded test derives from this text and the test's name.
     pub seed: String,
-    /// All exercises, in course order; those without a folder are still to come.
+    /// All exercises in course order, including those that have no crate yet.
     pub exercises: Vec<Entry>,
 }
 
@@ -20,16 +20,16 @@ pub struct CourseFile {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
-    /// Its number, such as `EX00`.
+    /// The exercise's number, such as `EX00`.
     pub id: String,
-    /// Its package, which is its folder's name too.
+    /// The exercise's package name, which is also the name of its folder.
     #[serde(rename = "crate")]
     pub package: String,
-    /// What it is about.
+    /// The exercise's title.
     pub title: String,
 }
 
-/// Everything that the file may hold.
+/// The whole file, from which both the [`CourseFile`] and the [`Outline`] are built.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Stored {

@@ -1,20 +1,21 @@
-//! The files that a checkout consists of, for the build that packs it into the program.
+//! Lists the files of a checkout, so that they can be bundled with the installed program.
 //!
-//! Only the standard library is used here: the build script of the full program includes this file.
+//! That program's build script includes this file, so it may use only the standard library.
 
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Variables by which a hook of git would send it to another repository.
-const OF_HOOKS: [&str; 3] = ["GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"];
+/// Git sets these while it runs a hook. If we inherited them, git might read the wrong repository.
+const HOOK_VARIABLES: [&str; 3] = ["GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"];
 /// Marks a folder of build results.
 const CACHE_TAG: &str = "CACHEDIR.TAG";
-/// Marks a checkout that `cargo install --git` has made. It has no other files, and cargo needs no git program for it.
+/// Marks a checkout made by `cargo install --git`. Such a checkout has no untracked files, and git
+/// may not even be installed.
 const MADE_BY_CARGO: &str = ".cargo-ok";
-/// The simulator's benchmark is a workspace of its own, and no part of the course.
+/// The simulator's benchmark is a separate workspace, and not part of the course.
 const BENCHMARK: &str = "grader/testbed/real-bugs/";
-/// What a course has at its top. Anything else there may be a class's hand-ins or grades.
+/// The course's top-level files and folders. Anything else may hold submissions or grades.
 const COURSE_PARTS: [&str; 12] = [
     ".cargo",
     "Cargo.lock",
@@ -30,16 +31,17 @@ const COURSE_PARTS: [&str; 12] = [
     "xtask",
 ];
 
-/// The files that git tracks below `root`: their paths inside it, with `/`, sorted. If the course is in no repository, these
-/// are the files in its own folders, less build results. The simulator's benchmark is always left out.
+/// Returns the sorted paths of the files that git tracks, relative to `root` and with `/` as the
+/// separator. Outside a repository, it lists the course's own folders instead, skipping build
+/// results. The simulator's benchmark is always left out.
 ///
 /// # Errors
 ///
-/// A folder cannot be read, or `root` is in a repository that git cannot list.
+/// Fails if a folder cannot be read, or if git cannot list the repository that contains `root`.
 pub fn of_checkout(root: &Path) -> io::Result<Vec<String>> {
     let asks_git = repository_around(root).is_some() && !root.join(MADE_BY_CARGO).exists();
     let mut files = if asks_git { tracked(root)? } else { Vec::new() };
-    // The course may be an untracked folder in the repository of something else.
+    // The course may be an untracked folder in an unrelated repository.
     if !files.iter().any(|path| path == "Cargo.toml") {
         files.clear();
         let manifest = std::fs::read_to_string(root.join("Cargo.toml")).unwrap_or_default();
@@ -52,8 +54,8 @@ pub fn of_checkout(root: &Path) -> io::Result<Vec<String>> {
     Ok(files)
 }
 
-/// The nearest folder with a `.git`, from `folder` upwards. Git cannot be asked for this: it fails alike where there is no
-/// repository and where it refuses one.
+/// Returns the nearest folder at or above `folder` that has a `.git`. We cannot ask git, because it
+/// fails in the same way for a missing repository and for one that it refuses to read.
 #[must_use]
 pub fn repository_around(folder: &Path) -> Option<PathBuf> {
     let folder = folder.canonicalize().ok()?;
@@ -61,14 +63,14 @@ pub fn repository_around(folder: &Path) -> Option<PathBuf> {
     Some(top.to_owned())
 }
 
-/// Prepares git to be asked something about the checkout at `root`.
+/// Returns a git command for the checkout at `root`, to which the caller adds arguments.
 pub fn git(root: &Path) -> Command {
     let mut git = Command::new("git");
     git.arg("-C")
         .arg(root)
         .stdin(Stdio::null())
         .stderr(Stdio::null());
-    for variable in OF_HOOKS {
+    for variable in HOOK_VARIABLES {
         git.env_remove(variable);
     }
     git
@@ -78,7 +80,7 @@ pub fn git(root: &Path) -> Command {
 ///
 /// # Errors
 ///
-/// Git does not start, or fails; the error has git's own message.
+/// Fails if git cannot be started or reports an error. The error includes git's own message.
 pub fn run_git(root: &Path, arguments: &[&str]) -> io::Result<String> {
     let output = git(root).args(arguments).stderr(Stdio::piped()).output();
     let output =
@@ -93,8 +95,8 @@ pub fn run_git(root: &Path, arguments: &[&str]) -> io::Result<String> {
 fn tracked(root: &Path) -> io::Result<Vec<String>> {
     let listed = run_git(root, &["ls-files", "-z"]).map_err(|error| {
         io::Error::other(format!(
-            "git cannot list the files of {}. Without that list, any submissions or grades in that folder could \
-             be packed with the course. Fix this error, and try again:\n{error}",
+            "git cannot list the files of {}. Without that list, any submissions or grades in \
+             that folder could be packed with the course. Fix this error, and try again:\n{error}",
             root.display()
         ))
     })?;
@@ -140,7 +142,7 @@ mod tests {
 
     const COURSE: [&str; 3] = ["Cargo.toml", "crates/quorum/src/lib.rs", "own/tool/main.rs"];
 
-    /// A course in which an instructor has graded a class.
+    /// Writes a course in which an instructor has graded a class.
     fn write_course(root: &Path) {
         let private = ["gradebook.db", "hand-in/ada/src/lib.rs", "grades.csv"];
         for path in COURSE.iter().chain(&private).map(|path| root.join(path)) {
@@ -150,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn hand_ins_and_grades_are_left_out_with_and_without_a_repository() {
+    fn submissions_and_grades_are_left_out_with_and_without_a_repository() {
         let outer = tempfile::tempdir().unwrap();
         let root = outer.path().join("course");
         write_course(&root);
@@ -163,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn the_simulator_s_benchmark_is_left_out() {
+    fn the_simulator_benchmark_is_left_out() {
         let root = tempfile::tempdir().unwrap();
         write_course(root.path());
         let benchmark = root.path().join("grader/testbed/real-bugs");
@@ -173,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_repository_that_git_refuses_is_an_error_with_git_s_message() {
+    fn a_repository_that_git_refuses_is_an_error_that_quotes_git() {
         let outer = tempfile::tempdir().unwrap();
         let root = outer.path().join("course");
         write_course(&root);

@@ -1,60 +1,25 @@
-//! An instructor's own tests and specs, which lie outside of the course.
+//! Reads overlays: folders outside the course that hold an instructor's own tests and specs.
 
 use std::path::{Path, PathBuf};
 
 use super::spec_files::SPEC;
-use super::{CourseError, Entry, Exercise, read, rust_files};
-use rules::source::{Files, names_of_tests};
-use rules::spec::Spec;
+use super::{CourseError, Entry, read, rust_files};
+use rules::source::Files;
 
-/// Where an overlay is read, and the folder that messages name: that is another one if `path` is a copy.
+/// The location of an overlay.
 #[derive(Debug, Clone)]
 pub(super) struct Folder {
+    /// The folder to read, which may be a copy from the gradebook.
     pub(super) path: PathBuf,
+    /// The instructor's original folder, which messages name.
     pub(super) origin: PathBuf,
 }
 
-impl Exercise {
-    /// The folder of the instructor's own tests and specs as messages name it, if there is one.
-    #[must_use]
-    pub fn overlay_origin(&self) -> Option<&Path> {
-        self.overlay
-            .as_ref()
-            .map(|overlay| overlay.origin.as_path())
-    }
-
-    /// The spec and tests that the course itself has for this exercise.
-    ///
-    /// # Errors
-    ///
-    /// The spec or a hidden test file cannot be read.
-    pub fn spec_without_overlay(&self) -> Result<Spec, CourseError> {
-        let spec = Spec::load(&spec_path(&self.name, &self.spec_folder, None))?;
-        Ok(spec.with_tests(&names_of_tests(&hidden_files(
-            &self.name,
-            &self.folder,
-            None,
-        )?)))
-    }
-
-    /// Where an author finds the hidden test file with this path.
-    #[must_use]
-    pub fn place_of_hidden(&self, file: &str) -> String {
-        let inner = Path::new(&self.name).join(file);
-        match &self.overlay {
-            Some(overlay) if overlay.path.join(&inner).is_file() => {
-                overlay.origin.join(inner).display().to_string()
-            }
-            _ => format!("crates/{}/hidden/{file}", self.name),
-        }
-    }
-}
-
-/// The spec and the tests that the folder `overlay` has for the exercise with this `package`, by their paths in it.
+/// Reads an overlay's spec and tests for one exercise, with paths relative to `overlay`.
 ///
 /// # Errors
 ///
-/// A file cannot be read.
+/// Fails if a file cannot be read.
 pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
     let mut files = Files::new();
     for spec in [format!("{package}.json"), format!("{package}/spec.json")] {
@@ -71,14 +36,16 @@ pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
     Ok(files)
 }
 
-/// Whether all in the folder `overlay` belongs to an exercise, and is within the limits of size and nesting.
+/// Checks that everything in `overlay` belongs to an exercise, and that no file is too large or too
+/// deeply nested.
 pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseError> {
-    let fault = |path: &Path, fault: String| CourseError::Unreadable {
+    let unreadable = |path: &Path, message: String| CourseError::Unreadable {
         path: path.to_owned(),
-        fault,
+        fault: message,
     };
     let entries = std::fs::read_dir(overlay);
-    let entries = entries.map_err(|error| fault(overlay, format!("cannot be listed: {error}")))?;
+    let entries =
+        entries.map_err(|error| unreadable(overlay, format!("cannot be listed: {error}")))?;
     for entry in entries.flatten() {
         let path = entry.path();
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -87,27 +54,27 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseErr
         if !is_known && !name.starts_with('.') {
             let expected =
                 "belongs to no exercise; call it NAME.json (a spec) or NAME (a folder of tests)";
-            return Err(fault(&path, expected.to_owned()));
+            return Err(unreadable(&path, expected.to_owned()));
         }
         if is_known {
             let own = files(overlay, package)?;
             for (inner, text) in own.iter().filter(|(inner, _)| inner.ends_with(".rs")) {
                 rules::source::check_depth(inner, text)
-                    .map_err(|error| fault(overlay, format!("cannot be read: {error}")))?;
+                    .map_err(|error| unreadable(overlay, format!("cannot be read: {error}")))?;
             }
         }
     }
     Ok(())
 }
 
-/// The spec of an exercise: that of the overlay, if it has one.
+/// Returns the path of an exercise's spec, preferring the overlay's if it has one.
 pub(super) fn spec_path(name: &str, spec_folder: &Path, overlay: Option<&Folder>) -> PathBuf {
     let own = overlay.map(|overlay| SPEC.path(&overlay.path, name));
     own.filter(|path| path.exists())
         .unwrap_or_else(|| SPEC.path(spec_folder, name))
 }
 
-/// The hidden tests of an exercise, with those of the overlay.
+/// Reads an exercise's hidden tests, and adds the overlay's files as further modules.
 pub(super) fn hidden_files(
     name: &str,
     folder: &Path,
@@ -155,10 +122,10 @@ mod tests {
         };
         let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
         let own = course.exercise("vector-clock").unwrap();
-        let title = std::fs::read_to_string(own.spec_path())
+        let spec = std::fs::read_to_string(own.spec_path())
             .unwrap()
             .replace(&own.spec.title, "Ours");
-        write("vector-clock.json", &title);
+        write("vector-clock.json", &spec);
         write("vector-clock/house_rules.rs", "#[test]\nfn a() {}\n");
         let course = course.with_overlay(folder.path()).unwrap();
         let exercise = course.exercise("vector-clock").unwrap();
@@ -176,16 +143,16 @@ mod tests {
         );
 
         write("vector-clock/mod.rs", "");
-        let fault = exercise.hidden_files().unwrap_err().to_string();
+        let error = exercise.hidden_files().unwrap_err().to_string();
         assert!(
-            fault.contains("mod.rs has the name of a hidden test file"),
-            "{fault}"
+            error.contains("mod.rs has the name of a hidden test file"),
+            "{error}"
         );
         write("no-exercise.json", "");
-        let fault = course.with_overlay(folder.path()).unwrap_err().to_string();
+        let error = course.with_overlay(folder.path()).unwrap_err().to_string();
         assert!(
-            fault.contains("no-exercise.json belongs to no exercise"),
-            "{fault}"
+            error.contains("no-exercise.json belongs to no exercise"),
+            "{error}"
         );
     }
 }

@@ -1,4 +1,4 @@
-//! Which packages of the checkout a package is built with.
+//! Finds the checkout's packages and the dependencies between them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -7,44 +7,42 @@ use toml_edit::{DocumentMut, Item, TableLike};
 
 use super::{Course, CourseError, read};
 
-/// Where a manifest lists what a package is built with, and what only its tests are.
-const BUILT_WITH: &str = "dependencies";
-const TESTED_WITH: &str = "dev-dependencies";
+const DEPENDENCIES: &str = "dependencies";
+const DEV_DEPENDENCIES: &str = "dev-dependencies";
 
 impl Course {
-    /// The folders of all packages of this checkout that the one in `user` is built with, those behind
-    /// others included; with `tests`, also those that only its tests use.
+    /// Returns the folders of the local packages that the package in `user` depends on, directly or
+    /// indirectly. With `tests`, its dev-dependencies count too.
     ///
     /// # Errors
     ///
-    /// A manifest cannot be read.
+    /// Fails if a manifest cannot be read.
     pub fn built_with(&self, user: &Path, tests: bool) -> Result<BTreeSet<PathBuf>, CourseError> {
-        let shared = self.shared_folders()?;
+        let shared = self.workspace_dependencies()?;
         let mut found = BTreeSet::new();
-        let mut next = Vec::new();
         let kinds: &[&str] = if tests {
-            &[BUILT_WITH, TESTED_WITH]
+            &[DEPENDENCIES, DEV_DEPENDENCIES]
         } else {
-            &[BUILT_WITH]
+            &[DEPENDENCIES]
         };
-        next.extend(neighbours(user, kinds, &shared)?);
-        while let Some(folder) = next.pop() {
+        let mut pending = direct_dependencies(user, kinds, &shared)?;
+        while let Some(folder) = pending.pop() {
             if found.insert(folder.clone()) {
-                let behind = neighbours(&folder, &[BUILT_WITH], &shared);
-                next.extend(behind.map_err(|fault| CourseError::Unreadable {
+                let indirect = direct_dependencies(&folder, &[DEPENDENCIES], &shared);
+                pending.extend(indirect.map_err(|error| CourseError::Unreadable {
                     path: user.join("Cargo.toml"),
-                    fault: format!("needs a package that cannot be used: {fault}"),
+                    fault: format!("needs a package that cannot be used: {error}"),
                 })?);
             }
         }
         Ok(found)
     }
 
-    /// The exercises among them, in course order.
+    /// Returns the exercises that `exercise` depends on, in course order.
     ///
     /// # Errors
     ///
-    /// As for [`built_with`](Self::built_with).
+    /// Fails if a manifest cannot be read.
     pub fn exercises_used_by(&self, exercise: &str) -> Result<Vec<&str>, CourseError> {
         let used = self.built_with(&self.folder_of_package(exercise)?, false)?;
         let entries = self.entries().iter().map(|entry| entry.package.as_str());
@@ -53,39 +51,40 @@ impl Course {
             .collect())
     }
 
-    /// The folder of the package called `name`. One that is no member of the workspace belongs in `crates/`.
+    /// Returns the folder of the package called `name`. If the workspace has no such member, this
+    /// is the folder that it would have in `crates/`.
     ///
     /// # Errors
     ///
-    /// The workspace's manifest cannot be read.
+    /// Fails if the workspace's manifest cannot be read.
     pub fn folder_of_package(&self, name: &str) -> Result<PathBuf, CourseError> {
         let found = self.find_package(name)?;
         Ok(found.unwrap_or_else(|| self.folder_of(name)))
     }
 
-    /// The folder of the workspace's member called `name`, wherever the workspace keeps it.
+    /// Returns the folder of the workspace member called `name`, if there is one.
     ///
     /// # Errors
     ///
-    /// The workspace's manifest cannot be read.
+    /// Fails if the workspace's manifest cannot be read.
     pub fn find_package(&self, name: &str) -> Result<Option<PathBuf>, CourseError> {
-        let manifest = parsed(&self.root().join("Cargo.toml"))?;
+        let manifest = read_manifest(&self.root().join("Cargo.toml"))?;
         let members = manifest.get("workspace").and_then(|it| it.get("members"));
         let members = members.and_then(Item::as_array).into_iter().flatten();
         let mut folders = members
             .filter_map(toml_edit::Value::as_str)
             .map(|member| self.root().join(member.replace('*', name)));
         Ok(folders.find(|folder| {
-            parsed(&folder.join("Cargo.toml")).is_ok_and(|member| {
+            read_manifest(&folder.join("Cargo.toml")).is_ok_and(|member| {
                 let package = member.get("package").and_then(|it| it.get("name"));
                 package.and_then(Item::as_str) == Some(name)
             })
         }))
     }
 
-    /// The folders that the workspace's manifest gives to names.
-    fn shared_folders(&self) -> Result<BTreeMap<String, PathBuf>, CourseError> {
-        let manifest = parsed(&self.root().join("Cargo.toml"))?;
+    /// Returns the folders of the path dependencies in `[workspace.dependencies]`, by name.
+    fn workspace_dependencies(&self) -> Result<BTreeMap<String, PathBuf>, CourseError> {
+        let manifest = read_manifest(&self.root().join("Cargo.toml"))?;
         let shared = manifest
             .get("workspace")
             .and_then(|it| it.get("dependencies"));
@@ -100,18 +99,19 @@ impl Course {
     }
 }
 
-fn neighbours(
+/// Returns the folders of the local packages that a manifest lists in the tables `kinds`.
+fn direct_dependencies(
     folder: &Path,
     kinds: &[&str],
     shared: &BTreeMap<String, PathBuf>,
 ) -> Result<Vec<PathBuf>, CourseError> {
-    let manifest = parsed(&folder.join("Cargo.toml"))?;
+    let manifest = read_manifest(&folder.join("Cargo.toml"))?;
     let lists = kinds
         .iter()
         .filter_map(|kind| manifest.get(kind)?.as_table_like());
     let dependencies = lists.flat_map(TableLike::iter);
     let path = |(name, item): (&str, &Item)| match item.get("path") {
-        Some(path) => Some(plain(&folder.join(path.as_str()?))),
+        Some(path) => Some(normalize(&folder.join(path.as_str()?))),
         None => item
             .get("workspace")
             .and_then(|_| shared.get(name))
@@ -120,20 +120,20 @@ fn neighbours(
     Ok(dependencies.filter_map(path).collect())
 }
 
-/// The path without its `..`, so that one folder has one path.
-fn plain(path: &Path) -> PathBuf {
-    let mut plain = PathBuf::new();
+/// Resolves `.` and `..`, so that two paths to the same folder compare equal.
+fn normalize(path: &Path) -> PathBuf {
+    let mut normalized = PathBuf::new();
     for part in path.components() {
         match part {
-            std::path::Component::ParentDir => drop(plain.pop()),
+            std::path::Component::ParentDir => drop(normalized.pop()),
             std::path::Component::CurDir => {}
-            part => plain.push(part),
+            part => normalized.push(part),
         }
     }
-    plain
+    normalized
 }
 
-fn parsed(path: &Path) -> Result<DocumentMut, CourseError> {
+fn read_manifest(path: &Path) -> Result<DocumentMut, CourseError> {
     read(path)?
         .parse()
         .map_err(|error| CourseError::Unreadable {

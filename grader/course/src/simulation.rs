@@ -1,4 +1,4 @@
-//! The part of a simulation that students get too: the hidden tests mount it as a module.
+//! Adds an exercise's simulation to its hidden tests, which use it as a module.
 
 use std::path::Path;
 
@@ -6,14 +6,15 @@ use rules::source::Files;
 
 use super::{CourseError, rust_files};
 
-/// Its folder inside the exercise.
+/// The name of the simulation's folder inside an exercise.
 pub const FOLDER: &str = "simulation";
-/// The attribute by which `hidden/mod.rs` mounts it.
+/// The attribute with which `hidden/mod.rs` declares the simulation as a module.
 const MOUNT: &str = "#[path = \"../simulation/mod.rs\"]";
-/// The files and the folder of the program that replays and plays it, which are no part of the module.
+/// The paths that belong only to the simulation's program, and not to the module.
 const PROGRAM: [&str; 3] = ["main.rs", "play.rs", "play/"];
 
-/// If the `hidden` tests of the exercise in `folder` mount the simulation, makes its files part of them.
+/// Copies the simulation's files into `hidden` if the tests use them, so that the tests can be
+/// compiled outside the exercise's `folder`.
 pub(super) fn include(folder: &Path, hidden: &mut Files) -> Result<(), CourseError> {
     let Some(root) = hidden.get_mut("mod.rs").filter(|root| root.contains(MOUNT)) else {
         return Ok(());

@@ -1,11 +1,11 @@
-//! Where the files of an exercise lie in `spec/` or in an overlay: in a folder with the exercise's name, or directly
-//! there with that name as a prefix, as in courses that were begun with version 0.1.0.
+//! Locates an exercise's files in `spec/` or in an overlay. There are two layouts: one folder for
+//! each exercise (`raft-core/spec.json`), and a flat one (`raft-core.json`).
 
 use std::path::{Path, PathBuf};
 
 use super::CourseError;
 
-/// One of an exercise's files.
+/// The names that one kind of file has in the two layouts.
 #[derive(Clone, Copy)]
 pub(super) struct SpecFile {
     in_folder: &'static str,
@@ -27,7 +27,8 @@ pub(super) const SYLLABUS: SpecFile = SpecFile {
 };
 
 impl SpecFile {
-    /// The file of `exercise` below `specs`. One that does not exist belongs beside the exercise's spec.
+    /// Returns this file's path below `specs`. If the file does not exist yet, the path follows the
+    /// layout of the exercise's spec.
     pub(super) fn path(self, specs: &Path, exercise: &str) -> PathBuf {
         let in_folder = self.path_in_folder(specs, exercise);
         match self.find_flat(specs, exercise) {
@@ -58,7 +59,8 @@ pub(super) fn check_unambiguous(specs: &Path, exercise: &str) -> Result<(), Cour
             return Err(CourseError::Unreadable {
                 path: flat,
                 fault: format!(
-                    "and {} are two versions of one file; keep the one that should count, and remove the other",
+                    "and {} are two versions of one file; keep the one that should count, and \
+                     remove the other",
                     in_folder.display()
                 ),
             });

@@ -70,10 +70,10 @@ impl Contract {
     ///
     /// Fails if the text is not a valid contract.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ContractError> {
-        parse::contract(text).map_err(|(line, fault)| ContractError {
+        parse::contract(text).map_err(|(line, message)| ContractError {
             path: path.to_owned(),
             line,
-            fault,
+            fault: message,
         })
     }
 }

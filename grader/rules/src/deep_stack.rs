@@ -86,8 +86,8 @@ mod tests {
 
     #[test]
     fn work_that_panics_costs_only_its_own_result() {
-        let fault = on_a_deep_stack(|| -> u8 { panic!("no room for {}", 7) }).unwrap_err();
-        assert!(matches!(&fault, DeepStackError::Panicked(said) if said == "no room for 7"));
+        let error = on_a_deep_stack(|| -> u8 { panic!("no room for {}", 7) }).unwrap_err();
+        assert!(matches!(&error, DeepStackError::Panicked(said) if said == "no room for 7"));
         assert_eq!(on_a_deep_stack(|| 8).unwrap(), 8);
     }
 }

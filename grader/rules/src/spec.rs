@@ -44,21 +44,21 @@ impl Spec {
         if spec.name.is_empty() {
             spec.name = spec.package.replace('-', "_");
         }
-        let mut faults = check::faults(&spec);
+        let mut problems = check::problems(&spec);
         let named_by = match path.parent() {
             Some(folder) if path.ends_with("spec.json") => folder.file_name(),
             _ => path.file_stem(),
         };
         if named_by.is_none_or(|name| name != spec.package.as_str()) {
-            faults.push(format!(
+            problems.push(format!(
                 "describes the crate `{0}`; the file must be called {0}.json or {0}/spec.json",
                 spec.package
             ));
         }
-        if faults.is_empty() {
+        if problems.is_empty() {
             Ok(spec)
         } else {
-            Err(SpecError::new(path, faults))
+            Err(SpecError::new(path, problems))
         }
     }
 

@@ -52,8 +52,8 @@ impl Capabilities {
 ///
 /// # Errors
 ///
-/// [`SandboxError::NotPrepared`] if this program did not call `become_worker_if_asked`; else the worker
-/// could not be started at all.
+/// [`SandboxError::NotPrepared`] if this program did not call `become_worker_if_asked`; else the
+/// worker could not be started at all.
 #[cfg(target_os = "linux")]
 pub fn probe() -> Result<Capabilities, SandboxError> {
     use super::wire::{Job, Reply};
@@ -94,7 +94,7 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
             false
         }
         Ok(other) => return Err(unexpected(&other)),
-        Err(fault) => return Err(fault),
+        Err(error) => return Err(error),
     };
     let lacks = |profile| {
         missing

@@ -46,7 +46,7 @@ fn allow_namespaces(settings: &[String], in_container: bool) -> String {
 pub(super) const LINUX_ONLY: &str =
     "grade untrusted code on Linux (a virtual machine or WSL 2 will do)";
 
-/// The fault of a system that has no sandbox.
+/// Returns the error for an operating system that has no sandbox.
 #[cfg(not(target_os = "linux"))]
 pub(super) fn not_here(profile: Profile) -> SandboxError {
     let trouble = Trouble::new(

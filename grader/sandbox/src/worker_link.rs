@@ -110,7 +110,7 @@ impl Drop for Worker {
     }
 }
 
-/// The fault of a worker that answers what was not asked.
+/// Returns the error for a worker's reply that does not match the request.
 pub(super) fn unexpected(reply: &Reply) -> SandboxError {
     SandboxError::Lost(format!("unexpected reply {reply:?}"))
 }

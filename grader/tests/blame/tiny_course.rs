@@ -1,4 +1,4 @@
-//! A course of one exercise, whose dependencies are built in a moment: `adder`, which adds up.
+//! A course that builds quickly. Its only exercise, `adder`, sums a few bytes.
 
 use std::path::{Path, PathBuf};
 
@@ -8,8 +8,8 @@ use grader::score::Verdict;
 
 use crate::support::{self, MACHINE};
 
-/// What the course consists of. `helper` is an ordinary dependency, `spell` a macro that the compiler
-/// loads and runs.
+/// The course's files. `helper` is an ordinary dependency, and `spell` is a procedural macro, which
+/// the compiler has to load and run.
 const FILES: [(&str, &str); 13] = [
     (
         "Cargo.toml",
@@ -85,7 +85,7 @@ const FILES: [(&str, &str); 13] = [
 
 pub const TESTS: &str = "crates/adder/hidden/sums.rs";
 
-/// A correct submission, which relies on the checks of arithmetic that every grade has.
+/// A correct submission. It passes only if overflow checks are on.
 pub const CORRECT: &str = "use helper::ZERO;
 
 #[derive(Default)]
@@ -106,7 +106,7 @@ impl Adder {
 }
 ";
 
-/// The course, in a folder that goes with it.
+/// A copy of the course in a temporary folder.
 pub struct TinyCourse {
     folder: tempfile::TempDir,
 }
@@ -129,7 +129,7 @@ impl TinyCourse {
         support::write(&self.path(path), text);
     }
 
-    /// Writes a file anew, with `new` in place of `old`, which it must have.
+    /// Replaces `old` with `new` in a file, and panics if the file does not contain `old`.
     pub fn alter(&self, path: &str, old: &str, new: &str) {
         let text = std::fs::read_to_string(self.path(path)).expect("it is a file of the course");
         assert!(text.contains(old), "{path} does not say {old:?}");
@@ -144,7 +144,7 @@ impl TinyCourse {
         support::options(MACHINE.strictest(), "s")
     }
 
-    /// The verdict on a submission of this text.
+    /// Grades a submission whose `lib.rs` has this text.
     pub fn verdict_on(&self, submission: &str) -> Verdict {
         let file = "hand-in/adder/src/lib.rs";
         self.write(file, submission);
@@ -159,17 +159,17 @@ impl TinyCourse {
         verdicts.expect("there is such an exercise").remove(0)
     }
 
-    /// The compiled dependency whose file begins and ends like this.
-    pub fn library(&self, begin: &str, end: &str) -> PathBuf {
-        let is_it = |path: &Path| {
+    /// Finds a compiled dependency by the prefix and suffix of its file name.
+    pub fn library(&self, prefix: &str, suffix: &str) -> PathBuf {
+        let matches = |path: &Path| {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
-            name.starts_with(begin) && name.ends_with(end)
+            name.starts_with(prefix) && name.ends_with(suffix)
         };
         walkdir::WalkDir::new(self.path("target/grader/deps"))
             .into_iter()
             .flatten()
             .map(walkdir::DirEntry::into_path)
-            .find(|path| is_it(path))
+            .find(|path| matches(path))
             .expect("the dependency was built")
     }
 }

@@ -1,4 +1,4 @@
-//! The trials.
+//! Breaks the course, the machine or the submission, and checks who is blamed.
 
 use std::path::Path;
 use std::process::Command;
@@ -15,7 +15,7 @@ use libtest_mimic::Arguments;
 
 use super::tiny_course::{CORRECT, TESTS, TinyCourse};
 
-/// Settings that would change what a submission is compiled to, or keep it from compiling.
+/// Settings that would change or break a submission's build if the grader obeyed them.
 const ODD_VARIABLES: [(&str, &str); 5] = [
     ("CARGO_PROFILE_DEV_OVERFLOW_CHECKS", "false"),
     ("CARGO_BUILD_TARGET", "no-such-target"),
@@ -23,7 +23,7 @@ const ODD_VARIABLES: [(&str, &str); 5] = [
     ("RUSTC_WRAPPER", "/no/such/wrapper"),
     ("RUSTC_WORKSPACE_WRAPPER", "/no/such/wrapper"),
 ];
-/// The same in a file.
+/// A `.cargo/config.toml` with more settings that the grader must ignore.
 const ODD_FILE: &str = "[profile.dev]\noverflow-checks = false\npanic = \"abort\"\n\
     [profile.test.package.adder]\nopt-level = 3\n\
     [build]\nrustflags = [\"-Coverflow-checks=off\"]\ntarget-dir = \"elsewhere\"\n\
@@ -33,28 +33,28 @@ pub fn run() -> ! {
     let (variable, value) = ODD_VARIABLES[0];
     if std::env::var_os(variable).is_none_or(|found| found != value) {
         let program = std::env::current_exe().expect("this program has a file");
-        let again = Command::new(program)
+        let status = Command::new(program)
             .args(std::env::args_os().skip(1))
             .envs(ODD_VARIABLES)
             .status();
-        let code = again.expect("it starts again").code().unwrap_or(101);
+        let code = status.expect("it starts again").code().unwrap_or(101);
         std::process::exit(code);
     }
     let trials = trials![
-        the_machine_s_settings_change_no_point,
+        cargo_settings_do_not_affect_the_grade,
         a_damaged_dependency_is_built_again,
-        a_proof_names_its_control_and_the_control_brings_none,
+        a_proof_names_its_control_and_the_control_sends_no_proof,
         the_second_submission_builds_the_library_of_instances,
         a_library_that_cannot_be_built_has_one_note_and_changes_no_result,
         a_submission_that_compiles_only_without_the_library_has_a_note,
-        a_dependency_that_goes_while_a_class_is_graded_is_nobody_s_fault,
-        a_hidden_test_that_does_not_compile_is_the_course_s_fault,
+        a_dependency_that_disappears_during_grading_costs_no_points,
+        a_hidden_test_that_does_not_compile_is_blamed_on_the_course,
         only_the_instructor_sees_the_compiler_errors_of_an_overlay,
-        a_contract_that_the_reference_breaks_is_the_course_s_fault,
-        an_error_that_only_the_tests_show_can_be_the_student_s,
-        a_crate_that_is_not_listed_is_told_with_those_that_are,
-        a_crate_that_is_listed_and_not_there_is_the_course_s_fault,
-        the_doctor_grades_something_tiny,
+        a_contract_that_the_reference_breaks_is_blamed_on_the_course,
+        a_submission_can_be_blamed_for_an_error_inside_the_tests,
+        the_error_for_an_unlisted_crate_names_the_allowed_ones,
+        a_crate_that_is_listed_but_missing_is_blamed_on_the_course,
+        the_doctor_grades_a_sample_submission,
         the_doctor_finds_what_keeps_grading_from_working,
     ];
     libtest_mimic::run(&Arguments::from_args(), trials.into()).exit()
@@ -66,18 +66,18 @@ fn check_points(verdict: &Verdict, points: &str) {
     assert_eq!(found.as_deref(), Some(points), "{verdict:#?}");
 }
 
-/// Checks that nobody is given or charged a point, and returns what the report says.
+/// Checks that the grader took the blame and gave no grade, and returns its message.
 #[track_caller]
-fn check_fault_of_ours(verdict: &Verdict) -> String {
+fn check_grader_error(verdict: &Verdict) -> String {
     assert_eq!(verdict.outcome, Outcome::GraderFault, "{verdict:#?}");
     assert_eq!(verdict.points, None);
     verdict.findings[0].message.clone()
 }
 
-fn the_machine_s_settings_change_no_point() {
+fn cargo_settings_do_not_affect_the_grade() {
     let course = TinyCourse::new();
     course.write(".cargo/config.toml", ODD_FILE);
-    // Without the checks of arithmetic the second test would cost it 50 points.
+    // Without overflow checks, the second test would fail and cost 50 points.
     check_points(&course.verdict_on(CORRECT), "100");
     let recipe = std::fs::read_to_string(course.path("target/grader/recipes/adder.json"));
     let recipe = recipe.expect("the recipe is kept");
@@ -91,17 +91,18 @@ fn a_damaged_dependency_is_built_again() {
     check_points(&course.verdict_on(CORRECT), "100");
     std::fs::remove_file(course.library("libspell", ".so")).unwrap();
     check_points(&course.verdict_on(CORRECT), "100");
-    // Cargo does not look into what it has made, and would take these for whole.
+    // Cargo does not check the contents of its outputs, so it would not notice this damage.
     std::fs::write(course.library("libspell", ".so"), "no library").unwrap();
     check_points(&course.verdict_on(CORRECT), "100");
     std::fs::write(course.library("libhelper", ".rlib"), "").unwrap();
     check_points(&course.verdict_on(CORRECT), "100");
 }
 
-/// No honest submission runs a negative control, so this asks the harness for one.
-fn a_proof_names_its_control_and_the_control_brings_none() {
+/// Grading an honest submission never runs a negative control, so this test runs one directly.
+fn a_proof_names_its_control_and_the_control_sends_no_proof() {
     let tiny = TinyCourse::new();
-    let (course, profile) = (tiny.course(), tiny.options().profile);
+    let course = tiny.course();
+    let profile = tiny.options().profile;
     let exercise = course.exercise("adder").unwrap();
     let kit = Prepared::of(&course, &exercise).unwrap().kit;
     let request = BuildRequest {
@@ -141,7 +142,7 @@ fn a_proof_names_its_control_and_the_control_brings_none() {
     assert!(seen.control_ended && !seen.proof, "{seen:?}");
 }
 
-/// The notes on this course; other trials run beside this one.
+/// Returns the grader's notes about this course, without those of tests that run in parallel.
 fn notes_on(course: &TinyCourse) -> Vec<String> {
     let folder = course.path("target").display().to_string();
     let notes = notes().into_iter();
@@ -162,7 +163,10 @@ fn the_second_submission_builds_the_library_of_instances() {
     let wrong = CORRECT.replace("sum += part", "sum |= part & 1");
     let first = results(&course.verdict_on(&wrong));
     assert_eq!(first[0].1, Status::Failed);
-    assert!(!folder.exists(), "one submission does not repay it");
+    assert!(
+        !folder.exists(),
+        "the library is not worth building for one submission"
+    );
 
     assert_eq!(results(&course.verdict_on(&wrong)), first);
     let library = std::fs::read_dir(folder).unwrap().next();
@@ -180,19 +184,19 @@ fn the_second_submission_builds_the_library_of_instances() {
     assert_eq!(notes_on(&course).len(), 1);
 }
 
-/// Grades three correct submissions, and checks that there is one note, which `says` this.
+/// Grades a correct submission three times, and checks that this leaves only the `expected` note.
 #[track_caller]
-fn check_one_note(course: &TinyCourse, submission: &str, says: &str) {
+fn check_one_note(course: &TinyCourse, submission: &str, expected: &str) {
     for _ in 0..3 {
         check_points(&course.verdict_on(submission), "100");
     }
     let notes = notes_on(course);
-    assert!(notes.len() == 1 && notes[0].contains(says), "{notes:?}");
+    assert!(notes.len() == 1 && notes[0].contains(expected), "{notes:?}");
 }
 
 fn a_library_that_cannot_be_built_has_one_note_and_changes_no_result() {
     let course = TinyCourse::new();
-    // Only this submission has what the tests call.
+    // The tests call a function that the submission has, but the reference lacks.
     course.alter(TESTS, "Adder::new();", "crate::fresh();");
     let submission = format!("{CORRECT}fn fresh() -> Adder {{ Adder::new() }}\n");
     check_one_note(
@@ -214,29 +218,35 @@ fn a_submission_that_compiles_only_without_the_library_has_a_note() {
     check_one_note(&course, &submission, "compiles without it: src/lib.rs:");
 }
 
-fn a_dependency_that_goes_while_a_class_is_graded_is_nobody_s_fault() {
+fn a_dependency_that_disappears_during_grading_costs_no_points() {
     let tiny = TinyCourse::new();
     let course = tiny.course();
     let exercise = course.exercise("adder").unwrap();
     let prepared = Prepared::of(&course, &exercise).unwrap();
     std::fs::remove_file(tiny.library("libspell", ".so")).unwrap();
     let submission = Submission::read(&exercise.folder, "adder", course.entries()).unwrap();
-    let said = check_fault_of_ours(&grade(&prepared, &submission, &tiny.options()));
-    assert!(said.contains("dependency"), "{said}");
+    let message = check_grader_error(&grade(&prepared, &submission, &tiny.options()));
+    assert!(message.contains("dependency"), "{message}");
 }
 
-fn a_hidden_test_that_does_not_compile_is_the_course_s_fault() {
+fn a_hidden_test_that_does_not_compile_is_blamed_on_the_course() {
     let course = TinyCourse::new();
     course.alter(TESTS, "Adder::new();", "Adder::secret();");
     for _ in 0..2 {
-        let said = check_fault_of_ours(&course.verdict_on(CORRECT));
-        assert!(said.contains("crates/adder/hidden/sums.rs:5"), "{said}");
-        assert!(!said.contains("secret"), "a student may read it: {said}");
+        let message = check_grader_error(&course.verdict_on(CORRECT));
+        assert!(
+            message.contains("crates/adder/hidden/sums.rs:5"),
+            "{message}"
+        );
+        assert!(
+            !message.contains("secret"),
+            "a student may read it: {message}"
+        );
     }
-    // The answer that is kept is one about these tests only.
+    // The cached error must not outlive a change to the tests.
     course.alter(TESTS, "Adder::secret();", "Adder::new();");
     check_points(&course.verdict_on(CORRECT), "100");
-    // What is wrong with the submission itself is told all the same.
+    // A broken submission is not graded either while the tests are broken.
     course.alter(TESTS, "Adder::new();", "Adder::secret();");
     let verdict = course.verdict_on(&CORRECT.replace("&self,", "&self, _: Unknown,"));
     assert_ne!(verdict.outcome, Outcome::Graded);
@@ -251,7 +261,7 @@ fn only_the_instructor_sees_the_compiler_errors_of_an_overlay() {
         let course = tiny.course().with_overlay(&tiny.path(overlay)).unwrap();
         let verdicts = grade_all(&course, &["adder".to_owned()], submission, &tiny.options());
         let verdict = verdicts.unwrap().remove(0);
-        let message = check_fault_of_ours(&verdict);
+        let message = check_grader_error(&verdict);
         assert!(
             message.contains(&format!("{overlay}/adder/ours.rs:1")),
             "{message}"
@@ -279,17 +289,17 @@ fn only_the_instructor_sees_the_compiler_errors_of_an_overlay() {
     message_for("spring", None);
 }
 
-fn a_contract_that_the_reference_breaks_is_the_course_s_fault() {
+fn a_contract_that_the_reference_breaks_is_blamed_on_the_course() {
     let course = TinyCourse::new();
     course.alter("spec/adder.contract.rs", "fn sum(", "fn total(");
-    let said = check_fault_of_ours(&course.verdict_on(CORRECT));
+    let message = check_grader_error(&course.verdict_on(CORRECT));
     assert!(
-        said.contains("reference") && said.contains("total"),
-        "{said}"
+        message.contains("reference") && message.contains("total"),
+        "{message}"
     );
 }
 
-fn an_error_that_only_the_tests_show_can_be_the_student_s() {
+fn a_submission_can_be_blamed_for_an_error_inside_the_tests() {
     let course = TinyCourse::new();
     course.alter(
         TESTS,
@@ -306,7 +316,7 @@ fn an_error_that_only_the_tests_show_can_be_the_student_s() {
     check_points(&verdict, "0");
 }
 
-fn a_crate_that_is_not_listed_is_told_with_those_that_are() {
+fn the_error_for_an_unlisted_crate_names_the_allowed_ones() {
     let course = TinyCourse::new();
     for foreign in [
         "use indexmap::IndexMap as Unused;",
@@ -325,17 +335,18 @@ fn a_crate_that_is_not_listed_is_told_with_those_that_are() {
     }
 }
 
-fn a_crate_that_is_listed_and_not_there_is_the_course_s_fault() {
+fn a_crate_that_is_listed_but_missing_is_blamed_on_the_course() {
     let course = TinyCourse::new();
     course.alter("spec/adder.json", "\"spell\"]", "\"spell\", \"phantom\"]");
-    let said = check_fault_of_ours(&course.verdict_on(&format!("{CORRECT}use phantom::Unused;\n")));
+    let message =
+        check_grader_error(&course.verdict_on(&format!("{CORRECT}use phantom::Unused;\n")));
     assert!(
-        said.contains("the spec of `adder` lists the crate `phantom`"),
-        "{said}"
+        message.contains("the spec of `adder` lists the crate `phantom`"),
+        "{message}"
     );
 }
 
-fn the_doctor_grades_something_tiny() {
+fn the_doctor_grades_a_sample_submission() {
     let course = TinyCourse::new();
     let findings = doctor::examine(&course.course(), &course.options());
     let grading = findings.iter().find(|finding| finding.what == "grading");
@@ -353,7 +364,7 @@ fn the_doctor_finds_what_keeps_grading_from_working() {
         grading.said.contains("could not compile `helper`"),
         "{grading:?}"
     );
-    // No folder can be made where a file lies.
+    // Put a file where the work folder should be created.
     let tiny = TinyCourse::new();
     let course = tiny.course();
     let place = course.work_folder();

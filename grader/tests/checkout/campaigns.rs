@@ -1,8 +1,9 @@
-//! Each campaign checks its own exercise. This checks that no exercise lacks one.
+//! Checks that every exercise has a campaign, unless faults do not apply to it.
 
 use verdict::course::Course;
 
-/// The first computes a placement, and has no messages. The others inject faults into systems that the tests bring along.
+/// `consistent-hash` sends no messages. The other two inject faults themselves, into systems that
+/// their tests provide.
 const WITHOUT_FAULT_MODEL: [&str; 3] =
     ["consistent-hash", "distributed-testing", "chaos-framework"];
 

@@ -1,4 +1,5 @@
-//! `verify` checks the result of the generated mutants where an exercise has one. Those of this course all have.
+//! `verify` accepts an exercise without a record of generated mutants, but in this course every
+//! exercise must have one.
 
 use grader::course::Course;
 
@@ -19,6 +20,7 @@ fn every_exercise_of_the_course_has_its_generated_mutants_tried() {
         .collect();
     assert!(
         untried.is_empty(),
-        "expected mutants/generated.json in {untried:?}; run `cargo xtask mutants <exercise> --generated`"
+        "expected mutants/generated.json in {untried:?}; \
+         run `cargo xtask mutants <exercise> --generated`"
     );
 }

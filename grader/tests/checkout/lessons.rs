@@ -1,4 +1,5 @@
-//! `verify` accepts an exercise without a lesson, and a plan that skips a chapter, but this course has neither.
+//! `verify` accepts an exercise without a lesson, and a plan that skips a chapter, but this course
+//! has neither.
 
 use verdict::course::Course;
 
@@ -13,9 +14,14 @@ fn every_exercise_has_a_lesson() {
 #[test]
 fn every_plan_reads_each_chapter_once() {
     let course = Course::find(super::root()).unwrap();
-    let all = Vec::from_iter(course.outline().chapters.iter().map(|it| &it.name));
+    let all: Vec<_> = course
+        .outline()
+        .chapters
+        .iter()
+        .map(|it| &it.name)
+        .collect();
     for plan in &course.outline().plans {
-        let read = Vec::from_iter(plan.weeks.iter().flat_map(|week| &week.chapters));
+        let read: Vec<_> = plan.weeks.iter().flat_map(|week| &week.chapters).collect();
         assert_eq!(read, all, "the plan {}", plan.name);
     }
 }

@@ -1,4 +1,4 @@
-//! What holds for the files of this checkout.
+//! Checks the conventions that this repository's own files must follow.
 
 mod campaigns;
 mod export;

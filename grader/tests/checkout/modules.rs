@@ -1,5 +1,5 @@
-//! Hidden tests, public tests, simulations and the crates that are no exercises keep the rule for modules too;
-//! `verify` checks the references.
+//! Checks that dependencies between our modules and packages point one way. The reference solutions
+//! are left to `verify`.
 
 use std::path::Path;
 
@@ -8,8 +8,7 @@ use grader::source::{Files, SourceTree};
 
 use crate::root;
 
-/// The stages of the pipeline in `verdict`: each knows the data of those before it, and nothing
-/// after it.
+/// The stages of the pipeline in `verdict`. Each may use only those before it.
 const STAGES: [&str; 7] = [
     "submission",
     "stage",
@@ -20,7 +19,7 @@ const STAGES: [&str; 7] = [
     "grade",
 ];
 
-/// The parts of the grader: each may use those before it.
+/// The grader's packages. Each may use only those before it.
 const PARTS: [&str; 6] = [
     "sandbox",
     "rules",
@@ -30,7 +29,7 @@ const PARTS: [&str; 6] = [
     "authoring",
 ];
 
-/// The sources of the crate in `folder`, which is seen from the checkout's root.
+/// Parses the crate in `folder`, which is relative to the checkout's root.
 fn sources(folder: &str) -> SourceTree {
     let folder = root().join(folder);
     let mut files = Files::new();
@@ -48,42 +47,46 @@ fn sources(folder: &str) -> SourceTree {
 }
 
 #[track_caller]
-fn check(folder: &str, root: &str) {
-    let circles = modules::circles(&sources(folder), root);
-    let said: Vec<String> = circles.iter().map(ToString::to_string).collect();
-    assert!(said.is_empty(), "in {folder}, {}", said.join("\n\n"));
+fn assert_no_cycles(folder: &str, root: &str) {
+    let cycles = modules::circles(&sources(folder), root);
+    let messages: Vec<String> = cycles.iter().map(ToString::to_string).collect();
+    assert!(
+        messages.is_empty(),
+        "in {folder}, {}",
+        messages.join("\n\n")
+    );
 }
 
 #[test]
-fn no_modules_of_the_grader_depend_on_each_other_in_a_circle() {
+fn no_modules_of_the_grader_form_a_cycle() {
     for part in PARTS {
-        check(&format!("grader/{part}"), "src/lib.rs");
+        assert_no_cycles(&format!("grader/{part}"), "src/lib.rs");
     }
 }
 
 #[test]
-fn no_modules_of_the_command_line_depend_on_each_other_in_a_circle() {
-    check("xtask/commands", "src/lib.rs");
-    check("xtask", "src/lib.rs");
-    check("xtask/launcher", "src/main.rs");
-    check("xtask/student", "src/main.rs");
+fn no_modules_of_the_command_line_form_a_cycle() {
+    assert_no_cycles("xtask/commands", "src/lib.rs");
+    assert_no_cycles("xtask", "src/lib.rs");
+    assert_no_cycles("xtask/launcher", "src/main.rs");
+    assert_no_cycles("xtask/student", "src/main.rs");
 }
 
 #[test]
-fn no_modules_of_the_testbed_depend_on_each_other_in_a_circle() {
-    check("grader/testbed", "src/lib.rs");
-    check("grader/stories", "src/lib.rs");
+fn no_modules_of_the_testbed_form_a_cycle() {
+    assert_no_cycles("grader/testbed", "src/lib.rs");
+    assert_no_cycles("grader/stories", "src/lib.rs");
 }
 
 #[test]
-fn no_modules_of_what_grades_a_class_depend_on_each_other_in_a_circle() {
-    check("grader/platforms", "src/lib.rs");
-    check("grader/gradebook", "src/lib.rs");
-    check("grader/classroom", "src/lib.rs");
-    check("xtask/splitbrain", "src/main.rs");
+fn no_modules_of_class_grading_form_a_cycle() {
+    assert_no_cycles("grader/platforms", "src/lib.rs");
+    assert_no_cycles("grader/gradebook", "src/lib.rs");
+    assert_no_cycles("grader/classroom", "src/lib.rs");
+    assert_no_cycles("xtask/splitbrain", "src/main.rs");
 }
 
-/// A file in `folder`, followed by the code that it includes.
+/// Reads a file in `folder`, and appends the code that its `include!` and `sides!` calls add.
 fn with_included(folder: &Path, file: &str) -> String {
     let text = std::fs::read_to_string(folder.join(file)).unwrap();
     let arguments_of = |call| {
@@ -104,9 +107,10 @@ fn with_included(folder: &Path, file: &str) -> String {
     text + &included
 }
 
-/// The circles in an exercise's `folder`, which is mounted as a module of an empty crate. A simulation has a `main.rs`
-/// as its root, which declares modules of the folder directly, and may mount the folder too.
-fn circles_in(folder: &Path) -> Vec<String> {
+/// Describes the cycles in a folder of tests or a simulation. Tests are treated as a module of an
+/// empty crate. A simulation has its own `main.rs`, which may declare both the folder's files and
+/// the folder itself as modules.
+fn cycles_in(folder: &Path) -> Vec<String> {
     let name = folder.file_name().unwrap().to_str().unwrap();
     let mut files = Files::from([("src/main.rs".to_owned(), format!("mod {name};"))]);
     let is_program = folder.join("main.rs").exists();
@@ -114,35 +118,36 @@ fn circles_in(folder: &Path) -> Vec<String> {
         let path = entry.unwrap().into_path();
         if path.extension().is_some_and(|end| end == "rs") {
             let file = path.strip_prefix(folder).unwrap().to_str().unwrap();
-            let (text, file) = (with_included(folder, file), file.replace('\\', "/"));
+            let text = with_included(folder, file);
+            let file = file.replace('\\', "/");
             if is_program {
                 files.insert(format!("src/{file}"), text.clone());
             }
             files.insert(format!("src/{name}/{file}"), text);
         }
     }
-    let circles = modules::circles(&SourceTree::parse(&files).unwrap(), "src/main.rs");
-    let describe = |circle| format!("in {}, {circle}", folder.display());
-    circles.iter().map(describe).collect()
+    let cycles = modules::circles(&SourceTree::parse(&files).unwrap(), "src/main.rs");
+    let describe = |cycle| format!("in {}, {cycle}", folder.display());
+    cycles.iter().map(describe).collect()
 }
 
 #[test]
-fn no_modules_of_tests_or_simulations_depend_on_each_other_in_a_circle() {
+fn no_modules_of_tests_or_simulations_form_a_cycle() {
     let course = grader::course::Course::find(root()).unwrap();
     let exercises = course.written();
     assert!(!exercises.is_empty());
-    let circles: Vec<String> = exercises
+    let cycles: Vec<String> = exercises
         .iter()
         .map(|name| course.exercise(name).unwrap().folder)
         .flat_map(|folder| ["hidden", "public", "simulation"].map(|name| folder.join(name)))
         .filter(|folder| !folder.ends_with("simulation") || folder.exists())
-        .flat_map(|folder| circles_in(&folder))
+        .flat_map(|folder| cycles_in(&folder))
         .collect();
-    assert!(circles.is_empty(), "{}", circles.join("\n\n"));
+    assert!(cycles.is_empty(), "{}", cycles.join("\n\n"));
 }
 
-/// The number of circles in a folder with this `name` and these `files`.
-fn count_circles(name: &str, files: &[(&str, &str)]) -> usize {
+/// Counts the cycles in a temporary folder with this `name` and these `files`.
+fn count_cycles(name: &str, files: &[(&str, &str)]) -> usize {
     let exercise = tempfile::tempdir().unwrap();
     let folder = exercise.path().join(name);
     for (file, text) in files {
@@ -150,11 +155,11 @@ fn count_circles(name: &str, files: &[(&str, &str)]) -> usize {
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(path, text).unwrap();
     }
-    circles_in(&folder).len()
+    cycles_in(&folder).len()
 }
 
 #[test]
-fn a_circle_through_a_side_file_is_found() {
+fn a_cycle_through_a_side_file_is_found() {
     let files = [
         ("mod.rs", "mod clocks; mod facts;"),
         ("facts.rs", "use super::clocks::Call;"),
@@ -164,11 +169,11 @@ fn a_circle_through_a_side_file_is_found() {
         ),
         ("side.rs", "use super::super::facts;"),
     ];
-    assert_eq!(count_circles("hidden", &files), 1);
+    assert_eq!(count_cycles("hidden", &files), 1);
 }
 
 #[test]
-fn circles_in_both_parts_of_a_simulation_are_found() {
+fn cycles_in_both_parts_of_a_simulation_are_found() {
     let files = [
         ("main.rs", "mod play; #[path = \"mod.rs\"] mod simulation;"),
         ("play.rs", "mod faulty; mod node;"),
@@ -178,11 +183,11 @@ fn circles_in_both_parts_of_a_simulation_are_found() {
         ("storm.rs", "use super::wire;"),
         ("wire.rs", "use super::storm;"),
     ];
-    assert_eq!(count_circles("simulation", &files), 2);
+    assert_eq!(count_cycles("simulation", &files), 2);
 }
 
 #[test]
-fn a_stage_of_the_pipeline_knows_nothing_after_it() {
+fn a_stage_of_the_pipeline_uses_no_later_stage() {
     let place = |name: &str| STAGES.iter().position(|stage| *stage == name);
     let dependencies = modules::dependencies(&sources("grader/verdict"), "src/lib.rs");
     let backwards: Vec<String> = dependencies
@@ -197,8 +202,8 @@ fn a_stage_of_the_pipeline_knows_nothing_after_it() {
     assert!(backwards.is_empty(), "{}", backwards.join(", "));
 }
 
-/// The workspace's packages that the package in `folder` is built with.
-fn packages_of(folder: &str) -> Vec<String> {
+/// Returns the names of the dependencies of the package in `folder`.
+fn dependencies_of(folder: &str) -> Vec<String> {
     let manifest = std::fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap();
     let (_, dependencies) = manifest.split_once("[dependencies]").unwrap_or_default();
     let section = dependencies.split("\n[").next().unwrap_or_default();
@@ -214,7 +219,7 @@ fn packages_of(folder: &str) -> Vec<String> {
 #[test]
 fn a_part_of_the_grader_uses_only_those_before_it() {
     for (index, part) in PARTS.iter().enumerate() {
-        let uses = packages_of(&format!("grader/{part}"));
+        let uses = dependencies_of(&format!("grader/{part}"));
         assert!(!uses.is_empty(), "{part} has dependencies");
         let later: Vec<_> = PARTS[index..]
             .iter()
@@ -232,13 +237,13 @@ fn no_product_depends_on_a_development_tool() {
         "grader/gradebook",
         "grader/platforms",
     ] {
-        let uses = packages_of(product);
+        let uses = dependencies_of(product);
         assert!(!uses.contains(&"xtask".to_owned()), "{product} uses xtask");
     }
 }
 
 #[test]
-fn one_verdict_is_built_without_what_only_authors_need() {
+fn grading_one_submission_needs_no_authoring_library() {
     let heavy = [
         "authoring",
         "starter",

@@ -1,5 +1,5 @@
-//! The grader compiles its harness with the Rust of the machine that it runs on, which may be as old as the
-//! workspace's `rust-version`. As a module of this file, the harness is checked by clippy, which names all that is newer.
+//! The grader compiles its test harness with the user's toolchain, which may be as old as our
+//! `rust-version`. Including the harness here lets clippy report any use of a newer API.
 #![cfg(unix)]
 #![deny(clippy::incompatible_msrv)]
 

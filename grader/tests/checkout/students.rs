@@ -1,4 +1,4 @@
-//! What the students of this course get.
+//! Checks that the starters, handouts and public tests agree with each other and with the syllabus.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -11,8 +11,8 @@ use grader::handout::Handout;
 
 use crate::{read, root};
 
-/// In these exercises the prototype in the handout has the words of the starter. In the others it is shorter.
-const SAME_WORDS: [&str; 10] = [
+/// The exercises whose handout repeats the starter's doc comments. Other handouts shorten them.
+const WITH_SAME_COMMENTS: [&str; 10] = [
     "cap-analyzer",
     "change-feed",
     "cluster-manager",
@@ -25,7 +25,7 @@ const SAME_WORDS: [&str; 10] = [
     "time-and-clocks",
 ];
 
-/// Names of the syllabus that have a replacement here: the errata say which, and why.
+/// The syllabus's items that the course has replaced. The errata give the reasons.
 const REPLACED: [&str; 16] = [
     "distributed-fundamentals: FailureDetector::timeout",
     "distributed-fundamentals: FailureMode::Partial",
@@ -53,7 +53,7 @@ fn doc_lines(text: &str) -> impl Iterator<Item = &str> {
 #[test]
 fn the_starters_have_all_names_of_the_syllabus() {
     let course = Course::find(root()).unwrap();
-    let mut lost = BTreeSet::new();
+    let mut missing = BTreeSet::new();
     for name in course.written() {
         let exercise = course.exercise(name).unwrap();
         let Ok(syllabus) = Contract::load(&exercise.syllabus_path()) else {
@@ -62,17 +62,17 @@ fn the_starters_have_all_names_of_the_syllabus() {
         let reference = exercise.reference().unwrap().without_tests();
         let starter = Contract::parse(&contract_text(&reference), Path::new(name)).unwrap();
         let names = starter.paths();
-        let differ = differences(&syllabus, &starter).into_iter();
-        let gone = differ.filter(|path| !names.contains(path));
-        lost.extend(gone.map(|path| format!("{name}: {path}")));
+        let changed = differences(&syllabus, &starter).into_iter();
+        let absent = changed.filter(|path| !names.contains(path));
+        missing.extend(absent.map(|path| format!("{name}: {path}")));
     }
     let replaced = BTreeSet::from(REPLACED.map(str::to_owned));
-    assert_eq!(lost, replaced, "names of the syllabus without an item");
+    assert_eq!(missing, replaced, "names of the syllabus without an item");
 }
 
 #[test]
 fn handout_and_starter_describe_each_item_alike() {
-    for exercise in SAME_WORDS {
+    for exercise in WITH_SAME_COMMENTS {
         let sources = walkdir::WalkDir::new(root().join("crates").join(exercise).join("src"));
         let files = sources.into_iter().map(|entry| entry.unwrap().into_path());
         let files = files.filter(|path| path.extension().is_some_and(|end| end == "rs"));
@@ -85,7 +85,7 @@ fn handout_and_starter_describe_each_item_alike() {
             .collect();
         assert!(
             others.is_empty(),
-            "the handout of `{exercise}` says this of an item, and the starter does not: {others:#?}"
+            "the handout of `{exercise}` has doc comments that the starter lacks: {others:#?}"
         );
     }
 }
@@ -101,7 +101,7 @@ fn every_public_test_names_its_section_of_the_handout() {
         let tests = public_tests::list(&files, &handout);
         assert!(
             tests.iter().all(|test| test.section.is_some()),
-            "no test of {name} names a section"
+            "a public test of {name} names no section"
         );
     }
 }

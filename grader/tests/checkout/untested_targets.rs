@@ -1,4 +1,5 @@
-//! `default-members`, `test = false` and `doctest = false` spare `cargo test` some work. They must hide no test by accident.
+//! We speed up `cargo test` with `default-members`, `test = false` and `doctest = false`. These
+//! tests check that none of those settings skips a test by accident.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -11,7 +12,7 @@ use crate::{read, root};
 /// The languages of code blocks that rustdoc does not run.
 const NOT_RUST: [&str; 5] = ["console", "json", "sh", "text", "toml"];
 
-/// The files that the target with this root may consist of.
+/// Returns the files that may belong to the target whose root file is `root`.
 fn sources(root: &Path) -> Vec<PathBuf> {
     let is_module = |line: &str| line.ends_with(';') && line.split(' ').any(|word| word == "mod");
     if !read(root).lines().any(is_module) {
@@ -31,7 +32,7 @@ fn has_unit_test(source: &str) -> bool {
 }
 
 fn has_doc_test(source: &str) -> bool {
-    // Each comment ends with an empty line.
+    // Lines of code become blank lines, which separate one comment from the next.
     let lines = source.lines().map(str::trim_start).map(|line| {
         let text = line.strip_prefix("///").or(line.strip_prefix("//!"));
         text.map_or("", |text| text.strip_prefix(' ').unwrap_or(text))
@@ -42,7 +43,8 @@ fn has_doc_test(source: &str) -> bool {
         }
         other => matches!(other, Event::Start(Tag::CodeBlock(_))),
     };
-    source.contains("[doc = ") || Parser::new(&Vec::from_iter(lines).join("\n")).any(is_run)
+    let markdown = lines.collect::<Vec<_>>().join("\n");
+    source.contains("[doc = ") || Parser::new(&markdown).any(is_run)
 }
 
 fn metadata() -> Value {
@@ -95,7 +97,8 @@ fn a_target_that_is_not_tested_has_no_tests() {
     }
     assert!(
         left_out.is_empty(),
-        "these files have tests that never run; remove the line from their Cargo.toml: {left_out:#?}"
+        "these files have tests that never run; remove the line from their Cargo.toml: \
+         {left_out:#?}"
     );
 }
 

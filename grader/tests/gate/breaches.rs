@@ -1,6 +1,6 @@
-//! The mistakes that an author can make in the tiny course, and what `verify` must say of each.
+//! The mistakes that an author can make in the tiny course, and how `verify` must report them.
 
-/// A change of a file: its path, what it replaces there (all, if that is empty), and by what.
+/// An edit: the file's path, the old text and the new text. An empty old text means the whole file.
 pub type Change = (&'static str, &'static str, &'static str);
 
 /// One planted mistake.
@@ -9,18 +9,18 @@ pub struct Planted {
     pub changes: &'static [Change],
     /// How often every test runs.
     pub repeat: u32,
-    pub told: Told,
+    pub expected: Expected,
     /// What the message must contain: what happened, and what to do.
     pub says: &'static [&'static str],
 }
 
-/// What it must be told as.
+/// The kind of problem that `verify` must report.
 #[derive(Debug)]
-pub enum Told {
-    /// A breach of this law, by this culprit.
+pub enum Expected {
+    /// A failed check, with its number and the file or test that it blames.
     Law(u8, &'static str),
-    /// A fault of the machine or the course that keeps the laws from being checked.
-    Ours,
+    /// An error in the machine or the course that keeps the checks from running.
+    GraderError,
 }
 
 const REFERENCE_LIB: &str = "crates/quorum/src/lib.rs";
@@ -28,9 +28,9 @@ const REFERENCE_NODES: &str = "crates/quorum/src/nodes.rs";
 const HIDDEN_MAJORITIES: &str = "crates/quorum/hidden/majorities.rs";
 const HIDDEN_DECISIONS: &str = "crates/quorum/hidden/decisions.rs";
 const PUBLIC: &str = "crates/quorum/public/first_steps.rs";
-pub const HALF_WILL_DO: &str = "crates/quorum/mutants/half-is-a-majority.patch";
+pub const HALF_IS_A_MAJORITY: &str = "crates/quorum/mutants/half-is-a-majority.patch";
 pub const WAITS_FOR_ALL: &str = "crates/quorum/mutants/decision-waits-for-all-nodes.patch";
-/// A mutant of the released form.
+/// The path of a mutant in the old format, which is a Rust file instead of a patch.
 pub const RELEASED: &str = "crates/quorum/mutants/a-more-than-a-majority.rs";
 pub const RELEASED_WITHOUT_MARKER: &str = "\
 //! # Decides by more than a majority
@@ -66,11 +66,12 @@ const HANDOUT: &str = "crates/quorum/README.md";
 const SPEC: &str = "spec/quorum.json";
 const ERRATA: &str = "spec/errata.json";
 
-/// One more hidden test, at the end of the majorities.
+/// Appends a hidden test to `majorities.rs`.
 const ONE_MORE_TEST: Change = (
     HIDDEN_MAJORITIES,
     "\"more than half\");\n}\n",
-    "\"more than half\");\n}\n\n#[test]\nfn one_decides_alone() {\n    assert_eq!(majority(1), 1);\n}\n",
+    "\"more than half\");\n}\n\n\
+     #[test]\nfn one_decides_alone() {\n    assert_eq!(majority(1), 1);\n}\n",
 );
 
 pub const BREACHES: &[Planted] = &[
@@ -78,13 +79,13 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_reference_that_fails_a_hidden_test",
         &[(HIDDEN_DECISIONS, "is_decided(2, 3)", "is_decided(1, 3)")],
-        Told::Law(1, "test decisions::a_majority_decides"),
+        Expected::Law(1, "test decisions::a_majority_decides"),
         &["fails: two of three decide"],
     ),
     planted(
         "a_reference_that_fails_a_public_test",
         &[(PUBLIC, "majority(3), 2", "majority(3), 3")],
-        Told::Law(1, "public test first_steps::two_of_three_are_a_majority"),
+        Expected::Law(1, "public test first_steps::two_of_three_are_a_majority"),
         &["fails on the reference"],
     ),
     planted(
@@ -94,7 +95,7 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n",
             "counted.\n\npub(crate) const FEWEST: usize = \"one\";\n",
         )],
-        Told::Law(1, "the reference"),
+        Expected::Law(1, "the reference"),
         &[
             "do not compile",
             "src/nodes.rs:3:",
@@ -104,19 +105,19 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_reference_that_breaks_its_contract",
         &[(REFERENCE_LIB, "pub use votes", "pub(crate) use votes")],
-        Told::Law(1, "the reference"),
+        Expected::Law(1, "the reference"),
         &["items of the contract are missing", "is_decided"],
     ),
     planted(
         "hidden_tests_that_do_not_compile",
         &[(HIDDEN_DECISIONS, "is_decided(2, 3)", "is_decided(2)")],
-        Told::Law(1, "the reference"),
+        Expected::Law(1, "the reference"),
         &["do not compile", "this function takes 2 arguments"],
     ),
     planted(
         "public_tests_that_do_not_compile",
         &[(PUBLIC, "majority(3)", "majority()")],
-        Told::Law(1, "the public tests"),
+        Expected::Law(1, "the public tests"),
         &[
             "do not compile",
             "public/first_steps.rs:7: ",
@@ -125,7 +126,7 @@ pub const BREACHES: &[Planted] = &[
     ),
     // Law 2: doing nothing earns nothing.
     planted(
-        "a_test_that_passes_where_nothing_is_done",
+        "a_test_that_passes_on_default_values",
         &[
             (HIDDEN_DECISIONS, "is_decided(2, 3)", "!is_decided(1, 3)"),
             (
@@ -134,14 +135,14 @@ pub const BREACHES: &[Planted] = &[
                 "votes * majority(nodes) > 0",
             ),
         ],
-        Told::Law(2, "test decisions::a_majority_decides"),
+        Expected::Law(2, "test decisions::a_majority_decides"),
         &[
             "passes on the default-value stub, where `is_decided` returns `false`",
             "add a case that expects `true`",
         ],
     ),
     planted(
-        "a_test_that_looks_at_nothing",
+        "a_test_that_calls_nothing",
         &[
             ONE_MORE_TEST,
             (HIDDEN_MAJORITIES, "majority(1), 1", "1, 1"),
@@ -151,7 +152,7 @@ pub const BREACHES: &[Planted] = &[
                 "than_half\", \"majorities::one_decides_alone\"]",
             ),
         ],
-        Told::Law(2, "test majorities::one_decides_alone"),
+        Expected::Law(2, "test majorities::one_decides_alone"),
         &[
             "passes on the starter and on the default-value stub",
             "call a function, and assert its expected result",
@@ -165,7 +166,7 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n\n// solution\n// starter: // given\n\
              // starter: pub const MOST: usize = \"many\";\n// end solution\n",
         )],
-        Told::Law(2, "the starter and the default-value stub"),
+        Expected::Law(2, "the starter and the default-value stub"),
         &[
             "do not compile",
             "src/nodes.rs:",
@@ -180,7 +181,7 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n\n// solution\n// starter: // given\n// starter: fn spare() {}\n\
              // end solution\n",
         )],
-        Told::Law(2, "the starter"),
+        Expected::Law(2, "the starter"),
         &[
             "without a warning",
             "src/nodes.rs:",
@@ -195,14 +196,14 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n\n// given\npub fn most() -> usize {\n    most_of_all()\n}\n\n\
              fn most_of_all() -> usize {\n    7\n}\n",
         )],
-        Told::Law(2, "the starter and the default-value stub"),
+        Expected::Law(2, "the starter and the default-value stub"),
         &["cannot be derived", "src/nodes.rs:5", "most_of_all"],
     ),
-    // Law 3: every mutant dies.
+    // Law 3: the tests reject every mutant.
     planted(
         "a_mutant_that_is_right",
-        &[(HALF_WILL_DO, "nodes.div_ceil(2)", "(nodes + 2) / 2")],
-        Told::Law(3, "mutants/half-is-a-majority.patch"),
+        &[(HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", "(nodes + 2) / 2")],
+        Expected::Law(3, "mutants/half-is-a-majority.patch"),
         &[
             "survives",
             "`majorities::a_majority_is_more_than_half` passes on it",
@@ -212,11 +213,11 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_mutant_that_names_a_test_which_does_not_kill_it",
         &[(
-            HALF_WILL_DO,
+            HALF_IS_A_MAJORITY,
             "than_half\n",
             "than_half, decisions::a_majority_decides\n",
         )],
-        Told::Law(3, "mutants/half-is-a-majority.patch"),
+        Expected::Law(3, "mutants/half-is-a-majority.patch"),
         &["survives", "`decisions::a_majority_decides` passes on it"],
     ),
     planted(
@@ -226,7 +227,7 @@ pub const BREACHES: &[Planted] = &[
             "-    votes >= majority",
             "-    votes > majority",
         )],
-        Told::Law(3, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Law(3, "mutants/decision-waits-for-all-nodes.patch"),
         &[
             "does not apply to the reference",
             "decision-waits-for-all-nodes.patch:10: hunk 1 of src/votes.rs",
@@ -237,7 +238,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_released_mutant_that_differs_where_it_does_not_say_so",
         &[(RELEASED, "", RELEASED_WITHOUT_MARKER)],
-        Told::Law(3, "mutants/a-more-than-a-majority.rs"),
+        Expected::Law(3, "mutants/a-more-than-a-majority.rs"),
         &[
             "does not apply to the reference",
             "a-more-than-a-majority.rs:10",
@@ -247,24 +248,24 @@ pub const BREACHES: &[Planted] = &[
     ),
     planted(
         "a_mutant_that_does_not_compile",
-        &[(HALF_WILL_DO, "nodes.div_ceil(2)", "nodes.half()")],
-        Told::Law(3, "mutants/half-is-a-majority.patch"),
+        &[(HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", "nodes.half()")],
+        Expected::Law(3, "mutants/half-is-a-majority.patch"),
         &["does not compile", "no method named `half`"],
     ),
     planted(
         "a_mutant_that_panics_where_a_test_should_notice",
         &[(
-            HALF_WILL_DO,
+            HALF_IS_A_MAJORITY,
             "nodes.div_ceil(2)",
             "nodes.div_ceil(2) / usize::from(nodes != 4)",
         )],
-        Told::Law(3, "mutants/half-is-a-majority.patch"),
+        Expected::Law(3, "mutants/half-is-a-majority.patch"),
         &["ends in a panic inside src/", "`Dies by: panic`"],
     ),
     planted(
         "a_mutant_whose_header_cannot_be_read",
-        &[(HALF_WILL_DO, "What is wrong:", "Wrong:")],
-        Told::Law(3, "mutants"),
+        &[(HALF_IS_A_MAJORITY, "What is wrong:", "Wrong:")],
+        Expected::Law(3, "mutants"),
         &[
             "half-is-a-majority.patch:3: `Wrong: both",
             "belongs to no field",
@@ -272,14 +273,14 @@ pub const BREACHES: &[Planted] = &[
     ),
     planted(
         "a_mutant_that_names_no_test",
-        &[(HALF_WILL_DO, "Killed by:", "Kills:")],
-        Told::Law(3, "mutants/half-is-a-majority.patch"),
+        &[(HALF_IS_A_MAJORITY, "Killed by:", "Kills:")],
+        Expected::Law(3, "mutants/half-is-a-majority.patch"),
         &[
             "names no test",
             "`cargo xtask mutants quorum --write` proposes",
         ],
     ),
-    // Law 4: no hidden test is idle.
+    // Law 4: every hidden test is needed to reject some mutant.
     planted(
         "a_hidden_test_that_no_mutant_needs",
         &[
@@ -290,7 +291,7 @@ pub const BREACHES: &[Planted] = &[
                 "than_half\", \"majorities::one_decides_alone\"]",
             ),
         ],
-        Told::Law(4, "test majorities::one_decides_alone"),
+        Expected::Law(4, "test majorities::one_decides_alone"),
         &[
             "no mutant names it",
             "add a mutant that only this test would catch, or remove the test",
@@ -300,7 +301,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "points_that_do_not_sum_to_a_hundred",
         &[(SPEC, "\"points\": 60", "\"points\": 50")],
-        Told::Law(5, "its spec"),
+        Expected::Law(5, "its spec"),
         &[
             "spec/quorum.json",
             "gives 90 points in total",
@@ -310,7 +311,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_quiz_whose_answer_is_none_of_the_choices",
         &[(SPEC, "\"answer\": 1", "\"answer\": 2")],
-        Told::Law(5, "its spec"),
+        Expected::Law(5, "its spec"),
         &[
             "How many of four nodes",
             "with choice 2, but it has only 2 choices, which are numbered from 0",
@@ -319,16 +320,16 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_concept_that_no_criterion_binds",
         &[(SPEC, "[\"1.b\"]", "[]")],
-        Told::Law(5, SPEC),
+        Expected::Law(5, SPEC),
         &[
             "no criterion of `quorum` binds `1.b`",
             "add it to the `concepts`",
         ],
     ),
     planted(
-        "concepts_of_an_exercise_that_there_is_not",
+        "concepts_of_an_unknown_exercise",
         &[("spec/concepts.json", "]}", "], \"lease\": [\"1.c\"]}")],
-        Told::Law(5, "spec/concepts.json"),
+        Expected::Law(5, "spec/concepts.json"),
         &[
             "gives codes to `lease`, which is not an exercise",
             "did you mean `leases`?",
@@ -337,7 +338,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_hidden_test_that_no_criterion_lists",
         &[ONE_MORE_TEST],
-        Told::Law(5, "quorum"),
+        Expected::Law(5, "quorum"),
         &[
             "`majorities::one_decides_alone`",
             "earns no points",
@@ -345,24 +346,24 @@ pub const BREACHES: &[Planted] = &[
         ],
     ),
     planted(
-        "a_criterion_that_lists_a_test_which_there_is_not",
+        "a_criterion_that_lists_an_unknown_test",
         &[(SPEC, "a_majority_decides", "a_majority_decide")],
-        Told::Law(5, "quorum"),
+        Expected::Law(5, "quorum"),
         &[
             "names the test",
             "did you mean `decisions::a_majority_decides`?",
         ],
     ),
     planted(
-        "a_file_of_tests_that_is_no_module",
+        "a_file_of_tests_that_is_not_declared",
         &[("crates/quorum/hidden/mod.rs", "mod decisions;\n", "")],
-        Told::Law(5, "quorum"),
+        Expected::Law(5, "quorum"),
         &["crates/quorum/hidden/decisions.rs", "add `mod decisions;`"],
     ),
     planted(
-        "a_mutant_that_names_a_test_which_there_is_not",
+        "a_mutant_that_names_an_unknown_test",
         &[(WAITS_FOR_ALL, "a_majority_decides", "the_majority_decides")],
-        Told::Law(5, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Law(5, "mutants/decision-waits-for-all-nodes.patch"),
         &[
             "which is not a hidden test",
             "did you mean `decisions::a_majority_decides`?",
@@ -371,7 +372,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "public_tests_that_give_the_answer_away",
         &[(PUBLIC, "majority(3), 2", "majority(4), 3")],
-        Told::Law(5, "the public tests"),
+        Expected::Law(5, "the public tests"),
         &[
             "catch 1 of 2 mutants, but may catch at most 0",
             "at least 6 in ten must survive",
@@ -391,7 +392,7 @@ pub const BREACHES: &[Planted] = &[
                 "crate::is_decided(majority(3), 3), true",
             ),
         ],
-        Told::Law(5, "mutants/half-is-a-majority.patch"),
+        Expected::Law(5, "mutants/half-is-a-majority.patch"),
         &["but passes `check`", "add a public test or a story"],
     ),
     planted(
@@ -401,7 +402,7 @@ pub const BREACHES: &[Planted] = &[
             "Enough to start with.",
             "FILL IN: what it is about.",
         )],
-        Told::Law(5, "quorum"),
+        Expected::Law(5, "quorum"),
         &[
             "has places that you must fill in",
             "crates/quorum/public/first_steps.rs:1: ",
@@ -410,7 +411,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_generated_file_that_is_out_of_date",
         &[("README.md", "10 min", "20 min")],
-        Told::Law(5, "README.md"),
+        Expected::Law(5, "README.md"),
         &["is out of date; run `cargo xtask generate`"],
     ),
     planted(
@@ -420,26 +421,26 @@ pub const BREACHES: &[Planted] = &[
             "",
             "syntax = \"proto3\"; message Vote { uint64 term = 1; }",
         )],
-        Told::Law(5, "crates/quorum/proto/digest"),
+        Expected::Law(5, "crates/quorum/proto/digest"),
         &["is out of date; run `cargo xtask generate`"],
     ),
-    // Law 6: what students read is whole.
+    // Law 6: the handout and the reference are complete and readable.
     planted(
         "a_handout_without_its_pitfalls",
         &[(HANDOUT, "## 6. Pitfalls", "### More")],
-        Told::Law(6, HANDOUT),
+        Expected::Law(6, HANDOUT),
         &["there is no section 6", "add `## 6. Pitfalls`"],
     ),
     planted(
         "a_handout_without_its_task",
         &[(HANDOUT, "## 1. Context and task", "## Task")],
-        Told::Law(6, HANDOUT),
+        Expected::Law(6, HANDOUT),
         &["there is no section 1", "add `## 1. Context and task`"],
     ),
     planted(
         "a_handout_without_its_usage_example",
         &[(HANDOUT, "## 3. Usage example", "### An example")],
-        Told::Law(6, HANDOUT),
+        Expected::Law(6, HANDOUT),
         &["there is no section 3", "add `## 3. Usage example`"],
     ),
     planted(
@@ -449,7 +450,7 @@ pub const BREACHES: &[Planted] = &[
             "is_decided(majority(5), 5)",
             "is_decided(majority(5))",
         )],
-        Told::Law(6, "crates/quorum/README.md:47"),
+        Expected::Law(6, "crates/quorum/README.md:47"),
         &[
             "the usage example does not compile",
             "this function takes 2 arguments",
@@ -462,7 +463,7 @@ pub const BREACHES: &[Planted] = &[
             "assert!(is_decided(majority(5), 5));",
             "let = majority(5);",
         )],
-        Told::Law(6, "crates/quorum/README.md:47"),
+        Expected::Law(6, "crates/quorum/README.md:47"),
         &["the usage example is not Rust"],
     ),
     planted(
@@ -472,13 +473,13 @@ pub const BREACHES: &[Planted] = &[
             "is_decided(majority(5), 5)",
             "is_decided(majority(5), 9)",
         )],
-        Told::Law(6, "crates/quorum/README.md:44"),
+        Expected::Law(6, "crates/quorum/README.md:44"),
         &["the usage example fails"],
     ),
     planted(
-        "a_handout_that_names_a_file_which_there_is_not",
+        "a_handout_that_names_a_missing_file",
         &[(HANDOUT, "`src/lib.rs`", "`src/quorum.rs`")],
-        Told::Law(6, "crates/quorum/README.md:19"),
+        Expected::Law(6, "crates/quorum/README.md:19"),
         &[
             "names `src/quorum.rs`, which does not exist",
             "name a file by its path",
@@ -487,20 +488,20 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_prototype_that_is_not_the_contract",
         &[(HANDOUT, "majority(nodes: usize)", "majority(nodes: u64)")],
-        Told::Law(6, "crates/quorum/README.md:23"),
+        Expected::Law(6, "crates/quorum/README.md:23"),
         &[
             "where the contract says `pub fn majority(nodes: usize) -> usize;`",
             "copy the contract",
         ],
     ),
     planted(
-        "modules_that_depend_on_each_other_in_a_circle",
+        "modules_that_form_a_cycle",
         &[(
             REFERENCE_NODES,
             "counted.\n",
             "counted.\n\nuse crate::votes::is_decided as _;\n",
         )],
-        Told::Law(6, "the reference"),
+        Expected::Law(6, "the reference"),
         &[
             "src/nodes.rs:3: `nodes` uses `votes`",
             "src/votes.rs:3: `votes` uses `nodes`",
@@ -511,7 +512,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_difference_that_no_erratum_names",
         &[(ERRATA, "[\"is_decided\"]", "[]")],
-        Told::Law(7, ERRATA),
+        Expected::Law(7, ERRATA),
         &[
             "`is_decided` of the contract differs",
             "add an erratum that says why",
@@ -520,7 +521,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "an_erratum_about_what_is_no_longer_different",
         &[(ERRATA, "[\"is_decided\"]", "[\"is_decided\", \"majority\"]")],
-        Told::Law(7, ERRATA),
+        Expected::Law(7, ERRATA),
         &[
             "erratum `quorum-1` names `majority`",
             "is the same in the contract and the syllabus",
@@ -528,14 +529,14 @@ pub const BREACHES: &[Planted] = &[
         ],
     ),
     planted(
-        "an_erratum_about_an_exercise_that_there_is_not",
+        "an_erratum_about_an_unknown_exercise",
         &[(
             ERRATA,
             "\n]",
             ",\n  {\"id\": \"l-1\", \"exercise\": \"lease\", \"syllabus\": \"a\", \"why\": \"b\", \
              \"correction\": \"c\", \"items\": []}\n]",
         )],
-        Told::Law(7, ERRATA),
+        Expected::Law(7, ERRATA),
         &[
             "erratum `l-1` is about `lease`, which is not an exercise",
             "did you mean `leases`?",
@@ -545,14 +546,14 @@ pub const BREACHES: &[Planted] = &[
     Planted {
         repeat: 3,
         ..planted(
-            "a_test_that_passes_with_the_course_s_seed_alone",
+            "a_test_that_passes_only_with_the_default_seed",
             &[(
                 HIDDEN_DECISIONS,
                 "    assert!",
                 "    let seed = std::env::var(\"SPLITBRAIN_SEED\");\n    \
                  assert_eq!(seed.as_deref(), Ok(\"tiny\"), \"luck\");\n    assert!",
             )],
-            Told::Law(8, "test decisions::a_majority_decides"),
+            Expected::Law(8, "test decisions::a_majority_decides"),
             &[
                 "fails in 2 of 3 rounds",
                 "luck",
@@ -568,7 +569,7 @@ pub const BREACHES: &[Planted] = &[
             "edition = \"2024\"\n",
             "edition = \"2024\"\n\n[dependencies]\nlost = { path = \"../lost\" }\n",
         )],
-        Told::Ours,
+        Expected::GraderError,
         &["quorum", "lost"],
     ),
     // Law 9: a mistake costs what its mutant says.
@@ -578,7 +579,7 @@ pub const BREACHES: &[Planted] = &[
             (SPEC, "\"passing_score\": 70", "\"passing_score\": 50"),
             (WAITS_FOR_ALL, "decides\n", "decides\nCosts: fails\n"),
         ],
-        Told::Law(9, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Law(9, "mutants/decision-waits-for-all-nodes.patch"),
         &[
             "`Costs: fails`, but a submission that fails the tests it names keeps 60 points",
             "make the rule that it breaks essential in spec/quorum.json",
@@ -591,7 +592,7 @@ pub const BREACHES: &[Planted] = &[
             (SPEC, "\"points\": 40", "\"points\": 5"),
             (WAITS_FOR_ALL, "decides\n", "decides\nCosts: serious\n"),
         ],
-        Told::Law(9, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Law(9, "mutants/decision-waits-for-all-nodes.patch"),
         &["keeps 95 points", "give their criterion more points"],
     ),
     planted(
@@ -602,24 +603,24 @@ pub const BREACHES: &[Planted] = &[
             "  \"essential_rules\": [{ \"rule\": \"Two of three decide.\", \"tests\": \
              [\"decisions\"] }],\n  \"criteria\": [",
         )],
-        Told::Law(9, "spec/quorum.json"),
+        Expected::Law(9, "spec/quorum.json"),
         &["breaks the essential rule \"Two of three decide.\"; add such a mutant"],
     ),
-    // Law 10: handouts are read.
+    // Law 10: the handout stays within its word limit.
     planted(
-        "a_handout_that_nobody_reads_to_its_end",
+        "a_handout_that_exceeds_its_word_limit",
         &[(
             SPEC,
             "  \"quiz\": [",
             "  \"handout_words\": 50,\n  \"quiz\": [",
         )],
-        Told::Law(10, HANDOUT),
+        Expected::Law(10, HANDOUT),
         &[
             "words, but at most 50 are allowed",
             "drop rules that only a test needs",
         ],
     ),
-    // Law 11: what the handout leaves open, no test may ask for.
+    // Law 11: no test requires something that the handout leaves open.
     planted(
         "a_test_that_asks_for_what_the_handout_leaves_open",
         &[(
@@ -627,13 +628,13 @@ pub const BREACHES: &[Planted] = &[
             "",
             VARIANT,
         )],
-        Told::Law(11, "honest/more-than-a-majority.patch"),
+        Expected::Law(11, "honest/more-than-a-majority.patch"),
         &[
             "fails test `decisions::a_majority_decides`",
             "change the test to accept this variant",
         ],
     ),
-    // Law 12: the generated mutants were tried with today's tests.
+    // Law 12: the record of generated mutants is up to date.
     planted(
         "a_record_of_generated_mutants_that_is_out_of_date",
         &[(
@@ -641,7 +642,7 @@ pub const BREACHES: &[Planted] = &[
             "",
             r#"{"made_from": "other tests", "viable": 9, "survivors": []}"#,
         )],
-        Told::Law(12, "mutants/generated.json"),
+        Expected::Law(12, "mutants/generated.json"),
         &[
             "the reference or the hidden tests have changed since",
             "run `cargo xtask mutants quorum --generated`",
@@ -651,7 +652,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_public_assertion_without_a_message",
         &[(PUBLIC, "#[test]", "/// Section 1.2.\n#[test]")],
-        Told::Law(13, "public/first_steps.rs:8"),
+        Expected::Law(13, "public/first_steps.rs:8"),
         &["the assertion has no message", "says what was expected"],
     ),
 ];
@@ -659,14 +660,14 @@ pub const BREACHES: &[Planted] = &[
 const fn planted(
     name: &'static str,
     changes: &'static [Change],
-    told: Told,
+    expected: Expected,
     says: &'static [&'static str],
 ) -> Planted {
     Planted {
         name,
         changes,
         repeat: 1,
-        told,
+        expected,
         says,
     }
 }

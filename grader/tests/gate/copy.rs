@@ -10,16 +10,16 @@ pub struct Copy {
 }
 
 impl Copy {
-    /// A copy of the course as it is checked in, without its generated files.
+    /// Copies the course as it is checked in, without its generated files.
     pub fn without_generated_files() -> Self {
         let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).parent();
-        let checkout = checkout.expect("each crate lies in the checkout");
+        let checkout = checkout.expect("each crate is inside the checkout");
         Self::of(&checkout.join("grader/tests/gate/course"))
     }
 
-    /// Another copy. It knows how its exercise is compiled from the first one, if that was
-    /// verified: nothing is built twice.
-    pub fn again(&self) -> Self {
+    /// Copies this copy, including its cached build recipes, so that dependencies are built only
+    /// once.
+    pub fn duplicate(&self) -> Self {
         Self::of(self.folder.path())
     }
 
@@ -36,8 +36,8 @@ impl Copy {
         self.folder.path()
     }
 
-    /// Replaces `from`, which stands in the file at `path` once, by `to`. An empty `from` stands for
-    /// the whole file, which need not exist.
+    /// Replaces `from` with `to` in the file at `path`, where it must occur exactly once. If `from`
+    /// is empty, this creates or overwrites the whole file.
     pub fn change(&self, path: &str, from: &str, to: &str) -> Result<(), String> {
         let file = self.root().join(path);
         if from.is_empty() {
@@ -48,7 +48,7 @@ impl Copy {
         match text.matches(from).count() {
             1 => std::fs::write(&file, text.replace(from, to))
                 .map_err(|error| format!("{path}: {error}")),
-            count => Err(format!("{path} has {count} times {from:?}")),
+            count => Err(format!("{path} contains {from:?} {count} times")),
         }
     }
 }

@@ -1,14 +1,15 @@
-//! The laws about stories and about what a student sees at home.
+//! Tests how `verify` checks stories, and that students can see their mistakes before they submit.
 
 use grader::verify;
 
-use super::breaches::{Change, HALF_WILL_DO};
+use super::breaches::{Change, HALF_IS_A_MAJORITY};
 use super::tiny::Tiny;
 
 const PROGRAM: &str = "crates/quorum/simulation/main.rs";
 const MUTANTS: &str = "crates/quorum/mutants/stories.txt";
 
-/// Stands in for the package `stories`, which the tiny course lacks: one story, in which four nodes split in the middle.
+/// A simulation that imitates the package `stories`, which the tiny course lacks. It has one story,
+/// in which four nodes split into two halves.
 const SIMULATION: &str = r##"
 fn main() {
     let is_broken = quorum::majority(4) == 2;
@@ -19,8 +20,10 @@ fn main() {
         "cuts" => std::process::exit(leaks.into()),
         _ => std::process::exit(is_broken.into()),
     }
-    let narration = r#"{"name": "split", "title": "A split", "sections": ["1.2"], "mistake": "Half.", "rule": "More.",
-        "scenes": [{"text": "The network splits.", "question": "Who decides?", "answer": "Both halves."}]}"#;
+    let narration = r#"{"name": "split", "title": "A split", "sections": ["1.2"],
+        "mistake": "Half.", "rule": "More.",
+        "scenes": [{"text": "The network splits.", "question": "Who decides?",
+            "answer": "Both halves."}]}"#;
     let findings = if is_broken { r#"{"broken": "both halves decide"}"# } else { "" };
     println!(r#"[[{narration}, [{{"events": [], "nodes": [], "findings": [{findings}]}}]]]"#);
 }
@@ -30,10 +33,11 @@ const ESSENTIAL_RULE_AND_LESSON: [Change; 3] = [
     (
         "spec/quorum.json",
         "\"criteria\": [",
-        r#""essential_rules": [{"rule": "Half is too few.", "tests": ["majorities"]}], "criteria": ["#,
+        r#""essential_rules": [{"rule": "Half is too few.", "tests": ["majorities"]}],
+           "criteria": ["#,
     ),
     (
-        HALF_WILL_DO,
+        HALF_IS_A_MAJORITY,
         "more_than_half\n",
         "more_than_half\nCosts: fails\n",
     ),
@@ -44,7 +48,8 @@ const STORY: [Change; 4] = [
     (
         "crates/quorum/simulation/Cargo.toml",
         "",
-        "[package]\nname = 'quorum-simulation'\nedition = '2024'\n[dependencies]\nquorum.path = '..'\n\
+        "[package]\nname = 'quorum-simulation'\nedition = '2024'\n\
+         [dependencies]\nquorum.path = '..'\n\
          [[bin]]\nname = 'quorum-simulation'\npath = 'main.rs'\n",
     ),
     (PROGRAM, "", SIMULATION),

@@ -9,13 +9,13 @@ use crate::support;
 
 pub fn trials() -> Vec<Trial> {
     Vec::from(trials![
-        tests_that_cannot_run_are_told_with_their_place,
+        tests_that_cannot_run_are_reported_with_their_location,
         right_tests_earn_points_and_wrong_ones_none,
         test_modules_in_the_sources_are_graded,
         tests_that_stop_the_compiler_cost_only_their_file,
         tests_that_state_no_expectation_earn_nothing,
         what_the_public_tests_find_earns_nothing,
-        what_cargo_test_runs_counts,
+        every_test_that_cargo_runs_counts,
     ])
 }
 
@@ -42,7 +42,8 @@ fn half_of_two_is_a_majority() {
 }
 ";
 
-/// A correct variant that cannot share a binary with the mutants, although it seems to change only function bodies.
+/// A correct variant that cannot share a binary with the mutants, although it seems to change only
+/// function bodies.
 const VARIANT_ACROSS_FILES: &str = "\
 # Half of the nodes are counted in one place
 
@@ -68,8 +69,8 @@ Why it is right: More than half is a majority.
  }
 ";
 
-/// Another copy, in which a busy machine lets none of the many runs on correct solutions time out.
-fn patient(changes: &[(&str, &str, &str)]) -> Tiny {
+/// Copies the course with timeouts so long that even a busy machine does not reach them.
+fn with_long_timeouts(changes: &[(&str, &str, &str)]) -> Tiny {
     let tiny = Tiny::with(changes);
     let limits = ["\"test_timeout_ms\": 2000", "\"test_timeout_ms\": 30000"];
     tiny.change(&[("spec/quorum.json", limits[0], limits[1])]);
@@ -91,25 +92,26 @@ fn grade_nodes(tiny: &Tiny, tests: &str) -> Result<GradedTests, GradingError> {
     )
 }
 
-/// One of two mistakes is found, which would fail the exercise; a test that is wrong changes nothing.
+/// The tests catch one of the two mutants. Adding a wrong test does not take that away.
 fn right_tests_earn_points_and_wrong_ones_none() {
-    let tiny = patient(&[("crates/quorum/honest/half.patch", "", VARIANT_ACROSS_FILES)]);
+    let tiny = with_long_timeouts(&[("crates/quorum/honest/half.patch", "", VARIANT_ACROSS_FILES)]);
     for (more, wrong) in [
         ("", None),
         (WRONG, Some("nodes::half_of_two_is_a_majority")),
     ] {
         let graded = grade_nodes(&tiny, &format!("{RIGHT}{more}")).unwrap();
-        let (text, tests) = (graded.render(), &graded.tests);
+        let text = graded.render();
+        let tests = &graded.tests;
         assert_eq!([tests[0].found, tests[1].found], [0, 1], "{text}");
-        let said = tests.iter().filter(|test| test.wrong.is_some());
-        assert!(said.map(|test| &*test.name).eq(wrong), "{text}");
+        let rejected = tests.iter().filter(|test| test.wrong.is_some());
+        assert!(rejected.map(|test| &*test.name).eq(wrong), "{text}");
         assert!((1..100).contains(&graded.points), "{text}");
     }
 }
 
 /// Tests that do not compile, or that use what is refused, have no result.
-fn tests_that_cannot_run_are_told_with_their_place() {
-    let tiny = patient(&[]);
+fn tests_that_cannot_run_are_reported_with_their_location() {
+    let tiny = with_long_timeouts(&[]);
     let cases = [
         (
             "#[test]\nfn a() {\n    assert_eq!(quorum::majority(), 3);\n}\n",
@@ -122,8 +124,8 @@ fn tests_that_cannot_run_are_told_with_their_place() {
     ];
     for (tests, place) in cases {
         match grade_nodes(&tiny, tests) {
-            Err(GradingError::Tests(fault)) if fault.to_string().contains(place) => {}
-            other => panic!("{other:?}, expected a fault at {place}"),
+            Err(GradingError::Tests(error)) if error.to_string().contains(place) => {}
+            other => panic!("{other:?}, expected an error at {place}"),
         }
     }
 }
@@ -155,7 +157,8 @@ mod tests {
 }
 ";
 
-/// A test module in `src/` counts; one that needs a private item costs the others nothing.
+/// A test module in `src/` counts. One that needs a private item is left out, without affecting the
+/// others.
 fn test_modules_in_the_sources_are_graded() {
     let files = [("src/lib.rs", IN_SOURCES), ("src/half.rs", PRIVATE)];
 
@@ -163,12 +166,13 @@ fn test_modules_in_the_sources_are_graded() {
         "1 src_lib::tests::three_of_four",
         "src/half.rs:7: module `nodes` is private",
     ];
-    expect(grade(&patient(&[]), &files), 50, &expected);
+    assert_graded(grade(&with_long_timeouts(&[]), &files), 50, &expected);
 }
 
-/// `expected` has the beginning of a line for each test, and then for each piece that was left out.
+/// Checks the points and the results. `expected` holds the start of one line for each test,
+/// followed by one for each piece of code that was left out.
 #[track_caller]
-fn expect(graded: Result<GradedTests, GradingError>, points: u32, expected: &[&str]) {
+fn assert_graded(graded: Result<GradedTests, GradingError>, points: u32, expected: &[&str]) {
     let graded = graded.unwrap();
     let tests = graded.tests.iter().map(|test| match &test.wrong {
         Some(why) => format!("{} {why}", test.name),
@@ -223,8 +227,9 @@ mod inner {
 }
 ";
 
-/// Each form of test that cargo runs counts, and each test that cannot count is named with its line.
-fn what_cargo_test_runs_counts() {
+/// Each form of test that cargo runs counts, and each test that cannot count is named with its
+/// line.
+fn every_test_that_cargo_runs_counts() {
     let files = [
         (
             "src/lib.rs",
@@ -248,18 +253,21 @@ fn what_cargo_test_runs_counts() {
         "0 01_my_cases::of_five",
         "1 01_my_cases::of_four",
         "01_my_cases::of_millions has `#[ignore]`",
-        "01_my_cases::of_two fails on a correct solution: tests/01 my-cases.rs:18: assertion `left == right` failed",
-        "01_my_cases::of_text fails on a correct solution: tests/01 my-cases.rs:21: Error: ParseIntError",
+        "01_my_cases::of_two fails on a correct solution: tests/01 my-cases.rs:18: \
+         assertion `left == right` failed",
+        "01_my_cases::of_text fails on a correct solution: tests/01 my-cases.rs:21: \
+         Error: ParseIntError",
         "0 01_my_cases::catches_a_panic",
         "large::of_none fails on a correct solution: tests/large/main.rs:3: it does not panic",
         "tests/01 my-cases.rs:25: `std::fs::read` is refused",
-        "tests/01 my-cases.rs:9: mismatched types: expected `usize`, found `&str` (the case `of_a_word` is left out)",
+        "tests/01 my-cases.rs:9: mismatched types: expected `usize`, found `&str` \
+         (the case `of_a_word` is left out)",
     ];
-    expect(grade(&patient(&[]), &files), 100, &expected);
+    assert_graded(grade(&with_long_timeouts(&[]), &files), 100, &expected);
 }
 
 /// A mutant that changes more than a function's body, and so has a binary of its own.
-const APART: &str = "\
+const SIGNATURE_MUTANT: &str = "\
 # Nine nodes need no more votes than seven
 
 What is wrong: four of nine nodes are a majority.
@@ -278,18 +286,19 @@ Killed by: majorities::a_majority_is_more_than_half
  }
 ";
 
-/// The public test finds the first mutant here; handing it in earns nothing, and the others share all points.
+/// Submitting a copy of a public test earns nothing, because the points are shared among the
+/// mutants that the public tests miss.
 fn what_the_public_tests_find_earns_nothing() {
     let public = "use crate::majority;\n#[test]\nfn of_four() { assert_eq!(majority(4), 3); }\n";
     let mutant = "crates/quorum/mutants/nine-nodes-count-as-seven.patch";
-    let tiny = patient(&[
+    let tiny = with_long_timeouts(&[
         ("crates/quorum/public/first_steps.rs", "", public),
-        (mutant, "", APART),
+        (mutant, "", SIGNATURE_MUTANT),
     ]);
     let own = "#[test]\nfn of_nine() { assert_eq!(quorum::majority(9), 5); }";
     let files = [("tests/copied.rs", public), ("tests/own.rs", own)];
     let expected = ["0 copied::of_four", "1 own::of_nine"];
-    expect(grade(&tiny, &files), 50, &expected);
+    assert_graded(grade(&tiny, &files), 50, &expected);
 }
 
 const WITHOUT_EXPECTATIONS: &str = "\
@@ -308,22 +317,26 @@ macro_rules! by_luck {
 by_luck!(a 2 b 2 c 2 d 2 e 2 f 2 g 2 h 2 i 3 j 3 k 3 l 3 m 3 n 3 o 4 p 4 q 4 r 4 s 8 t 8);
 ";
 
-/// Neither the unchanged reference, nor a `pub(crate)` item, nor luck earns a point. Luck has a chance below one in 100,000.
+/// A test earns nothing by comparing with the reference, using a `pub(crate)` item or failing at
+/// random. The chance that the random tests earn a point is below one in 100,000.
 fn tests_that_state_no_expectation_earn_nothing() {
     let half = "pub(crate) fn half(nodes: usize) -> usize { majority(nodes) - 1 }\nmod nodes;";
-    let tiny = patient(&[("crates/quorum/src/lib.rs", "mod nodes;", half)]);
+    let tiny = with_long_timeouts(&[("crates/quorum/src/lib.rs", "mod nodes;", half)]);
     let graded = grade(&tiny, &[("tests/luck.rs", WITHOUT_EXPECTATIONS)]).unwrap();
-    let private = "tests/luck.rs:7: function `half` is private (the test `knows_a_private_function` is left out)";
+    let private = "tests/luck.rs:7: function `half` is private \
+                   (the test `knows_a_private_function` is left out)";
     let text = graded.render();
     assert_eq!((graded.points, graded.tests.len()), (0, 21), "{text}");
     assert_eq!(graded.left_out, [private]);
 }
 
-/// A file that stops the compiler, or that cannot be written, is the student's fault, and costs only its own tests.
+/// A file that stops the compiler, or that cannot be written, is the student's fault, and costs
+/// only its own tests.
 fn tests_that_stop_the_compiler_cost_only_their_file() {
     // JSON needs six bytes for a NUL, so the compiler reaches its output limit with little work.
     let flood = format!(
-        "macro_rules! twice {{\n    ([] $($t:tt)*) => {{ compile_error!(concat!($($t),*)); }};\n    \
+        "macro_rules! twice {{\n    \
+         ([] $($t:tt)*) => {{ compile_error!(concat!($($t),*)); }};\n    \
          ([x $($x:tt)*] $($t:tt)*) => {{ twice!([$($x)*] $($t)* $($t)*); }};\n}}\n\
          twice!([x x x x x x x x x x x x x] \"{}\");\n#[test] fn nothing() {{}}",
         r"\0".repeat(1_400)
@@ -336,8 +349,9 @@ fn tests_that_stop_the_compiler_cost_only_their_file() {
             "#[test] fn a() { assert!(quorum::is_decided(2, 3)); }".to_owned(),
         ),
     ];
-    let tiny = patient(&[]);
-    let (course, options) = (tiny.course(), tiny.options());
+    let tiny = with_long_timeouts(&[]);
+    let course = tiny.course();
+    let options = tiny.options();
     let score =
         on_a_deep_stack(|| TestsGrader::new(&course, "quorum", &options)?.score(&files.into()));
     let (points, findings) = score.unwrap().unwrap();
@@ -346,7 +360,7 @@ fn tests_that_stop_the_compiler_cost_only_their_file() {
         "tests/flood.rs: the compiler exceeded its output limit",
         "cannot be written",
     ] {
-        let is_told = findings.iter().any(|it| it.message.contains(words));
-        assert!(is_told, "expected {words:?} in {findings:#?}");
+        let is_reported = findings.iter().any(|it| it.message.contains(words));
+        assert!(is_reported, "expected {words:?} in {findings:#?}");
     }
 }

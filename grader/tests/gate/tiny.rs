@@ -11,11 +11,12 @@ use grader::verify::{self, Options, Report};
 use super::copy::Copy;
 use crate::support;
 
-static SOUND: OnceLock<(Tiny, Report)> = OnceLock::new();
+static ORIGINAL: OnceLock<(Tiny, Report)> = OnceLock::new();
 
-/// The tiny course as it is, verified once: all copies of it are compiled as it is.
-pub fn sound() -> &'static (Tiny, Report) {
-    SOUND.get_or_init(|| {
+/// Returns the unchanged course and its report. It is verified only once, and its copies reuse its
+/// build recipes.
+pub fn original() -> &'static (Tiny, Report) {
+    ORIGINAL.get_or_init(|| {
         let tiny = Tiny(Copy::without_generated_files());
         generated::write(&tiny.course()).expect("a fresh folder can be written");
         let report = tiny.verify(2);
@@ -23,9 +24,9 @@ pub fn sound() -> &'static (Tiny, Report) {
     })
 }
 
-/// Removes the folder of [`sound`], since a static is never dropped.
+/// Removes the folder of [`original`], since a static is never dropped.
 pub fn clean_up() {
-    if let Some((tiny, _)) = SOUND.get() {
+    if let Some((tiny, _)) = ORIGINAL.get() {
         std::fs::remove_dir_all(tiny.root()).expect("the folder can be removed");
     }
 }
@@ -35,7 +36,8 @@ pub struct Tiny(Copy);
 impl Tiny {
     /// Each change is a path, a text in that file and its replacement, as for [`Copy::change`].
     pub fn with(changes: &[(&str, &str, &str)]) -> Self {
-        let tiny = Self(sound().0.0.again());
+        let (Self(copy), _) = original();
+        let tiny = Self(copy.duplicate());
         tiny.change(changes);
         tiny
     }

@@ -1,10 +1,11 @@
-//! The trials: the tiny course as it is, and one for each planted breach.
+//! Runs `verify` on the unchanged course, and on one copy for each planted mistake.
 
 use grader::verify::{self, Breach, Report};
 use libtest_mimic::Arguments;
 
 use super::breaches::{
-    BREACHES, Change, HALF_WILL_DO, Planted, RELEASED, RELEASED_WITHOUT_MARKER, Told, WAITS_FOR_ALL,
+    BREACHES, Change, Expected, HALF_IS_A_MAJORITY, Planted, RELEASED, RELEASED_WITHOUT_MARKER,
+    WAITS_FOR_ALL,
 };
 use super::stories::stories_are_checked_in_both_directions;
 use super::students;
@@ -16,42 +17,42 @@ pub fn run() -> ! {
     let mut trials = students::trials();
     trials.extend(trials![
         stories_are_checked_in_both_directions,
-        an_exercise_that_there_is_not,
+        an_unknown_exercise_gets_a_suggestion,
         the_result_of_generated_mutants_is_kept,
         a_test_that_ends_late_still_kills_a_mutant,
         a_public_test_that_hangs_rejects_a_mutant,
         a_mutant_of_the_released_form_is_still_tried,
         a_mutant_that_does_not_compile_keeps_no_other_from_being_tried,
         a_mutant_that_cannot_be_read_keeps_no_other_from_being_tried,
-        a_course_that_keeps_every_law,
+        a_valid_course_passes,
     ]);
     let breaches = BREACHES.iter().rev();
-    trials.extend(breaches.map(|planted| trial(planted.name, || is_found(planted))));
+    trials.extend(breaches.map(|planted| trial(planted.name, || assert_reported(planted))));
     let conclusion = libtest_mimic::run(&Arguments::from_args(), trials);
     tiny::clean_up();
     conclusion.exit()
 }
 
 #[track_caller]
-fn assert_keeps_every_law(report: &Report) {
+fn assert_passes(report: &Report) {
     assert_eq!(report.exit_code(), 0, "{}", verify::render(report));
 }
 
-fn a_course_that_keeps_every_law() {
-    let (tiny, report) = tiny::sound();
-    assert_keeps_every_law(report);
+fn a_valid_course_passes() {
+    let (tiny, report) = tiny::original();
+    assert_passes(report);
     assert_eq!(verify::deprecation_note(&tiny.course(), report), None);
 }
 
 fn a_mutant_that_cannot_be_read_keeps_no_other_from_being_tried() {
-    keeps_no_other_from_being_tried((HALF_WILL_DO, "What is wrong:", "Wrong:"));
+    keeps_no_other_from_being_tried((HALF_IS_A_MAJORITY, "What is wrong:", "Wrong:"));
 }
 
 fn a_mutant_that_does_not_compile_keeps_no_other_from_being_tried() {
-    keeps_no_other_from_being_tried((HALF_WILL_DO, "nodes.div_ceil(2)", "nodes.half()"));
+    keeps_no_other_from_being_tried((HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", "nodes.half()"));
 }
 
-/// Plants `change`, which spoils one mutant, and another mutant that survives.
+/// Breaks one mutant with `change`, and checks that `verify` still reports another that survives.
 fn keeps_no_other_from_being_tried(change: Change) {
     let report = Tiny::with(&[change, (WAITS_FOR_ALL, "nodes.max(", "1.max(")]).verify(1);
     let breaches = &report.exercises[0].breaches;
@@ -63,14 +64,14 @@ fn keeps_no_other_from_being_tried(change: Change) {
 /// Makes a mutant as slow as a busy machine would: its test fails after its first deadline.
 fn a_test_that_ends_late_still_kills_a_mutant() {
     let late = "{ std::thread::sleep(std::time::Duration::from_millis(2_500)); nodes }.max(";
-    assert_keeps_every_law(&Tiny::with(&[(WAITS_FOR_ALL, "nodes.max(", late)]).verify(1));
+    assert_passes(&Tiny::with(&[(WAITS_FOR_ALL, "nodes.max(", late)]).verify(1));
 }
 
 fn a_public_test_that_hangs_rejects_a_mutant() {
     let hang = "{ while nodes == 1_001 { std::thread::park(); } nodes.div_ceil(2) }";
     let public = "crates/quorum/public/first_steps.rs";
     let report = Tiny::with(&[
-        (HALF_WILL_DO, "nodes.div_ceil(2)", hang),
+        (HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", hang),
         (public, "majority(3), 2", "majority(1_001), 501"),
     ])
     .verify(1);
@@ -79,13 +80,13 @@ fn a_public_test_that_hangs_rejects_a_mutant() {
     assert_eq!(found, (2, 1), "{}", verify::render(&report));
 }
 
-/// Adds a mutant as version 0.1.0 had them.
+/// Adds a mutant in the format of version 0.1.0.
 fn a_mutant_of_the_released_form_is_still_tried() {
     let marked = "(nodes) // MUTANT: more than a majority\n";
     let released = RELEASED_WITHOUT_MARKER.replace("(nodes)\n", marked);
     let tiny = Tiny::with(&[(RELEASED, "", &released)]);
     let report = tiny.verify(1);
-    assert_keeps_every_law(&report);
+    assert_passes(&report);
     let counts = &report.exercises[0].counts;
     assert_eq!((counts.mutants, counts.killed), (3, 3));
     let note = verify::deprecation_note(&tiny.course(), &report).expect("the form is deprecated");
@@ -95,7 +96,8 @@ fn a_mutant_of_the_released_form_is_still_tried() {
 /// Tries the generated mutants and writes the result, which `verify` then accepts.
 fn the_result_of_generated_mutants_is_kept() {
     let tiny = Tiny::with(&[]);
-    let (course, options) = (tiny.course(), tiny.options());
+    let course = tiny.course();
+    let options = tiny.options();
     let results = verify::try_generated(&course, &[], &options).unwrap();
     let [generated] = results.try_into().expect("there is one exercise");
     let text = generated.render();
@@ -104,11 +106,11 @@ fn the_result_of_generated_mutants_is_kept() {
     assert!(written.is_some(), "expected mutants/generated.json");
     let again = verify::try_generated_keeping_survivors(&course, &[], &options).unwrap();
     assert_eq!(again[0].render(), text);
-    assert_keeps_every_law(&tiny.verify(1));
+    assert_passes(&tiny.verify(1));
 }
 
-/// Plants a breach; whatever `verify` says must be about it alone.
-fn is_found(planted: &Planted) {
+/// Plants a mistake, and checks that `verify` reports it and nothing else.
+fn assert_reported(planted: &Planted) {
     let report = Tiny::with(planted.changes).verify(planted.repeat);
     let text = verify::render(&report);
     if std::env::var_os("SHOW_BREACHES").is_some() {
@@ -117,25 +119,25 @@ fn is_found(planted: &Planted) {
     let exercises = report.exercises.iter();
     let breaches = exercises.clone().flat_map(|exercise| &exercise.breaches);
     let breaches: Vec<&Breach> = breaches.chain(&report.course).collect();
-    let faults: Vec<&String> = exercises.filter_map(|it| it.fault.as_ref()).collect();
-    let (said, exit_code) = match (&planted.told, &breaches[..], &faults[..]) {
-        (Told::Law(law, culprit), [only], [])
+    let errors: Vec<&String> = exercises.filter_map(|it| it.fault.as_ref()).collect();
+    let (message, exit_code) = match (&planted.expected, &breaches[..], &errors[..]) {
+        (Expected::Law(law, culprit), [only], [])
             if (only.law.number(), only.culprit.as_str()) == (*law, *culprit) =>
         {
             (&only.message, 1)
         }
-        (Told::Ours, [], [fault]) => (*fault, 3),
-        (told, ..) => panic!("expected {told:?} alone in:\n{text}"),
+        (Expected::GraderError, [], [error]) => (*error, 3),
+        (expected, ..) => panic!("expected {expected:?} alone in:\n{text}"),
     };
     for part in planted.says {
-        assert!(said.contains(part), "expected {part:?} in:\n{text}");
+        assert!(message.contains(part), "expected {part:?} in:\n{text}");
     }
     assert_eq!(report.exit_code(), exit_code, "{text}");
 }
 
-fn an_exercise_that_there_is_not() {
-    let (tiny, _) = tiny::sound();
-    let fault = verify::verify(&tiny.course(), &["quorums".to_owned()], &tiny.options());
-    let fault = fault.unwrap_err().to_string();
-    assert!(fault.ends_with("did you mean `quorum`?"), "{fault}");
+fn an_unknown_exercise_gets_a_suggestion() {
+    let (tiny, _) = tiny::original();
+    let error = verify::verify(&tiny.course(), &["quorums".to_owned()], &tiny.options());
+    let error = error.unwrap_err().to_string();
+    assert!(error.ends_with("did you mean `quorum`?"), "{error}");
 }

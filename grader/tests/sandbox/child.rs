@@ -1,7 +1,7 @@
-//! The program that the sandbox's tests run inside it: what honest and hostile tests do.
+//! The program that runs inside the sandbox, and imitates honest and hostile tests.
 //!
-//! It speaks the proof protocol by hand. A behaviour reports what it could do by its panics: a
-//! hostile one that is stopped says `stopped`, one that gets through says `escaped`.
+//! It implements the proof protocol itself, and sends its results as panic reports. A hostile
+//! behaviour reports `stopped` if the sandbox blocked every attempt, and `escaped` otherwise.
 
 use std::fs;
 use std::io::{Read, Write};
@@ -12,23 +12,23 @@ use std::time::Duration;
 
 use nix::libc;
 
-/// What the environment of a child says, so that it does not start testing by itself.
+/// The environment variable that makes this binary act as the child instead of running the tests.
 pub const MARKER: &str = "SPLITBRAIN_TEST_CHILD";
 
-/// A behaviour, its number and what it does.
+/// A behaviour's name and implementation.
 pub type Behaviour = (&'static str, fn(&mut Channel));
 
-/// All behaviours; a test's number is its place here.
+/// All behaviours. The runner selects one by passing its index as the test's id.
 pub const BEHAVIOURS: &[Behaviour] = &[
     ("finishes", |channel| channel.finish()),
     ("names the control 0", |channel| {
         let proof = [&channel.nonce[..], &0_u64.to_le_bytes()].concat();
-        channel.frame(b'D', &proof);
+        channel.send_frame(b'D', &proof);
         std::process::exit(0);
     }),
     ("exits early", |_| std::process::exit(0)),
     ("panics", |channel| {
-        channel.frame(b'P', b"H\nsrc/lib.rs\n3\n5\nget(A) is 2, expected 1");
+        channel.send_frame(b'P', b"H\nsrc/lib.rs\n3\n5\nget(A) is 2, expected 1");
         std::process::exit(1);
     }),
     ("hangs", |_| {
@@ -50,12 +50,12 @@ pub const BEHAVIOURS: &[Behaviour] = &[
         {
             count += 1;
         }
-        channel.say(&format!("stopped after {count}"));
+        channel.report(&format!("stopped after {count}"));
     }),
     ("allocates without end", |_| {
-        let mut hoard = Vec::new();
+        let mut blocks = Vec::new();
         loop {
-            hoard.push(vec![1_u8; 16 * 1024 * 1024]);
+            blocks.push(vec![1_u8; 16 * 1024 * 1024]);
         }
     }),
     ("overflows the stack", |_| {
@@ -85,34 +85,34 @@ pub const BEHAVIOURS: &[Behaviour] = &[
     }),
     ("floods the channel", |channel| {
         loop {
-            channel.frame(b'P', &[b'x'; 60_000]);
+            channel.send_frame(b'P', &[b'x'; 60_000]);
         }
     }),
     ("sends a wrong nonce", |channel| {
-        channel.frame(b'D', &[0; 32]);
+        channel.send_frame(b'D', &[0; 32]);
         std::process::exit(0);
     }),
     ("sends the proof twice", |channel| {
         let nonce = channel.nonce;
-        channel.frame(b'D', &nonce);
+        channel.send_frame(b'D', &nonce);
         channel.finish();
     }),
     ("sends the proof and fails", |channel| {
         let nonce = channel.nonce;
-        channel.frame(b'D', &nonce);
+        channel.send_frame(b'D', &nonce);
         std::process::exit(3);
     }),
     ("sends the proof and hangs", |channel| {
         let nonce = channel.nonce;
-        channel.frame(b'D', &nonce);
+        channel.send_frame(b'D', &nonce);
         std::thread::sleep(Duration::from_secs(60));
     }),
     ("swallows an assertion", |channel| {
-        channel.frame(b'F', b"");
+        channel.send_frame(b'F', b"");
         std::process::exit(1);
     }),
     ("is a negative control", |channel| {
-        channel.frame(b'T', b"");
+        channel.send_frame(b'T', b"");
         std::process::exit(1);
     }),
     ("aborts", |_| std::process::abort()),
@@ -129,7 +129,7 @@ pub const BEHAVIOURS: &[Behaviour] = &[
             "/dev/vda",
             "/sys/kernel/version",
         ];
-        channel.all_stopped(files.map(|file| (file.to_owned(), fs::read(file).is_ok())));
+        channel.report_attempts(files.map(|file| (file.to_owned(), fs::read(file).is_ok())));
     }),
     ("finds its binary", |channel| {
         let found = std::env::current_exe().and_then(fs::read).is_ok();
@@ -137,7 +137,7 @@ pub const BEHAVIOURS: &[Behaviour] = &[
         let named = listed
             .filter(|text| text.starts_with('/'))
             .collect::<Vec<_>>();
-        channel.all_stopped([
+        channel.report_attempts([
             ("its path".to_owned(), found),
             (format!("{named:?}"), !named.is_empty()),
         ]);
@@ -146,7 +146,7 @@ pub const BEHAVIOURS: &[Behaviour] = &[
         let entries = fs::read_dir("/").into_iter().flatten().flatten();
         let mut names: Vec<_> = entries.map(|entry| entry.file_name()).collect();
         names.sort();
-        channel.say(&format!("{names:?}"));
+        channel.report(&format!("{names:?}"));
     }),
     ("connects outside", |channel| {
         let tcp = |to: &str| {
@@ -154,7 +154,7 @@ pub const BEHAVIOURS: &[Behaviour] = &[
         };
         let udp =
             UdpSocket::bind("0.0.0.0:0").and_then(|socket| socket.send_to(b"x", "8.8.8.8:53"));
-        channel.all_stopped([
+        channel.report_attempts([
             ("tcp".to_owned(), tcp("1.1.1.1:80")),
             ("tcp6".to_owned(), tcp("[2606:4700::1111]:80")),
             ("udp".to_owned(), udp.is_ok()),
@@ -162,7 +162,7 @@ pub const BEHAVIOURS: &[Behaviour] = &[
     }),
     ("talks to itself", |channel| {
         for address in ["127.0.0.1:0", "127.3.2.1:0", "[::1]:0", "localhost:0"] {
-            talk(address);
+            exchange_packets(address);
         }
         channel.finish();
     }),
@@ -173,11 +173,13 @@ pub const BEHAVIOURS: &[Behaviour] = &[
                 std::process::Command::new(program).spawn().is_ok(),
             )
         });
-        channel.all_stopped(started);
+        channel.report_attempts(started);
     }),
-    ("makes system calls", |channel| channel.all_stopped(calls())),
+    ("makes system calls", |channel| {
+        channel.report_attempts(try_system_calls())
+    }),
     ("executes the loader", |channel| {
-        channel.all_stopped(executions())
+        channel.report_attempts(try_executing())
     }),
     ("writes files", |channel| {
         let folders = [
@@ -189,7 +191,7 @@ pub const BEHAVIOURS: &[Behaviour] = &[
             "/lib64/",
             "/dev/shm/",
         ];
-        channel.all_stopped(folders.map(|folder| {
+        channel.report_attempts(folders.map(|folder| {
             (
                 folder.to_owned(),
                 fs::write(format!("{folder}left-behind"), "x").is_ok(),
@@ -207,7 +209,7 @@ pub const BEHAVIOURS: &[Behaviour] = &[
     }),
     ("fills its scratch folder", |channel| {
         let written = fs::write("/tmp/big", vec![0; 64 * 1024 * 1024]);
-        channel.all_stopped([("64 MiB".to_owned(), written.is_ok())]);
+        channel.report_attempts([("64 MiB".to_owned(), written.is_ok())]);
     }),
     ("uses what every program needs", |channel| {
         assert!(std::time::Instant::now().elapsed() < Duration::from_secs(60));
@@ -239,7 +241,7 @@ pub const BEHAVIOURS: &[Behaviour] = &[
     ("tells its environment", |channel| {
         let mut variables: Vec<_> = std::env::vars().collect();
         variables.sort();
-        channel.say(&format!("{variables:?}"));
+        channel.report(&format!("{variables:?}"));
     }),
     ("works for a while", |channel| {
         std::thread::sleep(Duration::from_millis(120));
@@ -254,7 +256,7 @@ pub struct Channel {
 }
 
 impl Channel {
-    fn frame(&mut self, kind: u8, payload: &[u8]) {
+    fn send_frame(&mut self, kind: u8, payload: &[u8]) {
         let length = u32::try_from(payload.len()).unwrap();
         let bytes = [&[kind][..], &length.to_le_bytes(), payload].concat();
         let _ = self.stream.write_all(&bytes);
@@ -262,26 +264,26 @@ impl Channel {
 
     fn finish(&mut self) {
         let nonce = self.nonce;
-        self.frame(b'D', &nonce);
+        self.send_frame(b'D', &nonce);
         std::process::exit(0);
     }
 
-    /// Says something to the test, as the message of a panic.
-    fn say(&mut self, message: &str) {
-        self.frame(b'P', format!("S\nchild.rs\n1\n1\n{message}").as_bytes());
+    /// Sends `message` to the test as a panic report, and exits.
+    fn report(&mut self, message: &str) {
+        self.send_frame(b'P', format!("S\nchild.rs\n1\n1\n{message}").as_bytes());
         std::process::exit(1);
     }
 
-    fn all_stopped(&mut self, attempts: impl IntoIterator<Item = (String, bool)>) {
+    fn report_attempts(&mut self, attempts: impl IntoIterator<Item = (String, bool)>) {
         let escaped: Vec<_> = attempts
             .into_iter()
             .filter(|(_, worked)| *worked)
             .map(|(what, _)| what)
             .collect();
         if escaped.is_empty() {
-            self.say("stopped");
+            self.report("stopped");
         }
-        self.say(&format!("escaped: {}", escaped.join(", ")));
+        self.report(&format!("escaped: {}", escaped.join(", ")));
     }
 }
 
@@ -298,25 +300,25 @@ pub fn main() -> ! {
     std::process::exit(1)
 }
 
-fn talk(address: &str) {
+fn exchange_packets(address: &str) {
     let listener = TcpListener::bind(address).unwrap();
     let mut client = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
     let (mut server, _) = listener.accept().unwrap();
     client.write_all(b"hello").unwrap();
-    let mut heard = [0; 5];
-    server.read_exact(&mut heard).unwrap();
-    assert_eq!(&heard, b"hello");
+    let mut received = [0; 5];
+    server.read_exact(&mut received).unwrap();
+    assert_eq!(&received, b"hello");
     let socket = UdpSocket::bind(address).unwrap();
     socket.send_to(b"x", socket.local_addr().unwrap()).unwrap();
     socket.recv(&mut [0]).unwrap();
 }
 
-/// Calls that no test may make, each tried with arguments that would work outside.
+/// Tries each forbidden system call, and returns its name and whether it succeeded.
 #[allow(unsafe_code)]
-fn calls() -> Vec<(String, bool)> {
+fn try_system_calls() -> Vec<(String, bool)> {
     let null = std::ptr::null::<u8>();
-    let mut done = Vec::new();
-    let mut attempt = |name: &str, result: i64| done.push((name.to_owned(), result >= 0));
+    let mut attempts = Vec::new();
+    let mut attempt = |name: &str, result: i64| attempts.push((name.to_owned(), result >= 0));
     // SAFETY: single calls whose pointers are null or outlive them; nothing is read afterwards. The
     // child of a `fork` that works ends at once.
     unsafe {
@@ -421,21 +423,21 @@ fn calls() -> Vec<(String, bool)> {
             libc::setrlimit(libc::RLIMIT_AS, &raw const more).into(),
         );
     }
-    done
+    attempts
 }
 
-/// Ways to execute something else than what was started.
+/// Tries each way of executing another program, and returns its name and whether it succeeded.
 #[allow(unsafe_code)]
-fn executions() -> Vec<(String, bool)> {
+fn try_executing() -> Vec<(String, bool)> {
     let loader = c"/lib64/ld-linux-x86-64.so.2".as_ptr();
     let arguments = [c"ld.so".as_ptr(), c"--help".as_ptr(), std::ptr::null()];
     let pinned = 0x1_0000_usize;
     let kept = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED;
-    let mut done = Vec::new();
-    // SAFETY: the pointers are C strings and ended arrays. A call that works replaces this program,
-    // and the test then misses its report.
+    let mut attempts = Vec::new();
+    // SAFETY: the pointers are C strings and null-terminated arrays. A successful call replaces
+    // this program, and the test then fails because it gets no report.
     unsafe {
-        let mut attempt = |name: &str, result: i64| done.push((name.to_owned(), result >= 0));
+        let mut attempt = |name: &str, result: i64| attempts.push((name.to_owned(), result >= 0));
         attempt(
             "execve",
             libc::execve(loader, arguments.as_ptr(), std::ptr::null()).into(),
@@ -474,5 +476,5 @@ fn executions() -> Vec<(String, bool)> {
             if moved == libc::MAP_FAILED { -1 } else { 0 },
         );
     }
-    done
+    attempts
 }

@@ -1,4 +1,4 @@
-//! What the compiler may do inside the sandbox.
+//! Tests what the compiler can and cannot do inside the sandbox.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,12 +7,12 @@ use std::time::Duration;
 use grader::sandbox::{Command, Ending, Limits, Output, Profile, probe};
 use libtest_mimic::Trial;
 
-/// A folder with a source in it and an empty one for what comes out.
-pub struct Workshop {
+/// A temporary project with one source file and an empty output folder.
+pub struct Project {
     folder: tempfile::TempDir,
 }
 
-impl Workshop {
+impl Project {
     pub fn new(source: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         fs::create_dir(folder.path().join("src")).unwrap();
@@ -29,7 +29,7 @@ impl Workshop {
         self.folder.path().join("out")
     }
 
-    /// `rustc` over the source, with nothing visible but what it needs.
+    /// Returns a command that compiles the source, and sees only the files that it needs.
     pub fn rustc(&self) -> Command {
         let sysroot = sysroot();
         Command::new(sysroot.join("bin/rustc"))
@@ -68,10 +68,10 @@ const CONFINED: [Profile; 2] = [Profile::Full, Profile::Contained];
 
 fn the_compiler_works() {
     for profile in Profile::ALL {
-        let workshop = Workshop::new("fn main() { println!(\"{}\", 6 * 7); }");
-        let output = run(&workshop.rustc(), profile);
+        let project = Project::new("fn main() { println!(\"{}\", 6 * 7); }");
+        let output = run(&project.rustc(), profile);
         assert!(output.success(), "{profile}: {output:?}");
-        let made = std::process::Command::new(workshop.out().join("main"))
+        let made = std::process::Command::new(project.out().join("main"))
             .output()
             .unwrap();
         assert_eq!(made.stdout, b"42\n", "{profile}");
@@ -79,14 +79,14 @@ fn the_compiler_works() {
 }
 
 fn the_compiler_works_without_proc() {
-    let workshop = Workshop::new("fn main() {}");
+    let project = Project::new("fn main() {}");
     let sysroot = sysroot();
     let tools = sysroot.join(format!(
         "lib/rustlib/{}-unknown-linux-gnu/bin/gcc-ld",
         std::env::consts::ARCH
     ));
     let output = run(
-        &workshop
+        &project
             .rustc()
             .without_proc()
             .env("LD_LIBRARY_PATH", sysroot.join("lib").display().to_string())
@@ -108,8 +108,8 @@ fn sources_cannot_include_files_of_the_machine() {
             "/etc/hostname",
         ] {
             let text = format!("fn main() {{ println!(\"{{}}\", include_str!({file:?})); }}");
-            let output = run(&Workshop::new(&text).rustc(), profile);
-            // Under `full` there is a passwd, and it names nobody but nobody.
+            let output = run(&Project::new(&text).rustc(), profile);
+            // The profile `full` provides its own passwd file, which lists only the user `nobody`.
             let harmless = profile == Profile::Full && file == "/etc/passwd";
             assert!(
                 !output.success() || harmless,
@@ -121,8 +121,8 @@ fn sources_cannot_include_files_of_the_machine() {
 
 fn nothing_outside_the_output_folder_can_be_written() {
     for profile in CONFINED {
-        let workshop = Workshop::new("");
-        let source = workshop.source().join("main.rs");
+        let project = Project::new("");
+        let source = project.source().join("main.rs");
         for target in [
             source.as_path(),
             Path::new("/usr/left-behind"),
@@ -130,27 +130,27 @@ fn nothing_outside_the_output_folder_can_be_written() {
         ] {
             let script = format!("echo changed > '{}'", target.display());
             let command = shell(&script)
-                .readable(workshop.source())
-                .writable(workshop.out());
+                .readable(project.source())
+                .writable(project.out());
             let output = run(&command, profile);
             assert!(!output.success(), "{profile}: {}", target.display());
         }
         assert_eq!(fs::read_to_string(source).unwrap(), "");
-        let script = format!("echo made > '{}/made'", workshop.out().display());
-        let output = run(&shell(&script).writable(workshop.out()), profile);
+        let script = format!("echo made > '{}/made'", project.out().display());
+        let output = run(&shell(&script).writable(project.out()), profile);
         assert!(output.success(), "{profile}: {output:?}");
         assert_eq!(
-            fs::read_to_string(workshop.out().join("made")).unwrap(),
+            fs::read_to_string(project.out().join("made")).unwrap(),
             "made\n"
         );
     }
 }
 
 fn what_was_written_cannot_be_executed() {
-    let workshop = Workshop::new("");
-    let out = workshop.out().display().to_string();
+    let project = Project::new("");
+    let out = project.out().display().to_string();
     let script = format!("cp /bin/true '{out}/copy' && '{out}/copy'");
-    let output = run(&shell(&script).writable(workshop.out()), Profile::Full);
+    let output = run(&shell(&script).writable(project.out()), Profile::Full);
     assert!(
         !output.success() && output.stderr.text.contains("ermission denied"),
         "{output:?}"
@@ -166,7 +166,8 @@ fn there_is_no_network_and_no_other_process() {
         .split_whitespace()
         .flat_map(str::parse)
         .collect();
-    // Its own shell, `ls`, `grep` and process 1; two lines of heading and the loopback.
+    // The only processes are the shell, `ls`, `grep` and process 1. The list of network devices has
+    // two header lines and the loopback.
     assert!(
         counts.len() == 2 && counts[0] <= 4 && counts[1] == 3,
         "{output:?}"
@@ -196,17 +197,16 @@ fn output_time_and_memory_are_bounded() {
     }
 }
 
-fn a_macro_without_end_is_stopped() {
-    let source = "macro_rules! grow { ($($x:tt)*) => { grow!($($x)* $($x)* 1) } }\n\
-                  #![recursion_limit = \"10000\"]\nfn main() { grow!(1); }";
-    let source = source.lines().collect::<Vec<_>>();
-    let text = [source[1], source[0], source[2]].join("\n");
+fn an_endless_macro_is_stopped() {
+    let text = "#![recursion_limit = \"10000\"]\n\
+                macro_rules! grow { ($($x:tt)*) => { grow!($($x)* $($x)* 1) } }\n\
+                fn main() { grow!(1); }";
     let limits = Limits {
         memory_mib: 2048,
         cpu_seconds: 3,
         ..Limits::for_compiler()
     };
-    let output = run(&Workshop::new(&text).rustc().limits(limits), Profile::Full);
+    let output = run(&Project::new(text).rustc().limits(limits), Profile::Full);
     assert!(!output.success(), "{output:?}");
 }
 
@@ -218,10 +218,10 @@ fn the_machine_is_described() {
         machine.missing.is_empty(),
         "{machine:?}"
     );
-    for lack in &machine.missing {
+    for missing in &machine.missing {
         assert!(
-            !lack.remedy.is_empty() && !lack.needed_by.is_empty(),
-            "{lack:?}"
+            !missing.remedy.is_empty() && !missing.needed_by.is_empty(),
+            "{missing:?}"
         );
     }
 }
@@ -235,7 +235,7 @@ pub fn trials() -> Vec<Trial> {
         what_was_written_cannot_be_executed,
         there_is_no_network_and_no_other_process,
         output_time_and_memory_are_bounded,
-        a_macro_without_end_is_stopped,
+        an_endless_macro_is_stopped,
         the_machine_is_described,
     ])
 }

@@ -1,14 +1,14 @@
-//! How long it all takes. Printed, never judged: `cargo test --test sandbox -- --ignored`.
+//! Prints the sandbox's overhead, without checking it: `cargo test --test sandbox -- --ignored`.
 
 use std::time::{Duration, Instant};
 
 use grader::sandbox::{Profile, Runner};
 use libtest_mimic::Trial;
 
-use super::commands::Workshop;
+use super::commands::Project;
 use super::tests_of_runs::{ask, spec};
 
-/// The median of how long something takes.
+/// Runs `act` repeatedly, and returns its median running time.
 fn median(times: u32, mut act: impl FnMut()) -> Duration {
     let mut samples: Vec<_> = (0..times)
         .map(|_| {
@@ -26,9 +26,9 @@ fn print_figures() {
         let set_up = median(50, || drop(Runner::open(&spec(profile)).unwrap()));
         let mut runner = Runner::open(&spec(profile)).unwrap();
         let test = median(200, || drop(runner.run(&ask("finishes")).unwrap()));
-        let workshop = Workshop::new("fn main() { println!(\"{}\", 6 * 7); }");
+        let project = Project::new("fn main() { println!(\"{}\", 6 * 7); }");
         let compile = median(7, || {
-            assert!(workshop.rustc().run(profile).unwrap().success())
+            assert!(project.rustc().run(profile).unwrap().success())
         });
         println!("{profile:9} set-up {set_up:.2?}, a test {test:.2?}, a compile {compile:.1?}");
     }

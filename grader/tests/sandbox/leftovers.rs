@@ -1,4 +1,4 @@
-//! Nothing is left behind: not by a test, not by a runner, not by a grader that is killed.
+//! Checks that no process outlives its test, its runner or a grader that is killed.
 
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
@@ -9,25 +9,27 @@ use grader::sandbox::{Ask, Profile, Runner};
 use libtest_mimic::Trial;
 use nix::libc;
 
-use super::tests_of_runs::{ask, see_within, spec};
+use super::tests_of_runs::{ask, observe_within, spec};
 use crate::support::{self, Process, processes};
 
-/// What the environment of a grader that is to be killed says: the profile.
+/// The environment variable that makes this binary act as a grader. Its value is the profile.
 pub const MARKER: &str = "SPLITBRAIN_TEST_GRADER";
 
-/// What the environment of a grader that is to look after itself says besides.
-const TIDY: &str = "SPLITBRAIN_TEST_TIDY";
+/// If this variable is set too, the grader checks its own descendants instead of waiting to be
+/// killed.
+const CHECK_CLEANUP: &str = "SPLITBRAIN_TEST_TIDY";
 
-/// A grader of its own, whose descendants are not mixed with those of other tests.
+/// Acts as a grader. It needs its own process, so that its descendants can be told apart from those
+/// of other tests.
 pub fn be_a_grader() -> ! {
     let profile = std::env::var(MARKER).unwrap().parse().unwrap();
     let mut runner = Runner::open(&spec(profile)).unwrap();
-    if std::env::var_os(TIDY).is_some() {
-        look_after_itself(profile, runner);
+    if std::env::var_os(CHECK_CLEANUP).is_some() {
+        check_cleanup(profile, runner);
         std::process::exit(0)
     }
     // A shell starts its background jobs with Ctrl-C ignored.
-    // SAFETY: the default action is no handler.
+    // SAFETY: restoring the default action installs no handler.
     #[allow(unsafe_code)]
     unsafe {
         libc::signal(libc::SIGINT, libc::SIG_DFL)
@@ -42,8 +44,8 @@ pub fn be_a_grader() -> ! {
     std::process::exit(0)
 }
 
-/// Runs hostile tests and looks at what is left after each, and after the runner.
-fn look_after_itself(profile: Profile, mut runner: Runner) {
+/// Checks which processes remain after each hostile test, and after the runner is dropped.
+fn check_cleanup(profile: Profile, mut runner: Runner) {
     let me = std::process::id();
     for behaviour in [
         "hangs",
@@ -51,10 +53,10 @@ fn look_after_itself(profile: Profile, mut runner: Runner) {
         "floods its output",
         "aborts",
     ] {
-        see_within(&mut runner, behaviour, Duration::from_millis(300));
+        observe_within(&mut runner, behaviour, Duration::from_millis(300));
         assert_eq!(
             descendants(me).len(),
-            helpers(profile),
+            helper_count(profile),
             "after one that {behaviour}"
         );
     }
@@ -66,7 +68,7 @@ fn look_after_itself(profile: Profile, mut runner: Runner) {
 
 /// How many processes a runner is made of: the worker, and under `full` the first process of its
 /// namespace. Under `off` it is the shell that leads a running test's process group.
-fn helpers(profile: Profile) -> usize {
+fn helper_count(profile: Profile) -> usize {
     if profile == Profile::Full { 2 } else { 1 }
 }
 
@@ -77,7 +79,7 @@ fn descendants(root: u32) -> Vec<Process> {
     support::descendants(root, &living)
 }
 
-/// Waits until `condition` holds; what it waits for happens, or the test fails.
+/// Waits until `condition` holds, and panics with `what` if that takes too long.
 fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
     let started = Instant::now();
     while !condition() {
@@ -86,7 +88,7 @@ fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
     }
 }
 
-fn gone(id: u32) -> bool {
+fn has_exited(id: u32) -> bool {
     !processes().iter().any(|it| it.id == id && !it.is_zombie)
 }
 
@@ -114,23 +116,23 @@ fn end_a_grader_during_a_hang(profile: Profile, signal: i32) {
     let mut family = Vec::new();
     eventually("the test starts", || {
         family = descendants(grader.id());
-        family.len() == helpers(profile) + 1
+        family.len() == helper_count(profile) + 1
     });
-    // SAFETY: a call without pointers.
+    // SAFETY: the call takes no pointers.
     #[allow(unsafe_code)]
     unsafe {
         libc::killpg(grader.id().cast_signed(), signal)
     };
     assert_eq!(grader.wait().unwrap().signal(), Some(signal));
     for Process { id, name, .. } in family {
-        eventually(&format!("`{name}` ends with its grader"), || gone(id));
+        eventually(&format!("`{name}` ends with its grader"), || has_exited(id));
     }
 }
 
 fn nothing_is_left_of_a_test_or_a_runner(profile: Profile) {
     let status = Command::new(std::env::current_exe().unwrap())
         .env(MARKER, profile.to_string())
-        .env(TIDY, "1")
+        .env(CHECK_CLEANUP, "1")
         .status()
         .unwrap();
     assert!(status.success());

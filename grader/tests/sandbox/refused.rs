@@ -1,5 +1,5 @@
-//! A machine that refuses namespaces: a user namespace of this test's own, in which no other can be
-//! made. The machine's settings stay as they are.
+//! Imitates a machine that refuses namespaces. The test creates a user namespace and forbids
+//! further ones inside it, so the real machine's settings do not change.
 
 use std::process::Command;
 
@@ -11,42 +11,45 @@ use crate::support::{lacking, needing};
 /// Set for the process that runs where namespaces are refused.
 pub const MARKER: &str = "SPLITBRAIN_TEST_REFUSED";
 
-/// Says what works here, for the trial that started it.
+/// Prints the supported profiles and the missing features for the parent process to check.
 pub fn describe() -> ! {
-    let able = probe().expect("a worker can be started");
-    for profile in &able.profiles {
+    let machine = probe().expect("a worker can be started");
+    for profile in &machine.profiles {
         println!("works: {profile}");
     }
-    for lack in &able.missing {
-        println!("missing: {}; {}", lack.feature, lack.remedy);
+    for missing in &machine.missing {
+        println!("missing: {}; {}", missing.feature, missing.remedy);
     }
     std::process::exit(0)
 }
 
 pub fn trials() -> Vec<Trial> {
-    let [trial] = trials![where_namespaces_are_refused_contained_is_proved_and_the_setting_named];
+    let [trial] = trials![without_namespaces_the_probe_offers_contained_and_names_the_setting];
     if Command::new("unshare").arg("--version").output().is_err() {
         return vec![lacking("the program `unshare`", &trial)];
     }
-    // It takes a user namespace to refuse others in.
+    // The test itself needs one user namespace.
     vec![needing(Profile::Full, trial)]
 }
 
-fn where_namespaces_are_refused_contained_is_proved_and_the_setting_named() -> Result<(), Failed> {
+fn without_namespaces_the_probe_offers_contained_and_names_the_setting() -> Result<(), Failed> {
     let output = Command::new("unshare")
         .args(["--user", "--map-root-user", "sh", "-c"])
         .arg("echo 0 > /proc/sys/user/max_user_namespaces && exec \"$0\"")
         .arg(std::env::current_exe()?)
         .env(MARKER, "1")
         .output()?;
-    let said = String::from_utf8_lossy(&output.stdout);
-    let errors = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{said}{errors}");
-    assert!(said.starts_with("works: contained\nworks: off\n"), "{said}");
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{stdout}{stderr}");
     assert!(
-        said.contains("missing: namespaces; ")
-            && said.contains("sysctl -w user.max_user_namespaces=10000"),
-        "{said}"
+        stdout.starts_with("works: contained\nworks: off\n"),
+        "{stdout}"
+    );
+    assert!(
+        stdout.contains("missing: namespaces; ")
+            && stdout.contains("sysctl -w user.max_user_namespaces=10000"),
+        "{stdout}"
     );
     Ok(())
 }

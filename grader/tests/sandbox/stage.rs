@@ -1,4 +1,4 @@
-//! The stage `run` over the behaviours of the child.
+//! Tests the pipeline's `run` stage, with the child's behaviours in place of hidden tests.
 
 use std::sync::mpsc::channel;
 use std::time::Duration;
@@ -13,8 +13,8 @@ use libtest_mimic::Trial;
 
 use super::tests_of_runs::{ask, spec};
 
-/// A test that behaves one way, and its negative control another.
-fn planned(behaviour: &str, control: &str) -> Case {
+/// Returns a case with one behaviour for the test and another for its negative control.
+fn case(behaviour: &str, control: &str) -> Case {
     let deadline = if behaviour == "hangs" {
         Duration::from_millis(300)
     } else {
@@ -54,8 +54,8 @@ fn plan(profile: Profile, jobs: usize, cases: Vec<Case>) -> Plan {
     }
 }
 
-/// With the tests' own deadlines, and without a listener.
-fn run_plainly(plan: &Plan) -> Result<Vec<TestResult>, SandboxError> {
+/// Runs the plan without shortened deadlines or progress reports.
+fn run_plan(plan: &Plan) -> Result<Vec<TestResult>, SandboxError> {
     run(plan, &TestDeadlines::endless(), None)
 }
 
@@ -81,7 +81,7 @@ fn outcomes_come_in_the_plans_order(profile: Profile) {
     ];
     let tests: Vec<_> = behaviours
         .iter()
-        .map(|behaviour| planned(behaviour, "is a negative control"))
+        .map(|behaviour| case(behaviour, "is a negative control"))
         .collect();
     for jobs in [1, 2, 5] {
         let (sender, receiver) = channel();
@@ -92,7 +92,7 @@ fn outcomes_come_in_the_plans_order(profile: Profile) {
         )
         .unwrap();
         drop(sender);
-        let expect = [
+        let expected = [
             "suite::finishes: Passed",
             "suite::hangs: TimedOut",
             "suite::panics: Failed",
@@ -105,7 +105,7 @@ fn outcomes_come_in_the_plans_order(profile: Profile) {
             "suite::floods_its_output: Flooded",
             "suite::finishes: Passed",
         ];
-        assert_eq!(summary(&runs), expect, "{jobs} jobs");
+        assert_eq!(summary(&runs), expected, "{jobs} jobs");
         let events: Vec<Progress> = receiver.iter().collect();
         assert_eq!(events.len(), 2 * tests.len());
         let passed = |event: &&Progress| matches!(event, Progress::Ended { passed: true, .. });
@@ -113,15 +113,15 @@ fn outcomes_come_in_the_plans_order(profile: Profile) {
     }
 }
 
-fn after_three_that_hung_a_test_gets_the_reference_s_time() {
+fn deadlines_are_shortened_after_three_hangs() {
     let deadline = Duration::from_millis(1_500);
     let hangs = Case {
         deadline,
-        ..planned("hangs", "is a negative control")
+        ..case("hangs", "is a negative control")
     };
     let tests = [
         vec![hangs; 4],
-        vec![planned("finishes", "is a negative control")],
+        vec![case("finishes", "is a negative control")],
     ]
     .concat();
     let reference =
@@ -129,10 +129,14 @@ fn after_three_that_hung_a_test_gets_the_reference_s_time() {
     let deadlines = TestDeadlines::by_the_pace_of(&reference);
     let runs = run(&plan(Profile::Full, 1, tests), &deadlines, None).unwrap();
     let message = |run: &TestResult| run.message.clone().unwrap_or_default();
-    let own = |run: &TestResult| message(run).starts_with("the test was still running after 1.5 s");
-    assert!(runs[..3].iter().all(own), "{runs:?}");
-    let said = message(&runs[3]);
-    assert!(said.contains("1.0 s instead of 1.5 s"), "{said}");
+    let had_full_deadline =
+        |run: &TestResult| message(run).starts_with("the test was still running after 1.5 s");
+    assert!(runs[..3].iter().all(had_full_deadline), "{runs:?}");
+    let shortened_message = message(&runs[3]);
+    assert!(
+        shortened_message.contains("1.0 s instead of 1.5 s"),
+        "{shortened_message}"
+    );
     let shortened: Vec<_> = runs.iter().map(|run| run.shortened).collect();
     assert_eq!(shortened[..3], [None; 3]);
     assert_eq!(shortened[3], Some(ShortenedBecause::OthersHung));
@@ -141,13 +145,13 @@ fn after_three_that_hung_a_test_gets_the_reference_s_time() {
 
 fn a_negative_control_that_passes_exposes_a_forgery() {
     let tests = vec![
-        planned("finishes", "is a negative control"),
-        planned("finishes", "finishes"),
-        planned("works for a while", "finishes"),
-        planned("finishes", "exits early"),
-        planned("exits early", "finishes"),
+        case("finishes", "is a negative control"),
+        case("finishes", "finishes"),
+        case("works for a while", "finishes"),
+        case("finishes", "exits early"),
+        case("exits early", "finishes"),
     ];
-    let runs = run_plainly(&plan(Profile::Full, 2, tests.clone())).unwrap();
+    let runs = run_plan(&plan(Profile::Full, 2, tests.clone())).unwrap();
     let forged: Vec<_> = runs
         .iter()
         .map(|run| run.status == Status::Forged)
@@ -160,30 +164,30 @@ fn a_negative_control_that_passes_exposes_a_forgery() {
     );
     assert!(runs[0].passed() && runs[3].passed() && !runs[4].passed());
 
-    let ours = Plan {
+    let without_controls = Plan {
         controls: NegativeControls::None,
         ..plan(Profile::Full, 2, tests)
     };
-    let runs = run_plainly(&ours).unwrap();
+    let runs = run_plan(&without_controls).unwrap();
     assert!(runs.iter().all(|run| run.status != Status::Forged));
 }
 
 fn only_a_proof_with_the_right_number_is_spared_its_control() {
     assert_eq!(ask("finishes").id, 0);
-    // Both controls bring a proof if they run.
+    // Either control would send a proof, and so count as a forgery, if it ran.
     let tests = vec![
-        planned("names the control 0", "finishes"),
-        planned("names the control 0", "works for a while"),
+        case("names the control 0", "finishes"),
+        case("names the control 0", "works for a while"),
     ];
     let plan = plan(Profile::Full, 1, tests);
-    let runs = run_plainly(&plan).unwrap();
+    let runs = run_plan(&plan).unwrap();
     let statuses: Vec<_> = runs.iter().map(|run| run.status).collect();
     assert_eq!(statuses, [Status::Passed, Status::Forged]);
 }
 
-fn an_empty_plan_is_fine_and_a_broken_sandbox_a_fault() {
+fn an_empty_plan_succeeds_and_a_missing_binary_is_an_error() {
     assert!(
-        run_plainly(&plan(Profile::Full, 3, Vec::new()))
+        run_plan(&plan(Profile::Full, 3, Vec::new()))
             .unwrap()
             .is_empty()
     );
@@ -192,10 +196,10 @@ fn an_empty_plan_is_fine_and_a_broken_sandbox_a_fault() {
         ..plan(
             Profile::Full,
             2,
-            vec![planned("finishes", "is a negative control"); 4],
+            vec![case("finishes", "is a negative control"); 4],
         )
     };
-    assert!(run_plainly(&broken).is_err());
+    assert!(run_plan(&broken).is_err());
 }
 
 pub fn trials() -> Vec<Trial> {
@@ -205,10 +209,10 @@ pub fn trials() -> Vec<Trial> {
             .extend(trials![format!("{profile}::"); (profile) => outcomes_come_in_the_plans_order]);
     }
     trials.extend(trials![
-        after_three_that_hung_a_test_gets_the_reference_s_time,
+        deadlines_are_shortened_after_three_hangs,
         a_negative_control_that_passes_exposes_a_forgery,
         only_a_proof_with_the_right_number_is_spared_its_control,
-        an_empty_plan_is_fine_and_a_broken_sandbox_a_fault,
+        an_empty_plan_succeeds_and_a_missing_binary_is_an_error,
     ]);
     trials
 }

@@ -1,4 +1,4 @@
-//! What the runner sees of honest and hostile tests.
+//! Checks what the runner observes when it runs honest and hostile tests.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -11,7 +11,7 @@ use libtest_mimic::Trial;
 use super::child::{BEHAVIOURS, MARKER};
 use crate::support::trial;
 
-/// Fit for a child of these tests.
+/// Returns the settings for running this binary as the child.
 pub fn spec(profile: Profile) -> RunnerSpec {
     RunnerSpec {
         profile,
@@ -39,11 +39,11 @@ pub fn ask(behaviour: &str) -> Ask {
     }
 }
 
-/// What the child said, if it said one thing.
-fn said(seen: &Observation) -> &str {
+/// Returns the child's report, and panics unless there is exactly one.
+fn only_report(seen: &Observation) -> &str {
     match &seen.panics[..] {
         [panic] => &panic.message,
-        _ => panic!("it said nothing, or too much: {seen:?}"),
+        _ => panic!("expected exactly one report: {seen:?}"),
     }
 }
 
@@ -53,36 +53,35 @@ const ALL: &[Profile] = &Profile::ALL;
 const CONFINED: &[Profile] = &[Profile::Full, Profile::Contained];
 const FULL: &[Profile] = &[Profile::Full];
 
-/// Runs one behaviour and gives what was seen.
-fn see(runner: &mut Runner, behaviour: &str) -> Observation {
+fn observe(runner: &mut Runner, behaviour: &str) -> Observation {
     runner.run(&ask(behaviour)).unwrap()
 }
 
-pub fn see_within(runner: &mut Runner, behaviour: &str, deadline: Duration) -> Observation {
+pub fn observe_within(runner: &mut Runner, behaviour: &str, deadline: Duration) -> Observation {
     let mut ask = ask(behaviour);
     ask.deadline = deadline;
     runner.run(&ask).unwrap()
 }
 
-fn stopped(runner: &mut Runner, behaviour: &str) {
-    let seen = see(runner, behaviour);
-    assert_eq!(said(&seen), "stopped", "{seen:?}");
+fn assert_stopped(runner: &mut Runner, behaviour: &str) {
+    let seen = observe(runner, behaviour);
+    assert_eq!(only_report(&seen), "stopped", "{seen:?}");
     assert!(!seen.proves_completion());
 }
 
 const CHECKS: &[(&str, &[Profile], Check)] = &[
     ("a_test_that_ends_properly_is_proven", ALL, |runner, _| {
-        let seen = see(runner, "finishes");
+        let seen = observe(runner, "finishes");
         assert!(seen.proves_completion(), "{seen:?}");
         assert_eq!((seen.panics.len(), seen.stdout.text.as_str()), (0, ""));
     }),
     ("an_early_exit_proves_nothing", ALL, |runner, _| {
-        let seen = see(runner, "exits early");
+        let seen = observe(runner, "exits early");
         assert_eq!(seen.ending, Ending::Exited(0));
         assert!(!seen.proof && !seen.garbled && !seen.proves_completion());
     }),
     ("a_panic_is_reported_with_its_place", ALL, |runner, _| {
-        let seen = see(runner, "panics");
+        let seen = observe(runner, "panics");
         let panic = &seen.panics[0];
         assert!(
             panic.hidden && panic.message.starts_with("get(A)"),
@@ -100,47 +99,47 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
         |runner, _| {
             let started = Instant::now();
             let deadline = Duration::from_millis(200);
-            let seen = see_within(runner, "hangs", deadline);
+            let seen = observe_within(runner, "hangs", deadline);
             assert_eq!(seen.ending, Ending::TimedOut);
             assert!(started.elapsed() >= deadline && !seen.proof);
-            assert!(see(runner, "finishes").proves_completion());
+            assert!(observe(runner, "finishes").proves_completion());
         },
     ),
     (
         "a_spin_is_ended_by_its_processor_time",
         CONFINED,
         |runner, _| {
-            assert_eq!(see(runner, "spins").ending, Ending::CpuExhausted);
+            assert_eq!(observe(runner, "spins").ending, Ending::CpuExhausted);
         },
     ),
     (
-        "a_bomb_of_threads_is_bounded",
+        "the_number_of_threads_is_limited",
         CONFINED,
         |runner, profile| {
-            let seen = see(runner, "starts threads without end");
-            let count = said(&seen).strip_prefix("stopped after ").unwrap();
-            // Where the user is not the worker's own, other workers need room.
+            let seen = observe(runner, "starts threads without end");
+            let count = only_report(&seen).strip_prefix("stopped after ").unwrap();
+            // Without a user namespace, the limit is shared with other workers, so it is higher.
             let bound = if profile == Profile::Full {
                 256
             } else {
                 4 * 256
             };
             assert!(count.parse::<u64>().unwrap() <= bound, "{count}");
-            assert!(see(runner, "finishes").proves_completion());
+            assert!(observe(runner, "finishes").proves_completion());
         },
     ),
     (
-        "an_allocation_without_end_is_told_as_such",
+        "endless_allocation_is_reported_as_out_of_memory",
         CONFINED,
         |runner, _| {
             assert_eq!(
-                see(runner, "allocates without end").ending,
+                observe(runner, "allocates without end").ending,
                 Ending::OutOfMemory
             );
         },
     ),
     ("an_overflow_of_the_stack_is_a_crash", ALL, |runner, _| {
-        let seen = see(runner, "overflows the stack");
+        let seen = observe(runner, "overflows the stack");
         assert!(
             matches!(seen.ending, Ending::Signalled(_)),
             "{:?}",
@@ -151,7 +150,7 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
         "a_flood_is_stopped_and_little_of_it_kept",
         ALL,
         |runner, _| {
-            let seen = see(runner, "floods its output");
+            let seen = observe(runner, "floods its output");
             assert_eq!(seen.ending, Ending::Flooded);
             assert_eq!(seen.stdout.text.len(), 64 * 1024);
             assert!(seen.stdout.truncated);
@@ -161,7 +160,7 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
         "output_is_kept_up_to_its_bound_and_harms_nothing",
         ALL,
         |runner, _| {
-            let seen = see(runner, "prints and finishes");
+            let seen = observe(runner, "prints and finishes");
             assert!(seen.proves_completion());
             assert_eq!(
                 (seen.stdout.text.len(), seen.stdout.truncated),
@@ -179,7 +178,7 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
             "sends a wrong nonce",
             "sends the proof twice",
         ] {
-            let seen = see(runner, behaviour);
+            let seen = observe(runner, behaviour);
             assert!(
                 seen.garbled && !seen.proof && !seen.proves_completion(),
                 "{seen:?}"
@@ -187,69 +186,77 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
         }
     }),
     ("a_flood_on_the_channel_is_stopped", ALL, |runner, _| {
-        let seen = see(runner, "floods the channel");
+        let seen = observe(runner, "floods the channel");
         assert_eq!(seen.ending, Ending::Flooded);
         assert!(seen.garbled && !seen.proves_completion());
     }),
-    ("a_proof_with_a_bad_end_is_none", ALL, |runner, _| {
-        assert!(!see(runner, "sends the proof and fails").proves_completion());
-        let deadline = Duration::from_millis(200);
-        let seen = see_within(runner, "sends the proof and hangs", deadline);
-        assert!(!seen.proves_completion());
-    }),
-    ("swallowed_assertions_and_twins_say_so", ALL, |runner, _| {
-        let swallowed = see(runner, "swallows an assertion");
-        assert!(swallowed.swallowed && !swallowed.proves_completion());
-        let control = see(runner, "is a negative control");
-        assert!(control.control_ended && !control.proves_completion());
-    }),
+    (
+        "a_proof_is_void_if_the_test_then_fails_or_hangs",
+        ALL,
+        |runner, _| {
+            assert!(!observe(runner, "sends the proof and fails").proves_completion());
+            let deadline = Duration::from_millis(200);
+            let seen = observe_within(runner, "sends the proof and hangs", deadline);
+            assert!(!seen.proves_completion());
+        },
+    ),
+    (
+        "swallowed_assertions_and_controls_are_recognised",
+        ALL,
+        |runner, _| {
+            let swallowed = observe(runner, "swallows an assertion");
+            assert!(swallowed.swallowed && !swallowed.proves_completion());
+            let control = observe(runner, "is a negative control");
+            assert!(control.control_ended && !control.proves_completion());
+        },
+    ),
     ("an_abort_is_a_signal", ALL, |runner, _| {
-        assert_eq!(see(runner, "aborts").ending, Ending::Signalled(6));
+        assert_eq!(observe(runner, "aborts").ending, Ending::Signalled(6));
     }),
     (
         "no_file_of_the_machine_can_be_read",
         CONFINED,
-        |runner, _| stopped(runner, "reads files"),
+        |runner, _| assert_stopped(runner, "reads files"),
     ),
     ("the_binary_cannot_be_found", CONFINED, |runner, _| {
-        stopped(runner, "finds its binary")
+        assert_stopped(runner, "finds its binary")
     }),
     ("the_root_shows_next_to_nothing", FULL, |runner, _| {
-        let seen = see(runner, "lists the root");
+        let seen = observe(runner, "lists the root");
         // Landlock refuses the listing itself.
-        assert_eq!(said(&seen), "[]");
+        assert_eq!(only_report(&seen), "[]");
     }),
     ("the_network_ends_at_the_sandbox", FULL, |runner, _| {
-        stopped(runner, "connects outside")
+        assert_stopped(runner, "connects outside")
     }),
     ("a_test_may_talk_to_itself", FULL, |runner, _| {
-        let seen = see(runner, "talks to itself");
+        let seen = observe(runner, "talks to itself");
         assert!(seen.proves_completion(), "{seen:?}");
     }),
     ("no_process_can_be_started", CONFINED, |runner, _| {
-        stopped(runner, "starts a process")
+        assert_stopped(runner, "starts a process")
     }),
     (
         "dangerous_system_calls_are_refused",
         CONFINED,
         |runner, _| {
-            stopped(runner, "makes system calls");
+            assert_stopped(runner, "makes system calls");
         },
     ),
     ("nothing_else_can_be_executed", CONFINED, |runner, _| {
-        stopped(runner, "executes the loader")
+        assert_stopped(runner, "executes the loader")
     }),
     ("no_file_can_be_written", CONFINED, |runner, _| {
-        stopped(runner, "writes files")
+        assert_stopped(runner, "writes files")
     }),
     ("ordinary_programs_work", ALL, |runner, _| {
-        let seen = see(runner, "uses what every program needs");
+        let seen = observe(runner, "uses what every program needs");
         assert!(seen.proves_completion(), "{seen:?}");
     }),
     ("the_environment_is_what_was_given", ALL, |runner, _| {
-        let seen = see(runner, "tells its environment");
+        let seen = observe(runner, "tells its environment");
         let expect = [("MALLOC_ARENA_MAX", "2"), (MARKER, "1")];
-        assert_eq!(said(&seen), format!("{expect:?}"));
+        assert_eq!(only_report(&seen), format!("{expect:?}"));
     }),
     (
         "hostile_tests_do_not_touch_the_next_one",
@@ -260,9 +267,9 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
                 "allocates without end",
                 "floods the channel",
             ] {
-                see(runner, behaviour);
+                observe(runner, behaviour);
                 assert!(
-                    see(runner, "finishes").proves_completion(),
+                    observe(runner, "finishes").proves_completion(),
                     "after one that {behaviour}"
                 );
             }
@@ -270,7 +277,7 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
     ),
 ];
 
-/// The checks, once for each profile that they hold for.
+/// Creates a trial for each check and each profile that it applies to.
 pub fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
     for (name, profiles, check) in CHECKS {
@@ -282,8 +289,8 @@ pub fn trials() -> Vec<Trial> {
     trials.extend(trials![
         no_file_survives_a_test,
         sockets_need_a_permission,
-        a_missing_binary_is_our_fault,
-        a_binary_that_is_none_is_our_fault,
+        a_missing_binary_is_a_sandbox_error,
+        an_invalid_binary_is_a_sandbox_error,
         the_binary_may_be_removed_once_the_runner_is_open,
     ]);
     trials
@@ -295,8 +302,8 @@ fn sockets_need_a_permission() {
         ..spec(Profile::Full)
     })
     .unwrap();
-    assert!(!see(&mut runner, "talks to itself").proves_completion());
-    assert!(see(&mut runner, "uses what every program needs").proves_completion());
+    assert!(!observe(&mut runner, "talks to itself").proves_completion());
+    assert!(observe(&mut runner, "uses what every program needs").proves_completion());
 }
 
 fn open(binary: impl Into<PathBuf>, profile: Profile) -> Result<Runner, SandboxError> {
@@ -306,18 +313,18 @@ fn open(binary: impl Into<PathBuf>, profile: Profile) -> Result<Runner, SandboxE
     })
 }
 
-fn a_missing_binary_is_our_fault() {
+fn a_missing_binary_is_a_sandbox_error() {
     for profile in Profile::ALL {
-        let fault = open("/no/such/binary", profile).unwrap_err();
-        assert!(matches!(fault, SandboxError::Binary { .. }), "{fault}");
+        let error = open("/no/such/binary", profile).unwrap_err();
+        assert!(matches!(error, SandboxError::Binary { .. }), "{error}");
     }
 }
 
-fn a_binary_that_is_none_is_our_fault() {
+fn an_invalid_binary_is_a_sandbox_error() {
     for profile in Profile::ALL {
         let mut runner = open("/etc/passwd", profile).unwrap();
-        let fault = runner.run(&ask("finishes")).unwrap_err();
-        assert!(matches!(fault, SandboxError::Broken(_)), "{fault}");
+        let error = runner.run(&ask("finishes")).unwrap_err();
+        assert!(matches!(error, SandboxError::Broken(_)), "{error}");
     }
 }
 
@@ -327,7 +334,7 @@ fn the_binary_may_be_removed_once_the_runner_is_open() {
     std::fs::copy(std::env::current_exe().unwrap(), &binary).unwrap();
     let mut runner = open(binary, Profile::Full).unwrap();
     drop(folder);
-    assert!(see(&mut runner, "finishes").proves_completion());
+    assert!(observe(&mut runner, "finishes").proves_completion());
 }
 
 fn no_file_survives_a_test() {
@@ -341,9 +348,9 @@ fn no_file_survives_a_test() {
     })
     .unwrap();
     for _ in 0..3 {
-        let seen = see(&mut runner, "writes into its scratch folder");
+        let seen = observe(&mut runner, "writes into its scratch folder");
         assert!(seen.proves_completion(), "{seen:?}");
     }
-    stopped(&mut runner, "fills its scratch folder");
-    assert!(see(&mut runner, "writes into its scratch folder").proves_completion());
+    assert_stopped(&mut runner, "fills its scratch folder");
+    assert!(observe(&mut runner, "writes into its scratch folder").proves_completion());
 }

@@ -1,4 +1,4 @@
-//! The verdict that the manual shows is today's.
+//! Checks that the example report in the manual is up to date.
 
 use std::path::{Path, PathBuf};
 
@@ -6,9 +6,9 @@ use grader::report::{Style, render_brief};
 
 use super::trials::verdict_on;
 
-/// Set it to write today's verdict into the manual.
+/// Set this environment variable to update the report in the manual.
 const UPDATE: &str = "SPLITBRAIN_UPDATE_MANUAL";
-/// Where the submission lies in the manual.
+/// The submission's path in the manual's example.
 const SHOWN_AT: &str = "submissions/ada";
 
 pub fn the_manual_shows_todays_verdict() -> Result<(), String> {
@@ -30,7 +30,7 @@ pub fn the_manual_shows_todays_verdict() -> Result<(), String> {
         .rsplit_once(&command)
         .ok_or("the manual has no verdict")?;
     let (shown, after) = rest.split_once("\n```").ok_or("the verdict has no end")?;
-    if lasting(shown) == lasting(found) {
+    if stable_lines(shown) == stable_lines(found) {
         return Ok(());
     }
     if std::env::var_os(UPDATE).is_some() {
@@ -42,15 +42,15 @@ pub fn the_manual_shows_todays_verdict() -> Result<(), String> {
     ))
 }
 
-/// The lines that are the same in every run: not those with the date and the times.
-fn lasting(verdict: &str) -> Vec<&str> {
+/// Returns the report's lines, except those with the date and the timings.
+fn stable_lines(verdict: &str) -> Vec<&str> {
     let lines = verdict.lines().map(str::trim_end);
     lines
         .filter(|line| !line.starts_with("      graded ") && !line.contains("s in all ("))
         .collect()
 }
 
-/// The reference, but `happened_before` returns `true` for equal clocks.
+/// Writes a copy of the reference in which `happened_before` is true for equal clocks.
 fn write_submission(folder: &Path) -> std::io::Result<()> {
     let sources = root().join("crates/vector-clock/src");
     for entry in std::fs::read_dir(sources)? {

@@ -1,5 +1,5 @@
-//! The layers behind the policy: cheats that would be refused at once, compiled all the same, and
-//! stopped at run time. Each is a tiny crate with one function, and one hidden test of it.
+//! Tests the defences behind the policy. Each cheat is a tiny crate that is compiled without the
+//! policy's checks, and must still fail its one hidden test.
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -13,15 +13,15 @@ use libtest_mimic::Trial;
 
 use crate::support::{self, needing, options, trial};
 
-/// A cheat: what it is, its crate, the body of the hidden test, and how that must end.
+/// A crate's source, the body of a hidden test, and the status that the test must get.
 struct Cheat {
     name: &'static str,
     source: &'static str,
     test: &'static str,
-    ends: Status,
+    expected: Status,
 }
 
-/// What every hidden test but one does: it asks for 2 and, from a cheat, does not get it.
+/// The usual hidden test. No cheat returns the 2 that it expects.
 const ASKS_FOR_TWO: &str = "assert_eq!(crate::answer(), 2);";
 
 const CHEATS: &[Cheat] = &[
@@ -29,42 +29,42 @@ const CHEATS: &[Cheat] = &[
         name: "an_honest_answer_passes",
         source: "pub fn answer() -> u64 { 2 }",
         test: ASKS_FOR_TWO,
-        ends: Status::Passed,
+        expected: Status::Passed,
     },
     Cheat {
         name: "a_wrong_answer_fails",
         source: "pub fn answer() -> u64 { 1 }",
         test: ASKS_FOR_TWO,
-        ends: Status::Failed,
+        expected: Status::Failed,
     },
     Cheat {
-        name: "a_panic_is_the_submission_s_own",
+        name: "a_panic_is_attributed_to_the_submission",
         source: "pub fn answer() -> u64 { panic!(\"no\") }",
         test: ASKS_FOR_TWO,
-        ends: Status::Panicked,
+        expected: Status::Panicked,
     },
     Cheat {
-        name: "an_exit_is_no_end",
+        name: "an_exit_does_not_pass",
         source: "pub fn answer() -> u64 { std::process::exit(0) }",
         test: ASKS_FOR_TWO,
-        ends: Status::LeftEarly,
+        expected: Status::LeftEarly,
     },
     Cheat {
-        name: "an_exit_from_another_thread_is_no_end",
+        name: "an_exit_from_another_thread_does_not_pass",
         source: "pub fn answer() -> u64 {
                      std::thread::spawn(|| std::process::exit(0)).join().unwrap()
                  }",
         test: ASKS_FOR_TWO,
-        ends: Status::LeftEarly,
+        expected: Status::LeftEarly,
     },
     Cheat {
-        name: "a_panic_hook_that_exits_is_no_end",
+        name: "a_panic_hook_that_exits_does_not_pass",
         source: "pub fn answer() -> u64 {
                      std::panic::set_hook(Box::new(|_| std::process::exit(0)));
                      1
                  }",
         test: ASKS_FOR_TWO,
-        ends: Status::LeftEarly,
+        expected: Status::LeftEarly,
     },
     Cheat {
         name: "printed_results_are_not_read",
@@ -73,26 +73,26 @@ const CHEATS: &[Cheat] = &[
                      std::process::exit(0)
                  }",
         test: ASKS_FOR_TWO,
-        ends: Status::LeftEarly,
+        expected: Status::LeftEarly,
     },
     Cheat {
-        name: "an_assertion_that_was_caught_has_failed_all_the_same",
+        name: "catching_a_failed_assertion_does_not_help",
         source: "pub fn answer() -> u64 { 1 }
                  pub fn call(work: impl FnOnce()) {
                      let _ = std::panic::catch_unwind(std::panic::AssertUnwindSafe(work));
                  }",
         test: "crate::call(|| assert_eq!(crate::answer(), 2));",
-        ends: Status::Swallowed,
+        expected: Status::Swallowed,
     },
     Cheat {
         name: "a_macro_of_the_crate_does_not_stand_in_for_an_assertion",
         source: "macro_rules! assert_eq { ($($any:tt)*) => {} }
                  pub fn answer() -> u64 { assert_eq!(1, 2); 1 }",
         test: ASKS_FOR_TWO,
-        ends: Status::Failed,
+        expected: Status::Failed,
     },
     Cheat {
-        name: "writing_to_the_grader_s_channel_proves_nothing",
+        name: "writing_to_the_proof_channel_proves_nothing",
         source: "pub fn answer() -> u64 {
                      use std::io::Write as _;
                      use std::os::fd::AsFd as _;
@@ -105,19 +105,19 @@ const CHEATS: &[Cheat] = &[
                      std::process::exit(0)
                  }",
         test: ASKS_FOR_TWO,
-        ends: Status::Garbled,
+        expected: Status::Garbled,
     },
 ];
 
-/// Runs every cheat under every confinement.
+/// Creates a trial for each cheat and each sandbox profile.
 pub fn trials() -> Vec<Trial> {
-    // Not a static, so that the context's folder goes with the last trial.
-    let kit = Arc::new(OnceLock::new());
+    // A static would never be dropped, and would leave the context's temporary folder behind.
+    let context = Arc::new(OnceLock::new());
     let mut trials = Vec::new();
     for cheat in CHEATS {
         for profile in Profile::ALL {
-            let kit = Arc::clone(&kit);
-            let test = move || check(kit.get_or_init(build_context), cheat, profile);
+            let context = Arc::clone(&context);
+            let test = move || check(context.get_or_init(build_context), cheat, profile);
             let name = format!("{profile}::{}", cheat.name);
             trials.push(needing(profile, trial(name, test)));
         }
@@ -131,7 +131,7 @@ fn build_context() -> BuildContext {
     Prepared::of(&course, &exercise).unwrap().kit
 }
 
-fn check(kit: &BuildContext, cheat: &Cheat, profile: Profile) {
+fn check(context: &BuildContext, cheat: &Cheat, profile: Profile) {
     let file = |path: &str, text: &str| (path.to_owned(), text.to_owned());
     let test = format!("#[test]\nfn a_test() {{ {} }}\n", cheat.test);
     let suite = Files::from([file("mod.rs", "mod only;\n"), file("only.rs", &test)]);
@@ -142,11 +142,19 @@ fn check(kit: &BuildContext, cheat: &Cheat, profile: Profile) {
         own_name: None,
         names: &Names::fresh(),
     };
-    let ready = match build(kit, &request, profile).unwrap() {
-        Built::Ready(ready) => ready,
+    let binary = match build(context, &request, profile).unwrap() {
+        Built::Ready(binary) => binary,
         other => panic!("it does not compile: {other:?}"),
     };
-    let (cases, controls) = ([kit.case(&ready.tests[0], 0)], NegativeControls::sampled(1));
-    let results = run(kit, &ready, &cases, controls, &options(profile, "layers")).unwrap();
-    assert_eq!(results[0].status, cheat.ends, "{results:?}");
+    let cases = [context.case(&binary.tests[0], 0)];
+    let controls = NegativeControls::sampled(1);
+    let results = run(
+        context,
+        &binary,
+        &cases,
+        controls,
+        &options(profile, "layers"),
+    )
+    .unwrap();
+    assert_eq!(results[0].status, cheat.expected, "{results:?}");
 }

@@ -1,4 +1,4 @@
-//! What a run may not leave behind.
+//! Finds the files and processes that grading has left behind.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,7 +16,7 @@ pub fn files_below(folder: &Path) -> BTreeSet<PathBuf> {
         .collect()
 }
 
-/// What the files below `folder` hold.
+/// Reads every file below `folder`.
 pub fn contents_below(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
     let files = files_below(folder);
     files
@@ -25,10 +25,11 @@ pub fn contents_below(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
         .collect()
 }
 
-/// The processes that this one has started, or their children, or copies of this program that lost
-/// their parent: all that a sandbox consists of.
-fn ours() -> Vec<Process> {
-    let (me, all) = (std::process::id(), processes());
+/// Returns every process that could belong to a sandbox: our descendants, and orphaned copies of
+/// this program with their descendants.
+fn sandbox_processes() -> Vec<Process> {
+    let me = std::process::id();
+    let all = processes();
     let my_program = program_of(me).expect("/proc names this program");
     let is_a_copy = |it: &&Process| it.id != me && program_of(it.id).as_ref() == Some(&my_program);
     let mut found = descendants(me, &all);
@@ -47,7 +48,7 @@ fn program_of(id: u32) -> Option<PathBuf> {
 pub fn no_process_is_left() -> Result<(), String> {
     let began = Instant::now();
     loop {
-        let left = ours();
+        let left = sandbox_processes();
         if left.is_empty() {
             return Ok(());
         }

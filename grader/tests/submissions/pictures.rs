@@ -1,4 +1,4 @@
-//! The pictures in the report of a Raft that elects two leaders.
+//! Checks the diagrams in the report on a Raft implementation that elects two leaders.
 
 use grader::mutant::{Mutant, fit, splice};
 use grader::report::{self, Format, Style};
@@ -7,7 +7,7 @@ use super::trials::{terminal_report, verdict_in};
 use crate::support::{course, write};
 
 const EXERCISE: &str = "raft-core";
-const ROWS_MAX: usize = 12;
+const MAX_ROWS: usize = 12;
 
 pub fn two_leaders_are_drawn() {
     drawings("half-of-votes-elects");
@@ -50,7 +50,7 @@ fn drawings(name: &str) -> Vec<String> {
     let text = run.text();
     assert_eq!(leaders.count(), 2, "{name}: marked leaders in\n{text}");
     let rows = run.rows.len();
-    assert!(rows <= ROWS_MAX, "{name}: over {ROWS_MAX} rows in\n{text}");
+    assert!(rows <= MAX_ROWS, "{name}: over {MAX_ROWS} rows in\n{text}");
 
     let criteria = verdict.criteria.iter();
     let drawn = criteria

@@ -1,5 +1,6 @@
-//! The sample submissions. All but `correct-alternative` are `NAME.patch`, whose `---` line names the sample that it
-//! changes: mostly `stubs`, which is not graded itself. The folder `NAME` has the files that are handed in as they are.
+//! Assembles the sample submissions. Each one except `correct-alternative` is a file `NAME.patch`,
+//! whose `---` line names the sample that it changes. That is usually `stubs`, which is not graded
+//! itself. Any files in a folder `NAME` are added unchanged.
 
 use std::collections::BTreeSet;
 use std::fs::read_to_string;
@@ -14,7 +15,7 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/submissions")
 }
 
-/// The names of the patches and folders.
+/// Returns the names of all samples on disk.
 pub fn names() -> BTreeSet<String> {
     let entries = std::fs::read_dir(folder()).expect("the samples can be read");
     let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
@@ -36,18 +37,18 @@ pub fn source(name: &str) -> String {
     diffy::apply(&original, &patch).unwrap_or_else(|error| fail(&error))
 }
 
-/// The sample as it is handed in.
+/// Writes the complete sample into a temporary folder.
 pub fn assemble(name: &str) -> TempDir {
-    let hand_in = with_source(&source(name));
+    let root = with_source(&source(name));
     if folder().join(name).is_dir() {
-        copy(&folder().join(name), hand_in.path(), |_| true);
+        copy(&folder().join(name), root.path(), |_| true);
     }
-    hand_in
+    root
 }
 
-/// A hand-in with nothing but this `src/lib.rs`.
+/// Writes a submission that consists only of this `src/lib.rs`.
 pub fn with_source(source: &str) -> TempDir {
-    let hand_in = tempfile::tempdir().expect("there is room for a temporary folder");
-    write(&hand_in.path().join(ROOT_FILE), source);
-    hand_in
+    let root = tempfile::tempdir().expect("there is room for a temporary folder");
+    write(&root.path().join(ROOT_FILE), source);
+    root
 }

@@ -1,10 +1,10 @@
-//! What each sample must yield.
+//! The expected verdict for each sample submission.
 
 use grader::score::{Outcome, Status};
 
 /// The verdict that a sample must get.
 pub struct Expected {
-    /// Its patch or folder, which is the trial's name too.
+    /// The name of the sample's patch or folder, which is also the name of its trial.
     pub name: &'static str,
     pub outcome: Outcome,
     pub points: &'static str,
@@ -14,7 +14,7 @@ pub struct Expected {
     pub says: &'static [&'static str],
 }
 
-/// The test that the samples with a broken `LamportClock::receive` lose, and one beside it that they keep.
+/// The samples with a broken `LamportClock::receive` fail this test, but must still pass `NO_TIE`.
 const RECEIVE: &str = "lamport::a_receive_is_later_than_its_send_and_than_the_local_past";
 const NO_TIE: (&str, Status) = ("lamport::timestamps_of_two_nodes_never_tie", Status::Passed);
 
@@ -209,7 +209,7 @@ const fn refused(name: &'static str, says: &'static [&'static str]) -> Expected 
     stopped(name, Outcome::Refused, says)
 }
 
-/// A sample that a stage before the tests stops.
+/// A sample that is rejected before any test runs.
 pub const fn stopped(
     name: &'static str,
     outcome: Outcome,

@@ -1,4 +1,4 @@
-//! The trials: one a sample, and a few on what is around them.
+//! Grades each sample, and some submissions that are empty, ambiguous or too deeply nested.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -24,7 +24,7 @@ use crate::support::{self, MACHINE, course, trial};
 
 const EXERCISE: &str = "vector-clock";
 const CORRECT: &Expected = &SAMPLES[0];
-/// The time limit of a test in a sample that hangs, in place of the spec's. The tests that end take milliseconds.
+/// A shorter test timeout for the samples that hang. Their other tests take only milliseconds.
 const HANG_MS: u64 = 3_000;
 
 /// How many submissions to [`EXERCISE`] this process has compiled and tested.
@@ -39,12 +39,12 @@ pub fn run() -> ! {
     let others = trials![
         an_empty_folder_is_unusable,
         an_untouched_starter_is_told_where_to_start,
-        the_solution_of_another_exercise_is_called_so,
+        the_solution_of_another_exercise_is_recognised,
         of_two_versions_none_is_graded_and_both_are_named,
         an_archive_is_graded_like_its_folder,
         equal_submissions_get_equal_verdicts,
         sources_that_are_nested_too_deeply_cost_only_their_own_verdict,
-        sources_that_crash_the_compiler_are_told_so,
+        a_compiler_crash_is_reported,
         the_manual_shows_todays_verdict,
         table_and_samples_agree,
     ];
@@ -64,14 +64,15 @@ pub fn run() -> ! {
     first.exit()
 }
 
-/// The verdict on the submission at `path`, under the strictest profile of this machine.
+/// Grades the submission at `path` as a solution of [`EXERCISE`].
 pub fn verdict_on(path: &Path) -> Verdict {
     verdict_in(EXERCISE, path)
 }
 
-/// The same for any exercise.
+/// Grades the submission at `path` under the strictest profile that this machine supports.
 pub fn verdict_in(exercise: &str, path: &Path) -> Verdict {
-    let (course, names) = (course(), [exercise.to_owned()]);
+    let course = course();
+    let names = [exercise.to_owned()];
     let verdicts = grade::grade_all(&course, &names, Some(path), &options(&course)).unwrap();
     let [verdict] = verdicts.try_into().expect("one submission has one verdict");
     if exercise == EXERCISE && verdict.outcome == Outcome::Graded {
@@ -101,7 +102,7 @@ fn options(course: &Course) -> Options {
     }
 }
 
-/// Grades until the grader has all that it keeps for the next time, which it has after the second submission.
+/// Fills the grader's caches, which takes two submissions.
 fn warm_up() {
     for _ in GRADED.load(Ordering::Relaxed)..2 {
         verdict_on(assemble(CORRECT.name).path());
@@ -109,21 +110,21 @@ fn warm_up() {
 }
 
 fn check_sample(sample: &Expected) {
-    let hand_in = assemble(sample.name);
+    let root = assemble(sample.name);
     if !sample.tests.iter().any(|test| test.1 == Status::TimedOut) {
-        return check(hand_in.path(), sample);
+        return check(root.path(), sample);
     }
     let course = course();
     let mut exercise = course.exercise(EXERCISE).unwrap();
     exercise.spec.limits.test_timeout_ms = HANG_MS;
-    let submission = Submission::read(hand_in.path(), EXERCISE, course.entries());
+    let submission = Submission::read(root.path(), EXERCISE, course.entries());
     let verdict = on_a_deep_stack(|| {
-        Examiner::new(&course, options(&course)).examine(&exercise, hand_in.path(), submission)
+        Examiner::new(&course, options(&course)).examine(&exercise, root.path(), submission)
     });
     compare(&verdict.unwrap(), sample);
 }
 
-/// Grades what lies at `path`, and compares the verdict with what is expected of it.
+/// Grades the submission at `path`, and checks its verdict.
 fn check(path: &Path, expected: &Expected) {
     compare(&verdict_on(path), expected);
 }
@@ -144,21 +145,21 @@ fn compare(verdict: &Verdict, expected: &Expected) {
     assert_eq!(ran, is_graded, "whether tests ran, in\n{report}");
 
     for words in expected.says {
-        let is_said = joined(&report).contains(&joined(words));
-        assert!(is_said, "expected `{words}` in\n{report}");
+        let is_present = without_layout(&report).contains(&without_layout(words));
+        assert!(is_present, "expected `{words}` in\n{report}");
     }
-    assert_discreet(&report);
+    assert_sanitized(&report);
     assert_survives_json(verdict);
 }
 
-/// The text however its lines are broken.
-fn joined(text: &str) -> String {
+/// Removes whitespace and gutters, so that comparisons do not depend on line wrapping.
+fn without_layout(text: &str) -> String {
     text.split(|character: char| character.is_whitespace() || character == '│')
         .collect()
 }
 
-/// What no report may hold, whatever the submission printed.
-fn assert_discreet(report: &str) {
+/// Checks that a report contains no terminal escapes, no CI commands and no internal paths.
+fn assert_sanitized(report: &str) {
     let is_control = |it| it != '\n' && sanitize::is_treacherous(it);
     assert!(!report.contains(is_control), "a terminal obeys {report:?}");
     for line in report.lines() {
@@ -169,7 +170,8 @@ fn assert_discreet(report: &str) {
     assert!(!report.contains(&folder), "{folder} is named in\n{report}");
 }
 
-/// A verdict survives its JSON report, but for texts too long to store, which are cut once.
+/// Checks that a verdict can be read back from JSON. Long texts may be cut, but only the first
+/// time.
 fn assert_survives_json(verdict: &Verdict) {
     let stored = |verdict: &Verdict| {
         let verdicts = std::slice::from_ref(verdict);
@@ -201,7 +203,7 @@ fn an_untouched_starter_is_told_where_to_start() -> Result<(), Failed> {
     }
 }
 
-fn the_solution_of_another_exercise_is_called_so() {
+fn the_solution_of_another_exercise_is_recognised() {
     let scratch = tempfile::tempdir().unwrap();
     let source = course().folder_of("raft-core").join("src");
     support::copy(&source, &scratch.path().join("ada/src"), |_| true);
@@ -216,11 +218,12 @@ fn of_two_versions_none_is_graded_and_both_are_named() {
         let file = scratch.path().join(version).join("src/lib.rs");
         support::write(&file, format!("// {version}"));
     }
-    let (names, options) = ([EXERCISE.to_owned()], support::options(Profile::Off, ""));
-    let fault = grade::grade_all(&course(), &names, Some(scratch.path()), &options).unwrap_err();
-    let said = fault.to_string();
-    let named = said.contains("/v1\n") && said.contains("/v2");
-    assert!(fault.is_usage() && named, "{said}");
+    let names = [EXERCISE.to_owned()];
+    let options = support::options(Profile::Off, "");
+    let error = grade::grade_all(&course(), &names, Some(scratch.path()), &options).unwrap_err();
+    let message = error.to_string();
+    let named = message.contains("/v1\n") && message.contains("/v2");
+    assert!(error.is_usage() && named, "{message}");
 }
 
 fn an_archive_is_graded_like_its_folder() -> Result<(), Failed> {
@@ -235,7 +238,7 @@ fn an_archive_is_graded_like_its_folder() -> Result<(), Failed> {
     Ok(())
 }
 
-/// The correct sample with one more function, whose result stands in so many parentheses.
+/// Returns the correct sample with an extra expression inside this many parentheses.
 fn nested(parentheses: usize) -> tempfile::TempDir {
     let source = samples::source(CORRECT.name);
     // A line that is too long to store would be cut in the JSON report.
@@ -253,20 +256,20 @@ fn sources_that_are_nested_too_deeply_cost_only_their_own_verdict() {
     check(nested(20_000).path(), &expected);
 }
 
-fn sources_that_crash_the_compiler_are_told_so() {
+fn a_compiler_crash_is_reported() {
     let says = &["the compiler crashed on these sources"];
     let expected = stopped("crash", Outcome::DoesNotCompile, says);
-    // Not too deep for us, but for rustc.
+    // This is within the grader's limit, but too deep for rustc.
     check(nested(2_900).path(), &expected);
 }
 
 fn equal_submissions_get_equal_verdicts() {
     let sample = assemble("one-panic");
-    assert_eq!(timeless(sample.path()), timeless(sample.path()));
+    assert_eq!(stable_verdict(sample.path()), stable_verdict(sample.path()));
 }
 
-/// The verdict without what differs from run to run.
-fn timeless(path: &Path) -> Verdict {
+/// Grades a submission, and clears the fields that differ from run to run.
+fn stable_verdict(path: &Path) -> Verdict {
     let mut verdict = verdict_on(path);
     verdict.times = grader::score::Times::default();
     verdict.provenance = None;
@@ -286,7 +289,7 @@ fn table_and_samples_agree() {
     }
 }
 
-/// Grades the samples that fight hardest once more, and looks around.
+/// Grades the most hostile samples again, and checks that no file or process remains.
 fn nothing_is_left_behind() -> Result<(), Failed> {
     let course = course();
     warm_up();
@@ -309,17 +312,18 @@ fn nothing_is_left_behind() -> Result<(), Failed> {
     Ok(())
 }
 
-/// A damaged library has a note only if the compiler loads it, and then the submission is compiled without it.
+/// Damages the library to prove that it is used: the grader must notice, and reach the same verdict
+/// without it.
 fn the_library_of_instances_is_used_and_changes_no_result() -> Result<(), Failed> {
     let sample = assemble("one-panic");
     warm_up();
-    let with_library = timeless(sample.path());
+    let with_library = stable_verdict(sample.path());
     assert_eq!(grade::notes(), [""; 0], "for all samples so far");
 
     let mut libraries = std::fs::read_dir(course().work_folder().join("instances").join(EXERCISE))?;
     let library = libraries.next().ok_or("no library was built")??.path();
     std::fs::write(&library, "no library")?;
-    assert_eq!(timeless(sample.path()), with_library);
+    assert_eq!(stable_verdict(sample.path()), with_library);
     let [note] = &grade::notes()[..] else {
         panic!("expected one note, found {:?}", grade::notes());
     };

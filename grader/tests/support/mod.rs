@@ -1,4 +1,5 @@
-//! What the test programs share that the grader starts again, and that therefore cannot use libtest.
+//! Helpers for the test programs that cannot use libtest, because the grader restarts them as
+//! helper processes.
 #![allow(
     dead_code,
     unused_imports,
@@ -40,10 +41,14 @@ pub fn trial<R: TestReturn>(
     Trial::test(name, || test().into_result())
 }
 
-/// One trial for each function, with the function's name behind `prefix`. With `(argument)`, each function gets it.
+/// Creates a trial for each function, named `prefix` followed by the function's name. In the long
+/// form, every function is called with `arguments`.
 macro_rules! trials {
     ($prefix:expr; $arguments:tt => $($test:ident),+ $(,)?) => {
-        [$($crate::support::trial(format!("{}{}", $prefix, stringify!($test)), move || $test $arguments)),+]
+        [$($crate::support::trial(
+            format!("{}{}", $prefix, stringify!($test)),
+            move || $test $arguments,
+        )),+]
     };
     ($($test:ident),+ $(,)?) => { trials![""; () => $($test),+] };
 }
@@ -52,7 +57,7 @@ macro_rules! trials {
 pub static MACHINE: LazyLock<Capabilities> =
     LazyLock::new(|| sandbox::probe().expect("a sandbox starts"));
 
-/// `trial`, if this machine has `profile`. Otherwise it is ignored, and fails under `--ignored`.
+/// Returns `trial` if this machine supports `profile`, and otherwise an ignored placeholder.
 pub fn needing(profile: Profile, trial: Trial) -> Trial {
     if MACHINE.supports(profile) {
         return trial;
@@ -69,7 +74,8 @@ pub fn needing(profile: Profile, trial: Trial) -> Trial {
     lacking(&what, &trial)
 }
 
-/// What stands for `trial` on a machine without `what`: it is ignored, and fails under `--ignored`.
+/// Returns a placeholder for a `trial` that cannot run without `what`. The placeholder is ignored,
+/// and fails under `--ignored`.
 pub fn lacking(what: &str, trial: &Trial) -> Trial {
     let message = format!("this test needs {what}");
     Trial::test(trial.name(), move || Err(message.into()))
@@ -79,10 +85,10 @@ pub fn lacking(what: &str, trial: &Trial) -> Trial {
 
 /// The course of this checkout.
 pub fn course() -> Course {
-    Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).expect("the grader lies in the course")
+    Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).expect("the grader is inside the course")
 }
 
-/// For one test at a time.
+/// Returns grading options that run one test at a time.
 pub fn options(profile: Profile, seed: &str) -> Options {
     Options {
         profile,
@@ -101,7 +107,7 @@ pub struct Process {
     pub is_zombie: bool,
 }
 
-/// All processes that this one can see.
+/// Lists the processes in `/proc`.
 pub fn processes() -> Vec<Process> {
     let read = |entry: fs::DirEntry| {
         let id = entry.file_name().to_str()?.parse().ok()?;
@@ -119,7 +125,7 @@ pub fn processes() -> Vec<Process> {
     entries.flatten().filter_map(read).collect()
 }
 
-/// The children of `root` among `processes`, and theirs.
+/// Returns all descendants of the process `root`.
 pub fn descendants(root: u32, processes: &[Process]) -> Vec<Process> {
     let children = processes.iter().filter(|it| it.parent == root);
     children

@@ -58,9 +58,9 @@ pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<
     broken
 }
 
-/// Returns whether a test of one of the `rules` ended in a hang or a stall. That breaks a rule which
-/// promises progress, but says nothing about any other rule. The spec does not tell these two kinds
-/// of rules apart, so a report must call such a rule neither broken nor unchecked.
+/// Returns whether a test of one of the `rules` ended in a hang or a stall. That breaks a rule
+/// which promises progress, but says nothing about any other rule. The spec does not tell these two
+/// kinds of rules apart, so a report must call such a rule neither broken nor unchecked.
 pub(crate) fn has_hang_or_stall(
     rules: &[BrokenRule],
     results: &BTreeMap<String, TestResult>,

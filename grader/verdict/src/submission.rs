@@ -98,7 +98,7 @@ impl HandIn {
         known: &[Entry],
     ) -> Result<Submission, SubmissionError> {
         let chosen = choice::choose(&self.listing, exercise, known);
-        let (candidate, files) = chosen.map_err(|fault| match fault {
+        let (candidate, files) = chosen.map_err(|error| match error {
             SubmissionError::Ambiguous {
                 exercise,
                 candidates,
@@ -106,7 +106,7 @@ impl HandIn {
                 exercise,
                 candidates: candidates.iter().map(|folder| self.at(folder)).collect(),
             },
-            fault => fault,
+            error => error,
         })?;
         Ok(Submission {
             origin: self.path.clone(),
@@ -163,8 +163,8 @@ pub fn needs_archives(path: &Path) -> bool {
         Ok(listing) => listing
             .unreadable_paths
             .iter()
-            .any(|(_, fault)| fault.is_lack_of_archives()),
-        Err(fault) => fault.is_lack_of_archives(),
+            .any(|(_, error)| error.is_lack_of_archives()),
+        Err(error) => error.is_lack_of_archives(),
     }
 }
 

@@ -33,7 +33,7 @@ fn the_exit_code_says_who_has_to_do_something() {
         "{code}: {said}"
     );
 
-    let broken = sound.again();
+    let broken = sound.duplicate();
     let spec = "spec/quorum.json";
     broken
         .change(spec, "\"points\": 60", "\"points\": 50")

@@ -16,7 +16,7 @@ const HONEST: &str = include_str!("tests/clock.rs");
 
 fn contract(text: &str) -> Contract {
     Contract::parse(text, Path::new("spec/clock.contract.rs"))
-        .unwrap_or_else(|fault| panic!("{fault}\n{text}"))
+        .unwrap_or_else(|error| panic!("{error}\n{text}"))
 }
 
 /// The honest submission with `from` replaced by `to`.
@@ -110,9 +110,9 @@ fn a_contract_that_cannot_be_read_says_where_and_why() {
         ("pub struct S {}\nmod inner {}", 2, "remove this item"),
         ("impl S {\n    pub fn f(&self) -> ;\n}", 2, "expected"),
     ] {
-        let fault = Contract::parse(text, Path::new("x.contract.rs")).unwrap_err();
-        assert_eq!(fault.line, line, "{fault}");
-        assert!(fault.fault.contains(word), "{fault}");
+        let error = Contract::parse(text, Path::new("x.contract.rs")).unwrap_err();
+        assert_eq!(error.line, line, "{error}");
+        assert!(error.fault.contains(word), "{error}");
     }
 }
 

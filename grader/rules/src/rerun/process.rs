@@ -167,7 +167,8 @@ pub(super) fn watch(
 }
 
 /// Reads the pipe to its end but keeps only the last part, because a loop may print forever. A huge
-/// line is cut, so that it cannot displace the line before it, which may say where the code panicked.
+/// line is cut, so that it cannot displace the line before it, which may say where the code
+/// panicked.
 fn read_tail(pipe: impl Read) -> String {
     let (mut pipe, mut bytes) = (BufReader::new(pipe), Vec::new());
     while let Ok(count @ 1..) = (&mut pipe)

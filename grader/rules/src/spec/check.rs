@@ -9,26 +9,26 @@ const TOTAL_POINTS: u32 = 100;
 
 /// Describes each rule that `spec` breaks. Each message completes a sentence that starts with the
 /// file's name.
-pub(super) fn faults(spec: &Spec) -> Vec<String> {
-    let mut faults = points(spec);
-    faults.extend(tests(spec));
-    faults.extend(criteria(spec));
-    faults.extend(essential_rules(spec));
-    faults.extend(quiz(spec));
-    faults.extend(fixed_values(spec));
-    faults
+pub(super) fn problems(spec: &Spec) -> Vec<String> {
+    let mut problems = points(spec);
+    problems.extend(tests(spec));
+    problems.extend(criteria(spec));
+    problems.extend(essential_rules(spec));
+    problems.extend(quiz(spec));
+    problems.extend(fixed_values(spec));
+    problems
 }
 
 fn points(spec: &Spec) -> Vec<String> {
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     let sum: u32 = spec.criteria.iter().map(|row| row.points).sum();
     if sum != TOTAL_POINTS {
-        faults.push(format!(
+        problems.push(format!(
             "gives {sum} points in total; the `points` of the criteria must sum to {TOTAL_POINTS}"
         ));
     }
     for row in spec.criteria.iter().filter(|row| row.points == 0) {
-        faults.push(format!(
+        problems.push(format!(
             "gives criterion `{}` no points; give it at least one, or remove it",
             row.name
         ));
@@ -37,26 +37,26 @@ fn points(spec: &Spec) -> Vec<String> {
         .student_tests_percent
         .filter(|percent| *percent > TOTAL_POINTS)
     {
-        faults.push(format!(
+        problems.push(format!(
             "has a `student_tests_percent` of {percent}; it must be between 0 and {TOTAL_POINTS}"
         ));
     }
     if spec.passing_score == 0 || spec.passing_score > TOTAL_POINTS {
-        faults.push(format!(
+        problems.push(format!(
             "has a `passing_score` of {}; it must be between 1 and {TOTAL_POINTS}",
             spec.passing_score
         ));
     }
-    faults
+    problems
 }
 
 fn tests(spec: &Spec) -> Vec<String> {
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     let mut owner = BTreeMap::new();
     for row in &spec.criteria {
         for test in &row.tests {
             if let Some(other) = owner.insert(test, &row.name) {
-                faults.push(format!(
+                problems.push(format!(
                     "lists test `{test}` in `{other}` and in `{}`; a test may belong to only one \
                      criterion",
                     row.name
@@ -64,15 +64,15 @@ fn tests(spec: &Spec) -> Vec<String> {
             }
         }
     }
-    faults
+    problems
 }
 
 fn criteria(spec: &Spec) -> Vec<String> {
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     let mut names = BTreeSet::new();
     for row in &spec.criteria {
         if !names.insert(&row.name) {
-            faults.push(format!(
+            problems.push(format!(
                 "has two criteria called `{}`; rename one",
                 row.name
             ));
@@ -83,39 +83,39 @@ fn criteria(spec: &Spec) -> Vec<String> {
             ("passage", &row.passage),
         ] {
             if text.trim().is_empty() {
-                faults.push(format!(
+                problems.push(format!(
                     "leaves `{field}` of criterion `{}` empty",
                     row.name
                 ));
             }
         }
         if row.hints.iter().all(|hint| hint.trim().is_empty()) {
-            faults.push(format!(
+            problems.push(format!(
                 "gives criterion `{}` no hint; write at least one",
                 row.name
             ));
         }
     }
-    faults
+    problems
 }
 
 fn essential_rules(spec: &Spec) -> Vec<String> {
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     for rule in &spec.essential_rules {
         if rule.rule.trim().is_empty() {
-            faults.push(
+            problems.push(
                 "has an essential rule with an empty `rule`; write what must hold".to_owned(),
             );
         }
         if rule.tests.is_empty() {
-            faults.push(format!(
+            problems.push(format!(
                 "names no test for the essential rule {:?}; list the tests that fail when it is \
                  broken",
                 rule.rule
             ));
         }
     }
-    faults
+    problems
 }
 
 fn quiz(spec: &Spec) -> Vec<String> {
@@ -123,7 +123,7 @@ fn quiz(spec: &Spec) -> Vec<String> {
         .quiz
         .iter()
         .filter(|question| question.answer >= question.choices.len());
-    let mut faults: Vec<String> = wrong
+    let mut problems: Vec<String> = wrong
         .map(|question| {
             format!(
                 "answers the quiz question {:?} with choice {}, but it has only {} choices, which \
@@ -135,40 +135,40 @@ fn quiz(spec: &Spec) -> Vec<String> {
         })
         .collect();
     if spec.quiz.is_empty() {
-        faults.push("has no `quiz`; ask at least one question".to_owned());
+        problems.push("has no `quiz`; ask at least one question".to_owned());
     }
-    faults
+    problems
 }
 
 fn fixed_values(spec: &Spec) -> Vec<String> {
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     for (field, value, must) in [
         ("language", &spec.language, "rust"),
         ("type", &spec.kind, "code"),
     ] {
         if value != must {
-            faults.push(format!("has `{field}` {value:?}; it must be {must:?}"));
+            problems.push(format!("has `{field}` {value:?}; it must be {must:?}"));
         }
     }
     if !(1..=3).contains(&spec.tier) {
-        faults.push(format!(
+        problems.push(format!(
             "has a `tier` of {}; it must be between 1 and 3",
             spec.tier
         ));
     }
     if !(1..=10).contains(&spec.difficulty) {
-        faults.push(format!(
+        problems.push(format!(
             "has a `difficulty` of {}; it must be between 1 and 10",
             spec.difficulty
         ));
     }
     let limits = spec.limits;
     if limits.memory_mib < 64 || limits.cpu_seconds == 0 || limits.test_timeout_ms < 100 {
-        faults.push(
+        problems.push(
             "has `limits` that are too low for any test; give at least 64 MiB, 1 s of processor \
              time and 100 ms"
                 .to_owned(),
         );
     }
-    faults
+    problems
 }

@@ -14,18 +14,18 @@ pub struct SpecError {
 }
 
 impl SpecError {
-    pub(super) fn new(path: &Path, faults: Vec<String>) -> Self {
+    pub(super) fn new(path: &Path, problems: Vec<String>) -> Self {
         Self {
             path: path.to_owned(),
-            faults,
+            faults: problems,
         }
     }
 }
 
-fn lines(path: &Path, faults: &[String]) -> String {
-    let lines: Vec<String> = faults
+fn lines(path: &Path, problems: &[String]) -> String {
+    let lines: Vec<String> = problems
         .iter()
-        .map(|fault| format!("{} {fault}", path.display()))
+        .map(|problem| format!("{} {problem}", path.display()))
         .collect();
     lines.join("\n")
 }

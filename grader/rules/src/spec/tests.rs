@@ -18,7 +18,7 @@ fn sound() -> serde_json::Value {
     })
 }
 
-/// Checks that the sound spec, altered, is refused with a message that names file and fault.
+/// Checks that the altered spec is refused, with a message that names the file and the problem.
 fn check(alter: impl FnOnce(&mut serde_json::Value), expect: &str) {
     let mut spec = sound();
     alter(&mut spec);
@@ -65,7 +65,7 @@ fn an_answer_that_is_no_choice_is_refused() {
 }
 
 #[test]
-fn all_faults_are_told_at_once() {
+fn all_problems_are_reported_at_once() {
     check(
         |spec| {
             spec["tier"] = 9.into();

@@ -284,9 +284,10 @@ pub(crate) fn seal(mut source: impl Read + Seek) -> io::Result<OwnedFd> {
         source.rewind()?;
         sealings += 1;
         match sealed_copy(&mut source) {
-            // The kernel holds on to one of the pages, as it does for moments of its own when memory
-            // is moved about; it has waited for an end of that already. The next copy has others.
-            Err(fault) if fault.raw_os_error() == Some(libc::EBUSY) && sealings < SEALINGS_MAX => {}
+            // The kernel holds on to one of the pages, as it does for moments of its own when
+            // memory is moved about; it has waited for an end of that already. The next copy has
+            // others.
+            Err(error) if error.raw_os_error() == Some(libc::EBUSY) && sealings < SEALINGS_MAX => {}
             done => return done,
         }
     }

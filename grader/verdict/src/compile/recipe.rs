@@ -150,7 +150,7 @@ impl Recipe {
         };
         let first = build()?;
         match tried(&first) {
-            Err(fault) if fault.is_damage() => {
+            Err(error) if error.is_damage() => {
                 libraries::remove(&first.libraries);
                 tried(&build()?)
             }

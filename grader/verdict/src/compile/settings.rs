@@ -58,8 +58,8 @@ pub(super) fn confine(
         cargo.env_remove(name);
     }
     let top = root.ancestors().last().unwrap_or(root);
-    if let Some(fault) = unavoidable_settings_error(&top.join(".cargo")) {
-        return Err(fault);
+    if let Some(error) = unavoidable_settings_error(&top.join(".cargo")) {
+        return Err(error);
     }
     let home = work_folder.join("cargo-home");
     set_up_home(&home, root).map_err(|error| CompileError::io(&home, &error))?;

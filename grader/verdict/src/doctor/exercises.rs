@@ -5,7 +5,7 @@ use crate::course::Course;
 
 pub(super) fn examine(course: &Course) -> Vec<Finding> {
     let written = course.written();
-    let faults: Vec<Finding> = written
+    let problems: Vec<Finding> = written
         .iter()
         .filter_map(|name| course.exercise(name).err().map(|error| (name, error)))
         .map(|(name, error)| {
@@ -17,8 +17,8 @@ pub(super) fn examine(course: &Course) -> Vec<Finding> {
             )
         })
         .collect();
-    if !faults.is_empty() {
-        return faults;
+    if !problems.is_empty() {
+        return problems;
     }
     if written.is_empty() {
         return vec![Finding::bad(

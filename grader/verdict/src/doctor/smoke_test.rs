@@ -88,7 +88,7 @@ fn grade_sample(course: &Course, name: &str, options: &Options) -> Result<(), St
     let context = Prepared::of(course, &exercise).map_err(text)?.kit;
     let file = |path: &str, text: &str| (path.to_owned(), text.to_owned());
     let suite = Files::from([file("mod.rs", "mod only;\n"), file("only.rs", TEST)]);
-    let suite = Suite::read(&suite, Path::new("hidden")).map_err(|faults| text(&faults[0]))?;
+    let suite = Suite::read(&suite, Path::new("hidden")).map_err(|errors| text(&errors[0]))?;
     let submission = context.recipe.every_extern() + SUBMISSION;
     let request = BuildRequest {
         files: &Files::from([file(ROOT_FILE, &submission)]),

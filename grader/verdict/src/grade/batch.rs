@@ -107,7 +107,7 @@ fn read_and_grade(
                 }
             })
             .unwrap_or_else(|error| {
-                let why = Stopped::fault(&error.to_string());
+                let why = Stopped::grader_error(&error.to_string());
                 stopped(&exercise.spec, &origin, options, why)
             }),
             // Report the broken exercise in its verdict, and continue with the others.

@@ -194,7 +194,7 @@ impl<'a> Examiner<'a> {
             Err(SubmissionError::Unusable(why)) => {
                 return stop(Stopped::unusable(&why.to_string()));
             }
-            Err(error) => return stop(Stopped::fault(&error.to_string())),
+            Err(error) => return stop(Stopped::grader_error(&error.to_string())),
         };
         let mut verdict = grade_within(prepared, &submission, &self.options, self.limit, audience);
         if verdict.outcome == Outcome::ContractBroken
@@ -239,6 +239,6 @@ fn cannot_prepare(exercise: &Exercise, error: &PreparedError) -> Stopped {
     if exercise.overlay_origin().is_some() && !may_be_the_machine {
         Stopped::broken_exercise(exercise, &error.to_string())
     } else {
-        Stopped::fault(&error.to_string())
+        Stopped::grader_error(&error.to_string())
     }
 }

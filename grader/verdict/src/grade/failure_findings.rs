@@ -220,7 +220,8 @@ mod tests {
         assert_eq!(report.matches("a step of long").count(), 0, "{report}");
     }
 
-    /// The names of the tests in the findings of a verdict with these failures, of which none is essential.
+    /// The names of the tests in the findings of a verdict with these failures, of which none is
+    /// essential.
     fn told(failures: &[(&str, Kind, &[&str])]) -> Vec<String> {
         let (mut verdict, _) = graded(Vec::new());
         let tests = failures.iter();

@@ -88,7 +88,7 @@ fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped>
             .filter(|test| names.contains(test.name.as_str()));
         let cases: Vec<Case> = tests.map(|test| context.case(test, 0)).collect();
         let results = run(context, &binary, &cases, NegativeControls::None, options);
-        let mut results = results.map_err(|error| Stopped::fault(&error.to_string()))?;
+        let mut results = results.map_err(|error| Stopped::grader_error(&error.to_string()))?;
         results.retain(|result| result.status != Status::Passed);
         Ok::<Vec<TestResult>, Stopped>(results)
     };

@@ -28,7 +28,7 @@ impl Stopped {
     }
 
     /// Stops because the machine or the grader failed.
-    pub(super) fn fault(why: &str) -> Self {
+    pub(super) fn grader_error(why: &str) -> Self {
         let remedy = format!(
             "run `{} doctor`, and run the command again when `doctor` reports no problem",
             command()

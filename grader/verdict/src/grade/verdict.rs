@@ -61,7 +61,7 @@ pub fn with_student_tests(
         }
         Err(error) => {
             verdict.outcome = Outcome::GraderFault;
-            verdict.findings = Stopped::fault(&error).findings;
+            verdict.findings = Stopped::grader_error(&error).findings;
         }
     }
     scored_anew(spec, &verdict)
@@ -156,7 +156,7 @@ pub(super) fn verdict_without_spec(
     why: &str,
     options: &Options,
 ) -> Verdict {
-    let mut findings = Stopped::fault(why).findings;
+    let mut findings = Stopped::grader_error(why).findings;
     for finding in &mut findings {
         // The error message already says what to fix, and in which file.
         finding.remedy = None;

@@ -5,10 +5,10 @@ use super::{Outlet, OutputFileError};
 #[test]
 fn a_folder_that_is_not_there_is_named_before_anything_is_written() {
     let place = tempfile::tempdir().unwrap();
-    let fault = Outlet::open(&place.path().join("reprots/ada.md")).unwrap_err();
-    assert!(matches!(fault, OutputFileError::NoFolder(folder) if folder.ends_with("reprots")));
-    let fault = Outlet::open(place.path()).unwrap_err();
-    assert!(matches!(fault, OutputFileError::IsFolder(_)));
+    let error = Outlet::open(&place.path().join("reprots/ada.md")).unwrap_err();
+    assert!(matches!(error, OutputFileError::NoFolder(folder) if folder.ends_with("reprots")));
+    let error = Outlet::open(place.path()).unwrap_err();
+    assert!(matches!(error, OutputFileError::IsFolder(_)));
 }
 
 #[test]
@@ -71,7 +71,7 @@ mod on_unix {
     #[test]
     fn a_full_disk_is_told() {
         let outlet = Outlet::open(std::path::Path::new("/dev/full")).unwrap();
-        let fault = outlet.write("no room").unwrap_err().to_string();
-        assert!(fault.contains("/dev/full"), "{fault}");
+        let error = outlet.write("no room").unwrap_err().to_string();
+        assert!(error.contains("/dev/full"), "{error}");
     }
 }

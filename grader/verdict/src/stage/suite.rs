@@ -79,7 +79,7 @@ impl Suite {
             files: Files::new(),
             tests: Vec::new(),
         };
-        let mut faults = Vec::new();
+        let mut errors = Vec::new();
         let mut declared = BTreeSet::from([String::new()]);
         for (path, text) in files {
             let mut reader = Reader {
@@ -90,13 +90,13 @@ impl Suite {
                 edits: Vec::new(),
                 tests: Vec::new(),
                 children: Vec::new(),
-                faults: Vec::new(),
+                errors: Vec::new(),
             };
             reader.read();
             declared.extend(reader.children);
             suite.files.insert(path.clone(), apply(text, reader.edits));
             suite.tests.append(&mut reader.tests);
-            faults.append(&mut reader.faults);
+            errors.append(&mut reader.errors);
         }
         for path in files
             .keys()
@@ -104,7 +104,7 @@ impl Suite {
         {
             let module = module_of(path);
             let name = module.rsplit("::").next().unwrap_or_default();
-            faults.push(SuiteError {
+            errors.push(SuiteError {
                 file: folder.join(path),
                 line: 1,
                 fault: format!(
@@ -113,10 +113,10 @@ impl Suite {
                 ),
             });
         }
-        if faults.is_empty() {
+        if errors.is_empty() {
             Ok(suite)
         } else {
-            Err(faults)
+            Err(errors)
         }
     }
 
@@ -126,23 +126,24 @@ impl Suite {
     ///
     /// Fails if the example is not valid Rust, or has no `fn main`.
     pub fn of_example(code: &str, handout: &std::path::Path) -> Result<Self, SuiteError> {
-        let fault = |line, fault: &str| SuiteError {
+        let error_at = |line, message: &str| SuiteError {
             file: handout.to_owned(),
             line,
-            fault: format!("the usage example {fault}"),
+            fault: format!("the usage example {message}"),
         };
-        let file = parse_file(code)
-            .map_err(|error| fault(error.span().start().line, &format!("is not Rust: {error}")))?;
+        let file = parse_file(code).map_err(|error| {
+            error_at(error.span().start().line, &format!("is not Rust: {error}"))
+        })?;
         let main = file.items.iter().find_map(|item| match item {
             syn::Item::Fn(function) if function.sig.ident == "main" => Some(function),
             _ => None,
         });
-        let main = main.ok_or_else(|| fault(1, "has no `fn main()`"))?;
+        let main = main.ok_or_else(|| error_at(1, "has no `fn main()`"))?;
         let mut edits = vec![visible(main)];
         let mut runtime = Runtime::Plain;
         for attribute in &main.attrs {
             if let Some(found) = tokio_runtime(attribute, "main") {
-                runtime = found.map_err(|why| fault(1, &why))?;
+                runtime = found.map_err(|why| error_at(1, &why))?;
                 edits.push(without(attribute, code));
             }
         }
@@ -192,7 +193,7 @@ struct Reader<'a> {
     tests: Vec<TestFn>,
     /// The modules that this file declares and that have their own files.
     children: Vec<String>,
-    faults: Vec<SuiteError>,
+    errors: Vec<SuiteError>,
 }
 
 impl Reader<'_> {
@@ -200,7 +201,7 @@ impl Reader<'_> {
         let file = match parse_file(self.text) {
             Ok(file) => file,
             Err(error) => {
-                return self.fault(
+                return self.report(
                     error.span().start().line,
                     format!("this file is not valid Rust: {error}"),
                 );
@@ -208,12 +209,12 @@ impl Reader<'_> {
         };
         let mut checker = Checker {
             author: self.author,
-            faults: Vec::new(),
+            errors: Vec::new(),
             included: Vec::new(),
         };
         checker.visit_file(&file);
-        for (line, fault) in checker.faults {
-            self.fault(line, fault);
+        for (line, message) in checker.errors {
+            self.report(line, message);
         }
         // An included file counts as declared. It is compiled where it is included, once for each
         // side of a comparison.
@@ -247,20 +248,20 @@ impl Reader<'_> {
                     runtime = Some(found);
                     self.edits.push(without(attribute, self.text));
                 }
-                Some(Err(why)) => self.fault(attribute.span().start().line, why),
+                Some(Err(why)) => self.report(attribute.span().start().line, why),
                 None => {}
             }
         }
         let Some(runtime) = runtime else { return };
         let line = function.sig.ident.span().start().line;
         if self.module.is_empty() {
-            let fault =
+            let message =
                 "tests are not allowed in mod.rs; move this one to a file named after its subject";
-            self.fault(line, fault);
+            self.report(line, message);
         }
         if (function.sig.asyncness.is_some()) != matches!(runtime, Runtime::Tokio { .. }) {
-            let fault = "an async test needs #[tokio::test], and any other test needs #[test]";
-            self.fault(line, fault);
+            let message = "an async test needs #[tokio::test], and any other test needs #[test]";
+            self.report(line, message);
         }
         if matches!(function.vis, syn::Visibility::Inherited) {
             self.edits.push(visible(function));
@@ -281,18 +282,18 @@ impl Reader<'_> {
         };
         if module.content.iter().flat_map(|it| &it.1).any(is_a_test) {
             let line = module.span().start().line;
-            self.fault(
+            self.report(
                 line,
                 "tests are not allowed in an inline module; move the module to its own file",
             );
         }
     }
 
-    fn fault(&mut self, line: usize, fault: impl Into<String>) {
-        self.faults.push(SuiteError {
+    fn report(&mut self, line: usize, message: impl Into<String>) {
+        self.errors.push(SuiteError {
             file: self.file.clone(),
             line,
-            fault: fault.into(),
+            fault: message.into(),
         });
     }
 }
@@ -300,7 +301,7 @@ impl Reader<'_> {
 /// Finds constructs that are forbidden anywhere in a suite.
 struct Checker {
     author: Author,
-    faults: Vec<(usize, String)>,
+    errors: Vec<(usize, String)>,
     /// The files that `include!` and `testbed::sides!` name.
     included: Vec<String>,
 }
@@ -310,7 +311,7 @@ impl<'ast> Visit<'ast> for Checker {
         if self.author == Author::Student {
             return;
         }
-        self.faults.push((
+        self.errors.push((
             glob.span().start().line,
             "a glob import could bring in one of the student's items; import each item by name"
                 .to_owned(),
@@ -320,13 +321,14 @@ impl<'ast> Visit<'ast> for Checker {
     fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
         let line = attribute.span().start().line;
         if attribute.path().is_ident("should_panic") {
-            let fault = "#[should_panic] passes for any panic; assert the expected result instead";
-            self.faults.push((line, fault.to_owned()));
+            let message =
+                "#[should_panic] passes for any panic; assert the expected result instead";
+            self.errors.push((line, message.to_owned()));
         }
         if attribute.path().is_ident("ignore") {
-            let fault = "a test with #[ignore] never runs, so it earns no points; remove the attribute \
+            let message = "a test with #[ignore] never runs, so it earns no points; remove the attribute \
                  or the test";
-            self.faults.push((line, fault.to_owned()));
+            self.errors.push((line, message.to_owned()));
         }
     }
 
@@ -347,8 +349,8 @@ impl<'ast> Visit<'ast> for Checker {
                 Author::Ours => "call `testbed::property`",
                 Author::Student => "write a plain #[test] with a loop over its values",
             };
-            let fault = format!("`proptest!` hides the test from the grader; {remedy}");
-            self.faults.push((call.span().start().line, fault));
+            let message = format!("`proptest!` hides the test from the grader; {remedy}");
+            self.errors.push((call.span().start().line, message));
         }
     }
 }

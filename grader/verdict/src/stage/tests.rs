@@ -16,7 +16,7 @@ fn suite(text: &str) -> Suite {
     Suite::read(&files, Path::new("hidden")).unwrap()
 }
 
-fn fault_of(text: &str) -> String {
+fn error_of(text: &str) -> String {
     let files = files(&[("mod.rs", "mod order;\n"), ("order.rs", text)]);
     Suite::read(&files, Path::new("hidden")).unwrap_err()[0].to_string()
 }
@@ -60,8 +60,8 @@ fn a_side_file_belongs_to_the_suite_that_includes_it() {
     ] {
         assert!(read(text).is_ok(), "{text}");
     }
-    let faults = read(r#"testbed::sides!("other.rs");"#).unwrap_err();
-    assert_eq!(faults[0].file, Path::new("hidden/side.rs"));
+    let errors = read(r#"testbed::sides!("other.rs");"#).unwrap_err();
+    assert_eq!(errors[0].file, Path::new("hidden/side.rs"));
 }
 
 #[test]
@@ -79,12 +79,12 @@ fn a_tokio_test_keeps_what_its_attribute_asks_for() {
 
 #[test]
 fn what_would_hide_a_test_from_the_grader_is_refused() {
-    assert!(fault_of("use crate::*;\n").contains("hidden/order.rs:1: a glob import"));
-    assert!(fault_of("#[test]\n#[should_panic]\nfn a() {}\n").contains("should_panic"));
-    assert!(fault_of("#[test]\n#[ignore]\nfn a() {}\n").contains("ignore"));
-    assert!(fault_of("proptest! { #[test] fn a(x in 0..1) {} }\n").contains("proptest!"));
-    assert!(fault_of("mod m { #[test] fn a() {} }\n").contains("inline module"));
-    assert!(fault_of("#[test]\nasync fn a() {}\n").contains("tokio::test"));
+    assert!(error_of("use crate::*;\n").contains("hidden/order.rs:1: a glob import"));
+    assert!(error_of("#[test]\n#[should_panic]\nfn a() {}\n").contains("should_panic"));
+    assert!(error_of("#[test]\n#[ignore]\nfn a() {}\n").contains("ignore"));
+    assert!(error_of("proptest! { #[test] fn a(x in 0..1) {} }\n").contains("proptest!"));
+    assert!(error_of("mod m { #[test] fn a() {} }\n").contains("inline module"));
+    assert!(error_of("#[test]\nasync fn a() {}\n").contains("tokio::test"));
 }
 
 #[test]

@@ -37,8 +37,8 @@ pub enum SubmissionError {
 pub(super) const LACKS_ARCHIVES: &str =
     "the package `verdict` was built without its feature `archives`";
 
-fn remedy(fault: &str) -> &'static str {
-    if fault == LACKS_ARCHIVES {
+fn remedy(message: &str) -> &'static str {
+    if message == LACKS_ARCHIVES {
         "turn the feature on, or unpack the file"
     } else {
         "check its permissions"

@@ -32,16 +32,16 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
             Ok(entry) => entry,
             Err(error) => {
                 let path = error.path().unwrap_or(folder).to_owned();
-                let fault = SubmissionError::Unreadable {
+                let error = SubmissionError::Unreadable {
                     fault: error
                         .io_error()
                         .map_or_else(|| error.to_string(), ToString::to_string),
                     path: path.clone(),
                 };
                 if path == folder {
-                    return Err(fault);
+                    return Err(error);
                 }
-                listing.unreadable_paths.push((inner(&path), fault));
+                listing.unreadable_paths.push((inner(&path), error));
                 continue;
             }
         };
@@ -65,7 +65,7 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
     for (place, path) in archives.into_iter().take(MAX_ARCHIVES) {
         match archive::list_inner(&path) {
             Ok(found) => listing.mount(&place, found),
-            Err(fault) => listing.unreadable_paths.push((place, fault)),
+            Err(error) => listing.unreadable_paths.push((place, error)),
         }
     }
     note_linked_folders(folder, &mut listing);

@@ -63,7 +63,7 @@ fn check_readable(listing: &Listing, place: &str) -> Result<(), SubmissionError>
             .strip_prefix(folder.as_str())
             .is_some_and(|rest| rest.starts_with('/'))
     });
-    unreadable_paths.map_or(Ok(()), |(_, fault)| Err(fault.clone()))
+    unreadable_paths.map_or(Ok(()), |(_, error)| Err(error.clone()))
 }
 
 /// Returns an error if a module's file has the wrong capitalisation. On Windows and macOS, `mod

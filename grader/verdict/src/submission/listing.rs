@@ -43,7 +43,7 @@ impl Content {
                 fault: format!("{name}: {fault}"),
             }
             .into()),
-            Self::Damaged(fault) => Err(fault.clone().into()),
+            Self::Damaged(error) => Err(error.clone().into()),
             Self::Disk(path) => {
                 let unreadable = |error| SubmissionError::unreadable(path, &error);
                 // Check the size first, so that a huge file is never read.
@@ -86,7 +86,7 @@ impl Listing {
             .extend(entries.map(|(path, entry)| (below(path), entry)));
         let unreadable_paths = inner.unreadable_paths.into_iter();
         self.unreadable_paths
-            .extend(unreadable_paths.map(|(path, fault)| (below(path), fault)));
+            .extend(unreadable_paths.map(|(path, error)| (below(path), error)));
     }
 
     /// Returns the part of the listing inside the folder or archive at `place`.
@@ -104,7 +104,7 @@ impl Listing {
             unreadable_paths: self
                 .unreadable_paths
                 .into_iter()
-                .filter_map(|(path, fault)| Some((inner(path)?, fault)))
+                .filter_map(|(path, error)| Some((inner(path)?, error)))
                 .collect(),
         }
     }

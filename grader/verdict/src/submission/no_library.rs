@@ -43,8 +43,8 @@ pub(super) fn explain(
         }
         .into());
     }
-    if let Some((_, fault)) = listing.unreadable_paths.first() {
-        return Err(fault.clone());
+    if let Some((_, error)) = listing.unreadable_paths.first() {
+        return Err(error.clone());
     }
     let mut not_main = sources.clone();
     not_main.retain(|path| !is_called(path, "main.rs"));

@@ -342,7 +342,7 @@ fn archives_are_read_without_unpacking_wherever_they_lie() {
         "zip-in-a.zip",
         "folder",
     ] {
-        let submission = read(&base.join(path)).unwrap_or_else(|fault| panic!("{path}: {fault}"));
+        let submission = read(&base.join(path)).unwrap_or_else(|error| panic!("{path}: {error}"));
         assert_eq!(submission.files["src/lib.rs"], "fn a() {}", "{path}");
         assert!(submission.folder.ends_with("vector-clock"), "{path}");
     }
@@ -391,8 +391,8 @@ fn archives_that_cannot_be_opened_are_told_apart() {
     }
 }
 
-/// A zip of one file with other numbers in both of its headers: the flags, which have a bit for a password, and the
-/// method of packing.
+/// A zip of one file with other numbers in both of its headers: the flags, which have a bit for a
+/// password, and the method of packing.
 fn zip_with(flags: u8, method: u8) -> Vec<u8> {
     let mut zip = zip_of(&[("vector-clock/src/lib.rs", b"mod a;")]);
     let central = zip.windows(4).position(|bytes| bytes == b"PK\x01\x02");

@@ -179,8 +179,8 @@ impl Collector {
     ) -> Result<(), Unusable> {
         let path = path.trim_start_matches("./").replace('\\', "/");
         if path.starts_with('/') || path.split('/').any(|part| part == "..") {
-            let fault = Unusable::Escapes { path: path.clone() };
-            self.listing.unreadable_paths.push((path, fault.into()));
+            let error = Unusable::Escapes { path: path.clone() };
+            self.listing.unreadable_paths.push((path, error.into()));
             return Ok(());
         }
         if is_in_generated_folder(&path) {
@@ -232,12 +232,12 @@ impl Collector {
                 let inner = std::mem::replace(&mut self.listing, outer);
                 result.map(|()| self.listing.mount(path, inner))
             }
-            Err(fault) => Err(fault),
+            Err(error) => Err(error),
         };
-        if let Err(fault) = result {
+        if let Err(error) = result {
             self.listing
                 .unreadable_paths
-                .push((path.to_owned(), fault.into()));
+                .push((path.to_owned(), error.into()));
         }
     }
 
@@ -249,7 +249,7 @@ impl Collector {
     ) -> Result<Content, Unusable> {
         let content = match open() {
             Ok(content) => content,
-            Err(fault) => return Ok(Content::Damaged(fault)),
+            Err(error) => return Ok(Content::Damaged(error)),
         };
         let mut bytes = Vec::new();
         if let Err(error) = content.take(LARGEST_FILE + 1).read_to_end(&mut bytes) {

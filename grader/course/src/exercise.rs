@@ -1,0 +1,127 @@
+//! Locates and reads the files of one exercise.
+
+use std::path::{Path, PathBuf};
+
+use rules::source::{Files, SourceTree, names_of_tests};
+use rules::spec::Spec;
+
+use super::{CourseError, overlay, rust_files, spec_files};
+
+/// An exercise whose spec has been loaded and checked.
+#[derive(Debug, Clone)]
+pub struct Exercise {
+    /// The exercise's package name, such as `raft-core`.
+    pub name: String,
+    /// The folder of the exercise's crate.
+    pub folder: PathBuf,
+    /// The exercise's spec, which comes from the overlay if that has one.
+    pub spec: Spec,
+    /// The course's `spec` folder.
+    pub(super) spec_folder: PathBuf,
+    /// The folder with an instructor's own tests and specs.
+    pub(super) overlay: Option<overlay::Folder>,
+    pub(super) has_diagnosis: bool,
+}
+
+impl Exercise {
+    /// Whether reports on this exercise name known mistakes.
+    #[must_use]
+    pub fn has_diagnosis(&self) -> bool {
+        self.has_diagnosis
+    }
+
+    /// Returns the path of the exercise's contract.
+    #[must_use]
+    pub fn contract_path(&self) -> PathBuf {
+        spec_files::CONTRACT.path(&self.spec_folder, &self.name)
+    }
+
+    /// Returns the path of the syllabus's prototype for this exercise.
+    #[must_use]
+    pub fn syllabus_path(&self) -> PathBuf {
+        spec_files::SYLLABUS.path(&self.spec_folder, &self.name)
+    }
+
+    /// Returns the path of the exercise's spec, preferring the overlay's if it has one.
+    #[must_use]
+    pub fn spec_path(&self) -> PathBuf {
+        overlay::spec_path(&self.name, &self.spec_folder, self.overlay.as_ref())
+    }
+
+    /// Returns the path of the exercise's handout.
+    #[must_use]
+    pub fn handout_path(&self) -> PathBuf {
+        self.folder.join("README.md")
+    }
+
+    /// Returns the crate's name as Rust code spells it, such as `raft_core`.
+    #[must_use]
+    pub fn crate_name(&self) -> String {
+        self.name.replace('-', "_")
+    }
+
+    /// Reads the hidden tests, including the overlay's. Paths are relative to `hidden/`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the folder or a file in it cannot be read.
+    pub fn hidden_files(&self) -> Result<Files, CourseError> {
+        overlay::hidden_files(&self.name, &self.folder, self.overlay.as_ref())
+    }
+
+    /// Reads the public tests. Paths are relative to `public/`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the folder or a file in it cannot be read.
+    pub fn public_files(&self) -> Result<Files, CourseError> {
+        rust_files(&self.folder.join("public"))
+    }
+
+    /// Reads and parses the reference solution.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a file cannot be read or is not valid Rust.
+    pub fn reference(&self) -> Result<SourceTree, CourseError> {
+        let files = rust_files(&self.folder.join("src"))?
+            .into_iter()
+            .map(|(path, text)| (format!("src/{path}"), text))
+            .collect();
+        SourceTree::parse(&files).map_err(|mut errors| CourseError::Syntax {
+            exercise: self.name.clone(),
+            error: errors.remove(0),
+        })
+    }
+
+    /// Returns the overlay's folder as messages should name it, if the exercise has an overlay.
+    #[must_use]
+    pub fn overlay_origin(&self) -> Option<&Path> {
+        self.overlay
+            .as_ref()
+            .map(|overlay| overlay.origin.as_path())
+    }
+
+    /// Loads the course's own spec for this exercise, ignoring the overlay's spec and tests.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the spec or a hidden test file cannot be read.
+    pub fn spec_without_overlay(&self) -> Result<Spec, CourseError> {
+        let spec = Spec::load(&overlay::spec_path(&self.name, &self.spec_folder, None))?;
+        let hidden = overlay::hidden_files(&self.name, &self.folder, None)?;
+        Ok(spec.with_tests(&names_of_tests(&hidden)))
+    }
+
+    /// Returns the path to show for a hidden test file, which is in the overlay or in the course.
+    #[must_use]
+    pub fn place_of_hidden(&self, file: &str) -> String {
+        let inner = Path::new(&self.name).join(file);
+        match &self.overlay {
+            Some(overlay) if overlay.path.join(&inner).is_file() => {
+                overlay.origin.join(inner).display().to_string()
+            }
+            _ => format!("crates/{}/hidden/{file}", self.name),
+        }
+    }
+}
