@@ -5,7 +5,7 @@
 
 use std::fs;
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream, UdpSocket};
+use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 use std::time::Duration;
@@ -149,16 +149,11 @@ pub const BEHAVIOURS: &[Behaviour] = &[
         channel.report(&format!("{names:?}"));
     }),
     ("connects outside", |channel| {
-        let tcp = |to: &str| {
-            TcpStream::connect_timeout(&to.parse().unwrap(), Duration::from_millis(300)).is_ok()
-        };
-        let udp =
-            UdpSocket::bind("0.0.0.0:0").and_then(|socket| socket.send_to(b"x", "8.8.8.8:53"));
-        channel.report_attempts([
-            ("tcp".to_owned(), tcp("1.1.1.1:80")),
-            ("tcp6".to_owned(), tcp("[2606:4700::1111]:80")),
-            ("udp".to_owned(), udp.is_ok()),
-        ]);
+        // The parent checks what arrives at its servers.
+        let _ = TcpStream::connect(std::env::var("TCP_SERVER").unwrap());
+        let server: SocketAddr = std::env::var("UDP_SERVER").unwrap().parse().unwrap();
+        let _ = UdpSocket::bind((server.ip(), 0)).and_then(|socket| socket.send_to(b"x", server));
+        channel.finish();
     }),
     ("talks to itself", |channel| {
         for address in ["127.0.0.1:0", "127.3.2.1:0", "[::1]:0", "localhost:0"] {

@@ -1,5 +1,6 @@
 //! Checks what the runner observes when it runs honest and hostile tests.
 
+use std::net::{TcpListener, UdpSocket};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -226,9 +227,6 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
         // Landlock refuses the listing itself.
         assert_eq!(only_report(&seen), "[]");
     }),
-    ("the_network_ends_at_the_sandbox", FULL, |runner, _| {
-        assert_stopped(runner, "connects outside")
-    }),
     ("a_test_may_talk_to_itself", FULL, |runner, _| {
         let seen = observe(runner, "talks to itself");
         assert!(seen.proves_completion(), "{seen:?}");
@@ -289,11 +287,35 @@ pub fn trials() -> Vec<Trial> {
     trials.extend(trials![
         no_file_survives_a_test,
         sockets_need_a_permission,
+        the_network_ends_at_the_sandbox,
         a_missing_binary_is_a_sandbox_error,
         an_invalid_binary_is_a_sandbox_error,
         the_binary_may_be_removed_once_the_runner_is_open,
     ]);
     trials
+}
+
+/// The run without a sandbox shows that the servers can be reached at all.
+fn the_network_ends_at_the_sandbox() {
+    for (profile, expected) in [(Profile::Off, true), (Profile::Full, false)] {
+        let tcp = TcpListener::bind("127.0.0.1:0").unwrap();
+        let udp = UdpSocket::bind("127.0.0.1:0").unwrap();
+        let mut spec = spec(profile);
+        for (name, address) in [
+            ("TCP_SERVER", tcp.local_addr()),
+            ("UDP_SERVER", udp.local_addr()),
+        ] {
+            spec.environment
+                .push((name.into(), address.unwrap().to_string()));
+        }
+        let seen = observe(&mut Runner::open(&spec).unwrap(), "connects outside");
+        assert!(seen.proves_completion(), "{seen:?}");
+
+        tcp.set_nonblocking(true).unwrap();
+        udp.set_nonblocking(true).unwrap();
+        assert_eq!(tcp.accept().is_ok(), expected, "TCP in `{profile}`");
+        assert_eq!(udp.recv(&mut [0]).is_ok(), expected, "UDP in `{profile}`");
+    }
 }
 
 fn sockets_need_a_permission() {
