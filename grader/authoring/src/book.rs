@@ -27,6 +27,7 @@ pub(crate) use lectures::decks_with_previews;
 pub use links::{DeadLink, dead_links};
 pub use live::{Live, LiveError};
 
+// The former names, kept for compatibility.
 #[doc(hidden)]
 pub use BookError as BookFault;
 #[doc(hidden)]

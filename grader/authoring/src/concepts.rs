@@ -7,6 +7,7 @@ use rules::spec::Spec;
 use rules::text::fill;
 use verdict::course::{Course, CourseError};
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use ConceptsError as ConceptsFault;
 

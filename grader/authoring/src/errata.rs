@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use verdict::course::Course;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use ErrataError as ErrataFault;
 

@@ -19,6 +19,7 @@ mod syllabus;
 
 pub use crate::marked::is_generated;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use GenerateError as GenerateFault;
 

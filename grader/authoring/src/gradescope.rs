@@ -24,6 +24,7 @@ use scripts::{COURSE, OVERLAY};
 pub use settings::Settings;
 use workspace::Workspace;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use GradescopeError as GradescopeFault;
 

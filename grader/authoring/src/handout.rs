@@ -21,6 +21,7 @@ pub use starter::handout::{
     Block, Example, Handout, HandoutBreach, HandoutError, Heading, Link, Passage, Span, Table,
 };
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use HandoutError as HandoutFault;
 pub(crate) use starter::handout::{anchors, section_number};

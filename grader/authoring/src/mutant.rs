@@ -1,10 +1,10 @@
 //! Mutants: wrong versions of the reference that the hidden tests must reject.
 //!
 //! A mutant is a patch: a header that says what is wrong, then a unified diff against the
-//! reference. [`Mutant::load`] reads it, [`fit()`] applies it, and a [`Fit`] becomes source again in
-//! two ways: [`splice`] makes the mutated crate, and [`fold()`] puts many mutants into one crate,
-//! where the one to run is chosen at run time. [`record()`] writes a patch from a change to the
-//! reference.
+//! reference. [`Mutant::load`] reads it, [`fit()`] applies it, and a [`Fit`] becomes source again
+//! in two ways: [`splice`] makes the mutated crate, and [`fold()`] puts many mutants into one
+//! crate, where the one to run is chosen at run time. [`record()`] writes a patch from a change to
+//! the reference.
 //!
 //! Courses from release 0.1.0 have mutants in an older format: a `.rs` file with whole items
 //! instead of a diff. The module `compat` applies them, and [`convert()`] turns them into patches.
@@ -51,6 +51,7 @@ pub use rewrite::with_fields;
 pub(crate) use stories::{STORIES_FILE, story_mutants};
 pub(crate) use survivor::{SURVIVORS_FILE, Survivor, SurvivorKind};
 
+// The former names, kept for compatibility.
 #[doc(hidden)]
 pub use ConvertError as ConvertFault;
 #[doc(hidden)]

@@ -15,6 +15,7 @@ pub use error::ScaffoldError;
 pub use name::NameError;
 pub use unfilled::{MARKER, Unfilled, unfilled};
 
+// The former names, kept for compatibility.
 #[doc(hidden)]
 pub use NameError as NameFault;
 #[doc(hidden)]

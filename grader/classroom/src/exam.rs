@@ -27,6 +27,7 @@ use crate::people;
 use edition::Edition;
 pub use printed::Printed;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use ExamError as ExamFault;
 

@@ -22,6 +22,7 @@ use crate::opened::Opened;
 use crate::order::Class;
 use corpus::Corpus;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use SimilarError as SimilarFault;
 

@@ -45,6 +45,7 @@ pub use student::Student;
 
 use expected::SCHEMA_VERSION;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use SimulationError as SimulationFault;
 

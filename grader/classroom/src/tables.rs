@@ -23,6 +23,7 @@ use crate::standings::{Absent, Entry, Standings};
 
 pub use compat::fill_grades;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use GradesError as GradesFault;
 

@@ -31,6 +31,7 @@ use crate::people;
 use crate::settings::ineffective_settings;
 use crate::summary::display_name;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use TermError as TermFault;
 

@@ -19,6 +19,7 @@ use file::{Extension, File, Terms, check};
 
 use crate::scheme::Scheme;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use RulesError as RulesFault;
 

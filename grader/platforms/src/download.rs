@@ -29,6 +29,7 @@ use crate::person::{Id, Person};
 pub use error::DownloadError;
 use lay_out::Content;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use DownloadError as DownloadFault;
 

@@ -14,6 +14,7 @@ use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use FeedbackError as FeedbackFault;
 

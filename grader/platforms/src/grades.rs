@@ -30,6 +30,7 @@ pub use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use FillError as FillFault;
 

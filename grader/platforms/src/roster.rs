@@ -27,6 +27,7 @@ pub use attribution::{Attribution, Unclear, attribute};
 pub use error::RosterError;
 pub use scores::{ScoreRow, ScoreTable, ScoresError, read_scores};
 
+// The former names, kept for compatibility.
 #[doc(hidden)]
 pub use RosterError as RosterFault;
 #[doc(hidden)]

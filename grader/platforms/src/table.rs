@@ -25,6 +25,7 @@ use records::{Cell, Lines, Quotes, Records, records};
 pub use row::Row;
 use write::lengthen;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use TableError as TableFault;
 pub(crate) use write::pad_backslashes;

@@ -34,6 +34,7 @@ pub use model::{Contract, Data, Function, Implementation, Item, Methods};
 pub use probe::{Probe, Probes, probes};
 pub use shadowing::{hide_shadowing_methods, shadows_trait_methods};
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use ContractError as ContractFault;
 

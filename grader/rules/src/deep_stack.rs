@@ -7,6 +7,7 @@ use std::any::Any;
 use std::io;
 use std::thread;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use DeepStackError as DeepStackFault;
 

@@ -16,6 +16,7 @@ pub use model::{
     Question, Spec,
 };
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use SpecError as SpecFault;
 

@@ -16,19 +16,19 @@ use super::error::{During, SandboxError, Trouble};
 use super::limits::Limits;
 use super::outcome::{Observation, Output};
 use super::proof;
-use super::supervise::{Ended, Process, Streams, exit_of, supervise};
+use super::supervise::{Ended, Process, Streams, open_pidfd, supervise};
 use super::watched::{Bounds, Watched};
 
 /// Runs tests as plain processes.
 #[derive(Debug)]
-pub(super) struct Bench {
+pub(super) struct PlainRunner {
     binary: PathBuf,
     environment: Vec<(String, String)>,
     limits: Limits,
     urandom: File,
 }
 
-impl Bench {
+impl PlainRunner {
     pub(super) fn open(spec: &RunnerSpec) -> Result<Self, SandboxError> {
         let unusable = |error| SandboxError::Binary {
             path: spec.binary.clone(),
@@ -99,7 +99,7 @@ fn watch(
         return Err(Trouble::new(&step, "its stdout or stderr was not captured"));
     };
     let (stdout, stderr) = (stdout.into(), stderr.into());
-    let exit = exit_of(child.id().cast_signed());
+    let exit = open_pidfd(child.id().cast_signed());
     let streams = Streams {
         proof,
         stdout,
@@ -167,7 +167,7 @@ impl Process for Spawned {
         Ok(self.ended)
     }
 
-    fn sweep(&mut self) -> io::Result<()> {
+    fn kill_and_reap(&mut self) -> io::Result<()> {
         self.group.kill();
         // It may have left the group.
         let _ = self.child.kill();

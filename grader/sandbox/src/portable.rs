@@ -24,9 +24,9 @@ const ABORTED: i32 = 6;
 
 /// Runs tests as plain processes.
 #[derive(Debug)]
-pub(super) struct Bench(RunnerSpec);
+pub(super) struct PlainRunner(RunnerSpec);
 
-impl Bench {
+impl PlainRunner {
     pub(super) fn open(spec: &RunnerSpec) -> Result<Self, SandboxError> {
         let path = spec.binary.clone();
         path.metadata()
@@ -144,7 +144,7 @@ mod tests {
             mutant: 0,
             deadline,
         };
-        Bench::open(&spec)
+        PlainRunner::open(&spec)
             .unwrap()
             .run(&ask, &["-c", script])
             .unwrap()

@@ -1,4 +1,4 @@
-//! What this machine can do, and what to do about what it cannot.
+//! Detects which sandbox features this machine supports.
 
 use serde::Serialize;
 
@@ -7,7 +7,7 @@ use super::error::SandboxError;
 use super::error::Trouble;
 use super::profile::Profile;
 
-/// What this machine can do.
+/// The sandbox features that this machine supports.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Capabilities {
     /// The profiles that work here, the strictest first.
@@ -52,8 +52,8 @@ impl Capabilities {
 ///
 /// # Errors
 ///
-/// [`SandboxError::NotPrepared`] if this program did not call `become_worker_if_asked`; else the
-/// worker could not be started at all.
+/// Fails if the worker cannot be started, or with [`SandboxError::NotPrepared`] if this program did
+/// not call `become_worker_if_asked`.
 #[cfg(target_os = "linux")]
 pub fn probe() -> Result<Capabilities, SandboxError> {
     use super::wire::{Job, Reply};
@@ -82,7 +82,7 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
     if let Some(trouble) = sealed_memory {
         missing.push(lacking("executable sealed memory", &both, &trouble));
     }
-    // Without Landlock or seccomp, that is the reason.
+    // If Landlock or seccomp is missing, that already explains this failure.
     if let Some(trouble) = open.filter(|_| missing.is_empty()) {
         let feature = "proof that access to files and sockets is blocked without namespaces";
         missing.push(lacking(feature, &[Profile::Contained], &trouble));
@@ -123,11 +123,11 @@ fn lacking(feature: &str, needed_by: &[Profile], trouble: &Trouble) -> Missing {
     }
 }
 
-/// What this machine can do: run our own code, and no other.
+/// Reports that this system can run only trusted code.
 ///
 /// # Errors
 ///
-/// None, here.
+/// Never fails on this system.
 #[cfg(not(target_os = "linux"))]
 pub fn probe() -> Result<Capabilities, SandboxError> {
     let linux = Missing {

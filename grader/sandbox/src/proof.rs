@@ -25,7 +25,7 @@ use std::{
 };
 
 use super::outcome::{Observation, PanicReport};
-use super::watched::{CHANNEL_BYTES_MAX, Watched};
+use super::watched::{MAX_CHANNEL_BYTES, Watched};
 #[cfg(unix)]
 use super::{
     ask::Ask,
@@ -33,7 +33,7 @@ use super::{
 };
 
 /// The longest payload of a frame.
-const FRAME_BYTES_MAX: usize = 64 * 1024;
+const MAX_FRAME_BYTES: usize = 64 * 1024;
 
 /// The length of a nonce.
 pub(super) const NONCE_BYTES: usize = 32;
@@ -61,15 +61,15 @@ pub(super) fn open_channel(
 
 /// Combines a test's ending and output with the frames that it sent.
 pub(super) fn observation(watched: Watched, nonce: &[u8; NONCE_BYTES]) -> Observation {
-    let said = read(&watched.channel, nonce);
+    let statement = read(&watched.channel, nonce);
     Observation {
         ending: watched.ending,
-        proof: said.proof,
-        control_id: said.control_id,
-        garbled: said.garbled,
-        swallowed: said.swallowed,
-        control_ended: said.control_ended,
-        panics: said.panics,
+        proof: statement.proof,
+        control_id: statement.control_id,
+        garbled: statement.garbled,
+        swallowed: statement.swallowed,
+        control_ended: statement.control_ended,
+        panics: statement.panics,
         stdout: watched.stdout,
         stderr: watched.stderr,
         elapsed: watched.elapsed,
@@ -90,7 +90,7 @@ pub(super) struct Statement {
 /// Reads all that a test sent, up to the end of the stream.
 pub(super) fn read(mut bytes: &[u8], nonce: &[u8; NONCE_BYTES]) -> Statement {
     let mut statement = Statement {
-        garbled: bytes.len() > CHANNEL_BYTES_MAX,
+        garbled: bytes.len() > MAX_CHANNEL_BYTES,
         ..Statement::default()
     };
     let mut concluded = false;
@@ -126,7 +126,7 @@ fn split_frame(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
     let (&kind, rest) = bytes.split_first()?;
     let (length, rest) = rest.split_first_chunk::<4>()?;
     let length = u32::from_le_bytes(*length) as usize;
-    if length > FRAME_BYTES_MAX {
+    if length > MAX_FRAME_BYTES {
         return None;
     }
     let (payload, rest) = rest.split_at_checked(length)?;
@@ -278,7 +278,7 @@ mod tests {
         check(&[frame(b'D', &NONCE)[..20].to_vec()], garbled());
         check(&[vec![b'P', 0, 0, 0, 1]], garbled());
         check(&[frame(b'Z', b"")], garbled());
-        check(&[vec![b'P'; CHANNEL_BYTES_MAX + 1]], garbled());
+        check(&[vec![b'P'; MAX_CHANNEL_BYTES + 1]], garbled());
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! What to do about a machine that refuses what a sandbox needs.
+//! Advice for users whose machine cannot run the sandbox.
 
 #[cfg(not(target_os = "linux"))]
 use super::error::SandboxError;
@@ -8,7 +8,7 @@ use super::linux::settings;
 #[cfg(not(target_os = "linux"))]
 use super::profile::Profile;
 
-/// What to do about a refused step.
+/// Returns advice for a step that the system refused.
 #[cfg(target_os = "linux")]
 pub(super) fn remedy(trouble: &Trouble) -> String {
     match trouble.step.as_str() {
@@ -24,7 +24,7 @@ pub(super) fn remedy(trouble: &Trouble) -> String {
     .to_owned()
 }
 
-/// How namespaces are allowed: by the settings that refuse them, and in a container by its options.
+/// Explains which system settings or container options would allow namespaces.
 #[cfg(target_os = "linux")]
 fn allow_namespaces(settings: &[String], in_container: bool) -> String {
     // Docker's default filter refuses `unshare`, its AppArmor profile `mount`.
@@ -41,7 +41,7 @@ fn allow_namespaces(settings: &[String], in_container: bool) -> String {
     }
 }
 
-/// What to do about another system.
+/// The advice for systems other than Linux.
 #[cfg(not(target_os = "linux"))]
 pub(super) const LINUX_ONLY: &str =
     "grade untrusted code on Linux (a virtual machine or WSL 2 will do)";

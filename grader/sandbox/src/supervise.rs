@@ -31,7 +31,7 @@ pub(super) trait Process {
     /// Returns how the process ended, or `None` if it is still running.
     fn try_wait(&mut self) -> io::Result<Option<Ended>>;
     /// Kills the process and any that it left behind, and reaps it.
-    fn sweep(&mut self) -> io::Result<()>;
+    fn kill_and_reap(&mut self) -> io::Result<()>;
 }
 
 /// Our ends of a process's streams.
@@ -81,7 +81,7 @@ pub(super) fn supervise(
         bounds.deadline,
     );
     let elapsed = started.elapsed();
-    process.sweep()?;
+    process.kill_and_reap()?;
     let end = end?;
     // All writers are gone, so read what is left in the pipes.
     for sink in &mut sinks {
@@ -101,7 +101,7 @@ pub(super) fn supervise(
 /// that.
 #[cfg(target_os = "linux")]
 #[allow(unsafe_code)]
-pub(super) fn exit_of(pid: i32) -> Option<OwnedFd> {
+pub(super) fn open_pidfd(pid: i32) -> Option<OwnedFd> {
     use std::os::fd::FromRawFd;
     // SAFETY: a call without pointers.
     let fd = unsafe { libc::syscall(libc::SYS_pidfd_open, pid, 0) };
@@ -112,7 +112,7 @@ pub(super) fn exit_of(pid: i32) -> Option<OwnedFd> {
 
 /// Returns `None`, because only Linux has process descriptors.
 #[cfg(not(target_os = "linux"))]
-pub(super) fn exit_of(_pid: i32) -> Option<OwnedFd> {
+pub(super) fn open_pidfd(_pid: i32) -> Option<OwnedFd> {
     None
 }
 

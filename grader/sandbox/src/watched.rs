@@ -9,7 +9,7 @@ use super::outcome::{Captured, Ending, Output};
 pub(super) const FLOOD_BYTES: u64 = 64 * 1024 * 1024;
 
 /// The maximum number of bytes that a test may send on its channel.
-pub(super) const CHANNEL_BYTES_MAX: usize = 1024 * 1024;
+pub(super) const MAX_CHANNEL_BYTES: usize = 1024 * 1024;
 
 /// The limits that the supervisor enforces.
 #[derive(Debug, Clone, Copy)]
@@ -24,7 +24,7 @@ impl Bounds {
         Self {
             deadline,
             output_bytes: usize::try_from(limits.output_kib * 1024).unwrap_or(usize::MAX),
-            channel_bytes: CHANNEL_BYTES_MAX,
+            channel_bytes: MAX_CHANNEL_BYTES,
         }
     }
 }

@@ -12,7 +12,7 @@ use super::outcome::{Observation, Output};
 use super::profile::Profile;
 
 /// The maximum length of a message that we accept.
-const MESSAGE_BYTES_MAX: usize = 64 * 1024 * 1024;
+const MAX_MESSAGE_BYTES: usize = 64 * 1024 * 1024;
 
 /// The task of a worker.
 #[derive(Debug, Serialize, Deserialize)]
@@ -65,7 +65,7 @@ pub(super) fn receive<T: DeserializeOwned>(stream: &mut impl Read) -> io::Result
     let mut length = [0; 4];
     stream.read_exact(&mut length)?;
     let length = u32::from_le_bytes(length) as usize;
-    if length > MESSAGE_BYTES_MAX {
+    if length > MAX_MESSAGE_BYTES {
         return Err(io::ErrorKind::InvalidData.into());
     }
     let mut body = vec![0; length];

@@ -56,12 +56,12 @@ impl Worker {
         Ok(worker)
     }
 
-    /// Waits until the sandbox stands, or for another first reply.
+    /// Waits for the worker's first reply, allowing time to set up the sandbox.
     pub(super) fn first_reply(&mut self) -> Result<Reply, SandboxError> {
         self.reply(SETUP_TIMEOUT)
     }
 
-    /// Asks and waits for the answer.
+    /// Sends a request, and waits for the reply.
     pub(super) fn ask(
         &mut self,
         question: &impl serde::Serialize,

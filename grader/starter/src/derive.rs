@@ -42,6 +42,7 @@ pub use prototype::contract_text;
 
 use bodies::Filling;
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use DeriveError as DeriveFault;
 

@@ -32,6 +32,7 @@ pub use warnings::warnings;
 use crate::stage::Staged;
 use sandbox::{Command, Ending, Output, Profile};
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use CompileError as CompileFault;
 
@@ -167,7 +168,8 @@ fn command(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Command {
     compiler(recipe, staged.folder(), to).args(arguments(recipe, staged, kind, to))
 }
 
-/// Five times the compiler's limit of processor time, so that a busy machine does not stop a build which is within that limit.
+/// Five times the compiler's limit of processor time, so that a busy machine does not stop a build
+/// which is within that limit.
 const COMPILER_DEADLINE: Duration = Duration::from_secs(300);
 
 /// Returns a compiler command without arguments. It runs in the folder `sources`, and may write to
@@ -228,7 +230,8 @@ fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Vec<Str
     if !cfg!(target_os = "macos") {
         arguments.push("-Cstrip=symbols".to_owned());
     }
-    // Tests run on the main thread, which has 8 MiB of stack on Linux and macOS, but 1 MiB on Windows.
+    // Tests run on the main thread, which has 8 MiB of stack on Linux and macOS, but 1 MiB on
+    // Windows.
     if cfg!(target_env = "msvc") {
         arguments.push("-Clink-arg=/STACK:8388608".to_owned());
     } else if cfg!(windows) {

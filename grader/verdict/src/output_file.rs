@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::{Builder, NamedTempFile};
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use OutputFileError as OutletFault;
 
@@ -93,8 +94,8 @@ impl Outlet {
     ///
     /// # Errors
     ///
-    /// Returns [`OutputFileError::Io`] if writing fails. The file then keeps its old contents, unless
-    /// it had to be overwritten in place.
+    /// Returns [`OutputFileError::Io`] if writing fails. The file then keeps its old contents,
+    /// unless it had to be overwritten in place.
     pub fn write(&self, text: &str) -> Result<(), OutputFileError> {
         self.write_bytes(text.as_bytes())
     }

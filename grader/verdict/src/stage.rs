@@ -24,6 +24,7 @@ pub use suite::{Suite, SuiteError, TestFn};
 
 use rules::source::{Files, ROOT_FILE};
 
+// The former names, kept for compatibility.
 #[doc(hidden)]
 pub use StageError as StageFault;
 #[doc(hidden)]

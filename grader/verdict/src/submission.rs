@@ -31,6 +31,7 @@ pub(crate) use error::quoted;
 pub use error::{SubmissionError, Unusable};
 use listing::{Content, Listing};
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use SubmissionError as SubmissionFault;
 

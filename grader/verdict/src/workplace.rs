@@ -9,6 +9,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
+// The former name, kept for compatibility.
 #[doc(hidden)]
 pub use WorkplaceError as WorkplaceFault;
 

@@ -87,12 +87,15 @@ pub fn build(root: &Path, flags: &[&str], names: &[&str]) -> Result<PathBuf, Lau
         }
         child.wait_with_output().map_err(not_started)
     })?;
+    if !output.status.success() {
+        return Err(LaunchError::NotBuilt);
+    }
+
     let target = format!(r#""name":"{}""#, names[0]);
     String::from_utf8_lossy(&output.stdout)
         .lines()
         .filter(|message| message.contains(&target))
         .find_map(executable_in)
-        .filter(|_| output.status.success())
         .ok_or(LaunchError::NotBuilt)
 }
 

@@ -14,7 +14,7 @@ use crate::playground::Visitor;
 use test_support::browser::Browser;
 
 /// The maximum compressed size of everything that a figure loads.
-const MOST_BYTES: usize = 700 << 10;
+const MAX_BYTES: usize = 700 << 10;
 
 #[test]
 #[ignore = "needs mdbook, Chromium, axe-core and the target wasm32-wasip1"]
@@ -182,8 +182,8 @@ impl Reader<'_> {
             |file: &String| gzip(&std::fs::read(self.html.join("live").join(file)).unwrap()).len();
         let bytes: usize = loaded(&self.browser).iter().map(size).sum();
         assert!(
-            (1..=MOST_BYTES).contains(&bytes),
-            "{exercise} loads {bytes} bytes, expected at most {MOST_BYTES}"
+            (1..=MAX_BYTES).contains(&bytes),
+            "{exercise} loads {bytes} bytes, expected at most {MAX_BYTES}"
         );
     }
 

@@ -1,4 +1,5 @@
-//! The front page, and the playgrounds. Limits count simulated time and runs, so a busy machine only takes longer.
+//! The front page, and the playgrounds. Limits count simulated time and runs, so a busy machine
+//! only takes longer.
 
 use std::path::Path;
 
@@ -7,9 +8,10 @@ use serde_json::{Value, json};
 use crate::{gzip, pictures};
 use test_support::browser::Browser;
 
-/// Of all that the front page loads, as a server compresses it.
-const MOST_BYTES: usize = 450 << 10;
-/// A run takes about 2 ms, so a machine that is ten times slower still finds each mistake within 20 s.
+/// The maximum compressed size of everything that the front page loads.
+const MAX_BYTES: usize = 450 << 10;
+/// A run takes about 2 ms, so a machine that is ten times slower still finds each mistake within 20
+/// s.
 const MOST_RUNS: u64 = 500;
 const MOST_STEPS: u64 = 15;
 const LEADER: &str = "document.querySelector('.playground .node.leader:not(.down)')";
@@ -107,8 +109,8 @@ impl Visitor<'_> {
             .map(|file| gzip(&std::fs::read(file).unwrap()).len())
             .sum();
         assert!(
-            (1..=MOST_BYTES).contains(&bytes),
-            "the front page loads {bytes} bytes, expected at most {MOST_BYTES}"
+            (1..=MAX_BYTES).contains(&bytes),
+            "the front page loads {bytes} bytes, expected at most {MAX_BYTES}"
         );
         let image = self
             .browser

@@ -7,12 +7,12 @@ use nix::sys::prctl;
 use super::super::error::{During, Trouble};
 
 /// The highest capability number that a kernel may have one day.
-const CAPABILITIES_MAX: libc::c_ulong = 63;
+const MAX_CAPABILITY: libc::c_ulong = 63;
 
 /// Empties all capability sets of the calling process, and prevents `execve` from restoring them.
 #[allow(unsafe_code)]
 pub(crate) fn drop_all() -> Result<(), Trouble> {
-    for capability in 0..=CAPABILITIES_MAX {
+    for capability in 0..=MAX_CAPABILITY {
         // SAFETY: a call without pointers. It fails for numbers that the kernel does not have, and
         // where we may not change the set because we have no capability left to lose.
         if unsafe { libc::prctl(libc::PR_CAPBSET_DROP, capability, 0, 0, 0) } != 0 {

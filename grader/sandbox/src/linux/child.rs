@@ -21,7 +21,7 @@ use nix::unistd::{
 
 use super::super::error::{During, Trouble};
 use super::super::limits::Limits;
-use super::super::supervise::{Ended, Process, exit_of};
+use super::super::supervise::{Ended, Process, open_pidfd};
 use super::caps;
 use super::landlock_rules::Landlock;
 use super::seccomp::{Filters, PINNED_PATH};
@@ -34,7 +34,7 @@ pub(crate) enum Image {
     Path(CString),
 }
 
-/// Everything about a process to be started that stays the same from one to the next.
+/// The settings that all processes of a worker are started with.
 pub(crate) struct Launch {
     pub(crate) image: Image,
     pub(crate) arguments: Vec<CString>,
@@ -72,7 +72,7 @@ pub(crate) fn start(launch: &Launch, stdin: OwnedFd, alone: bool) -> Result<Chil
             let trouble = confine(launch, &stdin, &their_stdout, &their_stderr)
                 .map(|()| execute(launch, &pointers))
                 .unwrap_or_else(|trouble| trouble);
-            // Without a reader there is nobody left to tell.
+            // If the parent is gone, there is nowhere to report an error.
             let _ = serde_json::to_writer(File::from(their_failure), &trouble);
             // SAFETY: ends this process without running what belongs to the worker.
             #[allow(unsafe_code)]
@@ -87,16 +87,16 @@ pub(crate) fn start(launch: &Launch, stdin: OwnedFd, alone: bool) -> Result<Chil
         alone,
         ended: None,
     };
-    let mut said = Vec::new();
+    let mut report = Vec::new();
     File::from(failure)
-        .read_to_end(&mut said)
+        .read_to_end(&mut report)
         .during("waiting for a process to start")?;
-    if !said.is_empty() {
-        process.sweep().during("removing a process")?;
+    if !report.is_empty() {
+        process.kill_and_reap().during("removing a process")?;
         let unreadable = || Trouble::new("starting a process", "the reason was lost");
-        return Err(serde_json::from_slice(&said).unwrap_or_else(|_| unreadable()));
+        return Err(serde_json::from_slice(&report).unwrap_or_else(|_| unreadable()));
     }
-    let exit = exit_of(pid.as_raw());
+    let exit = open_pidfd(pid.as_raw());
     Ok(Child {
         process,
         stdout,
@@ -127,7 +127,7 @@ impl Pointers {
     }
 }
 
-/// Gives up, one after the other, all that the process shall not have.
+/// Connects the standard streams of the forked child, and applies all restrictions to it.
 fn confine(
     launch: &Launch,
     stdin: &OwnedFd,
@@ -143,7 +143,7 @@ fn confine(
     chdir(&launch.folder).during("entering the working folder")?;
     limit(&launch.limits, launch.threads).during("setting limits")?;
     caps::drop_all()?;
-    launch.landlock_rules.close_behind_us()?;
+    launch.landlock_rules.enforce()?;
     launch.filters.install()
 }
 
@@ -192,7 +192,7 @@ fn limit(limits: &Limits, threads: u64) -> nix::Result<()> {
     same(Resource::RLIMIT_FSIZE, limits.file_mib * MIB)?;
     same(Resource::RLIMIT_NOFILE, limits.open_files)?;
     same(Resource::RLIMIT_MEMLOCK, 0)?;
-    // The soft limit says by its signal what happened; the hard one cannot be caught.
+    // The soft limit sends `SIGXCPU`, which tells us the cause. The hard limit cannot be caught.
     setrlimit(
         Resource::RLIMIT_CPU,
         limits.cpu_seconds,
@@ -202,9 +202,9 @@ fn limit(limits: &Limits, threads: u64) -> nix::Result<()> {
     same(Resource::RLIMIT_AS, limits.memory_mib * MIB)
 }
 
-/// The limit on threads, which counts all that the same user runs. A worker in a user namespace, or
-/// with a user of its own, shares it with nobody; any other gets it on top of what runs already,
-/// with room for other workers.
+/// Returns the value for `RLIMIT_NPROC`, which counts all threads of a user. Unless the worker is
+/// `counted_apart`, in a user namespace or as its own user, the limit must also leave room for
+/// running threads and for other workers.
 pub(crate) fn thread_limit(limits: &Limits, counted_apart: bool) -> u64 {
     const ROOM_FOR_WORKERS: u64 = 4;
     if counted_apart {
@@ -232,7 +232,7 @@ pub(crate) struct Forked {
 
 impl Process for Forked {
     fn try_wait(&mut self) -> io::Result<Option<Ended>> {
-        // Not reaped yet, so that its number stays taken until everything is swept.
+        // Do not reap the process yet, or its ID could be reused before we kill its group.
         if self.ended.is_none() {
             let flags = WaitPidFlag::WNOHANG | WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT;
             let status = nix::sys::wait::waitid(nix::sys::wait::Id::Pid(self.pid), flags)?;
@@ -241,16 +241,16 @@ impl Process for Forked {
         Ok(self.ended)
     }
 
-    fn sweep(&mut self) -> io::Result<()> {
+    fn kill_and_reap(&mut self) -> io::Result<()> {
         if self.alone {
-            // All but the first process of a namespace, which is the worker.
+            // Kill everything in the namespace except its first process, which is the worker.
             let _ = kill(Pid::from_raw(-1), Signal::SIGKILL);
         } else {
             let _ = kill(Pid::from_raw(-self.pid.as_raw()), Signal::SIGKILL);
             let _ = kill(self.pid, Signal::SIGKILL);
             waitpid(self.pid, None)?;
         }
-        // Orphans come to the worker: to be reaped, and killed if they outlived the group.
+        // Reap the orphans that the worker has adopted.
         loop {
             let flags = if self.alone {
                 WaitPidFlag::empty()
@@ -274,20 +274,20 @@ fn ended(status: WaitStatus) -> Option<Ended> {
     }
 }
 
-/// How often a file is copied into memory anew when the kernel cannot seal the copy.
-const SEALINGS_MAX: u32 = 8;
+/// The maximum number of attempts to copy a file into memory and seal it.
+const MAX_SEAL_ATTEMPTS: u32 = 8;
 
 /// Copies a file into memory, where it can be executed and nobody can change it.
 pub(crate) fn seal(mut source: impl Read + Seek) -> io::Result<OwnedFd> {
-    let mut sealings = 0;
+    let mut attempts = 0;
     loop {
         source.rewind()?;
-        sealings += 1;
+        attempts += 1;
         match sealed_copy(&mut source) {
-            // The kernel holds on to one of the pages, as it does for moments of its own when
-            // memory is moved about; it has waited for an end of that already. The next copy has
-            // others.
-            Err(error) if error.raw_os_error() == Some(libc::EBUSY) && sealings < SEALINGS_MAX => {}
+            // The kernel has pinned one of the pages, for example to move it. It has already waited
+            // for that to end, so try a new copy, which has different pages.
+            Err(error)
+                if error.raw_os_error() == Some(libc::EBUSY) && attempts < MAX_SEAL_ATTEMPTS => {}
             done => return done,
         }
     }
@@ -298,10 +298,10 @@ fn sealed_copy(source: &mut impl Read) -> io::Result<OwnedFd> {
     use nix::sys::memfd::{MFdFlags, memfd_create};
 
     let flags = MFdFlags::MFD_CLOEXEC | MFdFlags::MFD_ALLOW_SEALING;
-    // Newer kernels want to be told; older ones do not know the flag.
+    // Newer kernels need this flag for an executable file, but older ones reject it.
     const MFD_EXEC: libc::c_uint = 0x10;
-    let told = MFdFlags::from_bits_retain(flags.bits() | MFD_EXEC);
-    let memory = match memfd_create(c"test", told) {
+    let with_exec = MFdFlags::from_bits_retain(flags.bits() | MFD_EXEC);
+    let memory = match memfd_create(c"test", with_exec) {
         Err(Errno::EINVAL) => memfd_create(c"test", flags)?,
         other => other?,
     };
@@ -313,7 +313,7 @@ fn sealed_copy(source: &mut impl Read) -> io::Result<OwnedFd> {
         | SealFlag::F_SEAL_SHRINK
         | SealFlag::F_SEAL_SEAL;
     fcntl(&memory, FcntlArg::F_ADD_SEALS(seals))?;
-    // Where there is a /proc, the running program can name this file: not to read it, though.
+    // The program may find this file through /proc, so make it unreadable.
     memory.set_permissions(Permissions::from_mode(0o111))?;
     Ok(memory.into())
 }

@@ -39,14 +39,14 @@ pub(crate) fn prove() -> Result<(), Trouble> {
     if !doors.iter().any(|door| matches!(door, Door::Read(_))) {
         return Err(Trouble::new(STEP, "there is no file to try it with"));
     }
-    let (said, theirs) = pipe2(OFlag::O_CLOEXEC).during(STEP)?;
+    let (ours, theirs) = pipe2(OFlag::O_CLOEXEC).during(STEP)?;
     // SAFETY: the worker has no other thread that could hold a lock.
     #[allow(unsafe_code)]
     let child = match unsafe { fork() }.during(STEP)? {
         ForkResult::Parent { child } => child,
         ForkResult::Child => {
             let result = caps::drop_all()
-                .and_then(|()| landlock_rules.close_behind_us())
+                .and_then(|()| landlock_rules.enforce())
                 .and_then(|()| filters.install())
                 .and_then(|()| doors.iter().try_for_each(Door::must_be_closed));
             // If the parent is gone, there is nowhere to report an error.
@@ -60,7 +60,7 @@ pub(crate) fn prove() -> Result<(), Trouble> {
     };
     drop(theirs);
     let mut text = Vec::new();
-    File::from(said).read_to_end(&mut text).during(STEP)?;
+    File::from(ours).read_to_end(&mut text).during(STEP)?;
     waitpid(child, None).during(STEP)?;
     // A missing answer counts as a failure.
     let silent = |_| Trouble::new(STEP, "the process that tried it did not answer");

@@ -16,18 +16,21 @@ use super::view::View;
 
 /// Signals that the worker should exit. Any error has already been sent to the grader, if it is
 /// still listening.
-pub(crate) struct Over;
+pub(crate) struct Shutdown;
 
 /// Sends a reply to the grader.
-pub(crate) fn say(owner: &mut UnixStream, reply: &Reply) -> Result<(), Over> {
-    wire::send(owner, reply).map_err(|_| Over)
+pub(crate) fn send_reply(owner: &mut UnixStream, reply: &Reply) -> Result<(), Shutdown> {
+    wire::send(owner, reply).map_err(|_| Shutdown)
 }
 
 /// Returns the value in `result`, or sends its error to the grader as a refusal.
-pub(crate) fn or_refuse<T>(owner: &mut UnixStream, result: Result<T, Trouble>) -> Result<T, Over> {
+pub(crate) fn or_refuse<T>(
+    owner: &mut UnixStream,
+    result: Result<T, Trouble>,
+) -> Result<T, Shutdown> {
     result.or_else(|trouble| {
-        say(owner, &Reply::Refused(trouble))?;
-        Err(Over)
+        send_reply(owner, &Reply::Refused(trouble))?;
+        Err(Shutdown)
     })
 }
 
@@ -38,7 +41,7 @@ pub(crate) fn enclose(
     view: &View,
     mounts: RootMounts,
     loopback: bool,
-) -> Result<bool, Over> {
+) -> Result<bool, Shutdown> {
     let entered = namespace::enter();
     or_refuse(owner, entered)?;
     // SAFETY: the worker has one thread.

@@ -105,7 +105,7 @@ impl Landlock {
     }
 
     /// Enforces the rules on the calling process, irrevocably.
-    pub(crate) fn close_behind_us(&self) -> Result<(), Trouble> {
+    pub(crate) fn enforce(&self) -> Result<(), Trouble> {
         let rules = self.rules.try_clone().map_err(trouble)?;
         let status = rules.restrict_self().map_err(trouble)?;
         if status.ruleset == RulesetStatus::NotEnforced {

@@ -14,8 +14,8 @@ const NOBODY: u32 = 65534;
 /// The first user ID for workers, far above those that a system assigns.
 const UID_BASE: u32 = 0x7000_0000;
 
-/// Switches from root to a user that owns nothing, and returns whether the worker now has its own
-/// user ID. It does nothing unless the process runs as root.
+/// Switches from root to a user that owns nothing, and returns whether it did. It does nothing
+/// unless the process runs as root.
 ///
 /// Root is exempt from process limits, and separate IDs keep workers away from each other's
 /// processes. If a container does not map the ID, we try `nobody`, and failing that stay root.

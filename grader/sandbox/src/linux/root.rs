@@ -55,7 +55,7 @@ pub(crate) fn build(view: &View, mounts: RootMounts) -> Result<bool, Trouble> {
     for (path, tree) in trees {
         place(path, &tree)?;
     }
-    furnish()?;
+    create_standard_files()?;
     let proc = mounts.proc && mount_proc().is_ok();
     leave_old_root()?;
     Ok(proc)
@@ -89,7 +89,7 @@ fn mount_proc() -> Result<(), Trouble> {
 }
 
 /// Creates the few files that programs expect to find.
-fn furnish() -> Result<(), Trouble> {
+fn create_standard_files() -> Result<(), Trouble> {
     let step = "writing /etc";
     fs::create_dir_all("etc").during(step)?;
     for (path, text) in [

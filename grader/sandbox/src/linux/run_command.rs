@@ -10,7 +10,7 @@ use super::super::watched::Bounds;
 use super::super::wire::Reply;
 use super::attend::{environment, texts, watch};
 use super::child::{self, Image, Launch};
-use super::enclosure::{Over, become_reaper, enclose, or_refuse, say};
+use super::enclosure::{Shutdown, become_reaper, enclose, or_refuse, send_reply};
 use super::landlock_rules::Landlock;
 use super::root::RootMounts;
 use super::seccomp::Filters;
@@ -21,10 +21,10 @@ pub(crate) fn serve(
     owner: &mut UnixStream,
     profile: Profile,
     command: &Command,
-) -> Result<(), Over> {
+) -> Result<(), Shutdown> {
     let view = match view_of(command) {
         Ok(view) => view,
-        Err(trouble) => return say(owner, &Reply::Failed(trouble)),
+        Err(trouble) => return send_reply(owner, &Reply::Failed(trouble)),
     };
     let full = profile == Profile::Full;
     let mut proc = command.private_proc;
@@ -53,7 +53,7 @@ pub(crate) fn serve(
         Ok(watched) => Reply::Finished(Box::new(watched.into_output())),
         Err(trouble) => Reply::Failed(trouble),
     };
-    say(owner, &reply)
+    send_reply(owner, &reply)
 }
 
 fn view_of(command: &Command) -> Result<View, Trouble> {
@@ -78,8 +78,8 @@ fn launch_of(command: &Command, view: &View, full: bool, proc: bool) -> Result<L
         landlock_rules = landlock_rules.allow_scratch()?;
     }
     let mut variables = command.environment.clone();
-    let settled = full || variables.iter().any(|(name, _)| name == "TMPDIR");
-    if let Some(folder) = command.writable.as_ref().filter(|_| !settled) {
+    let has_temp_folder = full || variables.iter().any(|(name, _)| name == "TMPDIR");
+    if !has_temp_folder && let Some(folder) = &command.writable {
         // There is no private /tmp, and the command may not use the host's.
         variables.push(("TMPDIR".to_owned(), folder.display().to_string()));
     }

@@ -16,7 +16,7 @@ use super::super::watched::Bounds;
 use super::super::wire::{self, Reply};
 use super::attend::{environment, texts, watch};
 use super::child::{self, Image, Launch};
-use super::enclosure::{Over, become_reaper, enclose, or_refuse, say};
+use super::enclosure::{Shutdown, become_reaper, enclose, or_refuse, send_reply};
 use super::landlock_rules::Landlock;
 use super::namespace;
 use super::root::{self, RootMounts};
@@ -24,30 +24,30 @@ use super::seccomp::{self, Filters};
 use super::view::View;
 
 /// Runs tests on request until the grader disconnects.
-pub(crate) fn serve(owner: &mut UnixStream, tests: RunnerSpec) -> Result<(), Over> {
+pub(crate) fn serve(owner: &mut UnixStream, tests: RunnerSpec) -> Result<(), Shutdown> {
     let opened = File::open(&tests.binary).and_then(child::seal);
     let image = match opened {
         Ok(image) => image,
         Err(error) => {
             let errno = error.raw_os_error().unwrap_or(libc::EIO);
-            return say(owner, &Reply::NoBinary { errno });
+            return send_reply(owner, &Reply::NoBinary { errno });
         }
     };
     let prepared = prepare_tests(owner, tests, image)?;
     let mut worker = or_refuse(owner, prepared)?;
-    say(
+    send_reply(
         owner,
         &Reply::Ready {
             private_proc: false,
         },
     )?;
     loop {
-        let (ask, arguments): (Ask, Vec<String>) = wire::receive(owner).map_err(|_| Over)?;
+        let (ask, arguments): (Ask, Vec<String>) = wire::receive(owner).map_err(|_| Shutdown)?;
         let reply = match worker.answer(owner, &ask, arguments) {
             Ok(observation) => Reply::Observed(Box::new(observation)),
             Err(trouble) => Reply::Failed(trouble),
         };
-        say(owner, &reply)?;
+        send_reply(owner, &reply)?;
     }
 }
 
@@ -79,7 +79,7 @@ fn prepare_tests(
     owner: &mut UnixStream,
     tests: RunnerSpec,
     image: OwnedFd,
-) -> Result<Result<TestWorker, Trouble>, Over> {
+) -> Result<Result<TestWorker, Trouble>, Shutdown> {
     let full = tests.profile == Profile::Full;
     let urandom = or_refuse(
         owner,

@@ -16,7 +16,7 @@ use std::os::unix::net::UnixStream;
 
 use super::super::error::During;
 use super::super::wire::{self, Job, Reply};
-use super::enclosure::{Over, enclose, say};
+use super::enclosure::{Shutdown, enclose, send_reply};
 use super::root::RootMounts;
 use super::view::View;
 use super::{child, closed, landlock_rules, namespace, run_command, seccomp, test_worker};
@@ -32,8 +32,8 @@ pub(crate) fn run() -> ! {
     std::process::exit(0);
 }
 
-fn serve(owner: &mut UnixStream) -> Result<(), Over> {
-    let job: Job = wire::receive(owner).map_err(|_| Over)?;
+fn serve(owner: &mut UnixStream) -> Result<(), Shutdown> {
+    let job: Job = wire::receive(owner).map_err(|_| Shutdown)?;
     match job {
         Job::Probe => probe(owner),
         Job::Tests(tests) => test_worker::serve(owner, tests),
@@ -41,7 +41,7 @@ fn serve(owner: &mut UnixStream) -> Result<(), Over> {
     }
 }
 
-fn probe(owner: &mut UnixStream) -> Result<(), Over> {
+fn probe(owner: &mut UnixStream) -> Result<(), Shutdown> {
     let sealed_memory = child::seal(Cursor::new("any bytes")).during("sealing memory");
     let _ = namespace::drop_superuser();
     let host = Reply::Host {
@@ -50,11 +50,11 @@ fn probe(owner: &mut UnixStream) -> Result<(), Over> {
         sealed_memory: sealed_memory.err(),
         open: closed::prove().err(),
     };
-    say(owner, &host)?;
+    send_reply(owner, &host)?;
     let mounts = RootMounts {
         scratch_mib: 1,
         proc: true,
     };
     let proc = enclose(owner, &View::default(), mounts, true)?;
-    say(owner, &Reply::Ready { private_proc: proc })
+    send_reply(owner, &Reply::Ready { private_proc: proc })
 }

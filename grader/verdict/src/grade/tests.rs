@@ -8,7 +8,7 @@ use rules::deep_stack::on_a_deep_stack;
 use rules::policy::Rules;
 use rules::source::{Files, ROOT_FILE};
 
-/// What the checks before the compiler say of a submission that must have `A` and `f`.
+/// Runs the admission checks on a submission whose contract requires `A` and `f`.
 fn checked(text: String) -> Result<Files, Stopped> {
     let files = Files::from([(ROOT_FILE.to_owned(), text)]);
     let contract = "pub struct A; pub fn f(a: u8);";

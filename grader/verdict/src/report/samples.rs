@@ -143,7 +143,7 @@ pub(super) fn passed() -> Verdict {
     }
 }
 
-/// Nearly all of it is right, but not what the exercise is about.
+/// A verdict that is nearly perfect, except that it breaks an essential rule.
 pub(super) fn broken_rule() -> Verdict {
     let mut verdict = Verdict {
         points: Some(Points::whole(69)),

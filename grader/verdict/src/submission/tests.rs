@@ -391,8 +391,8 @@ fn archives_that_cannot_be_opened_are_told_apart() {
     }
 }
 
-/// A zip of one file with other numbers in both of its headers: the flags, which have a bit for a
-/// password, and the method of packing.
+/// Builds a zip of one file with this compression `method` and these `flags`, one of which marks
+/// encryption.
 fn zip_with(flags: u8, method: u8) -> Vec<u8> {
     let mut zip = zip_of(&[("vector-clock/src/lib.rs", b"mod a;")]);
     let central = zip.windows(4).position(|bytes| bytes == b"PK\x01\x02");

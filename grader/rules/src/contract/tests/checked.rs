@@ -1,4 +1,4 @@
-//! What the student is told by syntax, and what is left to the compiler.
+//! Tests which breaches the syntax check reports, and which it leaves to the compiler.
 
 use super::{CONTRACT, HONEST, altered, contract, tree};
 use crate::contract::check;
@@ -17,7 +17,7 @@ pub(super) fn breaches(files: &[(&str, &str)]) -> (Vec<String>, String) {
     )
 }
 
-/// With `from` replaced by `to`, `item` alone breaks the contract, in these words.
+/// Replaces `from` by `to`, and asserts that only `item` is reported, with these `words`.
 fn says(from: &str, to: &str, item: &str, words: &[&str]) {
     let text = altered(from, to);
     let (items, said) = breaches(&[("src/lib.rs", &text)]);
@@ -27,7 +27,7 @@ fn says(from: &str, to: &str, item: &str, words: &[&str]) {
     }
 }
 
-/// With `from` replaced by `to`, syntax finds nothing wrong.
+/// Replaces `from` by `to`, and asserts that the syntax check finds nothing.
 pub(super) fn silent(from: &str, to: &str) {
     let (_, said) = breaches(&[("src/lib.rs", &altered(from, to))]);
     assert!(said.is_empty(), "{to}\n{said}");

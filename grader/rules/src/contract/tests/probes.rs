@@ -5,8 +5,8 @@ use std::process::Command;
 use super::{CONTRACT, HONEST, altered, contract};
 use crate::contract::probes;
 
-/// What `rustc` says of a submission with the contract's conformance probes: the conformance
-/// probes' items that it complains about, and its text.
+/// Compiles a submission with the conformance probes. Returns the items whose probes fail, and the
+/// output of `rustc`.
 fn compile(submission: &str) -> (Vec<String>, String) {
     compile_as("lib", submission)
 }

@@ -2,7 +2,7 @@
 
 use super::check;
 
-/// Each of `texts` is refused by `rule`, and by no other.
+/// Asserts that each of `texts` is refused by `rule`, and by no other.
 fn each(rule: &str, texts: &[&str]) {
     texts.iter().for_each(|text| check(text, &[rule]));
 }

@@ -55,7 +55,7 @@ pub(crate) const BRANCHING_FORMS: &[[&str; 5]] = &[
     ["", "mod a { ", "", "}", ""],
 ];
 
-/// A form with so many links.
+/// Returns code in which `open` and `close` are nested `links` times.
 pub(crate) fn nested([before, open, inside, close, after]: &[&str; 5], links: usize) -> String {
     let (open, close) = (open.repeat(links), close.repeat(links));
     format!("{before}{open}{inside}{close}{after}")

@@ -88,7 +88,7 @@ fn is_annotation(line: &str) -> bool {
     })
 }
 
-/// What of a line of Markdown is not in a code span.
+/// Removes the code spans from a line of Markdown.
 fn outside_code(line: &str) -> String {
     let mut outside = String::new();
     let mut open = 0;

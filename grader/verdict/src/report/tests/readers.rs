@@ -14,7 +14,7 @@ fn classes() -> [Vec<Verdict>; 2] {
     [samples::all(), samples::all().iter().map(nasty).collect()]
 }
 
-/// What `program` prints; it must succeed.
+/// Runs `program` on `file`, asserts that it succeeds, and returns its output.
 #[track_caller]
 fn reads(program: &str, arguments: &[&str], file: &Path) -> String {
     let output = Command::new(program).args(arguments).arg(file).output();
