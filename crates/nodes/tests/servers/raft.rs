@@ -1,5 +1,4 @@
 //! Real processes with real disks, killed, stopped and cut off. All on this machine's loopback.
-#![cfg(unix)]
 
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;

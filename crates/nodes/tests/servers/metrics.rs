@@ -1,6 +1,5 @@
 //! Prometheus reads what the nodes show. Needs `promtool`, which comes with Prometheus:
-//! `cargo test -p nodes --test metrics -- --ignored`
-#![cfg(unix)]
+//! `cargo test -p nodes metrics -- --ignored`
 
 use std::io::Write;
 use std::process::{Command, Stdio};

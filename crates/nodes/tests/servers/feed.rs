@@ -1,5 +1,4 @@
 //! `feed_node` processes with real disks, killed in turn. All on this machine's loopback.
-#![cfg(unix)]
 
 use nodes::chaos::Feed;
 use tokio::time::{Duration, Instant, sleep};

@@ -1,5 +1,4 @@
 //! `order_node` processes with real disks, killed and cut off. All on this machine's loopback.
-#![cfg(unix)]
 
 use std::process::Command;
 

@@ -1,0 +1,7 @@
+//! Tests of the servers as real processes, with real files, on loopback.
+#![cfg(unix)]
+
+mod feed;
+mod metrics;
+mod orders;
+mod raft;
