@@ -1,4 +1,4 @@
-//! Machines that run the same program, and a client.
+//! A simulated cluster, with a client for tests.
 
 use std::pin::Pin;
 
@@ -9,19 +9,19 @@ use tokio::time::{Duration, timeout};
 
 use crate::{Machine, Network, PeerError, Reply};
 
-/// A node with what its machine runs.
+/// A node that is ready to run on a [`Machine`].
 pub struct Program<N> {
-    /// What a test looks at.
+    /// The handle through which a test inspects the node.
     pub node: N,
-    /// What answers others.
+    /// The routes that serve clients and other nodes.
     pub router: Router,
-    /// What runs beside it.
+    /// The node's background task.
     pub run: Pin<Box<dyn Future<Output = ()> + Send>>,
 }
 
 type Boot<N> = Box<dyn Fn(usize, &Machine) -> Program<N> + Send + Sync>;
 
-/// Machines in this process that run the same program, counted from 0.
+/// Simulated machines that all run the same program. They are indexed from 0.
 pub struct Cluster<N> {
     network: Network,
     machines: Vec<Machine>,
@@ -29,12 +29,11 @@ pub struct Cluster<N> {
     boot: Boot<N>,
 }
 
-/// What the network calls a client.
+/// The client's address on the network.
 const CLIENT: &str = "client";
 
 impl<N> Cluster<N> {
-    /// One machine for each address, all started. `boot` makes the program of a machine, at first and
-    /// after each [`kill`](Self::kill).
+    /// Starts one machine for each address. `boot` creates a machine's program at every start.
     pub fn new(
         network: &Network,
         addresses: &[String],
@@ -59,37 +58,37 @@ impl<N> Cluster<N> {
         self.machines.len()
     }
 
-    /// The network between them.
+    /// The network that connects the machines.
     #[must_use]
     pub fn network(&self) -> &Network {
         &self.network
     }
 
-    /// One machine.
+    /// The machine with this index.
     #[must_use]
     pub fn machine(&self, index: usize) -> &Machine {
         &self.machines[index]
     }
 
-    /// The node that runs there; `None` if it was killed.
+    /// The node on a machine, or `None` if it has been killed.
     #[must_use]
     pub fn node(&self, index: usize) -> Option<&N> {
         self.nodes[index].as_ref()
     }
 
-    /// The machines that run.
+    /// The indices of the running machines.
     pub fn running(&self) -> impl Iterator<Item = usize> + '_ {
         (0..self.size()).filter(|&index| self.nodes[index].is_some())
     }
 
-    /// Starts the program on a machine, with what its disk has.
+    /// Starts the program on a machine, with the data that its disk has kept.
     pub fn start(&mut self, index: usize) {
         let program = (self.boot)(index, &self.machines[index]);
         self.nodes[index] = Some(program.node);
         self.machines[index].start(program.router, program.run);
     }
 
-    /// Kills the program in the middle of whatever it does; see [`Machine::kill`].
+    /// Crashes a machine; see [`Machine::kill`].
     pub fn kill(&mut self, index: usize, seed: u64) {
         self.nodes[index] = None;
         self.machines[index].kill(seed);
@@ -101,7 +100,7 @@ impl<N> Cluster<N> {
         self.machines[index].burn();
     }
 
-    /// Cuts all cables between two groups of machines. Clients still reach both.
+    /// Partitions two groups of machines from each other. Clients still reach both.
     pub fn part(&self, one: &[usize], other: &[usize]) {
         let address = |index: &usize| self.machines[*index].address();
         let one: Vec<_> = one.iter().map(address).collect();
@@ -109,11 +108,11 @@ impl<N> Cluster<N> {
         self.network.part(&one, &other);
     }
 
-    /// Sends a client's request, with a body if it is not empty, and waits for 10 s at the most.
+    /// Sends a client's request to a machine.
     ///
     /// # Errors
     ///
-    /// There is no answer.
+    /// Fails if the machine is down or does not respond within 10 s.
     pub fn ask(
         &self,
         index: usize,

@@ -1,51 +1,51 @@
-//! One file, as the node sees it.
+//! The interface to a single file.
 
 use std::fmt::Debug;
 use std::io;
 
 /// One file. Only what was written before a [`sync`](Disk::sync) is sure to survive a crash.
 pub trait Disk: Debug + Send + Sync {
-    /// How many bytes it has.
+    /// Returns the length of the file in bytes.
     ///
     /// # Errors
     ///
-    /// The disk fails.
+    /// Returns an error if the disk fails.
     fn len(&self) -> io::Result<u64>;
 
-    /// Whether it has no byte, as a new file.
+    /// Returns whether the file is empty.
     ///
     /// # Errors
     ///
-    /// The disk fails.
+    /// Returns an error if the disk fails.
     fn is_empty(&self) -> io::Result<bool> {
         Ok(self.len()? == 0)
     }
 
-    /// Fills `out` with what stands from `offset` on.
+    /// Fills `out` with the bytes that start at `offset`.
     ///
     /// # Errors
     ///
-    /// The disk fails, or has fewer bytes.
+    /// Returns an error if the disk fails or the file is too short.
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()>;
 
-    /// Writes `bytes` from `offset` on, and grows the file if it must.
+    /// Writes `bytes` at `offset`, extending the file if necessary.
     ///
     /// # Errors
     ///
-    /// The disk fails or is full. Any part of the bytes may have been written.
+    /// Returns an error if the disk fails or is full. Any part of the bytes may have been written.
     fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()>;
 
-    /// Cuts the file, or fills it up with zeros.
+    /// Truncates the file, or extends it with zeros.
     ///
     /// # Errors
     ///
-    /// The disk fails or is full.
+    /// Returns an error if the disk fails or is full.
     fn set_len(&self, len: u64) -> io::Result<()>;
 
-    /// Returns once everything written so far is safe.
+    /// Returns once everything written so far is durable.
     ///
     /// # Errors
     ///
-    /// The disk fails: then nothing is known of what was written since the last success.
+    /// Returns an error if the disk fails. Any write since the last successful sync may be lost.
     fn sync(&self) -> io::Result<()>;
 }

@@ -20,13 +20,14 @@ pub type Release = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// What happens to a message.
 pub enum Fate {
-    /// It travels as usual.
+    /// The message is delivered as usual.
     Deliver,
-    /// It never arrives.
+    /// The message never arrives.
     Lose,
-    /// It waits for its release. A request then arrives even if its caller has given up or was killed.
+    /// The message waits for its release. A request then arrives even if its caller has given up or
+    /// was killed.
     Hold(Release),
-    /// A request that has arrived is delivered again after the release, and the second response is dropped. A response
-    /// arrives once, since its call ends with it.
+    /// A request is delivered again after the release, and the second response is dropped. A
+    /// response arrives only once, since it ends its call.
     Repeat(Release),
 }

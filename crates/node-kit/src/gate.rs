@@ -1,23 +1,23 @@
-//! Stopping a program without ending it, as `kill -STOP` does.
+//! Suspends futures, as `kill -STOP` suspends a process.
 
 use std::pin::pin;
 
 use tokio::sync::watch;
 
-/// Says whether programs behind it go on.
+/// Suspends the futures that run through it while it is closed.
 #[derive(Debug, Clone)]
 pub(crate) struct Gate {
     stopped: watch::Receiver<bool>,
 }
 
 impl Gate {
-    /// An open gate, and what closes and opens it.
+    /// Creates an open gate. Sending `true` closes it, and sending `false` opens it again.
     pub(crate) fn new() -> (watch::Sender<bool>, Self) {
         let (sender, stopped) = watch::channel(false);
         (sender, Self { stopped })
     }
 
-    /// Runs `program`, but not while the gate is closed. Timers go on meanwhile.
+    /// Polls `program` only while the gate is open. Time passes even while it is closed.
     pub(crate) async fn pass<T>(mut self, program: impl Future<Output = T>) -> T {
         let mut program = pin!(program);
         let mut going = self.stopped.clone();

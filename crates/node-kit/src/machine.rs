@@ -11,15 +11,14 @@ use crate::gate::Gate;
 use crate::network::Presence;
 use crate::{MemoryDisk, MemoryStore, Network, Peers};
 
-/// A machine in this process: an address, a disk with a file and a store, and at most one running
-/// program.
+/// A simulated machine. It has an address, a file and a store, and runs at most one program.
 pub struct Machine {
     address: String,
     network: Network,
     disk: MemoryDisk,
     store: MemoryStore,
     running: Option<Running>,
-    /// Told to whatever the program has left behind.
+    /// Set when the program is killed, so that tasks that it spawned can no longer send requests.
     is_dead: Arc<AtomicBool>,
 }
 
@@ -36,7 +35,7 @@ impl Drop for Running {
 }
 
 impl Machine {
-    /// A machine with an empty disk that runs nothing.
+    /// Creates an idle machine with an empty disk.
     #[must_use]
     pub fn new(network: &Network, address: &str) -> Self {
         Self {
@@ -49,31 +48,31 @@ impl Machine {
         }
     }
 
-    /// Where others find it.
+    /// The machine's address on the network.
     #[must_use]
     pub fn address(&self) -> &str {
         &self.address
     }
 
-    /// Its file, until the next [`kill`](Self::kill).
+    /// The machine's file. The handle works until the next [`kill`](Self::kill).
     #[must_use]
     pub fn disk(&self) -> &MemoryDisk {
         &self.disk
     }
 
-    /// Its store, until the next [`kill`](Self::kill).
+    /// The machine's store. The handle works until the next [`kill`](Self::kill).
     #[must_use]
     pub fn store(&self) -> &MemoryStore {
         &self.store
     }
 
-    /// The other machines, as this one sees them until the next [`kill`](Self::kill).
+    /// A client for calling other machines, which works until the next [`kill`](Self::kill).
     #[must_use]
     pub fn peers(&self) -> Arc<dyn Peers> {
         self.network.socket(&self.address, self.is_dead.clone())
     }
 
-    /// Runs a program: `router` answers what others ask, `program` does the rest.
+    /// Serves requests with `router`, and runs `program` in the background.
     pub fn start(&mut self, router: Router, program: impl Future<Output = ()> + Send + 'static) {
         self.running = None;
         let (stopped, gate) = Gate::new();
@@ -84,21 +83,21 @@ impl Machine {
         });
     }
 
-    /// Stops the program, or lets it go on: as `kill -STOP` and `kill -CONT` do. It does not notice.
+    /// Suspends or resumes the program, as `kill -STOP` and `kill -CONT` do.
     pub fn stop(&self, stopped: bool) {
         if let Some(running) = &self.running {
             running.stopped.send_replace(stopped);
         }
     }
 
-    /// Whether a program runs.
+    /// Whether a program has been started and not killed since.
     #[must_use]
     pub fn is_running(&self) -> bool {
         self.running.is_some()
     }
 
-    /// Ends the program in the middle of whatever it does, as `kill -9` and a power cut do. Of what was
-    /// not synced or committed, a part is kept that is drawn from `seed`.
+    /// Ends the program at once, as a power cut would. `seed` decides which of the writes that were
+    /// not yet durable survive.
     pub fn kill(&mut self, seed: u64) {
         self.running = None;
         self.is_dead.store(true, Ordering::Relaxed);
@@ -107,7 +106,7 @@ impl Machine {
         self.store = self.store.crash(seed);
     }
 
-    /// Ends the program, and puts a new disk in the place of the old one.
+    /// Kills the program, and replaces the file and the store with empty ones.
     pub fn burn(&mut self) {
         self.kill(0);
         self.disk = MemoryDisk::new();

@@ -1,4 +1,4 @@
-//! A disk in memory that fails as disks do.
+//! An in-memory file with fault injection.
 
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -16,16 +16,16 @@ pub struct MemoryDisk {
 
 #[derive(Debug, Default)]
 struct Platter {
-    /// What the node reads.
+    /// The contents that reads return.
     now: Vec<u8>,
-    /// What a crash cannot take away.
+    /// The contents at the last sync, which survive a crash.
     synced: Vec<u8>,
-    /// What was changed since the last sync.
+    /// The changes since the last sync, oldest first.
     unsynced: Vec<Change>,
-    /// How many changes and syncs there were.
+    /// The number of changes and syncs so far.
     operations: u64,
     syncs: u64,
-    /// The operation that fails, and all after it.
+    /// All operations from this number on fail.
     fails_at: Option<u64>,
     capacity: Option<u64>,
     is_off: bool,
@@ -37,7 +37,7 @@ enum Change {
     SetLen(u64),
 }
 
-/// Like `Vec::resize`, which writes the zeros one by one in an unoptimised build.
+/// Replaces `Vec::resize`, which is slow in debug builds because it writes the zeros one by one.
 fn set_len(file: &mut Vec<u8>, len: usize) {
     file.truncate(len);
     file.append(&mut vec![0; len - file.len()]);
@@ -58,12 +58,12 @@ impl Change {
         }
     }
 
-    /// The first half of it, as a power cut leaves it.
-    fn torn(&self, dice: &mut SmallRng) -> Option<Self> {
+    /// Returns a random prefix of a write, as a power cut may leave it. A change of length is lost.
+    fn torn(&self, rng: &mut SmallRng) -> Option<Self> {
         let Self::Write { offset, bytes } = self else {
             return None;
         };
-        let kept = dice.random_range(0..=bytes.len());
+        let kept = rng.random_range(0..=bytes.len());
         Some(Self::Write {
             offset: *offset,
             bytes: bytes[..kept].to_vec(),
@@ -72,13 +72,13 @@ impl Change {
 }
 
 impl MemoryDisk {
-    /// An empty disk.
+    /// Creates an empty disk.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A disk that holds `bytes`, safely.
+    /// Creates a disk on which `bytes` are already durable.
     #[must_use]
     pub fn with(bytes: Vec<u8>) -> Self {
         let disk = Self::new();
@@ -87,18 +87,19 @@ impl MemoryDisk {
         disk
     }
 
-    /// Cuts the power, and returns the disk as it is found afterwards: with everything synced, and any
-    /// part of the rest, drawn from `seed`, the last piece torn. The old disk answers with errors.
+    /// Simulates a power cut, and returns the disk that a restart finds. It has all synced data and
+    /// a subset of the later changes, chosen by `seed`, of which the last is torn. All further
+    /// calls to the old disk fail.
     #[must_use]
     pub fn crash(&self, seed: u64) -> Self {
-        let mut dice = SmallRng::seed_from_u64(seed);
+        let mut rng = SmallRng::seed_from_u64(seed);
         let mut platter = self.platter();
         platter.is_off = true;
         let mut found = std::mem::take(&mut platter.synced);
         let unsynced = std::mem::take(&mut platter.unsynced);
         // A disk may keep a later write and lose an earlier one.
-        let mut kept: Vec<&Change> = unsynced.iter().filter(|_| dice.random()).collect();
-        let torn = kept.pop().and_then(|last| last.torn(&mut dice));
+        let mut kept: Vec<&Change> = unsynced.iter().filter(|_| rng.random()).collect();
+        let torn = kept.pop().and_then(|last| last.torn(&mut rng));
         for change in kept.into_iter().chain(torn.as_ref()) {
             change.apply(&mut found);
         }
@@ -107,14 +108,14 @@ impl MemoryDisk {
         after
     }
 
-    /// Lets the `n`th write, change of length or sync from now fail, and all after it, until
-    /// [`mend`](Self::mend). The first is 1.
+    /// Makes the `n`th write, change of length or sync from now fail, counting from 1. All later
+    /// ones fail too, until [`mend`](Self::mend) is called.
     pub fn fail_at(&self, n: u64) {
         let mut platter = self.platter();
         platter.fails_at = Some(platter.operations + n);
     }
 
-    /// Ends what [`fail_at`](Self::fail_at) began.
+    /// Stops the failures that [`fail_at`](Self::fail_at) has scheduled.
     pub fn mend(&self) {
         self.platter().fails_at = None;
     }
@@ -126,31 +127,31 @@ impl MemoryDisk {
         platter.fails_at.is_some_and(|at| platter.operations >= at)
     }
 
-    /// Lets the disk hold `bytes` at the most; `None` lifts the bound.
+    /// Limits the size of the file. `None` removes the limit.
     pub fn capacity(&self, bytes: Option<u64>) {
         self.platter().capacity = bytes;
     }
 
-    /// How many writes, changes of length and syncs there were.
+    /// The number of writes, changes of length and syncs so far, including those that failed.
     #[must_use]
     pub fn operations(&self) -> u64 {
         self.platter().operations
     }
 
-    /// How many syncs there were.
+    /// The number of successful syncs so far.
     #[must_use]
     pub fn syncs(&self) -> u64 {
         self.platter().syncs
     }
 
-    /// What the disk holds now.
+    /// The current contents, including writes that have not been synced.
     #[must_use]
     pub fn bytes(&self) -> Vec<u8> {
         self.platter().now.clone()
     }
 
     fn platter(&self) -> MutexGuard<'_, Platter> {
-        // A test that failed while it held the lock has said so already.
+        // Poisoning means that a test has already panicked, and a second panic would not help.
         self.platter.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

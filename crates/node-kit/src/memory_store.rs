@@ -1,4 +1,4 @@
-//! A durable map in memory that fails as stores on disks do.
+//! An in-memory store with fault injection.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -18,24 +18,24 @@ type Tables = BTreeMap<String, BTreeMap<Vec<u8>, Vec<u8>>>;
 #[derive(Debug, Default)]
 struct Inner {
     tables: Tables,
-    /// The commit that failed last: it is unknown how much of it the disk has seen.
+    /// The last commit, if it failed. Reads do not show it, but a crash may still apply it.
     in_doubt: Option<Writes>,
     commits: u64,
-    /// The commit that fails, and all after it.
+    /// All commits from this number on fail.
     fails_at: Option<u64>,
     is_full: bool,
     is_off: bool,
 }
 
 impl MemoryStore {
-    /// An empty store.
+    /// Creates an empty store.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Cuts the power, and returns the store as it is found afterwards. A commit that has failed is there
-    /// as a whole if `seed` is odd, and else gone. The old store answers with errors.
+    /// Simulates a power cut, and returns the store that a restart finds. If the last commit
+    /// failed, it takes effect when `seed` is odd. All further calls to the old store fail.
     #[must_use]
     pub fn crash(&self, seed: u64) -> Self {
         let mut inner = self.inner();
@@ -50,13 +50,14 @@ impl MemoryStore {
         after
     }
 
-    /// Lets the `n`th commit from now fail, and all after it, until [`mend`](Self::mend). The first is 1.
+    /// Makes the `n`th commit from now fail, counting from 1. All later commits fail too, until
+    /// [`mend`](Self::mend) is called.
     pub fn fail_at(&self, n: u64) {
         let mut inner = self.inner();
         inner.fails_at = Some(inner.commits + n);
     }
 
-    /// Ends what [`fail_at`](Self::fail_at) began.
+    /// Stops the failures that [`fail_at`](Self::fail_at) has scheduled.
     pub fn mend(&self) {
         self.inner().fails_at = None;
     }
@@ -68,19 +69,19 @@ impl MemoryStore {
         inner.fails_at.is_some_and(|at| inner.commits >= at)
     }
 
-    /// Fills the disk up, or makes room again.
+    /// Sets whether the disk is full. While it is, commits fail.
     pub fn fill_up(&self, is_full: bool) {
         self.inner().is_full = is_full;
     }
 
-    /// How many commits were tried.
+    /// The number of non-empty commits so far, including those that failed.
     #[must_use]
     pub fn commits(&self) -> u64 {
         self.inner().commits
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        // A test that failed while it held the lock has said so already.
+        // Poisoning means that a test has already panicked, and a second panic would not help.
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -150,7 +151,7 @@ fn apply(tables: &mut Tables, writes: Writes) {
     }
 }
 
-/// Whether no key can be in the range; a `BTreeMap` panics at some of these.
+/// Whether the range is empty. `BTreeMap::range` panics on some empty ranges.
 fn is_empty(range: &Bounds) -> bool {
     match range {
         (Bound::Included(start), Bound::Included(end)) => start > end,

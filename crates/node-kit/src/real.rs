@@ -1,4 +1,4 @@
-//! Files and sockets, for programs. Libraries take the traits.
+//! Implementations that use real files and sockets. Only programs should use them.
 
 mod disk;
 mod peers;

@@ -1,4 +1,4 @@
-//! A durable map, as the node sees it.
+//! The interface to a transactional key-value store.
 
 use std::fmt::Debug;
 use std::io;
@@ -11,29 +11,29 @@ pub type Pairs = Vec<(Vec<u8>, Vec<u8>)>;
 /// The two ends of a range of keys.
 pub type Bounds = (Bound<Vec<u8>>, Bound<Vec<u8>>);
 
-/// A durable map: tables of keys and values, both bytes.
+/// A durable key-value store with named tables. Keys and values are bytes.
 ///
-/// Numbers as keys keep their order as `number.to_be_bytes()`.
+/// Keys are sorted bytewise, so encode unsigned numbers with `to_be_bytes` to keep their order.
 pub trait Store: Debug + Send + Sync {
-    /// The value of a key.
+    /// Returns the value of a key, or `None` if the table does not contain it.
     ///
     /// # Errors
     ///
-    /// The disk fails, or what is stored is damaged.
+    /// Returns an error if the disk fails or the data is damaged.
     fn get(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         let range = bounds(key..=key);
         Ok(self.range(table, range)?.pop().map(|(_, value)| value))
     }
 
-    /// All pairs in a range, which [`bounds`] makes: `bounds::<&[u8]>(..)` is the whole table. A table
-    /// that was never written to is empty.
+    /// Returns all pairs in a range of keys. Build the range with [`bounds`]; for example,
+    /// `bounds::<&[u8]>(..)` is the whole table. A table that was never written to is empty.
     ///
     /// # Errors
     ///
-    /// The disk fails, or what is stored is damaged.
+    /// Returns an error if the disk fails or the data is damaged.
     fn range(&self, table: &str, range: Bounds) -> Result<Pairs, StoreError>;
 
-    /// Makes all changes or none, and returns once they are safe.
+    /// Applies all changes atomically, and returns once they are durable.
     ///
     /// # Errors
     ///
@@ -52,7 +52,7 @@ impl<S: Store + ?Sized> Store for Arc<S> {
     }
 }
 
-/// A range of keys, for [`Store::range`].
+/// Converts a range of keys into the form that [`Store::range`] takes.
 pub fn bounds<K: AsRef<[u8]>>(range: impl RangeBounds<K>) -> Bounds {
     let own = |bound: Bound<&K>| bound.map(|key| key.as_ref().to_vec());
     (own(range.start_bound()), own(range.end_bound()))
@@ -64,12 +64,12 @@ pub enum StoreError {
     /// The disk fails or is full. Once it works again, so does the store.
     #[error("the disk fails: {0}")]
     Disk(io::Error),
-    /// What stands on the disk was not written by a store, or was changed since.
+    /// The data on the disk is corrupt, or was not written by a store.
     #[error("what is stored is damaged: {0}")]
     Damaged(String),
 }
 
-/// Changes that are made together or not at all, in the order in which they were added.
+/// A batch of changes, which a commit applies atomically and in order.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Writes {
     pub(crate) changes: Vec<(String, Change)>,
@@ -82,7 +82,7 @@ pub(crate) enum Change {
 }
 
 impl Writes {
-    /// No changes.
+    /// Creates an empty batch.
     #[must_use]
     pub fn new() -> Self {
         Self::default()

@@ -5,10 +5,10 @@ use std::process::ExitCode;
 #[cfg(unix)]
 #[tokio::main]
 async fn main() -> ExitCode {
-    let mut words = std::env::args().skip(1).peekable();
-    if words.next_if(|word| word == demo::NODE).is_some() {
-        let words = std::iter::once(demo::NODE.to_owned()).chain(words);
-        return nodes::feed_node::main(words).await;
+    let mut args = std::env::args().skip(1).peekable();
+    if args.next_if(|word| word == demo::NODE).is_some() {
+        let args = std::iter::once(demo::NODE.to_owned()).chain(args);
+        return nodes::feed_node::main(args).await;
     }
     nodes::program::finish(demo::run().await)
 }
@@ -24,15 +24,17 @@ mod demo {
     use nodes::chaos::Feed;
     use tokio::time::{Duration, sleep};
 
-    /// As the first word it makes this program one of the nodes.
+    /// With this first argument, the example runs as one of its own nodes.
     pub const NODE: &str = "feed_node";
 
     pub async fn run() -> Result<(), String> {
-        let said = |error: std::io::Error| error.to_string();
-        let own = std::env::current_exe().map_err(said)?;
-        let folder = tempfile::tempdir().map_err(said)?;
-        let command = [&own.display().to_string(), NODE];
-        let mut feed = Feed::start(&command, folder.path()).await.map_err(said)?;
+        let describe = |error: std::io::Error| error.to_string();
+        let executable = std::env::current_exe().map_err(describe)?;
+        let folder = tempfile::tempdir().map_err(describe)?;
+        let command = [&executable.display().to_string(), NODE];
+        let mut feed = Feed::start(&command, folder.path())
+            .await
+            .map_err(describe)?;
         println!("leader-1, follower-1 and follower-2 run");
 
         for id in 0..10 {
@@ -41,11 +43,11 @@ mod demo {
         until_applied(&feed, 9).await?;
         println!("10 orders written; {}", followers(&feed).await?);
 
-        feed.cluster.kill(0).await.map_err(said)?;
+        feed.cluster.kill(0).await.map_err(describe)?;
         sleep(Duration::from_secs(4)).await;
         println!("killed leader-1, 4 s later; {}", followers(&feed).await?);
 
-        feed.cluster.revive(0).map_err(said)?;
+        feed.cluster.revive(0).map_err(describe)?;
         for id in 10..15 {
             feed.insist(id).await?;
         }
@@ -68,24 +70,24 @@ mod demo {
                 sleep(Duration::from_millis(100)).await;
             }
         }
-        // The leader hears of it with the next question.
+        // The leader learns a follower's position only from its next poll.
         sleep(Duration::from_millis(1200)).await;
         Ok(())
     }
 
     async fn followers(feed: &Feed) -> Result<String, String> {
-        let mut told = Vec::new();
+        let mut summaries = Vec::new();
         for node in [1, 2] {
             let applied = feed.metric(node, "changes_applied_total").await?;
             let lag = feed.metric(node, "lag_seconds").await?;
-            let well = match feed.metric(node, "follower_connected").await? {
+            let connection = match feed.metric(node, "follower_connected").await? {
                 1.0 => "connected",
                 _ => "alone",
             };
-            told.push(format!(
-                "follower-{node}: {applied} applied, lag {lag:.1} s, {well}"
+            summaries.push(format!(
+                "follower-{node}: {applied} applied, lag {lag:.1} s, {connection}"
             ));
         }
-        Ok(told.join("; "))
+        Ok(summaries.join("; "))
     }
 }

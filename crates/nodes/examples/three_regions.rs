@@ -1,16 +1,16 @@
 //! Five nodes in three regions that are cut off, killed and started again, and lose no order.
 //!
-//! The nodes are processes with disks of their own; the seas between them are proxies that take their time.
+//! Each node is a process with its own data folder. Proxies add the latency between regions.
 
 use std::process::ExitCode;
 
 #[cfg(unix)]
 #[tokio::main]
 async fn main() -> ExitCode {
-    let mut words = std::env::args().skip(1).peekable();
-    if words.next_if(|word| word == demo::NODE).is_some() {
-        let words = std::iter::once(demo::NODE.to_owned()).chain(words);
-        return nodes::order_node::main(words).await;
+    let mut args = std::env::args().skip(1).peekable();
+    if args.next_if(|word| word == demo::NODE).is_some() {
+        let args = std::iter::once(demo::NODE.to_owned()).chain(args);
+        return nodes::order_node::main(args).await;
     }
     nodes::program::finish(demo::run().await)
 }
@@ -28,17 +28,17 @@ mod demo {
     use serde_json::json;
     use tokio::time::{Duration, Instant, sleep};
 
-    /// As the first word it makes this program one of the nodes.
+    /// With this first argument, the example runs as one of its own nodes.
     pub const NODE: &str = "order_node";
 
     pub async fn run() -> Result<(), String> {
-        let said = |error: std::io::Error| error.to_string();
-        let own = std::env::current_exe().map_err(said)?;
-        let folder = tempfile::tempdir().map_err(said)?;
-        let command = [&own.display().to_string(), NODE];
+        let describe = |error: std::io::Error| error.to_string();
+        let executable = std::env::current_exe().map_err(describe)?;
+        let folder = tempfile::tempdir().map_err(describe)?;
+        let command = [&executable.display().to_string(), NODE];
         let mut regions = Regions::start(&command, folder.path())
             .await
-            .map_err(said)?;
+            .map_err(describe)?;
         println!("five nodes: eu 0 1, us 2 3, asia 4");
 
         let first = regions.order(0, "BTC/USD").await?;
@@ -92,7 +92,7 @@ mod demo {
             homes
         };
         let before = homes(&regions).await;
-        regions.cluster.kill(3).await.map_err(said)?;
+        regions.cluster.kill(3).await.map_err(describe)?;
         sleep(Duration::from_secs(2)).await;
         let after = homes(&regions).await;
         let moved = after.iter().filter(|home| !before.contains(home)).count();
@@ -104,10 +104,10 @@ mod demo {
         );
 
         for node in 0..5 {
-            regions.cluster.kill(node).await.map_err(said)?;
+            regions.cluster.kill(node).await.map_err(describe)?;
         }
         for node in 0..5 {
-            regions.cluster.revive(node).map_err(said)?;
+            regions.cluster.revive(node).map_err(describe)?;
         }
         regions.until_readable(1, &orders).await?;
         println!(

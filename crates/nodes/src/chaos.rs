@@ -1,4 +1,9 @@
-//! A cluster of real processes, what goes wrong with it, and what its clients say.
+//! Chaos testing of real server processes.
+//!
+//! A [`Cluster`] starts the processes, with a [`Proxy`] on every link. While [`Clients`] send
+//! requests and record the results in a [`Load`], [`run`] injects the faults of a [`Scenario`]. A
+//! [`Judgement`] then checks the results. [`Feed`] and [`Regions`] are ready-made clusters of
+//! `feed_node` and `order_node`.
 
 mod client;
 mod cluster;

@@ -13,14 +13,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::program;
 
-/// What the nodes keep.
+/// The record that the nodes store and replicate.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Order {
-    /// Unique.
+    /// The order's key. Writing the same id again replaces the order.
     pub id: u64,
-    /// What is bought.
+    /// The item that was ordered.
     pub item: String,
-    /// For how much.
+    /// The amount to pay.
     pub amount: f64,
 }
 
@@ -59,9 +59,9 @@ struct Arguments {
     data_dir: PathBuf,
 }
 
-/// Runs the program with the words that started it, the first of which is its name.
-pub async fn main(words: impl IntoIterator<Item = String>) -> ExitCode {
-    program::finish(run(Arguments::parse_from(words)).await)
+/// Runs the server with these command-line arguments, the first of which is the program's name.
+pub async fn main(args: impl IntoIterator<Item = String>) -> ExitCode {
+    program::finish(run(Arguments::parse_from(args)).await)
 }
 
 async fn run(arguments: Arguments) -> Result<(), String> {

@@ -1,4 +1,4 @@
-//! Running a node's library as a process.
+//! The steps that every server takes: opening its data, binding its port and serving requests.
 
 use std::fmt::Display;
 use std::io::{self, ErrorKind};
@@ -12,14 +12,14 @@ use node_kit::real::FileStore;
 use tokio::net::TcpListener;
 use tokio::time::{Duration, Instant, sleep};
 
-/// How long the last user of a port may take to be gone.
-const LAST_USER: Duration = Duration::from_secs(1);
+/// How long to wait for another process to release a port.
+const PORT_RELEASE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Makes a folder if there is none.
+/// Creates the data folder unless it exists.
 ///
 /// # Errors
 ///
-/// Says what is wrong, and what to do.
+/// Returns a message for the user, with the cause and a remedy.
 pub fn make_folder(folder: &Path) -> Result<(), String> {
     std::fs::create_dir_all(folder).map_err(|error| {
         format!(
@@ -33,7 +33,7 @@ pub fn make_folder(folder: &Path) -> Result<(), String> {
 ///
 /// # Errors
 ///
-/// Says what is wrong, and what to do.
+/// Returns a message for the user, with the cause and a remedy.
 pub fn open_store(folder: &Path, name: &str) -> Result<Arc<dyn Store>, String> {
     make_folder(folder)?;
     let path = folder.join(name);
@@ -53,11 +53,11 @@ pub fn open_store(folder: &Path, name: &str) -> Result<Arc<dyn Store>, String> {
     }
 }
 
-/// Takes the port.
+/// Listens on this port of 127.0.0.1.
 ///
 /// # Errors
 ///
-/// Says who may have it.
+/// Returns a message for the user if the port is not available.
 pub async fn listen(port: u16) -> Result<TcpListener, String> {
     bind(port).await.map_err(|error| {
         format!(
@@ -66,13 +66,16 @@ pub async fn listen(port: u16) -> Result<TcpListener, String> {
     })
 }
 
-/// Takes the port, if need be when its last user is gone: a process that was killed, or one that is just being
-/// started and still has what its parent had open.
+/// Binds a port, retrying briefly while it is in use. It may still be held by a process that was
+/// just killed, or by a child that has inherited the socket and not yet called `exec`.
 pub(crate) async fn bind(port: u16) -> io::Result<TcpListener> {
     let start = Instant::now();
     loop {
         match TcpListener::bind(("127.0.0.1", port)).await {
-            Err(error) if error.kind() == ErrorKind::AddrInUse && start.elapsed() < LAST_USER => {
+            Err(error)
+                if error.kind() == ErrorKind::AddrInUse
+                    && start.elapsed() < PORT_RELEASE_TIMEOUT =>
+            {
                 sleep(Duration::from_millis(20)).await;
             }
             bound => return bound,
@@ -80,12 +83,12 @@ pub(crate) async fn bind(port: u16) -> io::Result<TcpListener> {
     }
 }
 
-/// Answers requests with `router`, and runs `node` on a thread of its own: it waits for the disk, and
-/// request handlers should not.
+/// Serves `router`, and runs `node` on its own thread so that its blocking disk writes do not delay
+/// the request handlers.
 ///
 /// # Errors
 ///
-/// The node has ended, which it never should.
+/// Fails if `node` returns or panics, since it is meant to run forever.
 pub async fn serve<F>(
     listener: TcpListener,
     router: Router,
@@ -110,7 +113,7 @@ where
     }
 }
 
-/// Turns an error into a line that people read, and an exit code.
+/// Prints the error, if there is one, and returns the program's exit code.
 pub fn finish(result: Result<(), impl Display>) -> ExitCode {
     match result {
         Ok(()) => ExitCode::SUCCESS,

@@ -37,9 +37,9 @@ struct Arguments {
     snapshot_threshold: u64,
 }
 
-/// Runs the program with the words that started it, the first of which is its name.
-pub async fn main(words: impl IntoIterator<Item = String>) -> ExitCode {
-    program::finish(run(Arguments::parse_from(words)).await)
+/// Runs the server with these command-line arguments, the first of which is the program's name.
+pub async fn main(args: impl IntoIterator<Item = String>) -> ExitCode {
+    program::finish(run(Arguments::parse_from(args)).await)
 }
 
 async fn run(arguments: Arguments) -> Result<(), String> {

@@ -1,4 +1,4 @@
-//! Files.
+//! A [`Disk`] backed by a real file.
 
 use std::fs::{File, OpenOptions};
 use std::io;
@@ -9,18 +9,18 @@ use redb::backends::FileBackend;
 
 use crate::Disk;
 
-/// A file that belongs to this process as long as it is open.
+/// A real file, which is locked against other processes while it is open.
 #[derive(Debug)]
 pub struct FileDisk {
     file: FileBackend,
 }
 
 impl FileDisk {
-    /// Opens the file, and makes it if there is none.
+    /// Opens the file, creating it if necessary.
     ///
     /// # Errors
     ///
-    /// The file cannot be opened or made, or another process has it.
+    /// Fails if the file cannot be opened or created, or if another process has locked it.
     pub fn open(path: &Path) -> io::Result<Self> {
         let is_new = !path.exists();
         let file = OpenOptions::new()
@@ -42,7 +42,7 @@ impl FileDisk {
     }
 }
 
-/// Makes a new file's name as durable as its bytes will be.
+/// Syncs the folder that contains `path`, so that a new directory entry survives a crash.
 pub(super) fn sync_folder(path: &Path) -> io::Result<()> {
     match path.parent() {
         Some(folder) if cfg!(unix) && folder.is_dir() => File::open(folder)?.sync_all(),

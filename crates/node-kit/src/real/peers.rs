@@ -1,4 +1,4 @@
-//! Sockets.
+//! [`Peers`] backed by real sockets.
 
 use std::time::Duration;
 
@@ -12,20 +12,20 @@ use hyper_util::rt::{TokioExecutor, TokioTimer};
 use crate::{PeerError, Peers, Reply};
 
 /// How long a node may take to accept a connection.
-const CONNECT: Duration = Duration::from_secs(1);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Other nodes over TCP. Connections are kept and used again.
+/// Calls other nodes over TCP, with a pool of connections.
 #[derive(Debug, Clone)]
 pub struct HttpPeers {
     client: Client<HttpConnector, Full<Bytes>>,
 }
 
 impl HttpPeers {
-    /// Peers of a program that runs on tokio.
+    /// Creates a client, whose calls need a Tokio runtime.
     #[must_use]
     pub fn new() -> Self {
         let mut connector = HttpConnector::new();
-        connector.set_connect_timeout(Some(CONNECT));
+        connector.set_connect_timeout(Some(CONNECT_TIMEOUT));
         connector.set_nodelay(true);
         let client = Client::builder(TokioExecutor::new())
             .pool_timer(TokioTimer::new())
@@ -84,7 +84,7 @@ fn addressed(to: &str, request: Request<Bytes>) -> Result<Request<Full<Bytes>>, 
     Ok(Request::from_parts(head, Full::new(body)))
 }
 
-/// The innermost cause: the outer ones say "client error".
+/// Describes the root cause of an error, because hyper's outer errors only say "client error".
 fn reason(error: &dyn std::error::Error) -> String {
     let mut innermost = error;
     while let Some(source) = innermost.source() {

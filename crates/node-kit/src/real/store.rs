@@ -1,4 +1,4 @@
-//! A durable map in a file.
+//! A [`Store`] backed by redb.
 
 #![expect(clippy::result_large_err, reason = "the errors are redb's")]
 
@@ -20,10 +20,10 @@ use crate::store::{Bounds, Change, Pairs, Store, StoreError, Writes};
 
 /// How much of the file is kept in memory.
 const CACHE_BYTES: usize = 16 << 20;
-/// From so many keys on a removal is a large one.
-const MANY: usize = 100;
-/// The most that a removal copies instead.
-const MOVED_BYTES: usize = 4 << 20;
+/// A removal of at least this many keys may rebuild the table instead.
+const MIN_KEYS_TO_REBUILD: usize = 100;
+/// A table is rebuilt only if its remaining values fit in this many bytes.
+const MAX_REBUILD_BYTES: usize = 4 << 20;
 
 type Table<'a> = TableDefinition<'a, &'static [u8], &'static [u8]>;
 
@@ -31,20 +31,20 @@ type Table<'a> = TableDefinition<'a, &'static [u8], &'static [u8]>;
 #[derive(Debug)]
 pub struct FileStore {
     disk: Arc<dyn Disk>,
-    /// `None` after a failure: then it is opened again, with what is safe on the disk.
+    /// `None` after an error, until the next call reopens the database.
     database: Mutex<Option<Database>>,
 }
 
 impl FileStore {
-    /// Opens the file, and makes it if there is none.
+    /// Opens the store, creating it if necessary.
     ///
-    /// A new file gets its name once it is a database. redb writes it in several steps, and a process that
-    /// ends between two of them would leave a file that cannot be told from a damaged one.
+    /// A new database is created under a temporary name and then renamed. redb initialises it in
+    /// several steps, and a crash between them would leave a file that looks damaged.
     ///
     /// # Errors
     ///
-    /// The disk fails, another process has the file, or it is damaged: a store never comes up with less
-    /// than it had.
+    /// Fails if the disk fails, another process has locked the file, or the file is damaged. A
+    /// damaged store is never opened with only part of its data.
     pub fn open(path: &Path) -> Result<Self, StoreError> {
         if !path.exists() {
             let mut unfinished = path.as_os_str().to_owned();
@@ -55,7 +55,7 @@ impl FileStore {
             if !path.exists() {
                 let created = Self::create(disk, unfinished, path);
                 if created.is_err() {
-                    // On a full disk it would only take room; the next start empties it anyway.
+                    // Free the space, in case the disk is full. The next start begins again anyway.
                     let _ = std::fs::remove_file(unfinished);
                 }
                 return created;
@@ -72,18 +72,18 @@ impl FileStore {
         Ok(store)
     }
 
-    /// The same on any disk.
+    /// Opens a store on any [`Disk`], creating it if the disk is empty.
     ///
     /// # Errors
     ///
     /// As for [`open`](Self::open).
     pub fn on(disk: Arc<dyn Disk>) -> Result<Self, StoreError> {
         let is_new = disk.is_empty().map_err(StoreError::Disk)?;
-        // redb trusts what its own checksums have not refused yet, and panics at the rest.
+        // redb panics on some kinds of damage before it has verified its checksums.
         let opened = std::panic::catch_unwind(AssertUnwindSafe(|| {
             let mut database = database(&disk)?;
             if !is_new {
-                database.check_integrity().map_err(fault)?;
+                database.check_integrity().map_err(store_error)?;
             }
             Ok(database)
         }));
@@ -98,8 +98,7 @@ impl FileStore {
         })
     }
 
-    /// Does something with the database. After a failure it is closed: redb goes on only from what is
-    /// safe on the disk.
+    /// Runs `act` on the database. After an error, redb has to be closed and reopened.
     fn with<T>(
         &self,
         act: impl FnOnce(&Database) -> Result<T, redb::Error>,
@@ -113,7 +112,7 @@ impl FileStore {
         if done.is_err() {
             *open = None;
         }
-        done.map_err(fault)
+        done.map_err(store_error)
     }
 }
 
@@ -142,7 +141,8 @@ impl Store for FileStore {
         }
         self.with(|database| {
             let mut transaction = database.begin_write()?;
-            // Else damage to the newest changes would pass for a crash before they were safe.
+            // Otherwise redb would mistake damage to the latest commit for a crash during that
+            // commit, and silently roll it back.
             transaction.set_two_phase_commit(true);
             for (name, change) in &writes.changes {
                 match change {
@@ -163,26 +163,31 @@ fn database(disk: &Arc<dyn Disk>) -> Result<Database, StoreError> {
         .create_with_file_format_v3(true)
         .set_cache_size(CACHE_BYTES)
         .create_with_backend(Backend(disk.clone()))
-        .map_err(fault)
+        .map_err(store_error)
 }
 
-/// Removes a range. If the rest of the table is not much larger, it moves into a new one: to remove keys one by one
-/// takes 40 µs each, to write them about 5, and a log that is shortened loses thousands.
+/// Removes a range of keys. If few enough keys remain, it copies them into a new table instead.
+/// Removing a key takes about 40 µs and writing one about 5 µs, which matters when a snapshot
+/// replaces thousands of log entries.
 fn remove(transaction: &WriteTransaction, name: &str, range: &Bounds) -> Result<(), redb::Error> {
     let mut table = transaction.open_table(Table::new(name))?;
-    let few = usize::try_from(table.len()? / 4 * 3).unwrap_or(usize::MAX);
+    let max_rest = usize::try_from(table.len()? / 4 * 3).unwrap_or(usize::MAX);
     let (mut rest, mut bytes) = (Vec::new(), 0);
-    let mut moves = table.range::<&[u8]>(borrowed(range))?.take(MANY).count() == MANY;
+    let mut rebuilds = table
+        .range::<&[u8]>(borrowed(range))?
+        .take(MIN_KEYS_TO_REBUILD)
+        .count()
+        == MIN_KEYS_TO_REBUILD;
     for outside in outside(range) {
         let mut pairs = table.range::<&[u8]>(borrowed(&outside))?;
-        while moves && let Some(pair) = pairs.next() {
+        while rebuilds && let Some(pair) = pairs.next() {
             let (key, value) = pair?;
             bytes += value.value().len();
             rest.push((key.value().to_vec(), value.value().to_vec()));
-            moves = rest.len() <= few && bytes <= MOVED_BYTES;
+            rebuilds = rest.len() <= max_rest && bytes <= MAX_REBUILD_BYTES;
         }
     }
-    if !moves {
+    if !rebuilds {
         table.retain_in::<&[u8], _>(borrowed(range), |_, _| false)?;
         return Ok(());
     }
@@ -195,7 +200,7 @@ fn remove(transaction: &WriteTransaction, name: &str, range: &Bounds) -> Result<
     Ok(())
 }
 
-/// What lies before a range, and behind it.
+/// Returns the ranges before and after a range.
 fn outside((start, end): &Bounds) -> Vec<Bounds> {
     let other = |bound: &Bound<Vec<u8>>| match bound {
         Bound::Included(key) => Some(Bound::Excluded(key.clone())),
@@ -214,7 +219,7 @@ fn borrowed((start, end): &Bounds) -> (Bound<&[u8]>, Bound<&[u8]>) {
     )
 }
 
-fn fault(error: impl Into<redb::Error>) -> StoreError {
+fn store_error(error: impl Into<redb::Error>) -> StoreError {
     match error.into() {
         redb::Error::Io(error) if error.kind() == io::ErrorKind::InvalidData => {
             StoreError::Damaged(error.to_string())

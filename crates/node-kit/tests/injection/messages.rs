@@ -10,7 +10,7 @@ use tokio::time::{Duration, Instant, sleep};
 
 use super::SHORTEST;
 
-/// For each node whose link has stalled: until when, and how late its requests are.
+/// For each node with a stalled link, the end of the stall and the delay of its requests.
 type Stalls = BTreeMap<usize, (Instant, Option<Duration>)>;
 
 pub struct Messages {
@@ -38,7 +38,8 @@ impl Messages {
         messages
     }
 
-    /// Holds every request that the node sends before `until`, for the time `late` or else until the release.
+    /// Holds every request that the node sends before `until`, for the duration `late` or else
+    /// until the release.
     pub fn stall(&self, node: usize, until: Instant, late: Option<Duration>) {
         self.stalls().insert(node, (until, late));
     }
@@ -55,7 +56,7 @@ impl Messages {
         self.stalls.lock().expect("no task panics with the lock")
     }
 
-    /// `None` for a message that is not hit, as those of clients never are.
+    /// Chooses a fault for a message, if any. Messages of clients are never affected.
     fn fault(&self, message: Message<'_>) -> Option<Fate> {
         let node = |address| self.addresses.iter().position(|known| known == address);
         let (from, to) = (node(message.from)?, node(message.to)?);

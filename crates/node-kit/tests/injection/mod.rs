@@ -1,5 +1,5 @@
-//! Injects a campaign's faults into a [`Cluster`], and records what its clients see. The campaigns of the exercises that
-//! build on `node-kit` mount this folder with `#[path]`.
+//! Injects a campaign's faults into a [`Cluster`], and records what its clients see. The campaigns
+//! of the exercises that build on `node-kit` include this folder with `#[path]`.
 
 mod clients;
 mod messages;
@@ -18,7 +18,7 @@ pub use store::FaultyStore;
 
 const SHORTEST: Duration = Duration::from_millis(5);
 
-/// A change of the machines or the network that a fault has planned.
+/// A scheduled change to a machine or the network, which begins or ends a fault.
 #[derive(Debug)]
 enum Event {
     Kill { node: usize, seed: u64 },
@@ -42,7 +42,7 @@ pub struct FaultyCluster<N> {
     /// Sorted by time.
     planned: Vec<(Instant, Event)>,
     injected: Vec<Fault>,
-    /// Whether a disk was lost, and the scenario has not yet said that its data have been copied again.
+    /// Whether a disk was lost whose data may not have been replicated again yet.
     lacks_copies: bool,
     start: Instant,
 }
@@ -68,13 +68,13 @@ impl<N> FaultyCluster<N> {
         self.injected.contains(&fault)
     }
 
-    /// Tells the cluster that the data of a lost disk have been copied again, so that the next disk may be lost.
+    /// Allows another disk to be lost. Call it once the last one's data has been replicated again.
     pub fn allow_disk_loss(&mut self) {
         self.lacks_copies = false;
     }
 
-    /// Lets `time` pass, during which a fault may hit each node. After one disk is lost, no other is lost until
-    /// [`allow_disk_loss`](Self::allow_disk_loss).
+    /// Lets `time` pass, during which a fault may hit each node. After one disk is lost, no other
+    /// is lost until [`allow_disk_loss`](Self::allow_disk_loss).
     pub async fn pass(&mut self, time: Duration) {
         let end = Instant::now() + time;
         for node in Vec::from_iter(self.machines.running()) {
@@ -127,7 +127,7 @@ impl<N> FaultyCluster<N> {
         let lasting = injection.lasting(SHORTEST, self.longest);
         let mut begins = Instant::now() + time * injection.below(100) as u32 / 100;
         let nodes = 0..self.machines.size();
-        // The node alone, or with some others.
+        // Decide whether the fault affects only this node, or a group.
         let is_alone = injection.below(2) == 0;
         let (side, rest): (Vec<_>, Vec<_>) = nodes
             .clone()

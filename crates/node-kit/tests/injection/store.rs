@@ -1,4 +1,4 @@
-//! A store each of whose commits may fail.
+//! A store whose commits fail at random.
 
 use std::io;
 

@@ -1,4 +1,4 @@
-//! A store keeps what it has said is safe, whatever the disk does.
+//! A store keeps every successful commit, however the disk fails.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use node_kit::real::FileStore;
 use node_kit::{MemoryDisk, MemoryStore, Store, StoreError, Writes, bounds};
 
-/// The numbers from 0 on, each in a commit of its own, as far as the disk plays along.
+/// Commits up to 20 consecutive numbers one by one, and returns the first that was not committed.
 fn count(store: &dyn Store, from: u64) -> u64 {
     let mut next = from;
     loop {
@@ -25,7 +25,7 @@ fn open(disk: &MemoryDisk) -> FileStore {
     FileStore::on(Arc::new(disk.clone())).expect("the disk works")
 }
 
-/// How many numbers are stored; both tables must agree, and no number may be missing.
+/// Counts the stored numbers, and checks that both tables agree and that there is no gap.
 fn counted(store: &dyn Store) -> u64 {
     let numbers = store
         .range("numbers", bounds::<&[u8]>(..))
@@ -147,7 +147,7 @@ fn what_is_no_store_is_refused() {
 
 #[test]
 fn a_removal_takes_its_range_and_nothing_else_however_large_it_is() {
-    // What is left may be much, little, or nothing, on either side.
+    // The ranges leave many keys, few or none on either side.
     for (from, to) in [
         (0, 990),
         (10, 1_000),
@@ -180,13 +180,13 @@ fn a_removal_takes_its_range_and_nothing_else_however_large_it_is() {
     }
 }
 
-/// A process that is killed while it makes a store finds at its next start what has the name of the store.
+/// A process can be killed at any moment, so the file must be valid whenever it has its final name.
 #[test]
 fn a_new_store_has_its_name_once_it_is_whole() {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("new-store.redb");
     for _ in 0..10 {
         let _ = std::fs::remove_file(&path);
-        // What an earlier start has left, for which the disk had no room.
+        // An earlier start ran out of space, and left this file behind.
         std::fs::write(path.with_extension("redb.new"), "half a store").expect("there is room");
         let is_open = AtomicBool::new(false);
         let found = std::thread::scope(|scope| {
@@ -201,7 +201,7 @@ fn a_new_store_has_its_name_once_it_is_whole() {
             let store = FileStore::open(&path);
             is_open.store(true, Ordering::Relaxed);
             let found = reader.join().expect("to read does not panic");
-            // Not earlier: a store that is closed writes to its file.
+            // Closing the store writes to its file, so the reader has to finish first.
             drop(store.expect("the disk works"));
             found
         });

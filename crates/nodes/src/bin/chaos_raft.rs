@@ -1,5 +1,6 @@
 //! Starts a cluster of `raft_node` processes, breaks it, and says what its clients have lost.
 
+#[cfg(unix)]
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -12,8 +13,8 @@ use tokio::time::{Duration, sleep};
 
 /// Starts a cluster of `raft_node` processes, breaks it, and says what its clients have lost.
 ///
-/// Nothing is harmed but what it has started. Exit codes: 0 all promises kept, 1 one was broken, 2 a wrong
-/// flag, 3 it could not be judged.
+/// Nothing is harmed but what it has started. Exit codes: 0 all promises kept, 1 one was broken, 2
+/// a wrong flag, 3 it could not be judged.
 #[cfg(unix)]
 #[derive(Parser)]
 #[command(name = "chaos-raft")]
@@ -42,7 +43,7 @@ struct Arguments {
     program: Option<PathBuf>,
 }
 
-/// As the first word it makes this program one of the nodes.
+/// With this first argument, the program runs as a node, so that no other binary has to be built.
 #[cfg(unix)]
 const NODE: &str = "raft_node";
 
@@ -97,17 +98,20 @@ fn port(address: &str) -> Result<u16, String> {
         .iter()
         .find_map(|host| address.strip_prefix(host)?.parse().ok());
     port.ok_or_else(|| {
-        format!("`{address}` is not on this machine; name ports such as localhost:8080: the nodes are started here")
+        format!(
+            "`{address}` is not on this machine; name ports such as localhost:8080: \
+             the nodes are started here"
+        )
     })
 }
 
 #[cfg(unix)]
 #[tokio::main]
 async fn main() -> ExitCode {
-    let mut words = std::env::args().skip(1).peekable();
-    if words.next_if(|word| word == NODE).is_some() {
-        let words = std::iter::once(NODE.to_owned()).chain(words);
-        return nodes::raft_node::main(words).await;
+    let mut args = std::env::args().skip(1).peekable();
+    if args.next_if(|word| word == NODE).is_some() {
+        let args = std::iter::once(NODE.to_owned()).chain(args);
+        return nodes::raft_node::main(args).await;
     }
     match run(Arguments::parse()).await {
         Ok(code) => code,
@@ -125,18 +129,19 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
         .iter()
         .map(|it| port(it))
         .collect::<Result<_, _>>()?;
-    let own = std::env::current_exe().map_err(|error| error.to_string())?;
-    let own = own.display().to_string();
+    let executable = std::env::current_exe().map_err(|error| error.to_string())?;
+    let executable = executable.display().to_string();
     let launch = match arguments.program {
         Some(program) if program.exists() => Launch::raft_node(&[&program.display().to_string()]),
         Some(program) => return Err(format!("there is no {}", program.display())),
-        None => Launch::raft_node(&[&own, NODE]),
+        None => Launch::raft_node(&[&executable, NODE]),
     };
+
     let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
-    let said = |error: std::io::Error| error.to_string();
+    let describe = |error: std::io::Error| error.to_string();
     let mut cluster = Cluster::start(launch, folder.path(), &ports, Limits::default())
         .await
-        .map_err(said)?;
+        .map_err(describe)?;
     let name = clap::ValueEnum::to_possible_value(&arguments.scenario).expect("each has a name");
     println!(
         "{}, {} nodes, {} clients, seed {}",
@@ -145,9 +150,10 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
         arguments.load_test_concurrent,
         arguments.seed
     );
+
     let addresses = (0..ports.len()).map(|node| cluster.address(node)).collect();
     let load = Load::new(addresses);
-    // The first election does not count as an interruption.
+    // Wait for the first election, so that it does not count as an interruption.
     for _ in 0..100 {
         let (status, _) = load
             .ask(
@@ -163,6 +169,7 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
         }
         sleep(Duration::from_millis(50)).await;
     }
+
     let clients = Clients::start(&load, arguments.load_test_concurrent, arguments.seed);
     let outages = nodes::chaos::run(
         arguments.scenario.into(),
@@ -172,7 +179,8 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
     )
     .await;
     clients.stop().await;
-    let judgement = Judgement::of(&load, &outages.map_err(said)?).await;
+
+    let judgement = Judgement::of(&load, &outages.map_err(describe)?).await;
     for finding in &judgement.findings {
         println!("{finding}");
     }
@@ -192,7 +200,6 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
 
 #[cfg(not(unix))]
 fn main() -> ExitCode {
-    let _: Option<PathBuf> = None;
     eprintln!("error: chaos-raft stops and limits processes as only Unix can; try it in WSL");
     ExitCode::from(3)
 }

@@ -1,4 +1,4 @@
-//! A leader and two followers as `feed_node` processes, and what a customer does with them.
+//! A cluster of three `feed_node` processes, for tests and examples.
 
 use std::io;
 use std::path::Path;
@@ -11,39 +11,39 @@ use tokio::time::{Duration, Instant, sleep};
 use super::ports::free_ports;
 use super::{Cluster, Launch, Limits, Load};
 
-/// The nodes and a customer. Node 0 leads.
+/// A leader (node 0), two followers and a client.
 pub struct Feed {
-    /// The processes.
+    /// The server processes, which the caller may kill or partition.
     pub cluster: Cluster,
-    customer: Arc<Load>,
+    client: Arc<Load>,
 }
 
 impl Feed {
-    /// Starts the nodes by these words, with data below `folder`.
+    /// Starts each node with `command`, keeping its data below `folder`.
     ///
     /// # Errors
     ///
-    /// A process does not start.
+    /// Fails if a process cannot be started.
     pub async fn start(command: &[&str], folder: &Path) -> io::Result<Self> {
         let launch = Launch::feed_node(command);
         let cluster = Cluster::start(launch, folder, &free_ports(3)?, Limits::default()).await?;
-        let customer = Load::new((0..3).map(|node| cluster.address(node)).collect());
-        Ok(Self { cluster, customer })
+        let client = Load::new((0..3).map(|node| cluster.address(node)).collect());
+        Ok(Self { cluster, client })
     }
 
-    /// Writes an order at the leader. Says whether it was confirmed.
+    /// Writes an order at the leader, and returns whether it was acknowledged.
     pub async fn put(&self, id: u64) -> bool {
         let order = json!({ "id": id, "item": "tea", "amount": 9.5 });
         let path = "/collections/orders";
-        let put = self.customer.ask(0, Method::POST, path, None, &order);
+        let put = self.client.ask(0, Method::POST, path, None, &order);
         put.await.0 == 201
     }
 
-    /// The same until it is confirmed.
+    /// Retries [`put`](Self::put) until the order is acknowledged.
     ///
     /// # Errors
     ///
-    /// It never is.
+    /// Gives up after 20 seconds.
     pub async fn insist(&self, id: u64) -> Result<(), String> {
         let start = Instant::now();
         while !self.put(id).await {
@@ -59,33 +59,33 @@ impl Feed {
     pub async fn has(&self, node: usize, id: u64) -> bool {
         let path = format!("/collections/orders/{id}");
         let asked = self
-            .customer
+            .client
             .ask(node, Method::GET, &path, None, &Value::Null);
         asked.await.0 == 200
     }
 
-    /// What `/health` says.
+    /// Returns a node's response to `/health`.
     pub async fn health(&self, node: usize) -> Value {
         let asked = self
-            .customer
+            .client
             .ask(node, Method::GET, "/health", None, &Value::Null);
         asked.await.1
     }
 
-    /// What Prometheus reads.
+    /// Returns a node's metrics in the Prometheus text format.
     ///
     /// # Errors
     ///
-    /// The node does not answer.
+    /// Fails if the node does not respond with the requested metrics.
     pub async fn metrics(&self, node: usize) -> Result<String, String> {
-        self.customer.text(node, "/metrics").await
+        self.client.text(node, "/metrics").await
     }
 
-    /// A metric without `prkdb_replication_` before its name.
+    /// Returns the value of the metric `prkdb_replication_{name}`.
     ///
     /// # Errors
     ///
-    /// The node does not answer.
+    /// Fails if the node does not respond with the requested metrics.
     pub async fn metric(&self, node: usize, name: &str) -> Result<f64, String> {
         let text = self.metrics(node).await?;
         let start = format!("prkdb_replication_{name}{{");

@@ -1,4 +1,4 @@
-//! Whether a service has kept its promises.
+//! Checks the clients' record for availability, linearizability and lost writes.
 
 use std::fmt;
 
@@ -7,23 +7,23 @@ use http::Method;
 use serde_json::Value;
 use tokio::time::{Duration, Instant, sleep};
 
-use super::client::{Load, Outcome, PATIENCE};
+use super::client::{Load, OPERATION_TIMEOUT, Outcome};
 
 /// The share of operations that must be answered in time.
-const AVAILABILITY: f64 = 0.999;
-/// The longest time without a successful operation.
-const INTERRUPTION: Duration = Duration::from_secs(2);
-/// How long nodes have to become equal after everything was mended.
-const AGREEMENT: Duration = Duration::from_secs(10);
+const MIN_AVAILABILITY: f64 = 0.999;
+/// The longest acceptable time without a successful operation.
+const MAX_INTERRUPTION: Duration = Duration::from_secs(2);
+/// How long the nodes may take to converge once all faults have ended.
+const AGREEMENT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// One promise, and what was seen of it.
+/// The result of checking one guarantee.
 #[derive(Debug, Clone)]
 pub struct Finding {
-    /// What was measured.
+    /// The name of the guarantee.
     pub what: &'static str,
-    /// What came of it, with the limit.
+    /// What was observed, and the limit if there is one.
     pub seen: String,
-    /// Whether it was kept; `None` if it could not be checked.
+    /// Whether the guarantee held, or `None` if it could not be checked.
     pub kept: Option<bool>,
 }
 
@@ -38,15 +38,15 @@ impl fmt::Display for Finding {
     }
 }
 
-/// All promises.
+/// The results of all checks of a run.
 #[derive(Debug, Clone)]
 pub struct Judgement {
-    /// One finding for each.
+    /// One finding for each guarantee.
     pub findings: Vec<Finding>,
 }
 
 impl Judgement {
-    /// Whether all were kept, as far as anybody can say.
+    /// Whether every guarantee that could be checked has held.
     #[must_use]
     pub fn holds(&self) -> bool {
         self.findings
@@ -54,14 +54,14 @@ impl Judgement {
             .all(|finding| finding.kept != Some(false))
     }
 
-    /// Whether one could not be judged.
+    /// Whether every guarantee could be checked.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.findings.iter().all(|finding| finding.kept.is_some())
     }
 
-    /// Judges what the clients of `load` were told, once all nodes run again. During `outages` there was
-    /// no majority, and no service is expected.
+    /// Checks the operations in `load`. All nodes must be running again. `outages` are the periods
+    /// without a majority, which do not count against availability.
     pub async fn of(load: &Load, outages: &[(Instant, Instant)]) -> Self {
         let outcomes: Vec<Outcome> = load
             .outcomes()
@@ -91,9 +91,9 @@ fn availability(outcomes: &[Outcome]) -> Finding {
             "{:.2} % of {} operations, limit {} %",
             share * 100.0,
             outcomes.len(),
-            AVAILABILITY * 100.0
+            MIN_AVAILABILITY * 100.0
         ),
-        kept: Some(share > AVAILABILITY && answered > 0),
+        kept: Some(share > MIN_AVAILABILITY && answered > 0),
     }
 }
 
@@ -103,7 +103,7 @@ fn interruption(outcomes: &[Outcome], outages: &[(Instant, Instant)]) -> Finding
         .filter(|it| it.answered)
         .map(|it| it.until)
         .collect();
-    // What began before an outage ends with it: the clock starts again when the majority is back.
+    // Split the gaps at both ends of each outage, so that only time with a majority counts.
     ends.extend(outages.iter().flat_map(|(from, until)| [*from, *until]));
     ends.sort();
     let is_outage = |pair: &[Instant]| {
@@ -115,15 +115,15 @@ fn interruption(outcomes: &[Outcome], outages: &[(Instant, Instant)]) -> Finding
         .windows(2)
         .filter(|pair| !is_outage(pair))
         .map(|pair| pair[1] - pair[0]);
-    let longest = gaps.max().unwrap_or(PATIENCE);
+    let longest = gaps.max().unwrap_or(OPERATION_TIMEOUT);
     Finding {
         what: "max interruption",
         seen: format!(
             "{:.2} s, limit {} s",
             longest.as_secs_f64(),
-            INTERRUPTION.as_secs()
+            MAX_INTERRUPTION.as_secs()
         ),
-        kept: Some(longest < INTERRUPTION),
+        kept: Some(longest < MAX_INTERRUPTION),
     }
 }
 
@@ -149,13 +149,13 @@ fn consistency(load: &Load) -> Finding {
     Finding { what, seen, kept }
 }
 
-/// Whether all nodes end with one list, and whether everything is in it that was said to be created.
+/// Waits for all nodes to list the same products, including every acknowledged one.
 async fn agreement(load: &Load) -> Finding {
     let created = load.created();
     let start = Instant::now();
     let mut seen = String::new();
     let mut kept = false;
-    while !kept && start.elapsed() < AGREEMENT {
+    while !kept && start.elapsed() < AGREEMENT_TIMEOUT {
         let mut lists = Vec::new();
         for node in 0..load.nodes() {
             lists.push(
@@ -163,6 +163,8 @@ async fn agreement(load: &Load) -> Finding {
                     .await,
             );
         }
+
+        // If all lists are equal, it is enough to look for lost products in the first.
         let ids: Vec<&str> = lists[0]
             .1
             .as_array()
@@ -175,7 +177,10 @@ async fn agreement(load: &Load) -> Finding {
         let equal = lists.iter().all(|list| list.0 == 200 && *list == lists[0]);
         (seen, kept) = match (equal, lost) {
             (false, _) => (
-                format!("the nodes still differ after {} s", AGREEMENT.as_secs()),
+                format!(
+                    "the nodes still differ after {} s",
+                    AGREEMENT_TIMEOUT.as_secs()
+                ),
                 false,
             ),
             (true, Some((id, name))) => {

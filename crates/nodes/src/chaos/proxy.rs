@@ -10,8 +10,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinHandle;
 
-/// Passes connections on, until it is cut: then it swallows what comes and closes nothing, as in
-/// a network partition.
+/// A TCP proxy that can delay or drop traffic. While it is cut, it discards data but keeps the
+/// connections open, as a network partition would.
 #[derive(Debug)]
 pub struct Proxy {
     address: SocketAddr,
@@ -21,19 +21,17 @@ pub struct Proxy {
 
 #[derive(Debug, Default)]
 struct State {
-    /// Whether what goes to the target is lost.
-    there: AtomicBool,
-    /// Whether what comes back is lost.
-    back: AtomicBool,
+    drops_requests: AtomicBool,
+    drops_responses: AtomicBool,
     delay_micros: AtomicU64,
 }
 
 impl Proxy {
-    /// A way to `target`, from a port of its own.
+    /// Starts a proxy for `target` on a free port of loopback.
     ///
     /// # Errors
     ///
-    /// There is no port.
+    /// Fails if no port is free.
     pub async fn to(target: String) -> io::Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let address = listener.local_addr()?;
@@ -46,29 +44,29 @@ impl Proxy {
         })
     }
 
-    /// Where it takes connections.
+    /// The address on which the proxy listens.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Cuts the link in both directions, or mends it. What was swallowed is gone.
+    /// Cuts or restores both directions. Data that was discarded is never delivered.
     pub fn cut(&self, cut: bool) {
         self.cut_requests(cut);
         self.cut_answers(cut);
     }
 
-    /// The same for what goes to the target only.
+    /// Cuts or restores only the direction towards the target.
     pub fn cut_requests(&self, cut: bool) {
-        self.state.there.store(cut, Ordering::Relaxed);
+        self.state.drops_requests.store(cut, Ordering::Relaxed);
     }
 
-    /// The same for what comes back only.
+    /// Cuts or restores only the direction from the target.
     pub fn cut_answers(&self, cut: bool) {
-        self.state.back.store(cut, Ordering::Relaxed);
+        self.state.drops_responses.store(cut, Ordering::Relaxed);
     }
 
-    /// Lets what passes take as long, in either direction.
+    /// Sets the delay in each direction.
     pub fn delay(&self, delay: Duration) {
         let micros = delay.as_micros().try_into().unwrap_or(u64::MAX);
         self.state.delay_micros.store(micros, Ordering::Relaxed);
@@ -85,20 +83,22 @@ async fn accept(listener: TcpListener, target: String, state: Arc<State>) {
     let mut connections = tokio::task::JoinSet::new();
     while let Ok((from, _)) = listener.accept().await {
         while connections.try_join_next().is_some() {}
-        connections.spawn(pass(from, target.clone(), state.clone()));
+        connections.spawn(forward(from, target.clone(), state.clone()));
     }
 }
 
-async fn pass(from: TcpStream, target: String, state: Arc<State>) {
-    // A dead node refuses the connection, and so does its proxy.
+async fn forward(from: TcpStream, target: String, state: Arc<State>) {
+    // If the node is down, close the caller's connection too.
     let Ok(to) = TcpStream::connect(target).await else {
         return;
     };
-    let _ = (from.set_nodelay(true), to.set_nodelay(true));
-    let ((from_read, from_write), (to_read, to_write)) = (from.into_split(), to.into_split());
+    let _ = from.set_nodelay(true);
+    let _ = to.set_nodelay(true);
+    let (from_read, from_write) = from.into_split();
+    let (to_read, to_write) = to.into_split();
     tokio::select! {
-        () = copy(from_read, to_write, &state, &state.there) => {}
-        () = copy(to_read, from_write, &state, &state.back) => {}
+        () = copy(from_read, to_write, &state, &state.drops_requests) => {}
+        () = copy(to_read, from_write, &state, &state.drops_responses) => {}
     }
 }
 
@@ -109,19 +109,19 @@ async fn copy(
     is_cut: &AtomicBool,
 ) {
     let mut bytes = vec![0; 64 << 10];
-    let mut torn = false;
+    let mut has_lost_data = false;
     while let Ok(count @ 1..) = from.read(&mut bytes).await {
-        // Half a message is worse than none: a connection that has lost something stays silent.
-        torn |= is_cut.load(Ordering::Relaxed);
+        // TCP never delivers a stream with a gap, so a connection that has lost data stays silent.
+        has_lost_data |= is_cut.load(Ordering::Relaxed);
         let delay = state.delay_micros.load(Ordering::Relaxed);
         if delay > 0 {
             tokio::time::sleep(Duration::from_micros(delay)).await;
         }
-        if !torn && to.write_all(&bytes[..count]).await.is_err() {
+        if !has_lost_data && to.write_all(&bytes[..count]).await.is_err() {
             break;
         }
     }
-    if torn {
+    if has_lost_data {
         std::future::pending::<()>().await;
     }
 }

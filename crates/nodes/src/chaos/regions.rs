@@ -1,4 +1,4 @@
-//! Five `order_node` processes in three regions, and what a customer does with them.
+//! A cluster of five `order_node` processes in three regions, for tests and examples.
 
 use std::io;
 use std::path::Path;
@@ -13,24 +13,24 @@ use tokio::time::{Instant, sleep};
 use super::ports::free_ports;
 use super::{Cluster, Launch, Limits, Load};
 
-/// Where each node is.
+/// The region of each node.
 pub const REGIONS: [&str; 5] = ["eu", "eu", "us", "us", "asia"];
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The nodes and a customer.
+/// Five nodes in the [`REGIONS`], and a client.
 pub struct Regions {
-    /// The processes.
+    /// The server processes, which the caller may kill or partition.
     pub cluster: Cluster,
-    customer: Arc<Load>,
+    client: Arc<Load>,
 }
 
 impl Regions {
-    /// Starts the nodes by these words, with data below `folder`. America is 12 ms from Europe, and Asia
-    /// 25 ms from both, one way.
+    /// Starts each node with `command`, keeping its data below `folder`. The one-way delay is 12 ms
+    /// between `eu` and `us`, and 25 ms between `asia` and either of them.
     ///
     /// # Errors
     ///
-    /// A process does not start.
+    /// Fails if a process cannot be started.
     pub async fn start(command: &[&str], folder: &Path) -> io::Result<Self> {
         let launch = Launch::order_node(command, &REGIONS);
         let cluster = Cluster::start(
@@ -42,28 +42,28 @@ impl Regions {
         .await?;
         for (one, region) in REGIONS.iter().enumerate() {
             for (other, another) in REGIONS.iter().enumerate().skip(one) {
-                let way = match (*region, *another) {
+                let millis = match (*region, *another) {
                     (one, other) if one == other => 0,
                     (_, "asia") => 25,
                     _ => 12,
                 };
-                cluster.distance(one, other, Duration::from_millis(way));
+                cluster.distance(one, other, Duration::from_millis(millis));
             }
         }
-        let customer = Load::new((0..5).map(|node| cluster.address(node)).collect());
-        Ok(Self { cluster, customer })
+        let client = Load::new((0..5).map(|node| cluster.address(node)).collect());
+        Ok(Self { cluster, client })
     }
 
-    /// Asks a node; see [`Load::ask`].
+    /// Sends one request to a node, as [`Load::ask`] does.
     pub async fn ask(&self, node: usize, method: Method, path: &str, body: &Value) -> (u16, Value) {
-        self.customer.ask(node, method, path, None, body).await
+        self.client.ask(node, method, path, None, body).await
     }
 
-    /// Places an order, and repeats that while the node is not ready.
+    /// Places an order, retrying until the node accepts it, and returns its id.
     ///
     /// # Errors
     ///
-    /// It was never accepted.
+    /// Gives up after 30 seconds.
     pub async fn order(&self, node: usize, symbol: &str) -> Result<u64, String> {
         let order = json!({ "symbol": symbol, "price": 42000, "quantity": 1 });
         let start = Instant::now();
@@ -71,7 +71,7 @@ impl Regions {
             let (status, placed) = self.ask(node, Method::POST, "/orders", &order).await;
             match placed["id"].as_u64() {
                 Some(id) if status == 201 => return Ok(id),
-                _ if start.elapsed() > PATIENCE => {
+                _ if start.elapsed() > TIMEOUT => {
                     let log = self.cluster.log(node);
                     return Err(format!(
                         "node {node} says {status} {placed}, and printed: {log}"
@@ -82,24 +82,24 @@ impl Regions {
         }
     }
 
-    /// An order, as a node shows it.
+    /// Reads an order at a node. Returns `None` if the read fails.
     pub async fn look(&self, node: usize, id: u64) -> Option<Value> {
         let path = format!("/orders/{id}");
         let (status, order) = self.ask(node, Method::GET, &path, &Value::Null).await;
-        Some(order).filter(|_| status == 200)
+        (status == 200).then_some(order)
     }
 
-    /// How many of the orders a node shows.
+    /// Counts how many of `orders` can be read at a node.
     pub async fn readable(&self, node: usize, orders: &[u64]) -> usize {
-        let looks = orders.iter().map(|&id| self.look(node, id));
-        join_all(looks).await.into_iter().flatten().count()
+        let reads = orders.iter().map(|&id| self.look(node, id));
+        join_all(reads).await.into_iter().flatten().count()
     }
 
-    /// Waits until a node shows all orders, and says how long that took.
+    /// Waits until all `orders` can be read at a node, and returns how long that took.
     ///
     /// # Errors
     ///
-    /// It never does.
+    /// Gives up after 30 seconds.
     pub async fn until_readable(&self, node: usize, orders: &[u64]) -> Result<Duration, String> {
         let start = Instant::now();
         loop {
@@ -107,7 +107,7 @@ impl Regions {
             if found == orders.len() {
                 return Ok(start.elapsed());
             }
-            if start.elapsed() > PATIENCE {
+            if start.elapsed() > TIMEOUT {
                 return Err(format!(
                     "node {node} shows {found} of {} orders",
                     orders.len()

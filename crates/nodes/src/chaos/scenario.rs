@@ -1,4 +1,4 @@
-//! What goes wrong, and when.
+//! Injects faults into a running Raft cluster on a fixed schedule.
 
 use std::io;
 use std::sync::Arc;
@@ -10,24 +10,25 @@ use tokio::time::{Duration, Instant, sleep, timeout};
 use super::client::Load;
 use super::cluster::{Cluster, Limits};
 
-/// The first strike, and the time between two.
-const FIRST: Duration = Duration::from_secs(5);
-const BETWEEN: Duration = Duration::from_secs(10);
-const LOOK: Duration = Duration::from_millis(50);
-/// How often a node is killed while it starts, and how much longer it runs each time.
+/// No fault begins within this time of the start or the end of a run.
+const QUIET_PERIOD: Duration = Duration::from_secs(5);
+const FAULT_INTERVAL: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// How many times `StartCrash` kills a node. Each time, the node runs for one `START_STEP` longer.
 const STARTS: u32 = 10;
 const START_STEP: Duration = Duration::from_millis(3);
 
-/// What goes wrong every 10 s.
+/// The fault that is injected every 10 s.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Scenario {
     /// The leader is killed, and comes back after 3 s.
     LeaderCrash,
-    /// The same with a follower.
+    /// A follower is killed, and comes back after 3 s.
     FollowerCrash,
     /// The leader is killed, and killed again several times while it starts.
     StartCrash,
-    /// The leader is cut off for 5 s: first in both directions, then it hears nothing, then it is not heard.
+    /// The leader is cut off for 5 s. Successive faults cut both directions, only its incoming
+    /// traffic, and only its outgoing traffic.
     NetworkPartition,
     /// All nodes but one are killed for 5 s.
     MajorityLoss,
@@ -38,20 +39,20 @@ pub enum Scenario {
 }
 
 /// A cluster during a scenario.
-struct Stage<'a> {
+struct Runner<'a> {
     cluster: &'a mut Cluster,
     load: Arc<Load>,
     start: Instant,
-    told: Option<(u64, u64)>,
+    reported_leader: Option<(u64, u64)>,
     outages: Vec<(Instant, Instant)>,
 }
 
-/// Plays a scenario for as long as `lasts`, says what happens, and mends everything. Returns the times
-/// without a majority.
+/// Runs a scenario for the duration `lasts`, printing each event, and then repairs the cluster.
+/// Returns the periods in which no majority was running.
 ///
 /// # Errors
 ///
-/// A process cannot be started or killed.
+/// Fails if a process cannot be started or killed.
 pub async fn run(
     scenario: Scenario,
     cluster: &mut Cluster,
@@ -59,41 +60,41 @@ pub async fn run(
     lasts: Duration,
 ) -> io::Result<Vec<(Instant, Instant)>> {
     let start = Instant::now();
-    let mut stage = Stage {
+    let mut runner = Runner {
         cluster,
         load: load.clone(),
         start,
-        told: None,
+        reported_leader: None,
         outages: Vec::new(),
     };
-    let mut next = FIRST;
-    let mut strikes = 0;
+    let mut next = QUIET_PERIOD;
+    let mut round = 0;
     while start.elapsed() < lasts {
-        stage.look().await;
-        if start.elapsed() >= next && next + FIRST <= lasts {
-            stage.strike(scenario, strikes).await?;
-            strikes += 1;
-            next += BETWEEN;
+        runner.report_leader().await;
+        if start.elapsed() >= next && next + QUIET_PERIOD <= lasts {
+            runner.inject(scenario, round).await?;
+            round += 1;
+            next += FAULT_INTERVAL;
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
-    stage.mend()?;
-    Ok(stage.outages)
+    runner.repair()?;
+    Ok(runner.outages)
 }
 
-impl Stage<'_> {
-    fn say(&self, what: &str) {
+impl Runner<'_> {
+    fn report(&self, what: &str) {
         println!("{:>6.1} s  {what}", self.start.elapsed().as_secs_f64());
     }
 
-    /// The leader of the latest term that anybody knows, counted from 0.
+    /// Returns the latest term for which any node knows a leader, and that leader's index.
     async fn leader(&self) -> Option<(u64, usize)> {
         let mut latest = None;
         for node in (0..self.cluster.size()).filter(|&node| self.cluster.runs(node)) {
             let asked = self
                 .load
                 .ask(node, Method::GET, "/raft/metrics", None, &Value::Null);
-            let Ok((200, metrics)) = timeout(LOOK, asked).await else {
+            let Ok((200, metrics)) = timeout(POLL_INTERVAL, asked).await else {
                 continue;
             };
             let leader = metrics["current_leader"]
@@ -104,27 +105,27 @@ impl Stage<'_> {
         latest.and_then(|(term, id)| Some((term, usize::try_from(id).ok()?.checked_sub(1)?)))
     }
 
-    /// Reports a change of leader.
-    async fn look(&mut self) {
+    /// Prints the leader if it has changed.
+    async fn report_leader(&mut self) {
         let Some((term, node)) = self.leader().await else {
             return;
         };
         let leads = Some((term, node as u64));
-        if leads != self.told {
-            self.told = leads;
-            self.say(&format!("node {} leads term {term}", node + 1));
+        if leads != self.reported_leader {
+            self.reported_leader = leads;
+            self.report(&format!("node {} leads term {term}", node + 1));
         }
     }
 
     async fn wait(&mut self, time: Duration) {
         let until = Instant::now() + time;
         while Instant::now() < until {
-            self.look().await;
-            sleep(LOOK).await;
+            self.report_leader().await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
-    async fn strike(&mut self, scenario: Scenario, round: usize) -> io::Result<()> {
+    async fn inject(&mut self, scenario: Scenario, round: usize) -> io::Result<()> {
         let all = self.cluster.size();
         let leader = self.leader().await.map_or(0, |(_, node)| node);
         let other = (leader + 1 + round % (all - 1)) % all;
@@ -144,7 +145,7 @@ impl Stage<'_> {
                     self.cluster.revive(leader)?;
                     sleep(time).await;
                 }
-                self.say(&format!(
+                self.report(&format!(
                     "killed node {} during {STARTS} starts",
                     leader + 1
                 ));
@@ -153,55 +154,55 @@ impl Stage<'_> {
             Scenario::NetworkPartition => {
                 let (sends, receives, how) = partition(round);
                 self.link(leader, sends, receives);
-                self.say(&format!("node {} {how}", leader + 1));
+                self.report(&format!("node {} {how}", leader + 1));
                 self.wait(Duration::from_secs(5)).await;
                 self.link(leader, true, true);
-                self.say("the partition heals");
+                self.report("the partition heals");
                 Ok(())
             }
             Scenario::LeaderPause => {
                 self.cluster.pause(leader, true)?;
-                self.say(&format!("stopped node {}", leader + 1));
+                self.report(&format!("stopped node {}", leader + 1));
                 self.wait(Duration::from_secs(3)).await;
                 self.cluster.pause(leader, false)?;
-                self.say(&format!(
+                self.report(&format!(
                     "node {} goes on, and believes that it leads",
                     leader + 1
                 ));
                 Ok(())
             }
             Scenario::DiskFull => {
-                // A node's file grows in large steps: the limit lies just above what it has.
+                // The limit on file sizes is set when a process starts, so restart the node.
                 self.cluster.kill(leader).await?;
                 let limits = Limits {
                     file_kib: Some(FULL_KIB),
                     ..Limits::default()
                 };
                 self.cluster.revive_with(leader, limits)?;
-                self.say(&format!("the disk of node {} is full", leader + 1));
+                self.report(&format!("the disk of node {} is full", leader + 1));
                 self.wait(Duration::from_secs(5)).await;
                 self.cluster.kill(leader).await?;
                 self.cluster.revive(leader)?;
-                self.say(&format!("node {} has room again", leader + 1));
+                self.report(&format!("node {} has room again", leader + 1));
                 Ok(())
             }
         }
     }
 
-    async fn crash(&mut self, victims: &[usize], away: Duration) -> io::Result<()> {
+    async fn crash(&mut self, victims: &[usize], downtime: Duration) -> io::Result<()> {
         for &node in victims {
             self.cluster.kill(node).await?;
-            self.say(&format!("killed node {}", node + 1));
+            self.report(&format!("killed node {}", node + 1));
         }
-        self.wait(away).await;
+        self.wait(downtime).await;
         for &node in victims {
             self.cluster.revive(node)?;
-            self.say(&format!("node {} is back", node + 1));
+            self.report(&format!("node {} is back", node + 1));
         }
         Ok(())
     }
 
-    /// Whether a node reaches the others, and whether they reach it.
+    /// Sets whether a node can send to the others, and whether it can receive from them.
     fn link(&self, node: usize, sends: bool, receives: bool) {
         for other in 0..self.cluster.size() {
             self.cluster.cut(node, other, !sends);
@@ -209,7 +210,7 @@ impl Stage<'_> {
         }
     }
 
-    fn mend(&mut self) -> io::Result<()> {
+    fn repair(&mut self) -> io::Result<()> {
         for node in 0..self.cluster.size() {
             self.link(node, true, true);
             self.cluster.revive(node)?;
@@ -218,7 +219,7 @@ impl Stage<'_> {
     }
 }
 
-/// Whether a leader still sends and receives when it is cut off for the n-th time, from 0 on, and how to say it.
+/// Returns whether the leader can still send and receive in this round, and a description.
 fn partition(round: usize) -> (bool, bool, &'static str) {
     match round % 3 {
         0 => (false, false, "is cut off"),
@@ -227,7 +228,7 @@ fn partition(round: usize) -> (bool, bool, &'static str) {
     }
 }
 
-/// Less than any node's file has.
+/// A limit below the size of any store, so that every commit fails.
 const FULL_KIB: u64 = 8;
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! `feed_node` processes with real disks, killed in turn. All on this machine's loopback.
+//! Crashes and recovery of `feed_node`.
 
 use nodes::chaos::Feed;
 use tokio::time::{Duration, Instant, sleep};
@@ -6,7 +6,7 @@ use tokio::time::{Duration, Instant, sleep};
 const NODE: &str = env!("CARGO_BIN_EXE_feed_node");
 
 #[tokio::test]
-async fn killed_in_turn_leader_and_followers_end_with_the_same() {
+async fn followers_get_every_order_although_each_node_is_killed_in_turn() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut feed = Feed::start(&[NODE], folder.path())
         .await
@@ -24,7 +24,7 @@ async fn killed_in_turn_leader_and_followers_end_with_the_same() {
     for node in [1, 2] {
         while !feed.has(node, id - 1).await {
             let waited = last.elapsed();
-            // A follower that saw the leader dead waits for 2 s, and twice as long after each further failure.
+            // After a failed poll, a follower backs off for 2 s, and doubles that each time.
             assert!(
                 waited < Duration::from_secs(90),
                 "node {node} lacks the last order after {waited:?}"

@@ -1,5 +1,4 @@
-//! Prometheus reads what the nodes show. Needs `promtool`, which comes with Prometheus:
-//! `cargo test -p nodes metrics -- --ignored`
+//! Checks the metrics, alerts and dashboards with `prometheus` and `promtool`.
 
 use std::io::Write;
 use std::process::{Command, Stdio};
@@ -7,7 +6,7 @@ use std::process::{Command, Stdio};
 use nodes::chaos::{Cluster, Feed, Launch, Limits, Load};
 use tokio::time::{Duration, Instant, sleep};
 
-/// What `promtool` says to this text or folder; nothing if all is well.
+/// Runs `promtool` with `text` as its input. Returns its output if it fails, and else nothing.
 fn promtool(arguments: &[&str], text: &str) -> String {
     let mut child = Command::new("promtool")
         .args(arguments)
@@ -27,9 +26,10 @@ fn promtool(arguments: &[&str], text: &str) -> String {
     String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
 }
 
-/// The metrics of a node that may not have begun to listen.
+/// Fetches a node's metrics, waiting for it to start if necessary.
 async fn metrics(cluster: &Cluster, node: usize) -> String {
-    let (load, start) = (Load::new(vec![cluster.address(node)]), Instant::now());
+    let load = Load::new(vec![cluster.address(node)]);
+    let start = Instant::now();
     loop {
         match load.text(0, "/metrics").await {
             Ok(text) => return text,
@@ -68,7 +68,7 @@ async fn promtool_accepts_the_metrics_of_a_raft_node() {
     let cluster = cluster.expect("the nodes start");
     let text = metrics(&cluster, 0).await;
     assert!(text.contains("raft_current_term"), "{text}");
-    // Some names end otherwise than Prometheus likes: they are the fields of `RaftMetrics`.
+    // The names are the fields of `RaftMetrics`, and some of them break Prometheus's conventions.
     let remarks = promtool(&["check", "metrics"], &text);
     let style =
         |line: &str| line.contains("abbreviated units") || line.contains("\"_count\" suffix");

@@ -1,4 +1,4 @@
-//! `order_node` processes with real disks, killed and cut off. All on this machine's loopback.
+//! Crashes, partitions and recovery of `order_node`.
 
 use std::process::Command;
 
@@ -28,7 +28,7 @@ async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
         }
     }
     for (node, status) in [(0, "Filled"), (2, "Cancelled")] {
-        // One of the sides may have no copy; the other one has.
+        // This may fail on one side, if all copies of the order are on the other.
         regions.ask(node, Method::PUT, &path, &json!(status)).await;
     }
     let (status, _) = regions.ask(0, Method::PUT, &path, &json!("Filled")).await;

@@ -1,4 +1,4 @@
-//! Real processes with real disks, killed, stopped and cut off. All on this machine's loopback.
+//! Crashes, partitions, full disks and recovery of `raft_node`.
 
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
@@ -12,7 +12,7 @@ use tokio::time::{Duration, Instant, sleep};
 
 const NODE: &str = env!("CARGO_BIN_EXE_raft_node");
 
-/// Nodes with their data below `folder`, and a load of clients that has not begun.
+/// Starts `N` nodes with their data below `folder`, and waits until they accept a write.
 async fn cluster<const N: usize>(folder: &Path, limits: Limits) -> (Cluster, Arc<Load>) {
     let ports = free_ports(N).expect("loopback has ports");
     let cluster = Cluster::start(Launch::raft_node(&[NODE]), folder, &ports, limits).await;
@@ -47,9 +47,10 @@ async fn create(cluster: &Cluster, load: &Load, name: &str) -> String {
     }
 }
 
-/// A strong read at the first node, which may be the last one to start or to hear of the leader.
+/// Lists the products with a strong read at the first node, retrying until it knows a leader.
 async fn products(load: &Load) -> Value {
-    let (path, start) = ("/api/products?consistency=strong", Instant::now());
+    let path = "/api/products?consistency=strong";
+    let start = Instant::now();
     loop {
         let (status, list) = load.ask(0, Method::GET, path, None, &Value::Null).await;
         if status == 200 {
@@ -64,7 +65,7 @@ async fn products(load: &Load) -> Value {
 }
 
 #[tokio::test]
-async fn what_was_confirmed_survives_kill_9_of_all_nodes() {
+async fn acknowledged_writes_survive_kill_9_of_all_nodes() {
     let folder = tempfile::tempdir().expect("a folder");
     let (mut cluster, load) = cluster::<3>(folder.path(), Limits::default()).await;
     let mut confirmed = Vec::new();
@@ -91,13 +92,13 @@ async fn what_was_confirmed_survives_kill_9_of_all_nodes() {
     }
 }
 
-/// Plays a scenario with clients, and checks what they were told. On a busy machine they get little done, so the
-/// scenario is repeated until the history is long enough.
+/// Runs a scenario under load, and checks the clients' history. On a busy machine the clients get
+/// little done, so the scenario is repeated until the history is long enough.
 async fn play(scenario: Scenario) {
     const OPERATIONS: usize = 300;
-    const ROUNDS_MAX: usize = 8;
+    const MAX_ROUNDS: usize = 8;
     let folder = tempfile::tempdir().expect("a folder");
-    // Snapshots are taken all the time.
+    // A low threshold makes faults coincide with snapshots.
     let limits = Limits {
         snapshot_threshold: Some(100),
         ..Limits::default()
@@ -106,9 +107,9 @@ async fn play(scenario: Scenario) {
     let clients = Clients::start(&load, 4, 1);
     let lasts = Duration::from_secs(11);
     let mut outages = Vec::new();
-    for _ in 0..ROUNDS_MAX {
+    for _ in 0..MAX_ROUNDS {
         let played = nodes::chaos::run(scenario, &mut cluster, &load, lasts).await;
-        outages.extend(played.expect("processes obey"));
+        outages.extend(played.expect("the processes can be killed and started"));
         if load.outcomes().len() >= OPERATIONS {
             break;
         }
@@ -132,37 +133,37 @@ async fn play(scenario: Scenario) {
 
 #[tokio::test]
 #[ignore = "runs a real cluster for about ten seconds"]
-async fn a_leader_that_is_killed_costs_nothing() {
+async fn a_leader_that_is_killed_loses_no_write() {
     play(Scenario::LeaderCrash).await;
 }
 
 #[tokio::test]
 #[ignore = "runs a real cluster for about ten seconds"]
-async fn a_leader_that_is_killed_while_it_starts_costs_nothing() {
+async fn a_leader_that_is_killed_while_it_starts_loses_no_write() {
     play(Scenario::StartCrash).await;
 }
 
 #[tokio::test]
 #[ignore = "runs a real cluster for about ten seconds"]
-async fn a_leader_that_is_cut_off_costs_nothing() {
+async fn a_leader_that_is_cut_off_loses_no_write() {
     play(Scenario::NetworkPartition).await;
 }
 
 #[tokio::test]
 #[ignore = "runs a real cluster for about ten seconds"]
-async fn a_leader_that_slept_tells_no_lies() {
+async fn a_leader_that_was_paused_serves_no_stale_read() {
     play(Scenario::LeaderPause).await;
 }
 
 #[tokio::test]
 #[ignore = "runs a real cluster for about ten seconds"]
-async fn a_full_disk_costs_nothing() {
+async fn a_full_disk_loses_no_write() {
     play(Scenario::DiskFull).await;
 }
 
 #[tokio::test]
 #[ignore = "runs a real cluster for about ten seconds"]
-async fn a_lost_majority_costs_nothing_but_time() {
+async fn a_lost_majority_loses_no_write() {
     play(Scenario::MajorityLoss).await;
 }
 
@@ -210,7 +211,7 @@ async fn a_leader_that_receives_nothing_is_replaced() {
     );
 }
 
-/// Starts node 1 of three. Its disk has room for files of this size, in blocks of 512 bytes.
+/// Starts node 1 of three, with its files limited to this many blocks of 512 bytes.
 fn first_start(folder: &Path, port: u16, blocks: &str) -> Child {
     let script = format!("trap '' XFSZ; ulimit -f {blocks}; exec \"$@\"");
     let port = format!("--port={port}");
@@ -232,7 +233,7 @@ fn first_start(folder: &Path, port: u16, blocks: &str) -> Child {
         .expect("the program starts")
 }
 
-/// What a node prints first, on either stream; nothing if it ends before.
+/// Returns the node's first line of output, or its errors if it exits without one, and kills it.
 fn first_line(mut node: Child) -> String {
     let mut line = String::new();
     let output = node.stdout.take().expect("it is piped");
@@ -255,7 +256,7 @@ fn a_node_that_is_killed_during_its_first_start_starts_again() {
         let folder = tempfile::tempdir().expect("a folder");
         let data = folder.path().join("data");
         let mut node = first_start(&data, port, "unlimited");
-        // As soon as it has begun with its file, and a little later each time.
+        // Kill the node once it has created its file, a little later in each round.
         let start = Instant::now();
         let has_begun = || std::fs::read_dir(&data).is_ok_and(|mut files| files.next().is_some());
         while !has_begun() && start.elapsed() < Duration::from_secs(10) {

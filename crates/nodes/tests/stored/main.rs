@@ -1,5 +1,7 @@
-//! Data folders as releases left them when their nodes were killed. Never change them: they stand for folders that people
-//! have. They have the formats of the references, so `export` leaves this folder out.
+//! Opens data folders that released servers left behind when they were killed.
+//!
+//! Never change the archives, because users have such folders. Their formats are those of the
+//! reference solutions, so `export` leaves these tests out.
 #![cfg(unix)]
 
 use http::Method;
@@ -17,7 +19,7 @@ const FORMATS: [&[u8]; 2] = [
     include_bytes!("format-2.tar.gz"),
 ];
 
-/// A folder for each format, in which `raft`, `orders` and `feed` have a folder for each node.
+/// Unpacks each archive. Its folders `raft`, `orders` and `feed` each hold the data of one cluster.
 fn folders() -> impl Iterator<Item = tempfile::TempDir> {
     FORMATS.into_iter().zip(1..).map(|(archive, format)| {
         println!("format {format}");
@@ -32,7 +34,8 @@ fn folders() -> impl Iterator<Item = tempfile::TempDir> {
 async fn data_folders_of_each_format_open_with_their_snapshot_and_log() {
     for folder in folders() {
         let ports = free_ports(3).expect("loopback has ports");
-        let (launch, data) = (Launch::raft_node(&[RAFT_NODE]), folder.path().join("raft"));
+        let launch = Launch::raft_node(&[RAFT_NODE]);
+        let data = folder.path().join("raft");
         let cluster = Cluster::start(launch, &data, &ports, Limits::default()).await;
         let cluster = cluster.expect("the nodes start");
         let load = Load::new((0..3).map(|node| cluster.address(node)).collect());
