@@ -37,8 +37,12 @@ pub trait Store: Debug + Send + Sync {
     ///
     /// # Errors
     ///
-    /// The disk fails or is full. Then it is unknown whether the changes were made: later reads show all of them or none,
-    /// and so does the store after a restart, where the answer may be another one. Read again what it holds.
+    /// Returns an error if the disk fails or is full. The changes may have been applied anyway, so
+    /// read the store again before you continue. A successful read shows all of them or none:
+    ///
+    /// - If it shows them, they are durable. A node may therefore acknowledge what it reads.
+    /// - If it does not, they may still appear after a crash, as if they had been committed just
+    ///   before it. The next successful commit that is not empty rules this out.
     fn commit(&self, writes: Writes) -> Result<(), StoreError>;
 }
 

@@ -99,6 +99,9 @@ impl FileStore {
     }
 
     /// Runs `act` on the database. After an error, redb has to be closed and reopened.
+    ///
+    /// Reopening rewrites and syncs the header that selects the current commit. So even if a commit
+    /// failed in its last sync, no read shows it until it is durable, as [`Store`] promises.
     fn with<T>(
         &self,
         act: impl FnOnce(&Database) -> Result<T, redb::Error>,

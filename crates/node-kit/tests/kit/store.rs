@@ -63,6 +63,42 @@ fn what_was_committed_survives_a_crash_at_every_operation() {
     }
 }
 
+/// Raft acknowledges the entries that it reads after a failed commit, without writing them again.
+#[test]
+fn what_is_read_after_a_failed_commit_survives_a_crash() {
+    let mut took_effect = false;
+    for operation in 1.. {
+        let disk = MemoryDisk::new();
+        let store = open(&disk);
+        disk.fail_at(operation);
+        if count(&store, 0) > 0 {
+            // Every operation of the first commit has had its turn to fail.
+            break;
+        }
+        let early = store.get("state", b"last");
+        assert!(!matches!(early, Ok(Some(_))), "read before any sync");
+
+        disk.mend();
+        let shown = counted(&store);
+        took_effect |= shown == 1;
+        let found = counted(&open(&disk.crash(operation)));
+        assert_eq!(found, shown, "operation {operation}");
+    }
+    assert!(took_effect, "no failed commit was visible");
+}
+
+#[test]
+fn a_failed_commit_does_not_reappear_after_a_successful_one() {
+    let store = MemoryStore::new();
+    store.fail_at(1);
+    count(&store, 0);
+    store.mend();
+    let mut writes = Writes::new();
+    writes.put("other", "key", "value");
+    store.commit(writes).expect("the disk works");
+    assert_eq!(counted(&store.crash(1)), 0);
+}
+
 #[test]
 fn the_double_keeps_the_same_promise() {
     for commit in 1..=20 {
