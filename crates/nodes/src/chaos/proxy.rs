@@ -24,6 +24,7 @@ struct State {
     drops_requests: AtomicBool,
     drops_responses: AtomicBool,
     delay_micros: AtomicU64,
+    bytes: AtomicU64,
 }
 
 impl Proxy {
@@ -48,6 +49,12 @@ impl Proxy {
     #[must_use]
     pub fn address(&self) -> SocketAddr {
         self.address
+    }
+
+    /// How many bytes the proxy has received so far, from both sides together.
+    #[must_use]
+    pub fn bytes(&self) -> u64 {
+        self.state.bytes.load(Ordering::Relaxed)
     }
 
     /// Cuts or restores both directions. Data that was discarded is never delivered.
@@ -111,6 +118,7 @@ async fn copy(
     let mut bytes = vec![0; 64 << 10];
     let mut has_lost_data = false;
     while let Ok(count @ 1..) = from.read(&mut bytes).await {
+        state.bytes.fetch_add(count as u64, Ordering::Relaxed);
         // TCP never delivers a stream with a gap, so a connection that has lost data stays silent.
         has_lost_data |= is_cut.load(Ordering::Relaxed);
         let delay = state.delay_micros.load(Ordering::Relaxed);
