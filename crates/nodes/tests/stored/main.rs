@@ -13,10 +13,12 @@ const RAFT_NODE: &str = env!("CARGO_BIN_EXE_raft_node");
 const ORDER_NODE: &str = env!("CARGO_BIN_EXE_order_node");
 const FEED_NODE: &str = env!("CARGO_BIN_EXE_feed_node");
 
-/// The first has a snapshot in one piece. The second has one in parts, and logs of orders that were shortened.
-const FORMATS: [&[u8]; 2] = [
+/// The first archive has a Raft snapshot in one piece. The second has one in parts, and compacted
+/// logs of orders. The third was written by the last servers of version 0.2.0.
+const FORMATS: [&[u8]; 3] = [
     include_bytes!("format-1.tar.gz"),
     include_bytes!("format-2.tar.gz"),
+    include_bytes!("format-3.tar.gz"),
 ];
 
 /// Unpacks each archive. Its folders `raft`, `orders` and `feed` each hold the data of one cluster.
