@@ -15,7 +15,7 @@ groups:
           summary: "{{ $labels.node_id }} does not reach its leader"
 
       - alert: ReplicationErrorRate
-        # A follower that fails asks once a minute at last: 0.017 a second.
+        # A failing follower backs off to one poll a minute, which is 0.017 errors a second.
         expr: rate(prkdb_replication_sync_errors_total[5m]) > 0.01
         for: 5m
         annotations:
@@ -33,7 +33,10 @@ groups:
   - name: raft
     rules:
       - alert: RaftNodeSilent
-        expr: raft_healthy_nodes < raft_cluster_size
+        # Followers hear only the leader, so all is well as long as one node hears all others.
+        expr: >
+          raft_healthy_nodes < raft_cluster_size
+          unless on (job) raft_healthy_nodes == raft_cluster_size
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} hears {{ $value }} nodes, itself included"

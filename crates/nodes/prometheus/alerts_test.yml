@@ -83,3 +83,18 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "localhost:8080"}
             exp_annotations: {summary: "localhost:8080 knows no leader"}
+  # In a healthy cluster, a follower hears only the leader.
+  - interval: 1m
+    input_series:
+      - series: raft_cluster_size{job="raft", instance="leader"}
+        values: 3x5
+      - series: raft_healthy_nodes{job="raft", instance="leader"}
+        values: 3x5
+      - series: raft_cluster_size{job="raft", instance="follower"}
+        values: 3x5
+      - series: raft_healthy_nodes{job="raft", instance="follower"}
+        values: 2x5
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RaftNodeSilent
+        exp_alerts: []
