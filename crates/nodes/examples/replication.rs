@@ -1,4 +1,4 @@
-//! A leader and two followers: orders arrive, the leader dies and comes back, and nothing is missing.
+//! Writes orders to a leader with two followers, kills and restarts it, and shows the metrics.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! A leader that takes orders, or a follower that has them too.
+//! A leader that accepts orders, or a follower that replicates them.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -11,7 +11,25 @@ use clap::Parser;
 use node_kit::real::HttpPeers;
 use serde::{Deserialize, Serialize};
 
-use crate::program;
+use crate::identity::Identity;
+use crate::{addresses, program, storage};
+
+const EXAMPLE: &str = r#"Example, with each command in its own terminal:
+  feed_node --id leader-1 --port 8180 --data-dir data/leader
+  feed_node --id follower-1 --port 8181 --leader 127.0.0.1:8180 --data-dir data/follower
+  curl 127.0.0.1:8180/collections/orders -d '{"id": 1, "item": "tea", "amount": 9.5}'
+
+There is a guide in crates/nodes/README.md."#;
+
+const FOLLOWER_RECOVERY: &str =
+    "Start this follower with an empty folder, and it will copy everything from the leader.";
+
+const LEADER_RECOVERY: &str = "\
+Do not start a leader on an empty folder or a backup, since its followers would lose data too.
+Promote a follower instead, which loses only the writes that it had not yet fetched:
+  1. Restart the follower with the smallest lag_seconds at /health, without --leader.
+  2. Restart the other followers with --leader set to its address.
+  3. Start this node as another follower, with an empty folder.";
 
 /// The record that the nodes store and replicate.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -32,20 +50,17 @@ impl Collection for Order {
     }
 }
 
-/// A leader that takes orders, or a follower that has them too.
-///
-/// Start a leader, then try: curl -X POST http://127.0.0.1:8080/collections/orders -d '{"id": 1, "item":
-/// "tea", "amount": 9.5}'
+/// A leader that accepts orders, or a follower that replicates them.
 #[derive(Parser)]
-#[command(name = "feed_node")]
+#[command(name = "feed_node", after_help = EXAMPLE)]
 struct Arguments {
-    /// Its name, such as follower-1.
+    /// This node's name, such as follower-1.
     #[arg(long)]
     id: String,
-    /// Where it listens, on this machine.
+    /// The port to listen on, at 127.0.0.1.
     #[arg(long)]
     port: u16,
-    /// The leader's address. Without it this node leads.
+    /// The leader's address, as HOST:PORT. Without it, this node is the leader.
     #[arg(long)]
     leader: Option<String>,
     /// The names of the followers that a leader expects.
@@ -54,7 +69,7 @@ struct Arguments {
     /// Another port for the metrics.
     #[arg(long)]
     metrics_port: Option<u16>,
-    /// Where it keeps its data.
+    /// The folder for this node's data, which is created if necessary.
     #[arg(long)]
     data_dir: PathBuf,
 }
@@ -73,8 +88,17 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         metrics_port,
         data_dir,
     } = arguments;
+    addresses::check("--leader", &leader, port)?;
+    let (identity, recovery) = match leader {
+        Some(_) => (Identity::FeedFollower, FOLLOWER_RECOVERY),
+        None => (Identity::FeedLeader, LEADER_RECOVERY),
+    };
+
     let listener = program::listen(port).await?;
-    let store = program::open_store(&data_dir, "feed.redb")?;
+    storage::make_folder(&data_dir)?;
+    let path = data_dir.join("feed.redb");
+    let store = storage::open_unless_truncated(&path)
+        .map_err(|error| storage::explain(&path, &error, recovery))?;
     let db = PrkDb::builder()
         .with_storage(store)
         .register_collection::<Order>()
@@ -88,6 +112,10 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         "{id} {role}, answers at http://127.0.0.1:{port}, data in {}",
         data_dir.display()
     );
+
+    if let Some(address) = &leader {
+        Identity::FeedLeader.expect_at(address.clone());
+    }
     let expected = followers.into_iter().map(|id| ReplicaNode {
         id,
         address: String::new(),
@@ -103,12 +131,13 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     };
     let manager = ReplicationManager::new(Arc::new(db), config);
     let manager = Arc::new(manager.with_peers(Arc::new(HttpPeers::new())));
+
     if let Some(port) = metrics_port {
         let listener = program::listen(port).await?;
         let router = manager.router();
         tokio::spawn(async move { axum::serve(listener, router).await });
     }
-    let router = manager.router();
+    let router = identity.publish(manager.router());
     program::serve(listener, router, move || async move {
         match manager.start().await {
             Ok(()) => std::future::pending().await,

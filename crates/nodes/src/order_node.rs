@@ -1,5 +1,6 @@
 //! One node of a system that keeps orders in three regions.
 
+use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -8,28 +9,38 @@ use clap::Parser;
 use node_kit::real::{FileDisk, HttpPeers};
 use order_store::{Member, OrderConfig, ResilientOrderSystem};
 
-use crate::program;
+use crate::identity::Identity;
+use crate::{addresses, program, storage};
+
+const EXAMPLE: &str = r#"Example, with each command in its own terminal:
+  order_node --node-id 0 --region eu --port 8280 --peers us=127.0.0.1:8281 --data-dir data/eu
+  order_node --node-id 1 --region us --port 8281 --peers eu=127.0.0.1:8280 --data-dir data/us
+  curl 127.0.0.1:8280/orders -d '{"symbol": "BTC/USD", "price": 42000, "quantity": 1}'
+
+There is a guide in crates/nodes/README.md."#;
+
+/// The other nodes recognise a new disk and refill it, but cannot tell a backup from the original.
+const RECOVERY: &str = "\
+Do not restore a backup, because the node could then give out an order's id again.
+Start this node with an empty folder while all other nodes run, and they will send it its orders.";
 
 /// One node of a system that keeps orders in three regions.
-///
-/// Start some, then try: curl -X POST http://127.0.0.1:8080/orders -d '{"symbol": "BTC/USD", "price": 42000,
-/// "quantity": 1}'
 #[derive(Parser)]
-#[command(name = "order_node")]
+#[command(name = "order_node", after_help = EXAMPLE)]
 struct Arguments {
-    /// This node's number, from 0 on.
+    /// This node's id, counting from 0.
     #[arg(long)]
     node_id: usize,
-    /// Where in the world it is.
+    /// This node's region, such as eu.
     #[arg(long)]
     region: String,
-    /// Where it listens, on this machine.
+    /// The port to listen on, at 127.0.0.1.
     #[arg(long)]
     port: u16,
-    /// Region and address of all other nodes, in the order of their numbers: eu=127.0.0.1:8081,...
+    /// All other nodes as REGION=HOST:PORT, separated by commas, in the order of their ids.
     #[arg(long, value_delimiter = ',', required = true, value_parser = member)]
     peers: Vec<Member>,
-    /// Where it keeps its data.
+    /// The folder for this node's data, which is created if necessary.
     #[arg(long)]
     data_dir: PathBuf,
 }
@@ -63,29 +74,36 @@ async fn run(arguments: Arguments) -> Result<(), String> {
             nodes.len()
         ));
     }
+    addresses::check("--peers", nodes.iter().map(|peer| &peer.address), port)?;
+
     let address = format!("127.0.0.1:{port}");
     let place = format!("node {node_id} in {region} answers at http://{address}");
     nodes.insert(node_id, Member { region, address });
     let config = OrderConfig {
         node_id,
-        nodes,
+        nodes: nodes.clone(),
         ..OrderConfig::default()
     };
     let listener = program::listen(port).await?;
-    program::make_folder(&data_dir)?;
+    storage::make_folder(&data_dir)?;
     let path = data_dir.join("orders.wal");
-    let told = |error| format!("{}: {error}", path.display());
-    let disk = Arc::new(FileDisk::open(&path).map_err(told)?);
-    let system = ResilientOrderSystem::open(config, disk, Arc::new(HttpPeers::new())).map_err(|error| {
-        format!(
-            "{}; restore the file from a copy, or start with an empty folder while all other nodes run: \
-             they have its orders",
-            told(error)
-        )
-    })?;
+    let peers = Arc::new(HttpPeers::new());
+    let system = FileDisk::open(&path)
+        .and_then(|disk| ResilientOrderSystem::open(config, Arc::new(disk), peers))
+        .map_err(|error| match error.kind() {
+            ErrorKind::InvalidData => format!("{}: {error}\n{RECOVERY}", path.display()),
+            _ => format!("{}: {error}", path.display()),
+        })?;
     println!("{place}, data in {}", data_dir.display());
-    program::serve(listener, system.router(), move || async move {
-        system.run().await
-    })
-    .await
+
+    let identity = |id: usize| Identity::Orders {
+        id,
+        nodes: nodes.len(),
+        region: nodes[id].region.clone(),
+    };
+    for id in (0..nodes.len()).filter(|&id| id != node_id) {
+        identity(id).expect_at(nodes[id].address.clone());
+    }
+    let router = identity(node_id).publish(system.router());
+    program::serve(listener, router, move || async move { system.run().await }).await
 }

@@ -1,57 +1,19 @@
-//! The steps that every server takes: opening its data, binding its port and serving requests.
+//! The steps that every server takes: binding its port, serving requests and reporting errors.
 
 use std::fmt::Display;
 use std::io::{self, ErrorKind};
-use std::path::Path;
 use std::process::ExitCode;
-use std::sync::Arc;
 
 use axum::Router;
-use node_kit::Store;
-use node_kit::real::FileStore;
 use tokio::net::TcpListener;
 use tokio::time::{Duration, Instant, sleep};
 
+#[doc(hidden)]
+pub use crate::compat::open_store;
+pub use crate::storage::make_folder;
+
 /// How long to wait for another process to release a port.
 const PORT_RELEASE_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// Creates the data folder unless it exists.
-///
-/// # Errors
-///
-/// Returns a message for the user, with the cause and a remedy.
-pub fn make_folder(folder: &Path) -> Result<(), String> {
-    std::fs::create_dir_all(folder).map_err(|error| {
-        format!(
-            "cannot make the folder {}: {error}; choose another with --data-dir",
-            folder.display()
-        )
-    })
-}
-
-/// The store in `folder`, which is made if there is none.
-///
-/// # Errors
-///
-/// Returns a message for the user, with the cause and a remedy.
-pub fn open_store(folder: &Path, name: &str) -> Result<Arc<dyn Store>, String> {
-    make_folder(folder)?;
-    let path = folder.join(name);
-    // The library that reads the file panics at some kinds of damage, and the store reports them all.
-    let hook = std::panic::take_hook();
-    std::panic::set_hook(Box::new(|_| {}));
-    let store = FileStore::open(&path);
-    std::panic::set_hook(hook);
-    match store {
-        Ok(store) => Ok(Arc::new(store)),
-        Err(error @ node_kit::StoreError::Damaged(_)) => Err(format!(
-            "{}: {error}; restore it from a copy. Without one, start this node with an empty folder only \
-             while all others run and have everything",
-            path.display()
-        )),
-        Err(error) => Err(format!("{}: {error}", path.display())),
-    }
-}
 
 /// Listens on this port of 127.0.0.1.
 ///
@@ -104,12 +66,12 @@ where
             .enable_all()
             .build();
         runtime
-            .expect("the system gives a thread its timers")
+            .expect("a Tokio runtime can be created")
             .block_on(node());
     });
     tokio::select! {
         served = axum::serve(listener, router) => served.map_err(|error| error.to_string()),
-        _ = end => Err("the node has ended; what it said stands above".to_owned()),
+        _ = end => Err("the node has stopped; see its messages above".to_owned()),
     }
 }
 

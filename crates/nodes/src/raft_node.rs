@@ -8,31 +8,47 @@ use clap::Parser;
 use node_kit::real::HttpPeers;
 use raft_node::{RaftConfig, RaftNode, ReadConsistency};
 
-use crate::program;
+use crate::identity::Identity;
+use crate::{addresses, program, storage};
+
+const EXAMPLE: &str = r#"Example, with each command in its own terminal:
+  raft_node --node-id 1 --port 8080 --peers 127.0.0.1:8081,127.0.0.1:8082 --data-dir data/1
+  raft_node --node-id 2 --port 8081 --peers 127.0.0.1:8080,127.0.0.1:8082 --data-dir data/2
+  raft_node --node-id 3 --port 8082 --peers 127.0.0.1:8080,127.0.0.1:8081 --data-dir data/3
+  curl 127.0.0.1:8080/api/products -H 'Content-Type: application/json' \
+    -d '{"name": "tea", "price": 4.5}'
+
+There is a guide in crates/nodes/README.md."#;
+
+/// The restarts discard this node's votes and acknowledgements, which the others hold only in
+/// memory. The read then proves that a majority without it has every committed entry, and a newer
+/// term than any leader that it helped to elect. From there on, it is as if it had never run.
+const RECOVERY: &str = "\
+Do not restore a backup, which can lose acknowledged writes. To recover:
+  1. Leave this node stopped, and restart every other node, including the leader.
+  2. Wait until one of them answers GET /api/products?consistency=strong with 200.
+  3. Only then start this node with an empty folder.";
 
 /// One node of a cluster that keeps a product catalogue.
-///
-/// Start three of them, then try: curl -X POST http://127.0.0.1:8080/api/products -H "Content-Type:
-/// application/json" -d '{"name": "Test Product", "price": 19.99}'
 #[derive(Parser)]
-#[command(name = "raft_node")]
+#[command(name = "raft_node", after_help = EXAMPLE)]
 struct Arguments {
-    /// This node's number, from 1 on.
+    /// This node's id, counting from 1.
     #[arg(long)]
     node_id: u32,
-    /// Where it listens, on this machine.
+    /// The port to listen on, at 127.0.0.1.
     #[arg(long)]
     port: u16,
-    /// The addresses of all other nodes, in the order of their numbers.
+    /// All other nodes as HOST:PORT, separated by commas, in the order of their ids.
     #[arg(long, value_delimiter = ',', required = true)]
     peers: Vec<String>,
-    /// Where it keeps its data.
+    /// The folder for this node's data, which is created if necessary.
     #[arg(long)]
     data_dir: PathBuf,
-    /// Show everything that was acknowledged, unless a read says otherwise.
+    /// Make reads linearizable, unless they ask for ?consistency=eventually.
     #[arg(long)]
     strong_reads: bool,
-    /// Take a snapshot after so many events.
+    /// Take a snapshot after this many events.
     #[arg(long, default_value_t = RaftConfig::default().snapshot_threshold)]
     snapshot_threshold: u64,
 }
@@ -50,14 +66,16 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         data_dir,
         ..
     } = arguments;
-    let all = u32::try_from(peers.len() + 1).unwrap_or(u32::MAX);
-    if !(1..=all).contains(&node_id) {
+    let nodes = u32::try_from(peers.len() + 1).unwrap_or(u32::MAX);
+    if !(1..=nodes).contains(&node_id) {
         return Err(format!(
-            "--node-id {node_id} and {} peers: the ids are 1 to {all}",
+            "--node-id {node_id} and {} peers: the ids are 1 to {nodes}",
             peers.len()
         ));
     }
-    let mut cluster_nodes = peers;
+    addresses::check("--peers", &peers, port)?;
+
+    let mut cluster_nodes = peers.clone();
     cluster_nodes.insert(node_id as usize - 1, format!("127.0.0.1:{port}"));
     let config = RaftConfig {
         node_id,
@@ -72,17 +90,21 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         ..RaftConfig::default()
     };
     let listener = program::listen(port).await?;
-    let store = program::open_store(&data_dir, "raft.redb")?;
-    let node = RaftNode::open(config, store, Arc::new(HttpPeers::new()))
-        .map_err(|error| format!("{}: {error}", data_dir.display()))?;
+    storage::make_folder(&data_dir)?;
+    let path = data_dir.join("raft.redb");
+    let node = storage::open_unless_truncated(&path)
+        .and_then(|store| RaftNode::open(config, store, Arc::new(HttpPeers::new())))
+        .map_err(|error| storage::explain(&path, &error, RECOVERY))?;
     println!(
-        "node {node_id} of {all} answers at http://127.0.0.1:{port}, data in {}",
+        "node {node_id} of {nodes} answers at http://127.0.0.1:{port}, data in {}",
         data_dir.display()
     );
-    program::serve(
-        listener,
-        node.router(),
-        move || async move { node.run().await },
-    )
-    .await
+
+    let identity = |id| Identity::Raft { id, nodes };
+    let peer_ids = (1..=nodes).filter(|&id| id != node_id);
+    for (id, address) in peer_ids.zip(peers) {
+        identity(id).expect_at(address);
+    }
+    let router = identity(node_id).publish(node.router());
+    program::serve(listener, router, move || async move { node.run().await }).await
 }

@@ -1,4 +1,4 @@
-//! A leader that takes orders, or a follower that has them too.
+//! A leader that accepts orders, or a follower that replicates them.
 
 use std::process::ExitCode;
 

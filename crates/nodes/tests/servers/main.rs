@@ -2,6 +2,9 @@
 #![cfg(unix)]
 
 mod feed;
+mod guide;
 mod metrics;
 mod orders;
 mod raft;
+mod startup;
+mod support;

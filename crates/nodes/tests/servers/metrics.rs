@@ -1,10 +1,19 @@
 //! Checks the metrics, alerts and dashboards with `prometheus` and `promtool`.
 
 use std::io::Write;
+use std::net::SocketAddr;
 use std::process::{Command, Stdio};
 
-use nodes::chaos::{Cluster, Feed, Launch, Limits, Load};
+use nodes::chaos::{Cluster, Feed, Launch, Limits, Load, free_ports};
+use serde_json::Value;
 use tokio::time::{Duration, Instant, sleep};
+
+use crate::support::{FEED_NODE, Process, RAFT_NODE, configure_prometheus, eventually};
+
+const DASHBOARDS: [&str; 2] = [
+    include_str!("../../prometheus/raft-dashboard.json"),
+    include_str!("../../prometheus/replication-dashboard.json"),
+];
 
 /// Runs `promtool` with `text` as its input. Returns its output if it fails, and else nothing.
 fn promtool(arguments: &[&str], text: &str) -> String {
@@ -46,8 +55,7 @@ async fn metrics(cluster: &Cluster, node: usize) -> String {
 #[ignore = "needs promtool"]
 async fn promtool_accepts_the_metrics_of_a_feed() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = env!("CARGO_BIN_EXE_feed_node");
-    let feed = Feed::start(&[node], folder.path())
+    let feed = Feed::start(&[FEED_NODE], folder.path())
         .await
         .expect("the nodes start");
     feed.insist(1).await.expect("the leader runs");
@@ -62,8 +70,8 @@ async fn promtool_accepts_the_metrics_of_a_feed() {
 #[ignore = "needs promtool"]
 async fn promtool_accepts_the_metrics_of_a_raft_node() {
     let folder = tempfile::tempdir().expect("a folder");
-    let launch = Launch::raft_node(&[env!("CARGO_BIN_EXE_raft_node")]);
-    let ports = nodes::chaos::free_ports(3).expect("loopback has ports");
+    let launch = Launch::raft_node(&[RAFT_NODE]);
+    let ports = free_ports(3).expect("loopback has ports");
     let cluster = Cluster::start(launch, folder.path(), &ports, Limits::default()).await;
     let cluster = cluster.expect("the nodes start");
     let text = metrics(&cluster, 0).await;
@@ -79,4 +87,74 @@ async fn promtool_accepts_the_metrics_of_a_raft_node() {
 #[ignore = "needs promtool"]
 fn the_alerts_fire_when_they_should() {
     assert_eq!(promtool(&["test", "rules", "alerts_test.yml"], ""), "");
+}
+
+/// Returns the queries of all panels of a Grafana dashboard.
+fn queries(dashboard: &str) -> Vec<String> {
+    let dashboard: Value = serde_json::from_str(dashboard).unwrap();
+    let panels = dashboard["panels"].as_array().unwrap();
+    panels
+        .iter()
+        .filter(|panel| panel["type"] != "row")
+        .flat_map(|panel| panel["targets"].as_array().unwrap())
+        .map(|target| target["expr"].as_str().unwrap().to_owned())
+        .collect()
+}
+
+/// Evaluates a query, and returns the value of each series, or `None` if Prometheus fails.
+async fn evaluate(prometheus: &Load, query: &str) -> Option<Vec<f64>> {
+    let encoded: String = query.bytes().map(|byte| format!("%{byte:02X}")).collect();
+    let path = format!("/api/v1/query?query={encoded}");
+    let response: Value = serde_json::from_str(&prometheus.text(0, &path).await.ok()?).ok()?;
+    let series = response["data"]["result"].as_array()?;
+    series
+        .iter()
+        .map(|it| it["value"][1].as_str()?.parse().ok())
+        .collect()
+}
+
+#[tokio::test]
+#[ignore = "needs prometheus"]
+async fn every_query_of_the_dashboards_has_data_and_healthy_nodes_raise_no_alert() {
+    let [raft_data, feed_data, folder] = std::array::from_fn(|_| tempfile::tempdir().unwrap());
+    let mut ports = free_ports(3).unwrap();
+    let launch = Launch::raft_node(&[RAFT_NODE]);
+    let _raft = Cluster::start(launch, raft_data.path(), &ports, Limits::default())
+        .await
+        .unwrap();
+    let feed = Feed::start(&[FEED_NODE], feed_data.path()).await.unwrap();
+    feed.insist(1).await.unwrap();
+    for node in 0..3 {
+        let address: SocketAddr = feed.cluster.address(node).parse().unwrap();
+        ports.push(address.port());
+    }
+
+    configure_prometheus(folder.path(), &ports);
+    let address = format!("127.0.0.1:{}", free_ports(1).unwrap()[0]);
+    let server = Process::spawn(
+        Command::new("prometheus")
+            .args(["--config.file=prometheus.yml", "--storage.tsdb.path=data"])
+            .args(["--web.listen-address", &address])
+            .current_dir(&folder),
+    );
+    let prometheus = Load::new(vec![address]);
+
+    // The alerts are checked once the election is over and the followers hear only the leader.
+    // A follower that started before its leader has a real error, so that alert may be pending.
+    let health = [
+        "sum(up) == 6",
+        "count(max_over_time(raft_healthy_nodes[5s]) == 2) > 0",
+        r#"absent(ALERTS{alertname!="ReplicationErrorRate"})"#,
+    ];
+    let queries = DASHBOARDS.into_iter().flat_map(queries);
+    for query in queries.chain(health.map(str::to_owned)) {
+        let mut values = Vec::new();
+        let has_data = eventually(async || {
+            values = evaluate(&prometheus, &query).await.unwrap_or_default();
+            !values.is_empty() && values.iter().all(|value| value.is_finite())
+        })
+        .await;
+        println!("{query}: {values:?}");
+        assert!(has_data, "`{query}` has no data\n{}", server.output());
+    }
 }

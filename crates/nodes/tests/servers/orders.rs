@@ -1,18 +1,16 @@
 //! Crashes, partitions and recovery of `order_node`.
 
-use std::process::Command;
-
 use http::Method;
-use nodes::chaos::Regions;
-use serde_json::json;
+use nodes::chaos::{Cluster, Launch, Limits, Load, Regions, free_ports};
+use serde_json::{Value, json};
 use tokio::time::{Duration, sleep};
 
-const NODE: &str = env!("CARGO_BIN_EXE_order_node");
+use crate::support::{ORDER_NODE, damage, eventually};
 
 #[tokio::test]
 async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
     let folder = tempfile::tempdir().expect("a folder");
-    let started = Regions::start(&[NODE], folder.path()).await;
+    let started = Regions::start(&[ORDER_NODE], folder.path()).await;
     let mut regions = started.expect("the nodes start");
     let mut orders = Vec::new();
     for node in 0..5 {
@@ -50,32 +48,40 @@ async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
 }
 
 #[tokio::test]
-async fn a_damaged_log_is_told_with_file_and_place() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let started = Regions::start(&[NODE], folder.path()).await;
-    let mut regions = started.expect("the nodes start");
-    for _ in 0..5 {
-        regions.order(0, "BTC/USD").await.expect("all nodes run");
-    }
-    regions.cluster.kill(0).await.expect("it dies");
-    let path = regions.cluster.data(0).join("orders.wal");
-    let mut bytes = std::fs::read(&path).expect("it is there");
-    bytes[60] ^= 1;
-    std::fs::write(&path, bytes).expect("it can be written");
+async fn the_advice_for_a_damaged_log_keeps_all_orders_and_reuses_no_id() {
+    let folder = tempfile::tempdir().unwrap();
+    let launch = Launch::order_node(&[ORDER_NODE], &["eu", "us", "asia"]);
+    let ports = free_ports(3).unwrap();
+    let mut cluster = Cluster::start(launch, folder.path(), &ports, Limits::default())
+        .await
+        .unwrap();
+    let client = Load::new(vec![cluster.address(0)]);
+    let orders = [place_order(&client).await, place_order(&client).await];
+    damage(&mut cluster, 0, "orders.wal", "an empty folder").await;
+    assert!(cluster.log(0).contains("damaged at byte"));
 
-    let output = Command::new(NODE)
-        .args([
-            "--node-id=0",
-            "--region=eu",
-            "--port=0",
-            "--peers=eu=127.0.0.1:9",
-        ])
-        .arg(format!("--data-dir={}", regions.cluster.data(0).display()))
-        .output()
-        .expect("the program is built");
-    let told = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert!(!output.status.success(), "{told}");
-    for words in ["orders.wal", "damaged at byte", "restore"] {
-        assert!(told.contains(words), "it should say `{words}`: {told}");
+    cluster.revive(0).unwrap();
+    let new = place_order(&client).await;
+    assert!(!orders.contains(&new), "{new} is among {orders:?}");
+
+    // With the others down, the node can answer only from its own copies.
+    cluster.kill(1).await.unwrap();
+    cluster.kill(2).await.unwrap();
+    for id in orders {
+        let path = format!("/orders/{id}");
+        let read = || client.ask(0, Method::GET, &path, None, &Value::Null);
+        assert!(eventually(async || read().await.0 == 200).await, "{path}");
     }
+}
+
+async fn place_order(client: &Load) -> u64 {
+    let order = json!({ "symbol": "BTC/USD", "price": 42000, "quantity": 1 });
+    let mut response = (0, Value::Null);
+    let accepted = eventually(async || {
+        response = client.ask(0, Method::POST, "/orders", None, &order).await;
+        response.0 == 201
+    })
+    .await;
+    assert!(accepted, "{response:?}");
+    response.1["id"].as_u64().unwrap()
 }

@@ -2,7 +2,7 @@
 
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
-use std::process::{Child, Command, Output, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 
 use http::Method;
@@ -10,12 +10,12 @@ use nodes::chaos::{Clients, Cluster, Judgement, Launch, Limits, Load, Scenario, 
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant, sleep};
 
-const NODE: &str = env!("CARGO_BIN_EXE_raft_node");
+use crate::support::{RAFT_NODE, damage, eventually, silent_peers};
 
 /// Starts `N` nodes with their data below `folder`, and waits until they accept a write.
 async fn cluster<const N: usize>(folder: &Path, limits: Limits) -> (Cluster, Arc<Load>) {
     let ports = free_ports(N).expect("loopback has ports");
-    let cluster = Cluster::start(Launch::raft_node(&[NODE]), folder, &ports, limits).await;
+    let cluster = Cluster::start(Launch::raft_node(&[RAFT_NODE]), folder, &ports, limits).await;
     let cluster = cluster.expect("the nodes start");
     let load = Load::new((0..N).map(|node| cluster.address(node)).collect());
     create(&cluster, &load, "the first").await;
@@ -214,6 +214,7 @@ async fn a_leader_that_receives_nothing_is_replaced() {
 /// Starts node 1 of three, with its files limited to this many blocks of 512 bytes.
 fn first_start(folder: &Path, port: u16, blocks: &str) -> Child {
     let script = format!("trap '' XFSZ; ulimit -f {blocks}; exec \"$@\"");
+    let peers = format!("--peers={}", silent_peers().join(","));
     let port = format!("--port={port}");
     let data = format!("--data-dir={}", folder.display());
     Command::new("sh")
@@ -221,9 +222,9 @@ fn first_start(folder: &Path, port: u16, blocks: &str) -> Child {
             "-c",
             &script,
             "sh",
-            NODE,
+            RAFT_NODE,
             "--node-id=1",
-            "--peers=a:1,b:1",
+            &peers,
             &port,
             &data,
         ])
@@ -289,82 +290,38 @@ fn a_node_that_finds_a_full_disk_at_its_first_start_starts_once_there_is_room() 
     }
 }
 
-fn started(arguments: &[&str]) -> Output {
-    Command::new(NODE)
-        .args(arguments)
-        .output()
-        .expect("the program starts")
-}
+#[tokio::test]
+#[ignore = "runs a real cluster for several seconds"]
+async fn the_advice_for_a_damaged_store_keeps_a_write_that_only_one_other_node_has() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut cluster, load) = cluster::<3>(folder.path(), Limits::default()).await;
+    let [behind, intact, damaged] = [0, 1, 2];
+    cluster.kill(behind).await.unwrap();
+    let id = create(&cluster, &load, "on two disks").await;
+    damage(&mut cluster, damaged, "raft.redb", "restart every other").await;
 
-#[test]
-fn what_cannot_work_is_told_with_a_remedy() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let held = std::net::TcpListener::bind("127.0.0.1:0").expect("loopback has a port");
-    let taken = held.local_addr().expect("it listens").port().to_string();
-    std::fs::write(folder.path().join("a file"), "").expect("it can be written");
-    std::fs::create_dir_all(folder.path().join("damaged")).expect("it can be made");
-    std::fs::write(folder.path().join("damaged/raft.redb"), "{}".repeat(10_000))
-        .expect("it can be written");
-    let free = free_ports(1).expect("loopback has ports")[0].to_string();
-    let folders = ["data", "a file/data", "damaged"]
-        .map(|name| folder.path().join(name).display().to_string());
-    let cases: [(&[&str], &str); 5] = [
-        (
-            &["--node-id=1", "--port", &free, "--data-dir", &folders[0]],
-            "--peers",
-        ),
-        (
-            &[
-                "--node-id=4",
-                "--port",
-                &free,
-                "--peers=a:1,b:1",
-                "--data-dir",
-                &folders[0],
-            ],
-            "the ids are 1 to 3",
-        ),
-        (
-            &[
-                "--node-id=1",
-                "--port",
-                &free,
-                "--peers=a:1,b:1",
-                "--data-dir",
-                &folders[1],
-            ],
-            "choose another with --data-dir",
-        ),
-        (
-            &[
-                "--node-id=1",
-                "--port",
-                &free,
-                "--peers=a:1,b:1",
-                "--data-dir",
-                &folders[2],
-            ],
-            "raft.redb: what is stored is damaged",
-        ),
-        (
-            &[
-                "--node-id=1",
-                "--port",
-                &taken,
-                "--peers=a:1,b:1",
-                "--data-dir",
-                &folders[0],
-            ],
-            "choose another with --port",
-        ),
-    ];
-    for (arguments, words) in cases {
-        let output = started(arguments);
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert!(
-            !output.status.success() && said.contains(words),
-            "{arguments:?} says: {said}"
-        );
-        assert!(!said.contains("panicked"), "{arguments:?} says: {said}");
+    // If the emptied node returned now, it would elect the one that lacks the product. The strong
+    // read holds the operator back until the intact node is running too.
+    cluster.kill(intact).await.unwrap();
+    cluster.revive(behind).unwrap();
+    assert!(eventually(async || load.text(behind, "/metrics").await.is_ok()).await);
+    let path = "/api/products?consistency=strong";
+    let (status, _) = load
+        .ask(behind, Method::GET, path, None, &Value::Null)
+        .await;
+    assert_ne!(status, 200);
+    cluster.revive(intact).unwrap();
+    products(&load).await;
+
+    // After that read, the cluster can even lose the only node that had the product.
+    cluster.kill(intact).await.unwrap();
+    cluster.revive(damaged).unwrap();
+    create(&cluster, &load, "after the recovery").await;
+    for node in [behind, damaged] {
+        let has_product = async || {
+            let list = load.text(node, "/api/products").await;
+            list.is_ok_and(|list| list.contains(&id))
+        };
+        assert!(eventually(has_product).await, "node {node}");
     }
 }

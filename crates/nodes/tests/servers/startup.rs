@@ -1,0 +1,108 @@
+//! The errors and warnings of servers that are started wrongly.
+
+use std::fs;
+use std::net::TcpListener;
+use std::path::Path;
+
+use nodes::chaos::free_ports;
+
+use crate::support::{FEED_NODE, ORDER_NODE, Process, RAFT_NODE, silent_peers};
+
+async fn expect_refusal(program: &str, flags: &str, data: &Path, reason: &str) {
+    let mut server = Process::server(program, flags, data);
+    server.expect_output(reason).await;
+    assert!(!server.child.wait().unwrap().success(), "{flags}");
+    assert!(!server.output().contains("panicked"), "{}", server.output());
+}
+
+#[tokio::test]
+async fn wrong_flags_are_refused_before_any_data_is_written() {
+    let folder = tempfile::tempdir().unwrap();
+    let data = folder.path().join("data");
+    let [a, b] = silent_peers();
+    let port = free_ports(1).unwrap()[0];
+    let own = format!("127.0.0.1:{port}");
+    let refuse = async |program, flags: String, reason| {
+        expect_refusal(program, &format!("--port={port} {flags}"), &data, reason).await;
+        assert!(!data.exists(), "{flags}");
+    };
+
+    refuse(RAFT_NODE, "--node-id=1".to_owned(), "--peers").await;
+    for (id, peers, reason) in [
+        (4, format!("{a},{b}"), "the ids are 1 to 3"),
+        (1, format!("{a},{b},"), "extra comma"),
+        (1, format!("{own},{a},{b}"), "own address"),
+    ] {
+        refuse(RAFT_NODE, format!("--node-id={id} --peers={peers}"), reason).await;
+    }
+    let flags = format!("--node-id=0 --region=eu --peers=eu={a},us={a}");
+    refuse(ORDER_NODE, flags, "listed twice").await;
+    let flags = format!("--id=follower-1 --leader=http://{a}");
+    refuse(FEED_NODE, flags, "not HOST:PORT").await;
+}
+
+#[tokio::test]
+async fn an_unusable_port_folder_or_store_is_reported_with_a_remedy() {
+    let folder = tempfile::tempdir().unwrap();
+    let data = folder.path();
+    let peers = silent_peers().join(",");
+    let flags = |port| format!("--node-id=1 --peers={peers} --port={port}");
+
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let taken = flags(listener.local_addr().unwrap().port());
+    expect_refusal(RAFT_NODE, &taken, data, "choose another with --port").await;
+
+    let free = flags(0);
+    let store = data.join("raft.redb");
+    for contents in ["{}".repeat(10_000), String::new()] {
+        fs::write(&store, contents).unwrap();
+        let reason = "raft.redb: what is stored is damaged";
+        expect_refusal(RAFT_NODE, &free, data, reason).await;
+    }
+
+    let below_a_file = store.join("data");
+    expect_refusal(RAFT_NODE, &free, &below_a_file, "another with --data-dir").await;
+}
+
+/// Starts a server with `peer_flags`, and then one with `flags`, in which `PEER` stands for the
+/// first one's address. The second must print `warning`.
+async fn expect_warning(program: &str, peer_flags: &str, flags: &str, warning: &str) {
+    let folder = tempfile::tempdir().unwrap();
+    let port = free_ports(1).unwrap()[0];
+    let peer_flags = format!("--port={port} {peer_flags}");
+    let peer = Process::server(program, &peer_flags, &folder.path().join("peer"));
+    peer.expect_output("answers at").await;
+
+    let address = format!("127.0.0.1:{port}");
+    let flags = format!("--port=0 {}", flags.replace("PEER", &address));
+    let server = Process::server(program, &flags, &folder.path().join("server"));
+    server
+        .expect_output(&warning.replace("PEER", &address))
+        .await;
+}
+
+#[tokio::test]
+async fn a_peer_that_is_another_node_is_reported() {
+    let [a, b] = silent_peers();
+    expect_warning(
+        RAFT_NODE,
+        &format!("--node-id=3 --peers={a},{b}"),
+        &format!("--node-id=1 --peers=PEER,{b}"),
+        "expected raft_node 2 of 3 at PEER, found raft_node 3 of 3",
+    )
+    .await;
+    expect_warning(
+        ORDER_NODE,
+        &format!("--node-id=1 --region=us --peers=eu={a},asia={b}"),
+        "--node-id=0 --region=eu --peers=us=PEER",
+        "expected order_node 1 of 2 in us at PEER, found order_node 1 of 3 in us",
+    )
+    .await;
+    expect_warning(
+        FEED_NODE,
+        &format!("--id=follower-1 --leader={a}"),
+        "--id=follower-2 --leader=PEER",
+        "expected a feed_node leader at PEER, found a feed_node follower",
+    )
+    .await;
+}

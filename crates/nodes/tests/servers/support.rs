@@ -1,0 +1,122 @@
+//! Helpers for tests that write their own command lines.
+
+use std::fs::{self, File};
+use std::net::TcpListener;
+use std::path::Path;
+use std::process::{Child, Command};
+use std::sync::LazyLock;
+
+use nodes::chaos::Cluster;
+use tempfile::NamedTempFile;
+use tokio::time::{Duration, Instant, sleep};
+
+pub const RAFT_NODE: &str = env!("CARGO_BIN_EXE_raft_node");
+pub const FEED_NODE: &str = env!("CARGO_BIN_EXE_feed_node");
+pub const ORDER_NODE: &str = env!("CARGO_BIN_EXE_order_node");
+
+/// A process whose output is recorded, and which is killed when dropped.
+pub struct Process {
+    pub child: Child,
+    log: NamedTempFile,
+}
+
+impl Process {
+    pub fn spawn(command: &mut Command) -> Self {
+        let log = NamedTempFile::new().unwrap();
+        let output = || File::options().append(true).open(&log).unwrap();
+        let child = command.stdout(output()).stderr(output()).spawn();
+        let child = child.unwrap_or_else(|error| panic!("cannot start {command:?}: {error}"));
+        Self { child, log }
+    }
+
+    /// Starts one of our servers. The `flags` are separated by spaces.
+    pub fn server(program: &str, flags: &str, data: &Path) -> Self {
+        Self::spawn(
+            Command::new(program)
+                .args(flags.split(' '))
+                .arg("--data-dir")
+                .arg(data),
+        )
+    }
+
+    pub fn output(&self) -> String {
+        fs::read_to_string(&self.log).unwrap()
+    }
+
+    pub async fn expect_output(&self, text: &str) {
+        let printed = eventually(async || self.output().contains(text)).await;
+        assert!(printed, "expected `{text}` in: {}", self.output());
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// Polls `condition`, and returns whether it became true within two minutes.
+#[must_use]
+pub async fn eventually(mut condition: impl AsyncFnMut() -> bool) -> bool {
+    let start = Instant::now();
+    while !condition().await {
+        if start.elapsed() > Duration::from_secs(120) {
+            return false;
+        }
+        sleep(Duration::from_millis(50)).await;
+    }
+    true
+}
+
+/// Returns two addresses that this process holds, and at which nothing ever answers.
+pub fn silent_peers() -> [String; 2] {
+    static LISTENERS: LazyLock<[TcpListener; 2]> =
+        LazyLock::new(|| std::array::from_fn(|_| TcpListener::bind("127.0.0.1:0").unwrap()));
+    LISTENERS
+        .each_ref()
+        .map(|it| it.local_addr().unwrap().to_string())
+}
+
+/// Corrupts a node's `file`, and checks that the node then prints `advice` when it is started.
+/// Leaves the node stopped, and its data folder removed.
+pub async fn damage(cluster: &mut Cluster, node: usize, file: &str, advice: &str) {
+    cluster.kill(node).await.unwrap();
+    let path = cluster.data(node).join(file);
+    let mut bytes = fs::read(&path).unwrap();
+    bytes[0] ^= 1;
+    fs::write(path, bytes).unwrap();
+
+    cluster.revive(node).unwrap();
+    let expected = [file, "damaged", advice];
+    let advised = eventually(async || expected.iter().all(|it| cluster.log(node).contains(it)));
+    assert!(advised.await, "{expected:?} in: {}", cluster.log(node));
+    cluster.kill(node).await.unwrap();
+    fs::remove_dir_all(cluster.data(node)).unwrap();
+}
+
+/// The ports that `prometheus.yml` scrapes: three Raft nodes, and then three feed nodes.
+pub const SCRAPED_PORTS: [u16; 6] = [8080, 8081, 8082, 8180, 8181, 8182];
+
+/// Replaces each of the `documented` ports in `text` with the corresponding `actual` one.
+pub fn replace_ports(text: &str, documented: &[u16], actual: &[u16]) -> String {
+    let mut replaced = String::new();
+    for piece in text.split_inclusive(|it: char| !it.is_ascii_digit()) {
+        let number = piece.trim_end_matches(|it: char| !it.is_ascii_digit());
+        match documented.iter().position(|it| number.parse() == Ok(*it)) {
+            Some(index) => replaced += &piece.replace(number, &actual[index].to_string()),
+            None => replaced += piece,
+        }
+    }
+    replaced
+}
+
+/// Copies the configuration of Prometheus into `folder`, with `ports` for the [`SCRAPED_PORTS`].
+pub fn configure_prometheus(folder: &Path, ports: &[u16]) {
+    let config = include_str!("../../prometheus/prometheus.yml");
+    let config = replace_ports(config, &SCRAPED_PORTS, ports);
+    let alerts = include_str!("../../prometheus/alerts.yml");
+    fs::create_dir_all(folder).unwrap();
+    fs::write(folder.join("prometheus.yml"), config).unwrap();
+    fs::write(folder.join("alerts.yml"), alerts).unwrap();
+}
