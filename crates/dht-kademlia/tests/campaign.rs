@@ -17,6 +17,18 @@ fn the_guarantees_hold_under_the_faults_of_the_handout() {
         .run();
 }
 
+/// A run of the campaign crashes at most k - 1 nodes in all. Here that many crash every hour.
+#[test]
+fn republish_restores_the_copies_but_k_crashed_nodes_can_hide_them() {
+    let runtime = testbed::paused_runtime!();
+    let mut misses = 0;
+    for seed in 0..20 {
+        let result = runtime.block_on(crash_every_hour(seed));
+        misses += result.unwrap_or_else(|error| panic!("seed {seed}: {error}"));
+    }
+    assert!(misses > 0, "no lookup has met the limit that 1.1 describes");
+}
+
 enum Peer {
     Plain(KademliaNode),
     Hashed(Dht),
@@ -268,7 +280,19 @@ async fn join(random: &mut Random, dht_sizes: Option<Range<usize>>) -> Result<Cl
         dht_sizes.is_some(),
     );
     let sizes = dht_sizes.unwrap_or(k + 1..k + 12);
-    let (size, mut ids) = (sizes.start + random.below(sizes.len()), BTreeSet::new());
+    let size = sizes.start + random.below(sizes.len());
+    connect(random, size, k, alpha, is_hashed).await
+}
+
+/// Builds a network of `size` nodes with random ids.
+async fn connect(
+    random: &mut Random,
+    size: usize,
+    k: usize,
+    alpha: usize,
+    is_hashed: bool,
+) -> Result<Cluster, String> {
+    let mut ids = BTreeSet::new();
     while ids.len() < size {
         ids.insert(random.next() as u8);
     }
@@ -298,7 +322,7 @@ async fn join(random: &mut Random, dht_sizes: Option<Range<usize>>) -> Result<Cl
         }
         lock(&cluster.network).peers.insert(id, peer);
     }
-    // The traffic of a network that has been up for a while fills the buckets.
+    // The traffic of a network that has been up for a while fills the buckets, as 1.1 assumes.
     for (&id, peer) in &mut lock(&cluster.network).peers {
         for &other in ids.iter().filter(|&&other| other != id) {
             peer.handle(other, KademliaMessage::Ping);
@@ -330,4 +354,50 @@ async fn recover(cluster: &mut Cluster) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+/// Crashes the k - 1 nodes nearest to a key before each round of `republish`. Returns how many
+/// lookups missed the value, which the handout allows only once k nodes have crashed.
+async fn crash_every_hour(seed: u64) -> Result<usize, String> {
+    let mut random = Random::from_seed(seed);
+    let k = 2 + random.below(2);
+    let mut cluster = connect(&mut random, 24, k, 3, false).await?;
+    let value = seed.to_be_bytes();
+    let key = Key::from_bytes(&value);
+    let mut running = cluster.running();
+    cluster.put(running[0], value.to_vec()).await?;
+    running.sort_by_key(|&id| addr(id).id.xor_distance(&key.to_node_id()));
+
+    let mut misses = 0;
+    for hour in 1..=4 {
+        for id in running.drain(..k - 1) {
+            let mut network = lock(&cluster.network);
+            network.peers.remove(&id);
+            network.failed.insert(id);
+        }
+
+        for id in cluster.holders(&value) {
+            let republish = async |peer: &mut Peer| {
+                peer.node().check_oldest().await;
+                let known = peer.node().routing_table().all_nodes();
+                (known, peer.node().republish().await)
+            };
+            let (mut known, result) = cluster.at(id, republish).await;
+            known.retain(|node| running.contains(&node.id.0[0]));
+            let holders = cluster.holders(&value);
+            if known.len() >= k - 1 && holders.len() < k {
+                return Err(format!(
+                    "in hour {hour}, `republish` at node {id} returned {result:?}, and the nodes \
+                     {holders:?} have the value; expected {k} copies (1.1)"
+                ));
+            }
+        }
+
+        for &id in running.iter().rev() {
+            cluster.get(id, &value).await?;
+            let found = cluster.at(id, async |it| it.node().get(&key).await).await;
+            misses += usize::from(found == Ok(None));
+        }
+    }
+    Ok(misses)
 }
