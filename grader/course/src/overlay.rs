@@ -88,7 +88,9 @@ pub(super) fn hidden_files(
     else {
         return Ok(files);
     };
-    for (path, text) in rust_files(&own)? {
+    let mut added = rust_files(&own)?;
+    super::old_helpers::restore(folder, &mut files, &mut added)?;
+    for (path, text) in added {
         if files.contains_key(&path) {
             return Err(CourseError::Unreadable {
                 path: own.join(&path),

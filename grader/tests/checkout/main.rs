@@ -7,6 +7,7 @@ mod lessons;
 mod links;
 mod modules;
 mod oldest_compiler;
+mod overlay_helpers;
 mod students;
 mod untested_targets;
 

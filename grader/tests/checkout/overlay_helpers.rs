@@ -1,0 +1,116 @@
+//! Every name that an overlay could import from the hidden tests of the last release still exists.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use grader::course::Course;
+use syn::{Item, UseTree, Visibility};
+
+use crate::{read, root};
+
+/// Each line holds the path of a hidden file, followed by the names that it had in the release.
+const LIST: &str = "grader/tests/checkout/overlay_helpers.txt";
+/// If this variable holds the path of a checkout, the list is written again from that checkout.
+const RECORD_FROM: &str = "RECORD_HELPERS_FROM";
+
+/// Returns the names that an overlay can import, for each hidden file of each exercise.
+fn helpers(checkout: &Path) -> BTreeMap<String, BTreeSet<String>> {
+    let overlay = tempfile::tempdir().unwrap();
+    let course = Course::find(checkout).unwrap();
+    let course = course.with_overlay(overlay.path()).unwrap();
+    let mut helpers = BTreeMap::new();
+    for exercise in course.written() {
+        std::fs::create_dir(overlay.path().join(exercise)).unwrap();
+        for (path, text) in course.exercise(exercise).unwrap().hidden_files().unwrap() {
+            let items = syn::parse_file(&text).unwrap().items;
+            let mut names = BTreeSet::new();
+            for (visibility, declared) in items.iter().filter_map(declaration) {
+                // An overlay's modules are children of the root, so they see its private items.
+                if path == "mod.rs" || *visibility != Visibility::Inherited {
+                    names.extend(declared);
+                }
+            }
+            if !names.is_empty() {
+                helpers.insert(format!("{exercise}/{path}"), names);
+            }
+        }
+    }
+    helpers
+}
+
+fn declaration(item: &Item) -> Option<(&Visibility, Vec<String>)> {
+    let (visibility, name) = match item {
+        Item::Const(item) => (&item.vis, &item.ident),
+        Item::Enum(item) => (&item.vis, &item.ident),
+        Item::Fn(item) => (&item.vis, &item.sig.ident),
+        Item::Macro(item) => (&Visibility::Inherited, item.ident.as_ref()?),
+        Item::Mod(item) => (&item.vis, &item.ident),
+        Item::Static(item) => (&item.vis, &item.ident),
+        Item::Struct(item) => (&item.vis, &item.ident),
+        Item::Trait(item) => (&item.vis, &item.ident),
+        Item::Type(item) => (&item.vis, &item.ident),
+        Item::Use(item) => return Some((&item.vis, imported_names(&item.tree, ""))),
+        _ => return None,
+    };
+    Some((visibility, vec![name.to_string()]))
+}
+
+fn imported_names(tree: &UseTree, parent: &str) -> Vec<String> {
+    match tree {
+        UseTree::Path(path) => imported_names(&path.tree, &path.ident.to_string()),
+        UseTree::Name(name) if name.ident == "self" => vec![parent.to_owned()],
+        UseTree::Name(name) => vec![name.ident.to_string()],
+        UseTree::Rename(name) => vec![name.rename.to_string()],
+        UseTree::Group(group) => {
+            let trees = group.items.iter();
+            trees.flat_map(|it| imported_names(it, parent)).collect()
+        }
+        UseTree::Glob(_) => Vec::new(),
+    }
+}
+
+fn record(checkout: &Path) {
+    let mut list = String::new();
+    for (file, names) in helpers(checkout) {
+        let names: Vec<String> = names.into_iter().collect();
+        list.push_str(&format!("{file} {}\n", names.join(" ")));
+    }
+    std::fs::write(root().join(LIST), list).unwrap();
+}
+
+#[test]
+fn every_helper_of_the_last_release_still_exists() {
+    if let Some(checkout) = std::env::var_os(RECORD_FROM) {
+        record(&root().join(checkout));
+    }
+    let current = helpers(root());
+    let mut missing = Vec::new();
+    for line in read(&root().join(LIST)).lines() {
+        let (file, names) = line.split_once(' ').unwrap();
+        for name in names.split(' ') {
+            if !current.get(file).is_some_and(|names| names.contains(name)) {
+                missing.push(format!("`{name}` in {file}"));
+            }
+        }
+    }
+    assert!(
+        missing.is_empty(),
+        "overlays may import these names, so keep them in the exercise's compat/ folder: \
+         {missing:#?}"
+    );
+}
+
+#[test]
+fn an_overlay_may_reuse_the_name_of_a_removed_module() {
+    let overlay = tempfile::tempdir().unwrap();
+    let tests = overlay.path().join("raft-consensus-deep");
+    std::fs::create_dir(&tests).unwrap();
+    std::fs::write(tests.join("storm.rs"), "// Ours.").unwrap();
+
+    let course = Course::find(root()).unwrap();
+    let course = course.with_overlay(overlay.path()).unwrap();
+    let exercise = course.exercise("raft-consensus-deep").unwrap();
+    let files = exercise.hidden_files().unwrap();
+    assert_eq!(files["storm.rs"], "// Ours.");
+    assert_eq!(files["mod.rs"].matches("mod storm;").count(), 1);
+}
