@@ -36,15 +36,6 @@ impl Progress {
         partitions.contains_key(&(message.topic.clone(), message.partition))
     }
 
-    pub(super) fn record_start(&self, first: &Message) {
-        let partition = Partition {
-            unacked: BTreeSet::new(),
-            next: first.offset,
-        };
-        let mut partitions = self.0.lock().unwrap();
-        partitions.insert((first.topic.clone(), first.partition), partition);
-    }
-
     pub(super) fn record_poll(&self, message: &Message) {
         let mut partitions = self.0.lock().unwrap();
         let partition = partitions

@@ -3,7 +3,10 @@
 #[allow(dead_code, reason = "the hidden tests use the rest")]
 #[path = "../../hidden/brokers.rs"]
 mod brokers;
+#[path = "../../src/kafka/first_record.rs"]
+mod first_record;
 mod group;
+mod latest;
 mod outage;
 #[allow(dead_code, reason = "the hidden tests use the rest")]
 #[path = "../../hidden/report.rs"]
