@@ -10,9 +10,12 @@ use super::brokers::{
     Answer, Broker, Consumer, Delivered, Place, Producer, Report, Target, both, offsets_of,
     text_of, with_setup,
 };
-use super::random_calls::{ALL, Call, PLACES, Weighted};
+use super::random_calls::{ALL, PLACES};
 use super::{message, reasons, topic};
 use crate::{BrokerConfig, DeliverySemantics, Message, Offset, TopicConfig};
+
+// Older overlays import these two from here.
+pub(super) use super::random_calls::{Call, Weighted};
 
 const GROUPS: [&str; 2] = ["g", "h"];
 

@@ -152,6 +152,14 @@ impl Cursor {
         })
     }
 
+    /// The committed offset that the group reports. It also covers each dead letter before which
+    /// retention has dropped every message, because no acknowledgement will come to commit it.
+    pub(crate) fn committed_offset(&self, log_start: Offset) -> Option<Offset> {
+        let dead_letter = self.dead_letters.range(..=log_start).next_back();
+        let next = dead_letter.map(|&offset| self.skip_dead_letters(offset));
+        self.committed.max(next)
+    }
+
     fn not_in_flight(&self, requested: Offset) -> BrokerError {
         let min = self.first_unacked();
         let max = self.position.saturating_sub(1).max(min);

@@ -125,7 +125,11 @@ impl MessageBroker {
             return offsets;
         };
         for (partition, cursor) in &group.cursors {
-            if let Some(committed) = cursor.committed {
+            let (name, number) = partition;
+            let topic = self.topics.get(name);
+            let log = topic.and_then(|topic| topic.logs.get(*number as usize));
+            let log_start = log.map(|log| log.start_offset()).unwrap_or_default();
+            if let Some(committed) = cursor.committed_offset(log_start) {
                 offsets.insert(partition.clone(), committed);
             }
         }

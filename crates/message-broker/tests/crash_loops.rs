@@ -37,16 +37,19 @@ impl Shop {
             max_message_size: None,
         };
         self.broker.create_topic(topic).unwrap();
-        for id in ["first", "second"] {
-            let message = Message {
-                id: id.into(),
-                key: None,
-                payload: Vec::new(),
-                headers: HashMap::new(),
-                timestamp: Instant::now(),
-            };
-            self.broker.publish(&"orders".into(), message).unwrap();
-        }
+        self.publish("first");
+        self.publish("second");
+    }
+
+    fn publish(&mut self, id: &str) {
+        let message = Message {
+            id: id.into(),
+            key: None,
+            payload: Vec::new(),
+            headers: HashMap::new(),
+            timestamp: Instant::now(),
+        };
+        self.broker.publish(&"orders".into(), message).unwrap();
     }
 
     fn join(&mut self, name: &str) {
@@ -136,5 +139,37 @@ fn a_message_is_not_blamed_if_something_has_cleared_it_since_the_rebalance() {
         event(&mut shop);
         shop.join("bob");
         assert_eq!(shop.dead_letters(), 0, "{case}");
+    }
+}
+
+#[test]
+fn a_dead_letter_is_committed_once_retention_has_dropped_the_messages_before_it() {
+    let partition = ("orders".to_owned(), 0);
+    for is_dropped_first in [true, false] {
+        let mut shop = Shop::new(1);
+        shop.clock.advance(Duration::from_secs(11));
+        shop.publish("poison");
+        if is_dropped_first {
+            shop.broker.cleanup_expired();
+        }
+        shop.join("ann");
+        shop.poll("ann");
+        let poison = HashMap::from([(partition.clone(), 2)]);
+        let nacked = shop.broker.nack(&"g".into(), &"ann".into(), poison);
+        nacked.unwrap();
+
+        let committed = |shop: &Shop| {
+            let offsets = shop.broker.get_committed_offsets(&"g".into());
+            offsets.get(&partition).copied()
+        };
+        if !is_dropped_first {
+            assert_eq!(committed(&shop), None, "two messages are still in flight");
+            shop.broker.cleanup_expired();
+        }
+        assert_eq!(committed(&shop), Some(3));
+
+        shop.clock.advance(Duration::from_secs(11));
+        assert_eq!(shop.broker.cleanup_expired(), 1);
+        assert_eq!(committed(&shop), Some(3), "the offset must not go back");
     }
 }

@@ -321,6 +321,24 @@ impl<'a> World<'a> {
                 self.late.push((due, call));
             }
         }
+        self.check_group()?;
+        self.check_dead_letters_are_committed()
+    }
+
+    /// A dead letter counts as acknowledged, so the committed offset must pass it once every
+    /// earlier message is committed or dropped.
+    fn check_dead_letters_are_committed(&mut self) -> Result<(), String> {
+        self.read_dead_letters();
+        for &(partition, offset) in &self.dead {
+            let committed = self.committed.get(&partition).copied().unwrap_or(0);
+            let is_dropped = |earlier| self.expired.contains(&(partition, earlier));
+            if committed <= offset && (committed..offset).all(is_dropped) {
+                return Err(format!(
+                    "partition {partition} has committed {committed}, expected it to pass the \
+                     dead letter at {offset}, since no message is left before it (1.11, 1.12)"
+                ));
+            }
+        }
         Ok(())
     }
 
