@@ -198,6 +198,30 @@ impl Playable for Node {
         }
     }
 
+    fn stress_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        let Node::Faulty(sent) = self else {
+            return self.client_inputs(turn, names);
+        };
+        // The faulty primary backs one request at two replicas, and then another at all of them.
+        // Afterwards it either hides what it knows from the next primary, or lies about it.
+        let correct = &names[1..];
+        let (messages, audience): (&[&str], usize) = match sent.len() {
+            0 => (&["pre-prepare v0 1:x"], 2),
+            1 => (&["commit v0 1:x"], 2),
+            2 => (&["pre-prepare v0 1:y"], correct.len()),
+            3 => (&["commit v0 1:y"], correct.len()),
+            4 => (&["view-change v1", "claim v1 1:y"], correct.len()),
+            _ => return Vec::new(),
+        };
+        let mut inputs = Vec::new();
+        for receivers in correct.windows(audience) {
+            for message in messages {
+                inputs.push(format!("{message} to {}", list(receivers)));
+            }
+        }
+        inputs
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let row = match self {
             Node::Faulty(_) => ["faulty", "?", "?", "?", "?"].map(String::from),

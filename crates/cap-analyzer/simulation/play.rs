@@ -177,6 +177,12 @@ impl Playable for Node {
         inputs
     }
 
+    fn stress_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        let mut inputs = self.client_inputs(turn, names);
+        inputs.extend(["Ann", "Bob"].map(|client| format!("half-write {client} t{turn}")));
+        inputs
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.shop.borrow_mut().facts(self.id)
     }

@@ -135,9 +135,22 @@ impl Playable for Phone {
 
     fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
         // Every second turn is a synchronisation.
-        let mut inputs = Self::sample_inputs(turn / 2, names);
-        inputs.retain(|input| input.starts_with("send") == turn.is_multiple_of(2));
-        inputs
+        if turn.is_multiple_of(2) {
+            let others = names.iter().filter(|name| **name != self.name);
+            others.map(|name| format!("send {name}")).collect()
+        } else {
+            Self::sample_inputs(turn / 2, &[])
+        }
+    }
+
+    fn stress_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        // Changes to the list collide more often if the phones do nothing else.
+        if turn.is_multiple_of(2) {
+            return self.client_inputs(turn, names);
+        }
+        ["add milk", "add eggs", "remove milk"]
+            .map(str::to_owned)
+            .into()
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

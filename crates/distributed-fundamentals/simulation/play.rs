@@ -180,6 +180,12 @@ impl Playable for Node {
         vec![format!("pay {}", 10 * turn)]
     }
 
+    fn stress_inputs(&self, _: usize, _: &[String]) -> Vec<String> {
+        ["pay 10", "pay 90", "disconnect", "connect"]
+            .map(str::to_owned)
+            .into()
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::Shop(shop) => shop.facts(),

@@ -176,6 +176,14 @@ impl Playable for Server {
         }
     }
 
+    fn stress_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        let mut inputs = self.client_inputs(turn, names);
+        if self.power == Power::On && self.member.state() == RaftState::Follower && turn % 3 == 1 {
+            inputs.push("unplug".to_owned());
+        }
+        inputs
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let role = match self.power {
             Power::Off => "no power".to_owned(),

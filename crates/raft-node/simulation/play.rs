@@ -159,6 +159,16 @@ impl Playable for Node {
         creations.into_iter().chain(["read".to_owned()]).collect()
     }
 
+    fn stress_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        // Writes alternate with full disks and with the reads that would reveal a lost write.
+        match (self.sight.leads, turn.is_multiple_of(2)) {
+            (true, true) => vec![format!("create {}", PRODUCTS[turn / 2 % PRODUCTS.len()])],
+            (true, false) => vec!["read".to_owned()],
+            (false, true) => Vec::new(),
+            (false, false) => ["fill-disk", "free-disk"].map(str::to_owned).into(),
+        }
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.facts.clone()
     }

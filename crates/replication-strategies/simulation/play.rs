@@ -155,6 +155,18 @@ impl Playable for Node {
         Playground::new(Self::NODES).clients_every(ms(300))
     }
 
+    fn stress_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        // One client keeps filling and emptying the cart, while the cluster tidies up behind her.
+        match turn % 6 {
+            1 => vec![format!("put Ann v{turn}")],
+            3 => vec!["delete Ann".to_owned()],
+            4 | 5 => ["handoff", "anti-entropy", "purge"]
+                .map(str::to_owned)
+                .into(),
+            _ => vec!["get Ann".to_owned()],
+        }
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.shop.borrow().facts(self.id)
     }

@@ -176,6 +176,24 @@ impl Playable for Node {
         }
     }
 
+    fn stress_inputs(&self, _: usize, _: &[String]) -> Vec<String> {
+        // All requests compete for two keys, one of which keeps moving between two groups.
+        match &self.role {
+            Role::Client(caller) if caller.id == OPERATOR => {
+                let group = GROUPS[(caller.requests.len() + 1) % 2];
+                vec![format!("move 0 g{group}")]
+            }
+            Role::Client(_) => ["write 0", "write 0 1", "read 0", "read 1"]
+                .map(str::to_owned)
+                .into(),
+            Role::Group(group) if group.deposed.is_some() => vec!["dismiss".to_owned()],
+            Role::Group(group) if marker::shards_in(&group.state).contains(&0) => {
+                vec!["depose ben".to_owned()]
+            }
+            Role::Group(_) | Role::Gone => Vec::new(),
+        }
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         match &self.role {
             Role::Group(group) => {

@@ -137,7 +137,9 @@ impl Playable for Server {
     }
 
     fn playground() -> Playground {
-        Playground::new(Self::NODES).clients_every(ms(300))
+        Playground::new(Self::NODES)
+            .clients_every(ms(300))
+            .time_jumps(ms(600_000))
     }
 
     fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
@@ -147,6 +149,10 @@ impl Playable for Server {
             .into_iter()
             .chain(others)
             .collect()
+    }
+
+    fn stress_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        Self::sample_inputs(turn, names)
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

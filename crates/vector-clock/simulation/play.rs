@@ -122,6 +122,10 @@ impl Playable for Server {
         vec![format!("write n{turn}"), format!("title t{turn}")]
     }
 
+    fn stress_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        Self::sample_inputs(turn, names)
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let note = self.note.iter().flat_map(note::Note::facts);
         note.chain(self.title.iter().flat_map(title::Title::facts))

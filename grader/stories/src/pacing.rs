@@ -11,6 +11,7 @@ pub struct Playground {
     pub(crate) pace: u64,
     pub(crate) client_interval: u64,
     pub(crate) turns: usize,
+    pub(crate) time_jump: Option<u64>,
 }
 
 impl Playground {
@@ -23,6 +24,7 @@ impl Playground {
             pace: 200,
             client_interval: 500,
             turns: 40,
+            time_jump: None,
         }
     }
 
@@ -49,6 +51,13 @@ impl Playground {
     /// Sets the number of turns after which a fault-free cluster starts again from scratch.
     pub fn turns(mut self, count: usize) -> Self {
         self.turns = count;
+        self
+    }
+
+    /// Lets this much time pass in an instant, now and then, while random faults are on. That
+    /// reveals slow effects such as clock drift. Use it only for nodes that set no timers.
+    pub fn time_jumps(mut self, time: Duration) -> Self {
+        self.time_jump = Some(millis(time));
         self
     }
 }

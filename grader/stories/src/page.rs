@@ -49,7 +49,11 @@ enum Request {
     /// A playground at this millisecond of its run.
     Frame { run: Run, at: u64 },
     /// Tries runs in bad weather for a moment, from the seed of this one on.
-    Search { run: Run, most_runs: u32 },
+    Search {
+        run: Run,
+        most_runs: u32,
+        guarantee: Option<String>,
+    },
     /// The few moves that a failing run needs.
     Shrink { run: Run },
     /// These moves as the text of a story.
@@ -150,8 +154,17 @@ impl Service {
                 json!(Hunt::new(protocol, "", story::named(&stories, &story)?, &stories)?.sheet())
             }
             Request::Frame { run, at } => json!(self.runner.frame(protocol, &run, at)?),
-            Request::Search { run, most_runs } => {
-                json!(playground::search(protocol, &run, most_runs)?)
+            Request::Search {
+                run,
+                most_runs,
+                guarantee,
+            } => {
+                json!(playground::search(
+                    protocol,
+                    &run,
+                    most_runs,
+                    guarantee.as_deref()
+                )?)
             }
             Request::Shrink { run } => json!(playground::shrink(protocol, &run)?),
             Request::Narrate { start, moves } => {

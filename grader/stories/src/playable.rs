@@ -94,6 +94,13 @@ pub trait Playable: Process + 'static {
         Self::sample_inputs(turn, names)
     }
 
+    /// Replaces [`Playable::client_inputs`] in two out of three runs with random faults. Return
+    /// requests that collide, such as writes to a single key, and the faults that only this
+    /// simulation can inject, such as a full disk.
+    fn stress_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        self.client_inputs(turn, names)
+    }
+
     /// The label and the input of each button that the page has for this node. They must suffice to
     /// win every hunt. In an input, `#` becomes a number that is new in each move, and the word `@`
     /// a letter. `{label=a|b}` lets the reader pick one word, and `[label=a|b]` one or more;

@@ -19,6 +19,7 @@ mod steps;
 #[cfg(test)]
 mod tests;
 mod weather;
+mod workload;
 
 pub(crate) use frame::Runner;
 pub(crate) use narration::narrate;

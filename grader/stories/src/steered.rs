@@ -65,7 +65,13 @@ pub(crate) trait Steered {
     fn input(&mut self, node: usize, text: &str, names: &[String]) -> Result<Check, String>;
     fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool;
     /// Those of [`Playable::client_inputs`] that the node accepts.
-    fn client_inputs(&self, node: usize, turn: usize, names: &[String]) -> Vec<String>;
+    fn client_inputs(
+        &self,
+        node: usize,
+        turn: usize,
+        is_stressful: bool,
+        names: &[String],
+    ) -> Vec<String>;
     fn crash(&mut self, node: usize);
     fn restart(&mut self, node: usize) -> Check;
     fn wait(&mut self, time: Duration);
@@ -361,9 +367,18 @@ impl<P: Playable> Steered for Typed<P> {
         process.is_some_and(|it| it.input(&words, names).is_ok())
     }
 
-    fn client_inputs(&self, node: usize, turn: usize, names: &[String]) -> Vec<String> {
-        let process = self.world.get(id(node));
-        let mut inputs = process.map_or(Vec::new(), |process| process.client_inputs(turn, names));
+    fn client_inputs(
+        &self,
+        node: usize,
+        turn: usize,
+        is_stressful: bool,
+        names: &[String],
+    ) -> Vec<String> {
+        let mut inputs = match self.world.get(id(node)) {
+            Some(process) if is_stressful => process.stress_inputs(turn, names),
+            Some(process) => process.client_inputs(turn, names),
+            None => Vec::new(),
+        };
         inputs.retain(|input| self.accepts(node, input, names));
         inputs
     }

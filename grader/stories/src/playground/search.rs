@@ -25,15 +25,21 @@ pub(crate) struct Searched {
     pub(super) found: Option<(Run, u64)>,
 }
 
-/// Tries the nodes of `first` with its seed and those after it.
-pub(crate) fn search(protocol: &Protocol, first: &Run, most_runs: u32) -> Result<Searched, String> {
+/// Tries runs with random faults on the nodes of `first`, counting up from its seed. If `guarantee`
+/// is given, it skips the runs that fail in any other way.
+pub(crate) fn search(
+    protocol: &Protocol,
+    first: &Run,
+    max_runs: u32,
+    guarantee: Option<&str>,
+) -> Result<Searched, String> {
     within(TIME_LIMIT, "a run in bad weather.", || {
         let began = Instant::now();
         let mut searched = Searched {
             runs: 0,
             found: None,
         };
-        while searched.runs < most_runs && searched.found.is_none() {
+        while searched.runs < max_runs && searched.found.is_none() {
             let run = Run {
                 nodes: first.nodes.clone(),
                 seed: first.seed.wrapping_add(searched.runs),
@@ -42,7 +48,11 @@ pub(crate) fn search(protocol: &Protocol, first: &Run, most_runs: u32) -> Result
             let mut cluster = Cluster::new(protocol, &run, Log::none())?;
             cluster.play(&run, SEARCHED_TURNS * cluster.settings.client_interval)?;
             searched.runs += 1;
-            searched.found = cluster.failure.map(|_| (run, cluster.now));
+            if let Some(failure) = &cluster.failure
+                && (guarantee.is_none() || failure.guarantee.as_deref() == guarantee)
+            {
+                searched.found = Some((run, cluster.now));
+            }
             if began.elapsed() > SEARCH_TIME {
                 break;
             }
@@ -76,7 +86,7 @@ pub(crate) fn shrink(protocol: &Protocol, run: &Run) -> Result<Script, String> {
 }
 
 const NOT_REPEATED: &str = "The same steps do not fail a second time. The code may depend on the real clock, on random \
-    numbers, or on the order of a `HashMap`.";
+    numbers, on the order of a `HashMap`, or on a `select!` that is not `biased`.";
 
 struct Shrinker<'a> {
     protocol: &'a Protocol,

@@ -1,59 +1,98 @@
-//! Bad weather: random faults that know no protocol.
+//! The random faults behind the button "Bad weather". They know nothing about the protocol.
 //!
-//! Each seed has a climate of its own, and many climates lack a kind of fault altogether. Such "swarm testing" reaches
-//! rare states sooner than one mix of all faults, in which losses, say, would prevent the progress that a bug needs.
+//! Each seed draws its own mix of faults, and most mixes leave out several kinds altogether. Such
+//! *swarm testing* reaches rare states sooner than using every fault at once, because one fault
+//! often prevents the progress that another one needs.
 
 use testbed::Random;
 
 use super::run::Action;
+use super::workload::Workload;
 
 pub(super) struct Weather {
     random: Random,
+    mix: Mix,
+    nodes: usize,
     latency: u64,
-    /// This field and the next four are in percent.
-    losses: u64,
-    duplicates: u64,
-    stragglers: u64,
-    /// Of the clients' turns.
-    skipped_turns: u64,
-    /// Of the inputs, those after which their node is cut off at once: it alone knows of the input then.
-    isolations: u64,
-    /// The longest delay of a straggler, in latencies.
-    longest_delay: u64,
-    /// The mean time between two changes of the faults, in latencies.
-    change_interval: u64,
-    kills_nodes: bool,
+    pub(super) workload: Workload,
+    /// The time at which [`Self::change_faults`] is next due.
     pub(super) next_change: u64,
 }
 
-/// What becomes of one message.
+/// How often each kind of fault strikes in one run.
+struct Mix {
+    loss_percent: u64,
+    duplicate_percent: u64,
+    delay_percent: u64,
+    /// The longest extra delay of a message, as a multiple of the latency.
+    max_delay: u64,
+    /// How often a node is cut off right after an input, before it can tell a majority about it.
+    input_isolation_percent: u64,
+    /// How often a node is cut off as soon as one of its messages arrives, which interrupts a
+    /// broadcast halfway.
+    sender_isolation_percent: u64,
+    /// How often a node crashes and restarts right after it has replied, and so forgets whatever it
+    /// has promised without storing it.
+    restart_percent: u64,
+    /// The mean time between two changes of the faults, as a multiple of the latency.
+    change_interval: u64,
+    outages: Outages,
+}
+
+/// The faults that last until the next change.
+#[derive(Clone, Copy, PartialEq)]
+enum Outages {
+    None,
+    Partitions,
+    PartitionsAndCrashes,
+    /// One node reaches both sides of each partition, so that either can form a quorum with it.
+    /// That node restarts whenever a partition begins.
+    Bridges,
+}
+
+/// What the network does to one message.
 #[derive(Default)]
 pub(super) struct Fate {
     pub(super) is_lost: bool,
     pub(super) delay: u64,
-    /// That of a second copy.
+    /// The delay of a second copy, if the message is duplicated.
     pub(super) duplicate_delay: Option<u64>,
 }
 
+impl Mix {
+    fn draw(random: &mut Random) -> Self {
+        Self {
+            loss_percent: random.pick(&[0, 0, 5, 25]),
+            duplicate_percent: random.pick(&[0, 0, 5, 25]),
+            delay_percent: random.pick(&[0, 5, 25]),
+            max_delay: random.pick(&[6, 15, 40]),
+            input_isolation_percent: random.pick(&[0, 0, 50, 90]),
+            sender_isolation_percent: random.pick(&[0, 0, 0, 5]),
+            restart_percent: random.pick(&[0, 0, 0, 10, 50]),
+            change_interval: random.pick(&[8, 16, 32]),
+            outages: random.pick(&[
+                Outages::None,
+                Outages::Partitions,
+                Outages::PartitionsAndCrashes,
+                Outages::PartitionsAndCrashes,
+                Outages::Bridges,
+            ]),
+        }
+    }
+}
+
 impl Weather {
-    pub(super) fn new(seed: u64, latency: u64, now: u64) -> Self {
+    pub(super) fn new(seed: u64, nodes: usize, latency: u64, now: u64) -> Self {
         let mut random = Random::from_seed(seed);
-        let mut one_of = |choices: &[u64]| choices[random.below(choices.len())];
-        let mut weather = Self {
-            losses: one_of(&[0, 0, 5, 25]),
-            duplicates: one_of(&[0, 5]),
-            stragglers: one_of(&[0, 5, 25]),
-            skipped_turns: one_of(&[0, 50, 75]),
-            isolations: one_of(&[0, 50, 90]),
-            longest_delay: one_of(&[6, 15, 40]),
-            change_interval: one_of(&[8, 16, 32]),
-            kills_nodes: one_of(&[0, 1]) == 1,
+        let mix = Mix::draw(&mut random);
+        Self {
+            workload: Workload::new(random.next()),
+            next_change: now + random.next() % (mix.change_interval * latency),
             random,
+            mix,
+            nodes,
             latency,
-            next_change: now,
-        };
-        weather.next_change += weather.below(weather.change_interval * latency);
-        weather
+        }
     }
 
     fn below(&mut self, bound: u64) -> u64 {
@@ -64,64 +103,100 @@ impl Weather {
         self.below(100) < percent
     }
 
-    fn long_delay(&mut self) -> u64 {
-        self.below(self.longest_delay * self.latency)
+    fn maybe_delay(&mut self, percent: u64) -> Option<u64> {
+        self.happens(percent)
+            .then(|| self.below(self.mix.max_delay * self.latency))
     }
 
-    pub(super) fn fate(&mut self) -> Fate {
-        let is_straggler = self.happens(self.stragglers);
+    pub(super) fn draw_fate(&mut self) -> Fate {
         Fate {
-            is_lost: self.happens(self.losses),
-            delay: if is_straggler { self.long_delay() } else { 0 },
-            duplicate_delay: self.happens(self.duplicates).then(|| self.long_delay()),
+            is_lost: self.happens(self.mix.loss_percent),
+            delay: self.maybe_delay(self.mix.delay_percent).unwrap_or(0),
+            duplicate_delay: self.maybe_delay(self.mix.duplicate_percent),
         }
     }
 
-    pub(super) fn skips_turn(&mut self) -> bool {
-        self.happens(self.skipped_turns)
-    }
-
-    /// What follows an input at `node`.
-    pub(super) fn after_input(&mut self, node: usize, nodes: usize) -> Vec<Action> {
-        if !self.happens(self.isolations) {
-            return Vec::new();
+    /// Returns the faults that strike right after `node` has taken an input.
+    pub(super) fn after_input(&mut self, node: usize) -> Vec<Action> {
+        if self.happens(self.mix.input_isolation_percent) {
+            self.isolate(node)
+        } else {
+            Vec::new()
         }
-        self.isolate(node, nodes)
     }
 
-    /// The next change of the faults. `busiest` has sent the most messages since the last one.
-    pub(super) fn change_faults(&mut self, busiest: usize, is_down: &[bool]) -> Vec<Action> {
-        let nodes = is_down.len();
-        self.next_change += 1 + self.below(2 * self.change_interval * self.latency);
-        let down = (0..nodes).filter(|node| is_down[*node]);
-        let mut actions = Vec::from_iter(down.map(Action::Revive));
-        actions.extend(match self.below(8) {
-            0..2 => partition(0, nodes),
-            2..4 => partition(self.random.next(), nodes),
-            4..6 if self.kills_nodes => {
-                let victims = [busiest, self.random.below(nodes)];
-                vec![Action::Kill(victims[self.random.below(2)])]
-            }
-            _ => self.isolate(busiest, nodes),
-        });
+    /// Returns the faults that strike right after a message has been delivered.
+    pub(super) fn after_delivery(
+        &mut self,
+        sender: usize,
+        receiver: usize,
+        has_replied: bool,
+    ) -> Vec<Action> {
+        let mut actions = Vec::new();
+        if has_replied && self.happens(self.mix.restart_percent) {
+            actions.extend(restart(receiver));
+        }
+        if self.happens(self.mix.sender_isolation_percent) {
+            actions.extend(self.isolate(sender));
+        }
         actions
     }
 
-    /// Alone, or with one other node.
-    fn isolate(&mut self, node: usize, nodes: usize) -> Vec<Action> {
-        let companions = [node, self.random.below(nodes)];
-        partition(1 << node | 1 << companions[self.random.below(2)], nodes)
+    /// Revives all nodes, and draws the next outage. `busiest` is the node that has sent the most
+    /// messages since the last change, which is usually the leader if there is one.
+    pub(super) fn change_faults(&mut self, busiest: usize) -> Vec<Action> {
+        self.next_change += 1 + self.below(2 * self.mix.change_interval * self.latency);
+        let any_node = self.random.below(self.nodes);
+        let outage = match (self.mix.outages, self.below(4)) {
+            (Outages::None, _) | (_, 0) => partition(0, self.nodes),
+            (Outages::Bridges, _) => self.bridge(any_node),
+            (_, 1) => partition(self.random.next(), self.nodes),
+            (Outages::PartitionsAndCrashes, 2) => {
+                vec![Action::Kill(self.random.pick(&[busiest, any_node]))]
+            }
+            _ => self.isolate(busiest),
+        };
+        (0..self.nodes).map(Action::Revive).chain(outage).collect()
+    }
+
+    /// Cuts a node off from the rest, either alone or together with one other node.
+    fn isolate(&mut self, node: usize) -> Vec<Action> {
+        let any_node = self.random.below(self.nodes);
+        let companion = self.random.pick(&[node, any_node]);
+        partition((1 << node) | (1 << companion), self.nodes)
+    }
+
+    /// Splits the cluster around `middle`, which keeps all its links and restarts.
+    fn bridge(&mut self, middle: usize) -> Vec<Action> {
+        partition(self.random.next(), self.nodes)
+            .into_iter()
+            .map(|action| match action {
+                Action::Cut(one, other) if one == middle || other == middle => {
+                    Action::Heal(one, other)
+                }
+                action => action,
+            })
+            .chain(restart(middle))
+            .collect()
     }
 }
 
-/// Cuts the links between two sides, and heals all others. Each bit of `sides` is the side of one node.
+fn restart(node: usize) -> [Action; 2] {
+    [Action::Kill(node), Action::Revive(node)]
+}
+
+/// Cuts the links between two sides, and heals all others. Bit `n` of `sides` says which side node
+/// `n` is on.
 pub(super) fn partition(sides: u64, nodes: usize) -> Vec<Action> {
+    let side = |node: usize| (sides >> node) & 1;
     let mut actions = Vec::new();
     for other in 0..nodes {
         for one in 0..other {
-            let is_across = (sides >> one ^ sides >> other) & 1 == 1;
-            let action = if is_across { Action::Cut } else { Action::Heal };
-            actions.push(action(one, other));
+            if side(one) == side(other) {
+                actions.push(Action::Heal(one, other));
+            } else {
+                actions.push(Action::Cut(one, other));
+            }
         }
     }
     actions
