@@ -79,7 +79,10 @@ function startPlayground(place, showStory) {
   /** @type {Cluster} */
   const cluster = /** @type {any} */ (globalThis).liveClusters[place.dataset.playground ?? ""];
   const items = place.querySelector("template")?.content.querySelectorAll("li") ?? [];
-  const rules = [...items].map(({ dataset: { story = "", nodes }, textContent: label }) => ({ story, nodes, label }));
+  const rules = [...items].map(({ dataset: { story = "", nodes }, textContent: label }) => {
+    const guarantee = cluster.rules.find((rule) => rule.story === story)?.guarantee;
+    return { story, nodes, label, guarantee };
+  });
   const setting = {
     ask: askerOf(cluster, false),
     askForFrame: askerOf(cluster, true),

@@ -41,15 +41,16 @@ export class FoundSteps {
   /**
    * @param {TimedRun} run
    * @param {string} [story] The one whose mistake the code has.
+   * @param {import("./playground-types.js").Script} [script] The run's moves, if it has been shrunk already.
    */
-  async explain(run, story) {
+  async explain(run, story, script) {
     const subject = JSON.stringify([run, story]);
     if (subject === this.#subject) return;
     this.clear();
     this.#subject = subject;
     fill(this.offer, "Looking for the steps that did it…");
     try {
-      const { start, moves } = await this.#setting.ask({ ask: "shrink", run }, story);
+      const { start, moves } = script ?? (await this.#setting.ask({ ask: "shrink", run }, story));
       const narrated = await this.#narrate(start, moves, story);
       if (subject !== this.#subject) return;
       fill(this.offer);

@@ -94,8 +94,11 @@ export class Playback {
     try {
       do {
         this.#isEdited = false;
-        const frame = await this.#ask({ ask: "frame", run: this.run, at: Math.floor(this.now) });
-        this.#take(frame);
+        const frame = await this.#ask({ ask: "frame", run: this.run, at: Math.floor(this.now) }).catch((error) => {
+          // A panic in a run that has been replaced in the meantime must not stop the new run.
+          if (!this.#isEdited) throw error;
+        });
+        if (frame) this.#take(frame);
       } while (this.#isEdited);
     } catch (error) {
       this.#isStale = true;

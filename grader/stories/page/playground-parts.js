@@ -101,20 +101,28 @@ export function newsList() {
   };
 }
 
+const GUARANTEE_MARKS = {
+  holds: { kind: "holds", symbol: "✓", label: "Holds:" },
+  doubtful: { kind: "doubtful", symbol: "?", label: "Not broken so far:" },
+  broken: { kind: "broken", symbol: "✗", label: "Broken:" },
+};
+
 export function guaranteeList() {
   const list = html("ul");
   let shown = "";
   return {
     element: html("div", { class: "checked" }, html("b", {}, "Checked after every event:"), list),
-    /** @param {Frame} frame */
-    show({ guarantees, failure }) {
-      const state = JSON.stringify([guarantees, failure?.guarantee]);
+    /** @type {(frame: Frame, isRuleOff: boolean) => void} */
+    show({ guarantees, failure }, isRuleOff) {
+      const state = JSON.stringify([guarantees, failure?.guarantee, isRuleOff]);
       if (state === shown) return;
       shown = state;
+      // Code that is known to be wrong never gets a tick.
+      const unbroken = isRuleOff || failure ? GUARANTEE_MARKS.doubtful : GUARANTEE_MARKS.holds;
       const items = guarantees.map((name) => {
-        const isBroken = name === failure?.guarantee;
-        const sign = html("span", { role: "img", "aria-label": isBroken ? "Broken:" : "Holds:" }, isBroken ? "✗" : "✓");
-        return html("li", { class: isBroken && "broken" }, sign, html("span", {}, name));
+        const { kind, symbol, label } = name === failure?.guarantee ? GUARANTEE_MARKS.broken : unbroken;
+        const sign = html("span", { role: "img", "aria-label": label }, symbol);
+        return html("li", { class: kind }, sign, html("span", {}, name));
       });
       fill(list, ...items);
     },

@@ -37,8 +37,11 @@
 
 /**
  * A switch. `nodes` replaces the playground's own with a cluster in which the rule matters.
- * @typedef {{story: string, label: string, nodes?: string}} Rule
+ * `guarantee` is the one that breaks in the rule's story.
+ * @typedef {{story: string, label: string, nodes?: string, guarantee?: string}} Rule
  */
+
+/** @typedef {{start: string, moves: string[]}} Script A failing run, shrunk to the moves that it needs. */
 
 /**
  * @typedef {object} PlaygroundSetting

@@ -1,17 +1,19 @@
 // A cluster that runs by itself, with what a visitor can do to it.
 
-/** @import { Action, Frame, PlaygroundSetting, Rule, TimedRun } from "./playground-types.js" */
+/** @import { Action, Frame, PlaygroundSetting, Rule } from "./playground-types.js" */
+/** @import { Counterexample } from "./playground-search.js" */
 import { button, fill, html, prose, reasonOf } from "./dom.js";
 import { FoundSteps } from "./found.js";
 import { Drawing } from "./picture.js";
 import { Playback, motionOfFrame, stillOfFrame } from "./playback.js";
 import { INVITATION, factSheet, guaranteeList, hintFor, newsList } from "./playground-parts.js";
 import { ruleSwitches, setText, transportBar } from "./playground-parts.js";
+import { FaultSearch } from "./playground-search.js";
+import { WrittenStory } from "./playground-story.js";
 
-/** Of one search. The rarest mistake on the front page needs about 40. */
-const MAX_RUNS = 2000;
 const WEATHER_SPEED = 4;
 const FORECAST = "Lost and late messages, partitions and crashes, in up to 2,000 runs.";
+const SIDE_EFFECT = "That is a side effect of the missing rule. Press “Bad weather” to see what the rule is for.";
 
 const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
@@ -19,6 +21,7 @@ export class Playground {
   #setting;
   #playback;
   #found;
+  #written;
   /** @type {Drawing | undefined} */
   #drawing;
   /** The rule that is off. @type {Rule | undefined} */
@@ -28,8 +31,10 @@ export class Playground {
   /** The request for the next animation frame, and the time of the last. */
   #animation = 0;
   #lastTick = 0;
-  /** The search that is under way. @type {{run: TimedRun, runs: number, isAsking: boolean} | undefined} */
+  /** The search that is under way. @type {FaultSearch | undefined} */
   #search;
+  /** What the last successful search found. @type {Counterexample | undefined} */
+  #counterexample;
   #transport;
   #guarantees = guaranteeList();
   #facts = factSheet();
@@ -52,10 +57,11 @@ export class Playground {
   constructor(parent, setting) {
     this.#setting = setting;
     this.#found = new FoundSteps(setting);
+    this.#written = new WrittenStory(setting, this.element);
     this.#playback = new Playback(
       (request) => setting.askForFrame(request, this.#missing?.story),
       (frame) => this.#show(frame),
-      (error) => this.#fail(error),
+      (error) => this.#handleFrameError(error),
     );
     this.#transport = transportBar(this.#playback, {
       toggle: () => this.#togglePause(),
@@ -73,7 +79,7 @@ export class Playground {
     const weather = html("div", { class: "weather" }, this.#weather, this.#tally, this.#storyLink);
     const panel = html("div", { class: "panel" }, rules || null, weather, this.#guarantees.element);
     fill(this.element, html("div", { class: "board" }, this.#stage, panel), this.#facts.element);
-    parent.append(this.element, html("div", { class: "live" }, this.#found.element));
+    parent.append(this.element, html("div", { class: "live" }, this.#found.element), this.#written.element);
     // The book would turn the page.
     this.element.addEventListener("keydown", (event) => event.stopPropagation());
     new IntersectionObserver((entries) => {
@@ -81,10 +87,15 @@ export class Playground {
       this.#wake();
     }).observe(this.element);
     document.addEventListener("visibilitychange", () => this.#wake());
-    addEventListener("hashchange", () => this.element.isConnected && this.#found.openLinked());
+    addEventListener("hashchange", () => this.element.isConnected && this.#openLinked());
     this.#say(this.#isPaused ? `Press Play to start the clock. ${INVITATION}` : INVITATION);
     this.#playback.begin({ seed: 1, actions: [] });
+    this.#openLinked();
+  }
+
+  #openLinked() {
     void this.#found.openLinked();
+    void this.#written.openLinked();
   }
 
   /** @type {(text: string, isProblem?: boolean) => void} */
@@ -96,9 +107,19 @@ export class Playground {
   }
 
   /** @param {unknown} error */
+  #handleFrameError(error) {
+    const isSideEffect = this.#missing && error instanceof WebAssembly.RuntimeError;
+    if (!isSideEffect) this.#fail(error);
+    // The playback takes a new run only after it has finished with the failed request.
+    else if (this.#search) queueMicrotask(() => this.#begin(true));
+    else this.#fail(`${reasonOf(error)}\n${SIDE_EFFECT}`);
+  }
+
+  /** @param {unknown} error */
   #fail(error) {
     this.#endSearch();
     this.#isPaused = true;
+    this.#weather.setAttribute("aria-pressed", "false");
     this.#say(`${reasonOf(error)}\nThe cluster has stopped. You can go back in time, or start over.`, true);
     this.#drawMotion();
   }
@@ -115,7 +136,7 @@ export class Playground {
       this.#stage.prepend(this.#drawing.element);
     }
     this.#drawing.show(stillOfFrame(frame));
-    this.#guarantees.show(frame);
+    this.#guarantees.show(frame, Boolean(this.#missing));
     this.#facts.show(frame);
     this.#news.show(frame);
     if (this.#playback.isCurrent) this.#follow(frame);
@@ -128,17 +149,31 @@ export class Playground {
   #follow(frame) {
     this.#weather.setAttribute("aria-pressed", String(frame.is_weather_bad && !frame.failure));
     if (frame.failure) {
-      this.#endSearch();
-      this.#say(`✗ ${frame.verdict}`, true);
-      void this.#found.explain(this.#playback.run, this.#missing?.story);
+      this.#showFailure(frame);
     } else if (frame.is_over && frame.now === 0) {
       this.#fail("Time does not pass: a timer of length 0 fires again and again.");
     } else if (frame.is_over) {
-      if (!this.#search) this.#say(`The cluster has begun afresh, to keep its history short. ${INVITATION}`);
+      if (!this.#search) this.#say(`The cluster has started again, to keep its history short. ${INVITATION}`);
       this.#begin(frame.is_weather_bad);
     } else if (this.#showsHints || this.#caption.matches(".failed")) {
       this.#say(hintFor(frame));
       this.#showsHints = true;
+    }
+  }
+
+  /** @param {Frame} frame */
+  #showFailure({ failure, verdict }) {
+    const expected = this.#missing?.guarantee;
+    if (!expected || failure?.guarantee === expected) {
+      const { run } = this.#playback;
+      const script = run === this.#counterexample?.run ? this.#counterexample.script : undefined;
+      this.#endSearch();
+      this.#say(`✗ ${verdict}`, true);
+      void this.#found.explain(run, this.#missing?.story, script);
+    } else if (this.#search) {
+      this.#begin(true);
+    } else {
+      this.#say(`✗ ${verdict}\n${SIDE_EFFECT}`, true);
     }
   }
 
@@ -235,7 +270,7 @@ export class Playground {
     fill(this.#storyLink, href && html("a", { href }, "See the written story about this rule"));
     if (isRepair) {
       this.#found.clear();
-      this.#say("The rule is back. The same weather goes on, with the same seed.");
+      this.#say("The rule is back. The same run continues, with the same faults.");
       this.#playback.seek(now);
     } else if (rule) {
       const cluster = rule.nodes ? ", in a cluster that shows its effect" : "";
@@ -252,7 +287,7 @@ export class Playground {
       this.#act({ bad_weather: false });
       return;
     }
-    const notice = "The network loses and delays messages, and splits. Meanwhile it tries other runs, much faster.";
+    const notice = "The network loses and delays messages, and splits. Meanwhile, the page tries other runs, much faster.";
     if (frame?.failure || !this.#playback.isCurrent) {
       this.#found.clear();
       this.#say(notice);
@@ -263,7 +298,7 @@ export class Playground {
     this.#isPaused &&= prefersStillness();
     this.#playback.speed = Math.max(this.#playback.speed, WEATHER_SPEED);
     const [seed] = crypto.getRandomValues(new Uint32Array(1));
-    this.#search = { run: { nodes: this.#missing?.nodes, seed, actions: [] }, runs: 0, isAsking: false };
+    this.#search = new FaultSearch(this.#setting.ask, this.#missing, seed);
     this.#stage.scrollIntoView({ block: "nearest" });
     this.#wake();
   }
@@ -277,33 +312,35 @@ export class Playground {
 
   async #continueSearch() {
     const search = this.#search;
-    if (!search || search.isAsking || search.runs === MAX_RUNS || !this.#isInSight || document.hidden) return;
-    search.isAsking = true;
+    if (!search || search.isBusy || search.hasGivenUp || !this.#isInSight || document.hidden) return;
     try {
-      const run = { ...search.run, seed: (search.run.seed + search.runs) >>> 0 };
-      const request = { ask: "search", run, most_runs: MAX_RUNS - search.runs };
-      const { runs, found } = await this.#setting.ask(request, this.#missing?.story);
-      if (search !== this.#search) return;
-      search.runs += runs;
-      search.isAsking = false;
-      this.#report(search.runs, found);
+      const found = await search.advance();
+      if (search === this.#search) this.#report(search, found);
     } catch (error) {
       if (search === this.#search) this.#fail(error);
     }
   }
 
-  /** @type {(runs: number, found: [run: TimedRun, failsAt: number] | null) => void} */
-  #report(runs, found) {
+  /** @type {(search: FaultSearch, found?: Counterexample) => void} */
+  #report({ runs, hasGivenUp }, found) {
     const count = runs.toLocaleString("en");
-    if (found) this.#endSearch();
-    setText(this.#tally, found ? `Found in run ${count}.` : `Runs so far: ${count}. Every guarantee has held.`);
     if (found) {
+      this.#endSearch();
+      this.#counterexample = found;
+      setText(this.#tally, `Found in run ${count}.`);
       this.#say(`Run ${count} fails. Here it is, in fast motion.`);
-      this.#playback.begin(...found);
-      if (this.#isPaused) this.#playback.seek(found[1]);
-    } else if (runs === MAX_RUNS) {
-      const advice = this.#setting.rules?.length && !this.#missing ? " Now turn a rule off." : "";
-      this.#say(`✓ No guarantee has broken in ${count} runs of bad weather.${advice}`);
+      this.#playback.begin(found.run, found.failsAt);
+      if (this.#isPaused) this.#playback.seek(found.failsAt);
+    } else if (this.#missing && hasGivenUp) {
+      const reason = `The code is still wrong, but this bug is too rare for random faults: ${count} runs missed it.`;
+      this.#startOver(`${reason} Press “Bad weather” to search again.`);
+      void this.#written.open(this.#missing, reason);
+    } else if (this.#missing) {
+      setText(this.#tally, `Runs so far: ${count}. Still looking for the bug.`);
+    } else {
+      setText(this.#tally, `Runs so far: ${count}. Every guarantee has held.`);
+      const advice = this.#setting.rules?.length ? " Now turn a rule off." : "";
+      if (hasGivenUp) this.#say(`✓ No guarantee has broken in ${count} runs with random faults.${advice}`);
     }
     this.#wake();
   }

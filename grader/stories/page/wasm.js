@@ -57,7 +57,7 @@ export function wasmEngine(packed, livesOn = false) {
     const { output, errors, trap } = await outcome;
     if (trap) {
       const panic = errors.match(/panicked (at [^]*?)(?:\nnote: |$)/)?.[1];
-      throw new Error(panic ? `The code panics ${panic.trim()}` : `The code has crashed: ${trap}`);
+      throw new WebAssembly.RuntimeError(panic ? `The code panics ${panic.trim()}` : `The code has crashed: ${trap}`);
     }
     const answer = JSON.parse(output.trimEnd().split("\n").at(-1) ?? "");
     if (answer.error) throw new Error(answer.error);

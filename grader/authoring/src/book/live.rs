@@ -9,7 +9,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde::Serialize;
-use spacetime::story::{FOLDER, Frame, Recording};
+use spacetime::story::{FOLDER, Finding, Frame, Recording, main_finding};
 
 use super::unit::Unit;
 use crate::handout::{Handout, anchors};
@@ -41,6 +41,8 @@ const MODULES: &[&str] = &[
     "hunt",
     "playback",
     "playground-parts",
+    "playground-search",
+    "playground-story",
     "found",
     "playground",
     "gallery",
@@ -93,6 +95,9 @@ struct Rule {
     /// The story's own nodes, among which the rule is known to matter.
     #[serde(skip_serializing_if = "Option::is_none")]
     nodes: Option<String>,
+    /// The guarantee that breaks in the story. The playground's search looks only for this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    guarantee: Option<String>,
 }
 
 /// Where the book explains the rule of a story.
@@ -110,6 +115,7 @@ impl Cluster {
         for Recording {
             narration,
             with_rule,
+            without_rule,
             ..
         } in &unit.stories
         {
@@ -121,6 +127,7 @@ impl Cluster {
                 story: story.clone(),
                 label: narration.rule.clone(),
                 nodes: with_rule.first().map(names),
+                guarantee: broken_guarantee(without_rule),
             });
             let section = unit
                 .lesson
@@ -134,6 +141,16 @@ impl Cluster {
             self.readings.insert(story.clone(), reading);
         }
     }
+}
+
+/// Returns the name of the guarantee that a recorded run breaks. A recording stores it together
+/// with the details, as "NAME. Here, DETAILS".
+fn broken_guarantee(frames: &[Frame]) -> Option<String> {
+    let Finding::Broken(text) = main_finding(frames)? else {
+        return None;
+    };
+    let (name, _details) = text.split_once(". Here, ")?;
+    Some(name.to_owned())
 }
 
 /// Returns the anchor and the heading of the section that shows a story, or else of the first section that names it.
