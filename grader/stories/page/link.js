@@ -1,5 +1,5 @@
-// A run as the fragment of an address: #run=two-leaders&step=2&part=1&rule=on&move=crash+1&links=on
-// Moves without `links=on` were made on a story that cut no links, and are played on such a story again.
+// Stores a run in the fragment of an address: #run=two-leaders&step=2&part=1&rule=on&move=crash+1&links=on
+// If a link has moves but no `links=on`, its story is played without the lines that cut links.
 
 /** @import { Run } from "./types.js" */
 
@@ -19,13 +19,13 @@ const linkFields = () => new URLSearchParams(location.hash.slice(1));
 export const linkedFigure = () => linkFields().get("run");
 
 /**
- * The run in the address, with `usual` for all that the address leaves out. None if it names another figure.
- * It throws if the link is above the limits.
+ * Returns the run in the address, or undefined if the address names another figure. Missing fields
+ * are taken from `defaults`. It throws if the link is too large.
  * @param {string} figure
- * @param {Run} usual
+ * @param {Run} defaults
  * @returns {Run | undefined}
  */
-export function linkedRun(figure, usual) {
+export function linkedRun(figure, defaults) {
   const fields = linkFields();
   if (fields.get("run") !== figure) return undefined;
   const own = fields.getAll("move");
@@ -37,7 +37,7 @@ export function linkedRun(figure, usual) {
   const step = Number.parseInt(fields.get("step") ?? "", 10);
   const part = Number.parseInt(fields.get("part") ?? "", 10);
   return {
-    step: step >= 0 ? step : usual.step,
+    step: step >= 0 ? step : defaults.step,
     part: part >= 0 ? part : 0,
     own,
     skipsLinks: own.length > 0 && fields.get("links") !== "on" && step > 0,
@@ -46,7 +46,7 @@ export function linkedRun(figure, usual) {
 }
 
 /**
- * The fragment that names a run.
+ * Returns the fragment that names a run.
  * @param {string} figure
  * @param {Run} run
  */
@@ -68,7 +68,7 @@ export function rememberRun(figure, run) {
   clearTimeout(pendingChange);
   // The address of a deck holds the number of its slide.
   if (document.body.matches(".presenting")) return;
-  // A link that the reader follows in the meantime must stay.
+  // Do not overwrite a link that the reader follows in the meantime.
   const before = location.hash;
   const link = linkTo(figure, run);
   pendingChange = setTimeout(() => location.hash === before && history.replaceState(null, "", link), SETTLE_MS);

@@ -36,7 +36,7 @@ function labelledSlider(key, name, range, onInput) {
 }
 
 /**
- * Pause, the time and the speed.
+ * Creates the bar with the pause button and the sliders for time and speed.
  * @param {import("./playback.js").Playback} playback
  * @param {{toggle: () => void, seek: (time: number) => void, restart: () => void}} actions
  */
@@ -67,7 +67,7 @@ export function transportBar(playback, { toggle, seek, restart }) {
 }
 
 /**
- * At most one rule is off, since each mistake is a version of the code.
+ * Creates the switches. At most one rule can be off, since each mistake is a separate version of the code.
  * @param {Rule[]} rules
  * @param {(off: Rule | undefined) => void} onChange
  */
@@ -129,7 +129,7 @@ export function guaranteeList() {
   };
 }
 
-/** The facts of the nodes, and what a kill is. They are written only while they can be read. */
+/** Describes the nodes and the simulation in words. The text is updated only while it is unfolded. */
 export function factSheet() {
   const list = html("ul");
   const note = html("p");

@@ -1,4 +1,4 @@
-// A playground, as `src/playground` writes it. Times are simulated milliseconds since the start of the run.
+// The types that `src/playground` exchanges with the page. Times are simulated milliseconds since the start of the run.
 
 /** @import { Picture } from "./picture-types.js" */
 
@@ -36,7 +36,7 @@
  */
 
 /**
- * A switch. `nodes` replaces the playground's own with a cluster in which the rule matters.
+ * The switch for one rule. `nodes` replaces the playground's own with a cluster in which the rule matters.
  * `guarantee` is the one that breaks in the rule's story.
  * @typedef {{story: string, label: string, nodes?: string, guarantee?: string}} Rule
  */
@@ -46,7 +46,7 @@
 /**
  * @typedef {object} PlaygroundSetting
  * @property {Ask} ask
- * @property {Ask} askForFrame Asks a process that lives on between requests.
+ * @property {Ask} askForFrame Asks a process that keeps running between requests.
  * @property {[name: string, text: string][]} [stories]
  * @property {Rule[]} [rules]
  * @property {(story: string, reason: string) => Promise<void>} [showStory] Lets a slide show the written story in its own way.

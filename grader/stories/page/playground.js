@@ -12,10 +12,10 @@ import { FaultSearch } from "./playground-search.js";
 import { WrittenStory } from "./playground-story.js";
 
 const WEATHER_SPEED = 4;
-const FORECAST = "Lost and late messages, partitions and crashes, in up to 2,000 runs.";
+const SEARCH_SUMMARY = "Lost and late messages, partitions and crashes, in up to 2,000 runs.";
 const SIDE_EFFECT = "That is a side effect of the missing rule. Press “Bad weather” to see what the rule is for.";
 
-const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
+const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 export class Playground {
   #setting;
@@ -25,8 +25,8 @@ export class Playground {
   /** @type {Drawing | undefined} */
   #drawing;
   /** The rule that is off. @type {Rule | undefined} */
-  #missing;
-  #isPaused = prefersStillness();
+  #missingRule;
+  #isPaused = prefersReducedMotion();
   #isInSight = false;
   /** The request for the next animation frame, and the time of the last. */
   #animation = 0;
@@ -41,10 +41,10 @@ export class Playground {
   #news = newsList();
   /** Whether the status follows the frames. Otherwise it keeps a notice until the visitor does something. */
   #showsHints = false;
-  /** Leads to the written story about the missing rule, since the search does not find every mistake. */
+  /** Leads to the written story about the missing rule. */
   #storyLink = html("div");
   #weather = button("weather", "Bad weather", () => this.#toggleWeather(), { "aria-pressed": "false" });
-  #tally = html("p", { class: "tally" }, FORECAST);
+  #tally = html("p", { class: "tally" }, SEARCH_SUMMARY);
   #status = html("span", { role: "status" });
   #caption = html("div", { class: "caption" });
   #stage = html("div", { class: "arena" });
@@ -59,7 +59,7 @@ export class Playground {
     this.#found = new FoundSteps(setting);
     this.#written = new WrittenStory(setting, this.element);
     this.#playback = new Playback(
-      (request) => setting.askForFrame(request, this.#missing?.story),
+      (request) => setting.askForFrame(request, this.#missingRule?.story),
       (frame) => this.#show(frame),
       (error) => this.#handleFrameError(error),
     );
@@ -80,7 +80,7 @@ export class Playground {
     const panel = html("div", { class: "panel" }, rules || null, weather, this.#guarantees.element);
     fill(this.element, html("div", { class: "board" }, this.#stage, panel), this.#facts.element);
     parent.append(this.element, html("div", { class: "live" }, this.#found.element), this.#written.element);
-    // The book would turn the page.
+    // Otherwise the arrow keys would turn the book's page.
     this.element.addEventListener("keydown", (event) => event.stopPropagation());
     new IntersectionObserver((entries) => {
       this.#isInSight = entries[entries.length - 1].isIntersecting;
@@ -108,7 +108,7 @@ export class Playground {
 
   /** @param {unknown} error */
   #handleFrameError(error) {
-    const isSideEffect = this.#missing && error instanceof WebAssembly.RuntimeError;
+    const isSideEffect = this.#missingRule && error instanceof WebAssembly.RuntimeError;
     if (!isSideEffect) this.#fail(error);
     // The playback takes a new run only after it has finished with the failed request.
     else if (this.#search) queueMicrotask(() => this.#begin(true));
@@ -136,7 +136,7 @@ export class Playground {
       this.#stage.prepend(this.#drawing.element);
     }
     this.#drawing.show(stillOfFrame(frame));
-    this.#guarantees.show(frame, Boolean(this.#missing));
+    this.#guarantees.show(frame, Boolean(this.#missingRule));
     this.#facts.show(frame);
     this.#news.show(frame);
     if (this.#playback.isCurrent) this.#follow(frame);
@@ -163,13 +163,13 @@ export class Playground {
 
   /** @param {Frame} frame */
   #showFailure({ failure, verdict }) {
-    const expected = this.#missing?.guarantee;
+    const expected = this.#missingRule?.guarantee;
     if (!expected || failure?.guarantee === expected) {
       const { run } = this.#playback;
       const script = run === this.#counterexample?.run ? this.#counterexample.script : undefined;
       this.#endSearch();
       this.#say(`✗ ${verdict}`, true);
-      void this.#found.explain(run, this.#missing?.story, script);
+      void this.#found.explain(run, this.#missingRule?.story, script);
     } else if (this.#search) {
       this.#begin(true);
     } else {
@@ -181,7 +181,7 @@ export class Playground {
     return this.#isInSight && !this.#isPaused && !this.#playback.frame?.failure;
   }
 
-  /** Starts what should run and does not. Both the animation and the search stop by themselves. */
+  /** Resumes the animation and the search if they should be running. Both stop by themselves. */
   #wake() {
     if (this.#isRunning() && !this.#animation) {
       this.#lastTick = performance.now();
@@ -210,7 +210,7 @@ export class Playground {
   #begin(isWeatherBad) {
     const seed = (this.#playback.run.seed + 1) >>> 0;
     this.#playback.begin({
-      nodes: this.#missing?.nodes,
+      nodes: this.#missingRule?.nodes,
       seed,
       actions: isWeatherBad ? [[0, { bad_weather: true }]] : [],
     });
@@ -220,8 +220,8 @@ export class Playground {
   #startOver(notice) {
     this.#endSearch();
     this.#found.clear();
-    this.#isPaused &&= prefersStillness();
-    setText(this.#tally, FORECAST);
+    this.#isPaused &&= prefersReducedMotion();
+    setText(this.#tally, SEARCH_SUMMARY);
     this.#say(notice);
     this.#begin(false);
   }
@@ -265,7 +265,7 @@ export class Playground {
   #switchOff(rule) {
     const { frame, now } = this.#playback;
     const isRepair = !rule && frame?.failure;
-    this.#missing = rule;
+    this.#missingRule = rule;
     const href = rule && this.#setting.readings?.[rule.story]?.story;
     fill(this.#storyLink, href && html("a", { href }, "See the written story about this rule"));
     if (isRepair) {
@@ -287,7 +287,8 @@ export class Playground {
       this.#act({ bad_weather: false });
       return;
     }
-    const notice = "The network loses and delays messages, and splits. Meanwhile, the page tries other runs, much faster.";
+    const notice =
+      "The network loses and delays messages, and splits. Meanwhile, the page tries other runs, much faster.";
     if (frame?.failure || !this.#playback.isCurrent) {
       this.#found.clear();
       this.#say(notice);
@@ -295,10 +296,10 @@ export class Playground {
     } else {
       this.#act({ bad_weather: true }, notice);
     }
-    this.#isPaused &&= prefersStillness();
+    this.#isPaused &&= prefersReducedMotion();
     this.#playback.speed = Math.max(this.#playback.speed, WEATHER_SPEED);
     const [seed] = crypto.getRandomValues(new Uint32Array(1));
-    this.#search = new FaultSearch(this.#setting.ask, this.#missing, seed);
+    this.#search = new FaultSearch(this.#setting.ask, this.#missingRule, seed);
     this.#stage.scrollIntoView({ block: "nearest" });
     this.#wake();
   }
@@ -306,7 +307,7 @@ export class Playground {
   #endSearch() {
     if (!this.#search) return;
     if (this.#playback.speed === WEATHER_SPEED) this.#playback.speed = 1;
-    setText(this.#tally, FORECAST);
+    setText(this.#tally, SEARCH_SUMMARY);
     this.#search = undefined;
   }
 
@@ -331,11 +332,11 @@ export class Playground {
       this.#say(`Run ${count} fails. Here it is, in fast motion.`);
       this.#playback.begin(found.run, found.failsAt);
       if (this.#isPaused) this.#playback.seek(found.failsAt);
-    } else if (this.#missing && hasGivenUp) {
+    } else if (this.#missingRule && hasGivenUp) {
       const reason = `The code is still wrong, but this bug is too rare for random faults: ${count} runs missed it.`;
       this.#startOver(`${reason} Press “Bad weather” to search again.`);
-      void this.#written.open(this.#missing, reason);
-    } else if (this.#missing) {
+      void this.#written.open(this.#missingRule, reason);
+    } else if (this.#missingRule) {
       setText(this.#tally, `Runs so far: ${count}. Still looking for the bug.`);
     } else {
       setText(this.#tally, `Runs so far: ${count}. Every guarantee has held.`);

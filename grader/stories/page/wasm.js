@@ -1,4 +1,4 @@
-// A simulation in WebAssembly as an engine.
+// Sends requests to a simulation in WebAssembly, which runs in a worker.
 
 /** @import { Job, Outcome } from "./worker.js" */
 import { workerMain } from "./worker.js";
@@ -14,11 +14,12 @@ function unpack(packed) {
 
 /**
  * Returns the function that asks the module. `mutant` is the number of a mistake in it, or 0 for the reference.
+ * If the code panics or crashes, that function rejects with a `WebAssembly.RuntimeError`.
  * @param {string} packed
- * @param {boolean} livesOn Whether one instance answers request after request, as a playground needs it.
+ * @param {boolean} keepsInstance Whether one instance answers request after request, as a playground needs.
  * @returns {(request: object, mutant: number) => Promise<any>}
  */
-export function wasmEngine(packed, livesOn = false) {
+export function wasmEngine(packed, keepsInstance = false) {
   // A page that was opened from a file may start a worker only from a blob.
   const source = URL.createObjectURL(new Blob([`(${workerMain})()`], { type: "text/javascript" }));
   /** @type {Worker | undefined} */
@@ -52,7 +53,7 @@ export function wasmEngine(packed, livesOn = false) {
   }
 
   return async (request, mutant) => {
-    const outcome = queue.then(() => runJob({ request: JSON.stringify(request), mutant, livesOn }));
+    const outcome = queue.then(() => runJob({ request: JSON.stringify(request), mutant, keepsInstance }));
     queue = outcome.catch(() => {});
     const { output, errors, trap } = await outcome;
     if (trap) {

@@ -1,23 +1,25 @@
 // Runs a simulation in WebAssembly, on a thread that the page can end.
 
-/** @typedef {{bytes?: ArrayBuffer, request: string, mutant: number, livesOn: boolean}} Job The first one brings the module. */
+/** @typedef {{bytes?: ArrayBuffer, request: string, mutant: number, keepsInstance: boolean}} Job Only the first job has the module's `bytes`. */
 /** @typedef {{output: string, errors: string, trap?: string}} Outcome */
 
 /**
  * The worker gets this function as text, so it must use nothing outside itself. It provides the part of WASI that a simulation
- * needs: one variable, the standard streams, a clock and random bytes. A job runs in a fresh instance, unless
- * the last one lives on and has the same mutant.
+ * needs: one environment variable, the standard streams, a clock and random bytes. A job runs in a fresh instance, unless
+ * the last one was kept and has the same mutant.
  */
 export function workerMain() {
-  const [SUCCESS, BAD_DESCRIPTOR, NOT_SUPPORTED] = [0, 8, 52];
+  const SUCCESS = 0;
+  const BAD_DESCRIPTOR = 8;
+  const NOT_SUPPORTED = 52;
   /** @type {Promise<WebAssembly.Module>} */
   let compiled;
-  /** The instance of the last job, and the calls of the present one. @type {any} */
+  /** The exports of the latest instance. @type {any} */
   let exports;
-  /** @type {ReturnType<typeof systemCalls>} */
+  /** The system calls of the current job. @type {ReturnType<typeof systemCalls>} */
   let calls;
-  /** The mutant in that instance, if it lives on. @type {number | undefined} */
-  let living;
+  /** The mutant in the latest instance, if that instance is kept. @type {number | undefined} */
+  let keptMutant;
 
   /** @type {(job: Job, memory: () => ArrayBuffer, written: string[]) => Record<string, (...numbers: any[]) => number | void>} */
   function systemCalls({ request, mutant }, memory, written) {
@@ -61,7 +63,7 @@ export function workerMain() {
       // There are no open folders.
       fd_prestat_get: () => BAD_DESCRIPTOR,
       clock_time_get: (_clock, _precision, time) => words().setBigUint64(time, BigInt(Date.now()) * 1_000_000n, true),
-      // The same bytes in every instance, so that the same moves give the same run.
+      // Every instance gets the same bytes, so that the same moves give the same run.
       random_get(address, length) {
         const bytes = new Uint8Array(memory(), address, length);
         for (const index of bytes.keys())
@@ -86,16 +88,16 @@ export function workerMain() {
     try {
       if (job.bytes) compiled = WebAssembly.compile(job.bytes);
       calls = systemCalls(job, () => exports.memory.buffer, written);
-      const isAlive = living === job.mutant;
+      const canReuse = keptMutant === job.mutant;
       // An instance that traps is not used again.
-      living = undefined;
-      if (isAlive) {
+      keptMutant = undefined;
+      if (canReuse) {
         exports.answer_request();
       } else {
         ({ exports } = await WebAssembly.instantiate(await compiled, imports));
         exports._start();
       }
-      if (job.livesOn) living = job.mutant;
+      if (job.keepsInstance) keptMutant = job.mutant;
     } catch (error) {
       trap = String(error);
     }

@@ -12,7 +12,7 @@ pub struct Links(Rc<RefCell<State>>);
 
 #[derive(Debug, Default)]
 struct State {
-    /// The lower id comes first.
+    /// The ends of each cut link, with the lower id first.
     cut: BTreeSet<(NodeId, NodeId)>,
     writes: usize,
 }
@@ -37,14 +37,16 @@ impl Links {
         }
     }
 
-    /// As indices of nodes, from 0.
+    /// Returns the cut links as pairs of node indices, which count from 0.
     pub(crate) fn cut_links(&self) -> BTreeSet<(usize, usize)> {
         let index = |id: NodeId| id as usize - 1;
         let cut = &self.0.borrow().cut;
-        cut.iter().map(|it| (index(it.0), index(it.1))).collect()
+        cut.iter()
+            .map(|&(one, other)| (index(one), index(other)))
+            .collect()
     }
 
-    /// How often [`Links::set_cut`] was called.
+    /// Returns how often [`Links::set_cut`] has been called.
     pub(crate) fn writes(&self) -> usize {
         self.0.borrow().writes
     }

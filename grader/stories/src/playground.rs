@@ -1,12 +1,15 @@
-//! A cluster that runs by itself: time passes, timers fire, messages travel, and clients give inputs.
+//! A cluster that runs by itself: time passes, timers fire, messages travel, and clients send
+//! requests.
 //!
-//! A [`Run`] is a seed and what the visitor did when, and always plays the same way. Nodes cannot be copied, so going
-//! back in time plays the run again from its start. That stays cheap, and memory bounded, because every run ends.
+//! A [`Run`] consists of a seed and the visitor's actions, and always plays the same way. Nodes
+//! cannot be cloned, so going back in time replays the run from its start. That stays cheap because
+//! every run has a limited length.
 //!
 //! The page keeps one simulation alive, and animates timers and messages by itself between two
 //! events. To find a broken guarantee, `search` tries short runs with a different mix of faults for
 //! each seed. It then removes steps for as long as the same guarantee breaks, and the remaining
-//! ones become a story.
+//! ones become a story. A link to that story holds its moves rather than the seed, so the search
+//! can change without breaking links.
 
 mod cluster;
 mod frame;

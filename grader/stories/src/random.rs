@@ -1,4 +1,7 @@
-//! Runs of random moves, which find what no story thought of.
+//! Plays random moves, to find bugs that no story covers.
+//!
+//! Stored seeds and exam sheets depend on these moves, so the order of the random draws must not
+//! change. The playground has a search of its own.
 
 use spacetime::story::Finding;
 use testbed::rerun::{self, Search, Task};
@@ -10,9 +13,9 @@ use crate::steered::Protocol;
 use crate::words;
 
 pub(crate) const RUNS: usize = 100;
-const MOVES: usize = 80;
+const MOVES_PER_RUN: usize = 80;
 
-/// A failing run, without the moves that it does not need.
+/// A failing run, shrunk to the moves that it needs.
 pub(crate) struct Counterexample {
     pub(crate) seed: u64,
     pub(crate) start: Start,
@@ -27,10 +30,11 @@ pub(crate) fn search(protocol: &Protocol) -> Option<Counterexample> {
 pub(crate) fn try_seed(protocol: &Protocol, seed: u64) -> Option<Counterexample> {
     let start = Start::Nodes(words::split(protocol.vocabulary.nodes));
     let context = format!("the random moves of seed {seed:#018x}");
-    let (mut random, mut numbers) = (Random::from_seed(seed), 1..=MOVES);
-    let (search, mut draw) = (Search::begin(), |game: &Game| {
-        Some(draw_move(protocol, game, &mut random, numbers.next()?))
-    });
+    let mut random = Random::from_seed(seed);
+    let mut numbers = 1..=MOVES_PER_RUN;
+    let mut draw = |game: &Game| Some(draw_move(protocol, game, &mut random, numbers.next()?));
+
+    let search = Search::begin();
     let failure = match search.task() {
         Task::Search => within(TIME_LIMIT, &context, || {
             play_until_failure(protocol, &start, &mut draw)
@@ -48,6 +52,7 @@ pub(crate) fn try_seed(protocol: &Protocol, seed: u64) -> Option<Counterexample>
         rerun::start_run(&|| moves.join("\n"));
     }
     search.end(failure.is_some());
+
     let (moves, finding) = failure?;
     Some(Counterexample {
         seed,
@@ -57,7 +62,7 @@ pub(crate) fn try_seed(protocol: &Protocol, seed: u64) -> Option<Counterexample>
     })
 }
 
-/// The moves of a run up to its first finding.
+/// The moves of a run up to its first finding, and that finding.
 type Failure = (Vec<String>, Finding);
 
 pub(crate) fn replay(
@@ -72,7 +77,7 @@ pub(crate) fn replay(
     })
 }
 
-/// Leaves out each move that the failure does not need.
+/// Removes every move that the failure does not need.
 pub(crate) fn shrink(
     protocol: &Protocol,
     start: &Start,
@@ -80,15 +85,21 @@ pub(crate) fn shrink(
     context: &str,
 ) -> Failure {
     let is_broken_guarantee = best.1.is_broken_guarantee();
-    minimise(best.0.clone(), &mut |moves| {
-        let failure = replay(protocol, start, moves.to_vec(), context)
-            .filter(|(_, finding)| finding.is_broken_guarantee() == is_broken_guarantee);
-        Some(failure.map(|shorter| best = shorter).is_some())
-    });
+    minimise(
+        best.0.clone(),
+        &mut |moves| match replay(protocol, start, moves.to_vec(), context) {
+            Some((shorter, finding)) if finding.is_broken_guarantee() == is_broken_guarantee => {
+                best = (shorter, finding);
+                Some(true)
+            }
+            _ => Some(false),
+        },
+    );
     best
 }
 
-/// The moves up to the first finding, less those that were refused.
+/// Plays the moves that `next` returns until there is a finding. Moves that the game refuses are
+/// left out of the result.
 fn play_until_failure(
     protocol: &Protocol,
     start: &Start,
@@ -118,7 +129,8 @@ fn pick<'a, T>(random: &mut Random, items: &'a [T]) -> Option<&'a T> {
     items.get(random.below(items.len().max(1)))
 }
 
-/// Moves name links and not numbers of messages, so that they keep their meaning when an earlier move is left out.
+/// Draws a move. `number` makes its values and names unique. A move selects messages by their link
+/// rather than their number, so that it keeps its meaning when an earlier move is removed.
 pub(crate) fn draw_move(
     protocol: &Protocol,
     game: &Game,
@@ -131,13 +143,15 @@ pub(crate) fn draw_move(
         let link = pick(random, &game.in_flight)
             .map(|it| format!("{} {}", game.names[it.from], game.names[it.to]));
         let down = game.frame.nodes.iter().find(|it| it.is_down);
+
+        // If the drawn kind of move is impossible now, draw again.
         let drawn = match random.below(50) {
             0..14 => link.map(|link| format!("deliver {link}")),
             14..21 => link.map(|link| format!("settle {link}")),
             21..23 => link.map(|_| "settle".to_owned()),
             23..26 => link.map(|link| format!("drop {link}")),
             26..28 => link.map(|link| format!("keep {link} as late{number}")),
-            28..30 => pick(random, &Vec::from_iter(game.kept.keys()))
+            28..30 => pick(random, &game.kept.keys().collect::<Vec<_>>())
                 .map(|kept| format!("release {kept}")),
             30..36 => {
                 pick(random, &game.timers(node)).map(|timer| format!("timeout {name} {timer}"))

@@ -1,4 +1,5 @@
-//! A simulation in the book. It answers the requests of the page, and has no other command.
+//! The entry points of a simulation that is compiled to WebAssembly for the book, where it only
+//! answers the page's requests.
 
 use std::cell::RefCell;
 use std::io;
@@ -17,7 +18,7 @@ thread_local! {
 pub struct Program(Protocol);
 
 impl Program {
-    /// The folder of the package is not used, since the page sends the stories.
+    /// Creates the program. It ignores the package's folder, because the page sends the stories.
     #[must_use]
     pub fn new<P: Playable>(_package: &Path) -> Self {
         Self(Protocol::new::<P>())
@@ -28,13 +29,13 @@ impl Program {
     pub fn main(&self) -> ExitCode {
         SERVICE.set(Some(Service::new(self.0, Path::new(""))));
         answer_request();
-        // The page reads a refusal from the answer, and takes any other exit code for a crash.
+        // Errors are part of the answer. The page treats any other exit code as a crash.
         ExitCode::SUCCESS
     }
 }
 
-/// Reads a request from the standard input. A worker cannot wait for input, so `main` returns after the first request,
-/// and the page calls this function for each further one.
+/// Answers the request on the standard input. A worker cannot wait for input, so `main` returns
+/// after the first request, and the page calls this function for each later one.
 #[expect(unsafe_code, reason = "an export needs a fixed name")]
 #[unsafe(no_mangle)]
 pub extern "C" fn answer_request() {

@@ -1,4 +1,5 @@
-//! Figures that run: each simulation in WebAssembly with the mistakes of its stories, and the page that draws it.
+//! Builds the live figures: each simulation in WebAssembly, with the mistakes of its stories, and
+//! the script that draws it.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -53,10 +54,11 @@ const MODULES: &[&str] = &[
     "book",
 ];
 
-/// The figures of a book that run in the browser. By default there are none, and every story is a series of drawings.
+/// The figures of a book that run in the browser. By default there are none, and every story is a
+/// series of drawings.
 #[derive(Debug, Default)]
 pub struct Live {
-    /// By their path in the built book.
+    /// The scripts and style sheets, keyed by their path in the built book.
     pub(super) files: Files,
     /// For each exercise whose stories run, the number of its hunts in the book.
     pub(super) hunts: BTreeMap<String, usize>,
@@ -78,12 +80,12 @@ pub enum LiveError {
 #[derive(Default, Serialize)]
 struct Cluster {
     stories: Vec<(String, String)>,
-    /// The index in `modules` and the number of the mutant, by story.
+    /// For each story, the index in `modules` and the number of its mutant in that module.
     mistakes: BTreeMap<String, (usize, u32)>,
     hunts: Vec<String>,
     modules: Vec<String>,
     rules: Vec<Rule>,
-    /// By the name of the story.
+    /// The reading for each story, keyed by the story's name.
     readings: BTreeMap<String, Reading>,
 }
 
@@ -119,9 +121,11 @@ impl Cluster {
             ..
         } in &unit.stories
         {
-            let (exercise, story) = (unit.name(), &narration.name);
+            let exercise = unit.name();
+            let story = &narration.name;
             let names = |frame: &Frame| {
-                Vec::from_iter(frame.nodes.iter().map(|it| it.name.as_str())).join(" ")
+                let names: Vec<_> = frame.nodes.iter().map(|it| it.name.as_str()).collect();
+                names.join(" ")
             };
             self.rules.push(Rule {
                 story: story.clone(),
@@ -153,7 +157,8 @@ fn broken_guarantee(frames: &[Frame]) -> Option<String> {
     Some(name.to_owned())
 }
 
-/// Returns the anchor and the heading of the section that shows a story, or else of the first section that names it.
+/// Returns the anchor and the heading of the section that shows a story, or else of the first
+/// section that names it.
 fn lesson_section(lesson: &str, exercise: &str, story: &str) -> Option<(String, String)> {
     let mentions = [
         format!("<!-- story: {story} -->"),
@@ -183,9 +188,10 @@ impl Live {
         let mut live = Self::default();
         for name in course.written() {
             live.add(course, name, has_hunts, begins).map_err(|error| {
-                match error.is::<MissingTarget>() {
-                    true => LiveError::MissingTarget,
-                    false => LiveError::Build(name.to_owned(), error.to_string()),
+                if error.is::<MissingTarget>() {
+                    LiveError::MissingTarget
+                } else {
+                    LiveError::Build(name.to_owned(), error.to_string())
                 }
             })?;
         }
@@ -240,29 +246,34 @@ impl Live {
     }
 }
 
-/// The first module has the reference and each mistake that changes only function bodies. Any other mistake gets its own.
+/// Compiles an exercise's modules. The first has the reference and every mistake that changes only
+/// function bodies. Each other mistake gets a module of its own.
 fn cluster(course: &Course, exercise: &Exercise) -> Result<Cluster, Box<dyn Error>> {
     let reference = exercise.reference()?;
-    let (mut cluster, mut folded, mut apart) = (Cluster::default(), Vec::new(), Vec::new());
+    let mut cluster = Cluster::default();
+    let mut folded = Vec::new();
+    let mut separate = Vec::new();
     for (story, mutant) in patches::mutant_names(exercise) {
         let fit = patches::fit_mutant(exercise, &mutant, &reference)?;
         let place = if fit.is_body_only() {
             folded.push(fit);
             (0, u32::try_from(folded.len())?)
         } else {
-            apart.push(mutant::splice(&reference.without_tests(), &fit));
-            (apart.len(), 0)
+            separate.push(mutant::splice(&reference.without_tests(), &fit));
+            (separate.len(), 0)
         };
         let path = exercise.folder.join(FOLDER).join(format!("{story}.story"));
         cluster.stories.push((story.clone(), super::read(&path)?));
         cluster.mistakes.insert(story, place);
     }
-    let numbered = Vec::from_iter((1..).zip(&folded));
+
+    let numbered: Vec<_> = (1..).zip(&folded).collect();
     let first =
         with_selector(|selector| mutant::fold(&reference.without_tests(), &numbered, selector));
     let workspace = Workspace::open(exercise, &course.work_folder())?;
-    for sources in [first].iter().chain(&apart) {
-        // Compressed here, so that the download is small from any host, and in a script, which also loads from a folder.
+    for sources in [first].iter().chain(&separate) {
+        // Compressing the module here keeps the download small on any host. It is embedded in a
+        // script so that the book also works when opened from a folder.
         let mut packed = GzEncoder::new(Vec::new(), Compression::default());
         packed.write_all(&workspace.compile_for_browser(sources)?)?;
         cluster
@@ -272,7 +283,8 @@ fn cluster(course: &Course, exercise: &Exercise) -> Result<Cluster, Box<dyn Erro
     Ok(cluster)
 }
 
-/// Imports and whole lines of comment are left out of the script. The comments would be a quarter of its download.
+/// Whether a line belongs in the bundled script. Imports and comment lines are dropped, since
+/// comments would make up a quarter of the download.
 fn is_needed(line: &&str) -> bool {
     let text = line.trim_start();
     let comment_end = text.split_once("*/").map_or("", |it| it.1);
@@ -283,7 +295,8 @@ fn is_needed(line: &&str) -> bool {
         || is_in_comment && comment_end.is_empty())
 }
 
-/// A browser refuses modules in a page that is opened from a folder, so they become one plain script with one scope.
+/// Bundles the page's modules into one plain script with a single scope, because browsers refuse to
+/// load modules in a page that is opened from a folder.
 fn page(folder: &Path) -> Result<Files, Box<dyn Error>> {
     let mut script = "(() => {\n\"use strict\";\n".to_owned();
     for module in MODULES {
@@ -319,7 +332,7 @@ mod tests {
             " */",
         ];
         let kept = others.into_iter().chain(code).filter(is_needed);
-        assert_eq!(Vec::from_iter(kept), code);
+        assert_eq!(kept.collect::<Vec<_>>(), code);
     }
 
     #[test]
@@ -333,7 +346,8 @@ mod tests {
                 let section = cluster.readings[&narration.name].lesson.as_ref();
                 assert!(
                     section.is_some_and(|(_, heading)| heading.starts_with(char::is_numeric)),
-                    "expected a numbered section of the lesson of {name} to show or name the story {}, found {section:?}",
+                    "expected a numbered section of the lesson of {name} to show or name the \
+                     story {}, found {section:?}",
                     narration.name
                 );
             }

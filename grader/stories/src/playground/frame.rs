@@ -1,4 +1,5 @@
-//! A playground at one moment. The page moves messages and timers by itself, and asks again when the next event is due.
+//! A snapshot of a playground. The page animates messages and timers by itself, and asks for a new
+//! frame when the next event is due.
 
 use serde::Serialize;
 
@@ -12,13 +13,13 @@ use crate::pacing::millis;
 use crate::picture::Picture;
 use crate::steered::Protocol;
 
-/// More could not be told apart in the picture.
+/// The picture has no room for more messages than this.
 const MAX_MESSAGES: usize = 200;
 
-/// Times are milliseconds since the start of the run.
+/// All that the page draws at one moment. Times are in milliseconds since the start of the run.
 #[derive(Serialize)]
 pub(crate) struct Frame {
-    /// Earlier than the time that was asked for, if the run has stopped before it.
+    /// The requested time, or an earlier one if the run stopped before then.
     now: u64,
     next_event: u64,
     nodes: Vec<NodeView>,
@@ -33,9 +34,9 @@ pub(crate) struct Frame {
     /// The latest main events up to this moment, each with its time. The oldest comes first.
     news: Vec<(u64, String)>,
     last_actor: Option<usize>,
-    /// The page then begins a new run.
+    /// Whether the run has reached its end, in which case the page starts a new one.
     is_over: bool,
-    /// Milliseconds in a real second.
+    /// How many simulated milliseconds pass in one real second.
     pace: u64,
     /// Whether a kill only suspends a node.
     suspends: bool,
@@ -47,7 +48,7 @@ struct NodeView {
     name: String,
     down_since: Option<u64>,
     facts: Vec<(&'static str, String)>,
-    /// The name of each, when it was set, and when it is due.
+    /// Each pending timer's name, the time when it was set, and its deadline.
     timers: Vec<(String, u64, u64)>,
 }
 
@@ -61,7 +62,8 @@ struct MessageView {
     arrives: u64,
 }
 
-/// Keeps the cluster of the last frame, so that the next frame costs only the events between the two.
+/// Keeps the cluster of the last frame, so that the next frame only has to play the events in
+/// between.
 #[derive(Default)]
 pub(crate) struct Runner(pub(super) Option<Cluster>);
 
@@ -110,7 +112,10 @@ impl Frame {
             is_weather_bad: cluster.weather.is_some(),
             guarantees: cluster.world.guarantees(),
             failure: cluster.failure.clone(),
-            verdict: (cluster.failure.as_ref()).map(|it| protocol.vocabulary.verdict(&it.finding)),
+            verdict: cluster
+                .failure
+                .as_ref()
+                .map(|it| protocol.vocabulary.verdict(&it.finding)),
             news: cluster.news.latest(),
             last_actor: cluster.last_actor,
             is_over: cluster.is_over(),

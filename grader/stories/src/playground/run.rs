@@ -1,4 +1,4 @@
-//! All that decides how a playground runs, and how a run fails.
+//! The description of a playground's run, and of its failure.
 
 use serde::{Deserialize, Serialize};
 use spacetime::story::Finding;
@@ -6,14 +6,15 @@ use testbed::Broken;
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Run {
-    /// Names in place of the playground's own, separated by spaces.
+    /// The names of the nodes, separated by spaces, if they differ from the playground's default.
     pub(super) nodes: Option<String>,
     pub(super) seed: u32,
-    /// Each with its millisecond, in that order. An action follows the events of its millisecond.
+    /// The visitor's actions, sorted by their time in milliseconds. An action comes after the
+    /// events of the same millisecond.
     pub(super) actions: Vec<(u64, Action)>,
 }
 
-/// What a visitor can do. Nodes are indices.
+/// Something that a visitor or a random fault does to the cluster. Nodes are given by index.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Action {
@@ -21,11 +22,12 @@ pub(super) enum Action {
     Revive(usize),
     Cut(usize, usize),
     Heal(usize, usize),
-    /// When bad weather ends, all links heal and all nodes come back.
+    /// Turns random faults on or off. Turning them off heals all links and revives all nodes.
     BadWeather(bool),
 }
 
 impl Action {
+    /// Whether the action makes sense in a cluster with this many nodes.
     pub(super) fn fits(self, nodes: usize) -> bool {
         match self {
             Self::Kill(node) | Self::Revive(node) => node < nodes,
@@ -37,10 +39,10 @@ impl Action {
     }
 }
 
-/// Why a run has stopped.
+/// Why a run has failed.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub(super) struct Failure {
-    /// None after a panic.
+    /// The name of the broken guarantee, or `None` if the code panicked.
     pub(super) guarantee: Option<String>,
     pub(super) text: String,
     #[serde(skip)]

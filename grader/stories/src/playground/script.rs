@@ -1,4 +1,5 @@
-//! Steps as the moves of a story: one line for each timer or input, with the messages that follow from it.
+//! Writes steps as the moves of a story. Each timer or input gets one line, together with the
+//! messages that it causes.
 
 use serde::Serialize;
 
@@ -14,7 +15,7 @@ pub(crate) struct Script {
     pub(super) moves: Vec<String>,
 }
 
-/// `kept` has the indices of the steps to play, all of which must be possible.
+/// Writes the steps whose indices are in `kept`. It must be possible to play all of them.
 pub(super) fn write(
     protocol: &Protocol,
     names: &[String],
@@ -26,9 +27,11 @@ pub(super) fn write(
         in_flight: Vec::new(),
         held: Vec::new(),
         commands: Vec::new(),
+        last_wait: None,
     };
     let mut replay = Replay::new(protocol, names)?;
     writer.note_sent(&replay, None);
+
     let mut moves = Vec::new();
     for (place, &index) in kept.iter().enumerate() {
         let rest = &kept[place + 1..];
@@ -39,6 +42,8 @@ pub(super) fn write(
         writer.write_step(&steps[index], &is_needed);
         replay.play(index, &steps[index], names);
         writer.note_sent(&replay, Some(index));
+
+        // End the line, unless the next step is part of the same exchange.
         match rest.first() {
             Some(&next) if belong_together(steps, index, next) => continue,
             Some(_) => writer.clear_network(&is_needed),
@@ -61,12 +66,15 @@ fn belong_together(steps: &[Step], one: usize, next: usize) -> bool {
 
 struct Writer<'a> {
     names: &'a [String],
-    /// As the game will have them.
+    /// The messages that will be in flight when a game has played the script so far.
     in_flight: Vec<(MessageId, Message)>,
-    /// The messages that a `keep` has taken. The first is called `late1`.
+    /// The messages that were held back with `keep`. The script calls them `late1`, `late2` and so
+    /// on.
     held: Vec<MessageId>,
-    /// Of the present line.
+    /// The commands of the current line.
     commands: Vec<String>,
+    /// The length of the last command in milliseconds, if it is a `wait`.
+    last_wait: Option<u64>,
 }
 
 impl Writer<'_> {
@@ -79,6 +87,7 @@ impl Writer<'_> {
 
     fn write_step(&mut self, step: &Step, is_needed: &dyn Fn(MessageId) -> bool) {
         let names = self.names;
+        let earlier_wait = self.last_wait.take();
         let command = match step {
             Step::Deliver(id) => {
                 if is_needed(*id) {
@@ -100,10 +109,13 @@ impl Writer<'_> {
             }
             Step::SetLink((one, other), false) => format!("heal {} {}", names[*one], names[*other]),
             Step::Wait(time) => {
-                // Waits in a row become one.
-                let earlier = self.commands.last().and_then(|last| waited(last));
-                self.commands.pop_if(|_| earlier.is_some());
-                format!("wait {}ms", earlier.unwrap_or(0) + time)
+                // Consecutive waits are merged into one command.
+                if earlier_wait.is_some() {
+                    self.commands.pop();
+                }
+                let total = earlier_wait.unwrap_or(0) + time;
+                self.last_wait = Some(total);
+                format!("wait {total}ms")
             }
         };
         self.commands.push(command);
@@ -111,7 +123,7 @@ impl Writer<'_> {
 
     /// Holds back the messages that a later line delivers, and drops the others.
     fn clear_network(&mut self, is_needed: &dyn Fn(MessageId) -> bool) {
-        let ids = Vec::from_iter(self.in_flight.iter().map(|(id, _)| *id));
+        let ids: Vec<_> = self.in_flight.iter().map(|(id, _)| *id).collect();
         for id in ids.into_iter().filter(|id| is_needed(*id)) {
             self.hold(id);
         }
@@ -129,7 +141,7 @@ impl Writer<'_> {
         }
     }
 
-    /// Takes a message out of the network, and returns what selects it alone.
+    /// Takes a message out of the network, and returns a selector that matches only that message.
     fn take(&mut self, id: MessageId) -> Option<String> {
         let place = self.in_flight.iter().position(|(other, _)| *other == id)?;
         let in_flight = self.in_flight.iter().map(|(_, message)| message);
@@ -137,9 +149,4 @@ impl Writer<'_> {
         self.in_flight.remove(place);
         Some(selector)
     }
-}
-
-fn waited(command: &str) -> Option<u64> {
-    let time = command.strip_prefix("wait ")?.strip_suffix("ms")?;
-    time.parse().ok()
 }

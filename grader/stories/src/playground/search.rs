@@ -1,4 +1,4 @@
-//! Finds a run in which bad weather breaks a guarantee, and then the few steps that did it.
+//! Finds a run in which random faults break a guarantee, and shrinks it to the steps that matter.
 
 use std::time::{Duration, Instant};
 
@@ -11,17 +11,20 @@ use super::steps::{Log, Replay, Step, origin};
 use crate::guard::{TIME_LIMIT, within};
 use crate::steered::Protocol;
 
-/// Of one request, so that the page can count along. Which run is found does not depend on it.
+/// A request returns after this time, so that the page can show its progress. This does not affect
+/// which run is found.
 const SEARCH_TIME: Duration = Duration::from_millis(250);
-/// Of a run that is tried, in turns of the clients. Many short runs find more than a few long ones.
-const SEARCHED_TURNS: u64 = 24;
-/// After this time, slow code gets a longer story than it could have. The page waits for ten seconds.
+/// The length of each run, in turns of the clients. Many short runs find more bugs than a few long
+/// ones.
+const TURNS_PER_RUN: u64 = 24;
+/// Shrinking stops after this time, even if the story could be shorter, because the page waits for
+/// only ten seconds.
 const SHRINK_TIME: Duration = Duration::from_secs(6);
 
 #[derive(Serialize)]
-pub(crate) struct Searched {
+pub(crate) struct SearchResult {
     pub(super) runs: u32,
-    /// The last of these runs, with the millisecond at which it fails.
+    /// The failing run, if there was one, and the millisecond at which it fails.
     pub(super) found: Option<(Run, u64)>,
 }
 
@@ -32,36 +35,36 @@ pub(crate) fn search(
     first: &Run,
     max_runs: u32,
     guarantee: Option<&str>,
-) -> Result<Searched, String> {
+) -> Result<SearchResult, String> {
     within(TIME_LIMIT, "a run in bad weather.", || {
         let began = Instant::now();
-        let mut searched = Searched {
+        let mut result = SearchResult {
             runs: 0,
             found: None,
         };
-        while searched.runs < max_runs && searched.found.is_none() {
+        while result.runs < max_runs && result.found.is_none() {
             let run = Run {
                 nodes: first.nodes.clone(),
-                seed: first.seed.wrapping_add(searched.runs),
+                seed: first.seed.wrapping_add(result.runs),
                 actions: vec![(0, Action::BadWeather(true))],
             };
             let mut cluster = Cluster::new(protocol, &run, Log::none())?;
-            cluster.play(&run, SEARCHED_TURNS * cluster.settings.client_interval)?;
-            searched.runs += 1;
+            cluster.play(&run, TURNS_PER_RUN * cluster.settings.client_interval)?;
+            result.runs += 1;
             if let Some(failure) = &cluster.failure
                 && (guarantee.is_none() || failure.guarantee.as_deref() == guarantee)
             {
-                searched.found = Some((run, cluster.now));
+                result.found = Some((run, cluster.now));
             }
             if began.elapsed() > SEARCH_TIME {
                 break;
             }
         }
-        Ok(searched)
+        Ok(result)
     })
 }
 
-/// The moves that make `run` fail in the same way, without those that it does not need.
+/// Returns a short script that breaks the same guarantee as `run`.
 pub(crate) fn shrink(protocol: &Protocol, run: &Run) -> Result<Script, String> {
     within(2 * TIME_LIMIT, "a part of the run that has failed.", || {
         let began = Instant::now();
@@ -76,17 +79,18 @@ pub(crate) fn shrink(protocol: &Protocol, run: &Run) -> Result<Script, String> {
             kept: Vec::new(),
             began,
         };
-        if !shrinker.keeps((0..steps.len()).collect()) {
+        if !shrinker.try_candidate((0..steps.len()).collect()) {
             return Err(NOT_REPEATED.to_owned());
         }
-        shrinker.leave_out_steps();
+        shrinker.remove_steps();
         shrinker.gather_exchanges();
         script::write(protocol, &cluster.names, steps, &shrinker.kept)
     })
 }
 
-const NOT_REPEATED: &str = "The same steps do not fail a second time. The code may depend on the real clock, on random \
-    numbers, on the order of a `HashMap`, or on a `select!` that is not `biased`.";
+const NOT_REPEATED: &str = "The same steps do not fail a second time. The code may depend on the \
+    real clock, on random numbers, on the order of a `HashMap`, or on a `select!` that is not \
+    `biased`.";
 
 struct Shrinker<'a> {
     protocol: &'a Protocol,
@@ -99,8 +103,9 @@ struct Shrinker<'a> {
 }
 
 impl Shrinker<'_> {
-    /// Plays these steps. If they fail as the run did, those that were played become the best list.
-    fn keeps(&mut self, candidate: Vec<usize>) -> bool {
+    /// Plays `candidate`, and returns whether it fails as the whole run did. If so, its steps
+    /// become the best list.
+    fn try_candidate(&mut self, candidate: Vec<usize>) -> bool {
         let Ok(mut replay) = Replay::new(self.protocol, self.names) else {
             return false;
         };
@@ -115,29 +120,31 @@ impl Shrinker<'_> {
         is_same
     }
 
-    fn try_without(&mut self, is_left_out: &dyn Fn(usize) -> bool) {
+    fn try_without(&mut self, is_removed: &dyn Fn(usize) -> bool) {
         let mut rest = self.kept.clone();
-        rest.retain(|index| !is_left_out(*index));
+        rest.retain(|index| !is_removed(*index));
         if rest.len() < self.kept.len() && self.began.elapsed() < SHRINK_TIME {
-            self.keeps(rest);
+            self.try_candidate(rest);
         }
     }
 
-    /// A step that is left out takes with it the messages that descend from it.
-    fn leave_out_steps(&mut self) {
+    /// Removes steps until all the remaining ones are needed. Removing a step also removes the
+    /// deliveries of the messages that it caused.
+    fn remove_steps(&mut self) {
         let steps = self.steps;
         self.try_without(&|index| matches!(steps[index], Step::Wait(_)));
         self.try_without(&|index| matches!(steps[index], Step::SetLink(..)));
+
         loop {
             let length = self.kept.len();
             let latest_first = self.kept.iter().rev().copied().collect();
             testbed::minimise(latest_first, &mut |rest| {
-                let is_left_out = |index: usize| rest.binary_search_by(|it| index.cmp(it)).is_err();
-                self.try_without(&is_left_out);
-                Some(!self.kept.iter().copied().any(is_left_out))
+                let is_removed = |index: usize| rest.binary_search_by(|it| index.cmp(it)).is_err();
+                self.try_without(&is_removed);
+                Some(!self.kept.iter().copied().any(is_removed))
             });
             if self.kept.len() == length {
-                self.leave_out_pairs();
+                self.remove_pairs();
             }
             if self.kept.len() == length {
                 return;
@@ -145,8 +152,9 @@ impl Shrinker<'_> {
         }
     }
 
-    /// Some steps can only go together, such as the timeouts that keep the counters of two nodes level.
-    fn leave_out_pairs(&mut self) {
+    /// Some steps can only be removed together, such as two timeouts that keep the terms of two
+    /// nodes equal.
+    fn remove_pairs(&mut self) {
         let mut origins = self.kept.clone();
         origins.retain(|index| origin(self.steps, *index) == *index);
         for (place, one) in origins.iter().enumerate() {
@@ -156,17 +164,20 @@ impl Shrinker<'_> {
         }
     }
 
-    /// Moves each delivery right behind the earlier steps of its origin, unless the failure needs it to be late.
+    /// Moves each delivery up to the earlier steps of the same exchange, unless the failure depends
+    /// on its being late.
     fn gather_exchanges(&mut self) {
         let mut place = 1;
         while place < self.kept.len() && self.began.elapsed() < SHRINK_TIME {
-            let own = origin(self.steps, self.kept[place]);
+            let exchange = origin(self.steps, self.kept[place]);
             let mut earlier = self.kept[..place].iter();
-            if let Some(relative) = earlier.rposition(|index| origin(self.steps, *index) == own) {
+            if let Some(previous) =
+                earlier.rposition(|index| origin(self.steps, *index) == exchange)
+            {
                 let mut candidate = self.kept.clone();
-                candidate[relative + 1..=place].rotate_right(1);
+                candidate[previous + 1..=place].rotate_right(1);
                 if candidate != self.kept {
-                    self.keeps(candidate);
+                    self.try_candidate(candidate);
                 }
             }
             place += 1;

@@ -11,7 +11,7 @@ use crate::{Playable, Playground};
 const IN_ORDER: &str = "beats are taken in their order";
 const VERDICT: &str = "An old beat won. In this run, b has gone back. This breaks the guarantee that beats are taken in their order.";
 const CAREFUL: u8 = 0;
-/// Takes a late beat for the latest.
+/// This variant accepts a late beat as if it were the latest.
 const CARELESS: u8 = 1;
 const PANICS_AT_INPUT: u8 = 2;
 const WITHOUT_DISK: u8 = 3;
@@ -111,7 +111,7 @@ impl<const KIND: u8> Playable for Pulse<KIND> {
     }
 
     fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
-        // Only in the first turns, so that a run with a fault ends by its events.
+        // Inputs stop after a few turns, so that a long run reaches the limit on events first.
         if turn < 4 {
             Self::sample_inputs(turn, names)
         } else {
@@ -146,7 +146,7 @@ impl Page {
         self.ask(&json!({ "ask": "frame", "run": { "seed": 7, "actions": actions }, "at": at }))
     }
 
-    /// The answer that has a failing run, or the last one.
+    /// Searches until a run fails or `runs` have been tried, and returns the last answer.
     fn search(&mut self, seed: u64, runs: u64) -> Value {
         let mut tried = 0;
         loop {
@@ -187,17 +187,21 @@ fn timers_fire_messages_travel_and_clients_give_inputs() {
 
 #[test]
 fn a_frame_does_not_depend_on_the_frames_before_it() {
-    let stormy = json!([[120, { "bad_weather": true }], [900, { "kill": 1 }], [1_500, { "bad_weather": false }]]);
+    let faulty = json!([
+        [120, { "bad_weather": true }],
+        [900, { "kill": 1 }],
+        [1_500, { "bad_weather": false }],
+    ]);
     let other_past = json!([[120, { "bad_weather": true }], [700, { "cut": [0, 1] }]]);
     let mut page = Page::of::<CAREFUL>();
     for (actions, at) in [
-        (&stormy, 100),
-        (&stormy, 900),
-        (&stormy, 2_000),
-        (&stormy, 600),
-        (&stormy, 800),
+        (&faulty, 100),
+        (&faulty, 900),
+        (&faulty, 2_000),
+        (&faulty, 600),
+        (&faulty, 800),
         (&other_past, 850),
-        (&stormy, 1_700),
+        (&faulty, 1_700),
     ] {
         let fresh = Page::of::<CAREFUL>().frame(actions, at);
         assert_eq!(fresh["now"], at);
@@ -211,7 +215,7 @@ fn the_next_frame_goes_on_from_the_last() {
     let run = |actions| serde_json::from_value(json!({ "seed": 7, "actions": actions })).unwrap();
     let mut runner = super::Runner::default();
     runner.frame(&protocol, &run(json!([])), 500).unwrap();
-    // New nodes would not have this count.
+    // A replay from the start would lose this mark.
     runner.0.as_mut().unwrap().events += 1_000;
     runner
         .frame(&protocol, &run(json!([[500, { "kill": 1 }]])), 900)
@@ -229,7 +233,12 @@ fn a_cut_link_loses_messages_that_are_on_their_way_too() {
 
 #[test]
 fn a_kill_crashes_a_node_with_a_disk_and_suspends_one_without() {
-    let kills = json!([[830, { "kill": 0 }], [830, { "kill": 1 }], [2_000, { "revive": 0 }], [2_000, { "revive": 1 }]]);
+    let kills = json!([
+        [830, { "kill": 0 }],
+        [830, { "kill": 1 }],
+        [2_000, { "revive": 0 }],
+        [2_000, { "revive": 1 }],
+    ]);
     for (mut page, inputs, timer) in [
         (Page::of::<CAREFUL>(), 0, [2_000, 2_100]),
         (Page::of::<WITHOUT_DISK>(), 3, [1_970, 2_070]),
@@ -290,7 +299,7 @@ fn actions_that_do_not_fit_are_refused() {
 }
 
 #[test]
-fn bad_weather_finds_the_mistake_and_the_three_steps_that_show_it() {
+fn the_search_finds_the_mistake_and_the_three_steps_that_show_it() {
     let mut page = Page::of::<CARELESS>();
     assert_eq!(page.frame(&json!([]), u64::MAX)["failure"], Value::Null);
     for seed in [0, 1_000, 2_000] {
@@ -393,7 +402,7 @@ fn a_process_answers_each_line_even_after_a_bad_one() {
         .respond_to_lines(&mut input.as_bytes(), &mut out)
         .unwrap();
     let out = String::from_utf8(out).unwrap();
-    let answers = Vec::from_iter(out.trim_end().split_terminator(END_OF_ANSWER));
+    let answers: Vec<_> = out.trim_end().split_terminator(END_OF_ANSWER).collect();
     assert_eq!(answers.len(), 2, "{out}");
     assert!(
         answers[0].contains("reload it") && answers[1].contains("\"now\":5"),
