@@ -2,6 +2,7 @@
 
 /** @import { Ask, Rule, Script, TimedRun } from "./playground-types.js" */
 
+/** With all rules on, the search ends after this many runs. */
 const MAX_RUNS = 2000;
 /** If a rule is off, the search gives up after this time, since its story can show the bug. */
 const PATIENCE_MS = 5000;
@@ -32,8 +33,8 @@ export class FaultSearch {
   }
 
   get hasGivenUp() {
-    const isOutOfTime = this.#rule && this.#spentMs >= PATIENCE_MS;
-    return this.runs >= (isOutOfTime ? MIN_RUNS : MAX_RUNS);
+    if (!this.#rule) return this.runs >= MAX_RUNS;
+    return this.#spentMs >= PATIENCE_MS && this.runs >= MIN_RUNS;
   }
 
   /**
@@ -65,7 +66,7 @@ export class FaultSearch {
     const { runs, found } = await this.#ask({
       ask: "search",
       run: { nodes: this.#rule?.nodes, seed: (this.#seed + this.runs) >>> 0, actions: [] },
-      most_runs: Math.min(this.#runsPerRequest, MAX_RUNS - this.runs),
+      most_runs: this.#rule ? this.#runsPerRequest : MAX_RUNS - this.runs,
       guarantee: this.#rule?.guarantee,
     });
     this.runs += runs;

@@ -31,7 +31,8 @@ export class WrittenStory {
    * @param {string} reason Tells the visitor why the story is shown.
    */
   async open({ story, guarantee }, reason) {
-    const { ask, stories } = this.#setting;
+    const { ask, stories, showStory } = this.#setting;
+    if (showStory) return showStory(story, reason);
     const outcome = guarantee ? `breaks the guarantee that ${guarantee}` : "goes wrong";
     const notice = paragraph("", "✗", `${reason} Press “Next” to follow a written story in which it ${outcome}.`);
     const back = button("playground", "Back to the playground", () => this.#close());

@@ -12,7 +12,7 @@ import { FaultSearch } from "./playground-search.js";
 import { WrittenStory } from "./playground-story.js";
 
 const WEATHER_SPEED = 4;
-const SEARCH_SUMMARY = "Lost and late messages, partitions and crashes, in up to 2,000 runs.";
+const SEARCH_SUMMARY = "Lost and late messages, partitions and crashes, in many random runs.";
 const SIDE_EFFECT = "That is a side effect of the missing rule. Press “Bad weather” to see what the rule is for.";
 
 const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;

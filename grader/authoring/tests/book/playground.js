@@ -78,7 +78,29 @@
       return null;
     },
 
-    /** @param {string} exercise A whole run in calm weather, and then back to its middle. */
+    /**
+     * Plays runs with random faults twice, and returns the seeds of those that end differently.
+     * Both plays use one instance, so that hash maps and tokio get other random numbers in each.
+     * @type {(exercise: string, runs: number) => Promise<number[]>}
+     */
+    async unrepeatableSeeds(exercise, runs) {
+      const ask = askerFor(exercise);
+      const seeds = [];
+      for (let seed = 1; seed <= runs; seed++) {
+        const run = { seed, actions: [[0, { bad_weather: true }]] };
+        const play = async () => {
+          const { pace } = await ask({ ask: "frame", run, at: 0 });
+          return JSON.stringify(await ask({ ask: "frame", run, at: 80 * pace }));
+        };
+        if ((await play()) !== (await play())) seeds.push(seed);
+      }
+      return seeds;
+    },
+
+    /**
+     * Plays a whole run without faults, and then goes back to its middle.
+     * @param {string} exercise
+     */
     async watch(exercise) {
       const run = { seed: 1, actions: [] };
       const frameAt = (/** @type {number} */ at) => askerFor(exercise)({ ask: "frame", run, at });

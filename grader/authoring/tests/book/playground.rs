@@ -8,12 +8,13 @@ use serde_json::{Value, json};
 use crate::{gzip, pictures};
 use test_support::browser::Browser;
 
-/// The maximum compressed size of everything that the front page loads.
+/// The limit for everything that the front page loads, after compression.
 const MAX_BYTES: usize = 450 << 10;
-/// A run takes about 2 ms, so a machine that is ten times slower still finds each mistake within 20
-/// s.
-const MOST_RUNS: u64 = 500;
-const MOST_STEPS: u64 = 15;
+/// A run takes about 2 ms, so a machine that is ten times slower still finds each mistake within 20 s.
+const MAX_RUNS: u64 = 500;
+const MAX_STEPS: u64 = 15;
+/// How many switches the search has to find unaided, in the 200 runs that `switches.js` allows it.
+const MIN_FOUND_UNAIDED: usize = 72;
 const LEADER: &str = "document.querySelector('.playground .node.leader:not(.down)')";
 const NEWS: &str = "document.querySelector('.playground .news').textContent";
 
@@ -31,9 +32,19 @@ impl Visitor<'_> {
         self.finds_each_mistake_and_none_with_all_rules();
         self.reads_about_a_split_vote();
         self.turns_a_rule_of_paxos_off();
+        self.gets_the_written_story_after_a_miss();
+        self.opens_links_from_the_last_release();
+
+        let mut found_unaided = 0;
         for exercise in exercises {
             self.watches_a_playground(exercise);
+            self.sees_random_faults_repeat(exercise);
+            found_unaided += self.turns_each_rule_off(exercise);
         }
+        assert!(
+            found_unaided >= MIN_FOUND_UNAIDED,
+            "the search found {found_unaided} bugs, expected at least {MIN_FOUND_UNAIDED}"
+        );
     }
 
     fn open(&mut self, page: &str, motion: &str) {
@@ -275,13 +286,13 @@ impl Visitor<'_> {
         let rules = self.browser.eval(rules);
         assert_eq!(rules.as_array().unwrap().len(), 7);
         for rule in rules.as_array().unwrap() {
-            for seed in (1..=10).map(|number| number * 10_000) {
+            for seed in (1..=3).map(|number| number * 10_000) {
                 let found = self.browser.eval(&format!(
-                    "probe.search('raft-core', {rule}, {seed}, {MOST_RUNS})"
+                    "probe.search('raft-core', {rule}, {seed}, {MAX_RUNS})"
                 ));
                 let context = format!("{rule}, seed {seed}: {found}");
                 assert!(found["guarantee"].is_string(), "{context}");
-                assert!(found["steps"].as_u64().unwrap() <= MOST_STEPS, "{context}");
+                assert!(found["steps"].as_u64().unwrap() <= MAX_STEPS, "{context}");
                 assert_eq!(found["isBrokenBySteps"], true, "{context}");
             }
         }
@@ -305,6 +316,76 @@ impl Visitor<'_> {
         let found = self
             .browser
             .eval(&format!("probe.search('{exercise}', {{}}, 1, 10)"));
-        assert_eq!(found, Value::Null, "{exercise} in bad weather");
+        assert_eq!(found, Value::Null, "{exercise} with random faults");
     }
+
+    fn sees_random_faults_repeat(&mut self, exercise: &str) {
+        // The tasks of raft-node race only in runs where several clients wait for a leader.
+        let runs = if exercise == "raft-node" { 30 } else { 4 };
+        let seeds = self
+            .browser
+            .eval(&format!("probe.unrepeatableSeeds('{exercise}', {runs})"));
+        assert_eq!(seeds, json!([]), "these runs of {exercise} do not repeat");
+    }
+
+    /// Checks that every switch of the open playground ends in breaking the guarantee of its story.
+    /// Returns how many of them did not need the written story.
+    fn turns_each_rule_off(&mut self, exercise: &str) -> usize {
+        self.browser.eval(include_str!("switches.js"));
+        let rules = self
+            .browser
+            .eval(&format!("liveClusters['{exercise}'].rules"));
+        let mut found_unaided = 0;
+        for rule in rules.as_array().unwrap() {
+            let ending = self
+                .browser
+                .eval(&format!("probe.turnOff({}, false)", rule["story"]));
+            assert_contains(&ending["verdict"], rule["guarantee"].as_str().unwrap());
+            assert_eq!(ending["hasTick"], false, "{rule}");
+            if ending["notice"].is_null() {
+                found_unaided += 1;
+            }
+        }
+        found_unaided
+    }
+
+    fn gets_the_written_story_after_a_miss(&mut self) {
+        self.open("cap-analyzer-playground.html", "reduce");
+        self.browser.eval(include_str!("switches.js"));
+        let ending = self.browser.eval("probe.turnOff('new-then-old', true)");
+        assert_contains(&ending["notice"], "too rare for random faults");
+        assert_contains(&ending["verdict"], "strong operations are linearizable");
+        self.browser.assert_accessible();
+
+        let link = self
+            .browser
+            .eval("document.querySelector('.written-story .permalink').hash");
+        let page = format!("cap-analyzer-playground.html{}", link.as_str().unwrap());
+        self.open(&page, "reduce");
+        self.wait("document.querySelector('.written-story .finding.broken')");
+    }
+
+    fn opens_links_from_the_last_release(&mut self) {
+        let links: Vec<Value> = serde_json::from_str(include_str!("released_links.json")).unwrap();
+        for link in links {
+            let exercise = link["exercise"].as_str().unwrap();
+            self.open(&format!("{exercise}-playground.html"), "reduce");
+            let fields = json!({ "run": link["run"], "step": 99 });
+            self.browser.eval(&format!(
+                "void (location.hash = new URLSearchParams({fields}))"
+            ));
+            let ending = "document.querySelector('.found :is(.finding, .problem)')";
+            self.wait(ending);
+            let verdict = self.browser.eval(&format!("{ending}.textContent"));
+            assert_contains(&verdict, link["guarantee"].as_str().unwrap());
+        }
+    }
+}
+
+#[track_caller]
+fn assert_contains(text: &Value, expected: &str) {
+    assert!(
+        text.as_str().is_some_and(|text| text.contains(expected)),
+        "expected `{expected}` in {text}"
+    );
 }

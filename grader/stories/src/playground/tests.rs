@@ -393,6 +393,25 @@ fn a_frame_reports_the_main_events_up_to_its_own_moment() {
 }
 
 #[test]
+fn a_search_for_one_guarantee_skips_other_failures() {
+    let finds = |mut page: Page, guarantee: Option<&str>| {
+        (0..30).any(|seed| {
+            let answer = page.ask(&json!({
+                "ask": "search",
+                "run": { "seed": seed, "actions": [] },
+                "most_runs": 1,
+                "guarantee": guarantee,
+            }));
+            answer["found"].is_array()
+        })
+    };
+    assert!(finds(Page::of::<CARELESS>(), Some(IN_ORDER)));
+    assert!(!finds(Page::of::<CARELESS>(), Some("another guarantee")));
+    assert!(finds(Page::of::<PANICS_AT_INPUT>(), None));
+    assert!(!finds(Page::of::<PANICS_AT_INPUT>(), Some(IN_ORDER)));
+}
+
+#[test]
 fn a_process_answers_each_line_even_after_a_bad_one() {
     let request = json!({ "ask": "frame", "run": { "seed": 7, "actions": [] }, "at": 5 });
     let mut out = Vec::new();

@@ -472,6 +472,18 @@ fn a_hunt_is_won_by_a_broken_guarantee_and_the_right_rule() {
     }
 }
 
+/// The code on an exam sheet identifies its questions, which are made from these variations.
+#[test]
+fn a_seed_gives_the_same_exam_runs_as_in_the_last_release() {
+    let protocol = Protocol::new::<Correct>();
+    let story = crate::story::Story::parse("retry", RETRY, &protocol.vocabulary).unwrap();
+    let variations = crate::variations::draw(&protocol, &[story], 7).unwrap();
+    // The last script depends on all the random draws before it.
+    let (_, scripts) = &variations.stories[0];
+    let moves: Vec<_> = scripts.last().unwrap().lines().collect();
+    assert_eq!(moves, ["PIN"]);
+}
+
 #[test]
 fn a_trace_links_a_late_message_to_the_step_that_sent_it() {
     let script = "do shop pay tea\nkeep as slow\ntimeout shop\ndrop\nrelease slow";
