@@ -48,7 +48,7 @@ enum Request {
     Hunt { story: String, stories: Texts },
     /// A playground at this millisecond of its run.
     Frame { run: Run, at: u64 },
-    /// Tries runs in bad weather for a moment, from the seed of this one on.
+    /// Tries runs with random faults for a moment, counting up from this run's seed.
     Search {
         run: Run,
         most_runs: u32,

@@ -64,7 +64,8 @@ pub(crate) trait Steered {
     /// Gives the node an input. The outer error says why the node has refused it.
     fn input(&mut self, node: usize, text: &str, names: &[String]) -> Result<Check, String>;
     fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool;
-    /// Those of [`Playable::client_inputs`] that the node accepts.
+    /// Returns the [`Playable::client_inputs`] or [`Playable::stress_inputs`] that the node
+    /// accepts.
     fn client_inputs(
         &self,
         node: usize,

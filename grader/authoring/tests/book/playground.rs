@@ -1,4 +1,4 @@
-//! The front page, and the playgrounds. Limits count simulated time and runs, so a busy machine
+//! The front page and the playgrounds. Limits count simulated time and runs, so a busy machine
 //! only takes longer.
 
 use std::path::Path;
@@ -10,7 +10,7 @@ use test_support::browser::Browser;
 
 /// The limit for everything that the front page loads, after compression.
 const MAX_BYTES: usize = 450 << 10;
-/// A run takes about 2 ms, so a machine that is ten times slower still finds each mistake within 20 s.
+/// A run takes about 2 ms, so the front page finds each mistake well before it would give up.
 const MAX_RUNS: u64 = 500;
 const MAX_STEPS: u64 = 15;
 /// How many switches the search has to find unaided, in the 200 runs that `switches.js` allows it.
@@ -91,7 +91,8 @@ impl Visitor<'_> {
 
         self.click(first);
         self.wait("document.querySelector('.playground .node.down')");
-        let outline = "(link => (link.focus(), getComputedStyle(link).outlineStyle))(document.querySelector('.playground .link'))";
+        let outline = "(link => (link.focus(), getComputedStyle(link).outlineStyle))\
+                       (document.querySelector('.playground .link'))";
         assert_eq!(self.browser.eval(outline), "none", "a box around a link");
         let limit = self.seconds() + 2.0;
         self.browser.eval("probe.slide('speed', 2)");
@@ -104,7 +105,10 @@ impl Visitor<'_> {
         self.wait(&format!("{NEWS}.includes('wins the election for term')"));
         self.click(first);
         self.wait(&format!("{NEWS}.includes('You revive member')"));
-        self.wait("document.querySelectorAll('.playground .node.leader').length == 1 && !document.querySelector('.playground .node.down')");
+        self.wait(
+            "document.querySelectorAll('.playground .node.leader').length == 1 \
+             && !document.querySelector('.playground .node.down')",
+        );
 
         self.browser.eval("probe.slide('time', 0)");
         self.wait("!document.querySelector('.playground .node.leader')");
@@ -181,13 +185,15 @@ impl Visitor<'_> {
             "The cluster has 5 members.",
             "names and numbers may differ",
             "wins the election for term",
-            "Here the missing rule would have acted. With the rule, this would happen instead: “Member",
+            "Here the missing rule would have acted. With the rule, this would happen \
+             instead: “Member",
             "but does not commit",
             "✗ A committed command was lost.",
         ] {
             assert!(list.contains(expected), "expected `{expected}` in {list}");
         }
-        let letter = "/commits [A-Z]+ from the earlier term/.test(document.querySelector('.found li:has(.fork)').textContent)";
+        let letter = "/commits [A-Z]+ from the earlier term/\
+                      .test(document.querySelector('.found li:has(.fork)').textContent)";
         assert_eq!(self.browser.eval(letter), true, "{list}");
         let link = self.browser.eval("document.querySelector('.offer').hash");
         self.browser.assert_accessible();
@@ -212,7 +218,8 @@ impl Visitor<'_> {
             pictures::assert_step_is_on_screen(self.browser, "document.querySelector('.replay')");
             pictures::assert_labels_are_free(self.browser, "document.querySelector('.found')");
         }
-        let finding = "document.querySelector('.replay .finding.broken')?.textContent.includes('every later leader')";
+        let finding = "document.querySelector('.replay .finding.broken')\
+                       ?.textContent.includes('every later leader')";
         assert_eq!(self.browser.eval(finding), true, "after {steps} steps");
         self.browser
             .click("document.querySelector('.found [data-key=switch]')");
@@ -238,10 +245,16 @@ impl Visitor<'_> {
         // Members that cannot reach each other all vote for themselves.
         let cuts =
             (0..5).flat_map(|other| (0..other).map(move |one| json!([0, { "cut": [one, other] }])));
-        let request = json!({ "ask": "frame", "run": { "seed": 1, "actions": Vec::from_iter(cuts) }, "at": 200 });
+        let cuts: Vec<_> = cuts.collect();
+        let request = json!({ "ask": "frame", "run": { "seed": 1, "actions": cuts }, "at": 200 });
         let news = format!(
-            "(async () => {{ const [ask, request] = [askerOf(liveClusters['raft-core'], true), {request}]; let text = ''; \
-             for (; request.at < 300; request.at += 5) text += (await ask(request)).news; return text; }})()"
+            "(async () => {{
+                 const ask = askerOf(liveClusters['raft-core'], true);
+                 const request = {request};
+                 let text = '';
+                 for (; request.at < 300; request.at += 5) text += (await ask(request)).news;
+                 return text;
+             }})()"
         );
         let news = self.browser.eval(&news).to_string();
         assert!(
@@ -268,7 +281,8 @@ impl Visitor<'_> {
     }
 
     fn opens_a_link_that_was_shared_earlier(&mut self) {
-        let link = "#run=found%0Atwo-of-four%0Anodes+1+2+3+4%0Atimeout+3+election%3B+deliver+3+1%3B+deliver+1+3%3B+drop\
+        let link = "#run=found%0Atwo-of-four%0Anodes+1+2+3+4\
+                    %0Atimeout+3+election%3B+deliver+3+1%3B+deliver+1+3%3B+drop\
                     %0Atimeout+4+election%3B+deliver+4+2%3B+deliver+2+4&step=2";
         self.open(&format!("index.html{link}"), "reduce");
         self.wait("document.querySelector('.replay :is(.finding, .problem)')");
@@ -282,7 +296,8 @@ impl Visitor<'_> {
     }
 
     fn finds_each_mistake_and_none_with_all_rules(&mut self) {
-        let rules = "[...document.querySelector('template').content.children].map(it => ({ ...it.dataset }))";
+        let rules = "[...document.querySelector('template').content.children]\
+                     .map(it => ({ ...it.dataset }))";
         let rules = self.browser.eval(rules);
         assert_eq!(rules.as_array().unwrap().len(), 7);
         for rule in rules.as_array().unwrap() {

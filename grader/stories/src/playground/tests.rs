@@ -9,7 +9,8 @@ use crate::steered::Protocol;
 use crate::{Playable, Playground};
 
 const IN_ORDER: &str = "beats are taken in their order";
-const VERDICT: &str = "An old beat won. In this run, b has gone back. This breaks the guarantee that beats are taken in their order.";
+const VERDICT: &str = "An old beat won. In this run, b has gone back. This breaks the guarantee \
+    that beats are taken in their order.";
 const CAREFUL: u8 = 0;
 /// This variant accepts a late beat as if it were the latest.
 const CARELESS: u8 = 1;
@@ -339,9 +340,11 @@ fn moves_become_a_story_with_sentences() {
     let mut page = Page::of::<CARELESS>();
     let told = page.ask(&json!({ "ask": "narrate", "start": "nodes a b", "moves": moves }));
     let expected = json!([
-        "The beat timer of node a fires. Node a ends up with beat `1`. The network delays the message from node a to node b.",
+        "The beat timer of node a fires. Node a ends up with beat `1`. The network delays the \
+         message from node a to node b.",
         "The beat timer of node a fires. Node a ends up with beat `2`. Node b does the same.",
-        "A message that node a sent in step 1 reaches node b only now. Node b ends up with beat `1`.",
+        "A message that node a sent in step 1 reaches node b only now. Node b ends up with \
+         beat `1`.",
     ]);
     assert_eq!(told["sentences"], expected);
     assert_eq!(told["size"], "The cluster has 2 nodes.");
