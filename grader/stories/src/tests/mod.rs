@@ -481,7 +481,18 @@ fn a_seed_gives_the_same_exam_runs_as_in_the_last_release() {
     // The last script depends on all the random draws before it.
     let (_, scripts) = &variations.stories[0];
     let moves: Vec<_> = scripts.last().unwrap().lines().collect();
-    assert_eq!(moves, ["PIN"]);
+    assert_eq!(
+        moves,
+        [
+            "nodes shop bank",
+            "do shop pay item44",
+            "deliver; drop",
+            "until shop receipts = 1: timeout shop; settle",
+            "timeout shop retry",
+            "deliver shop bank",
+            "deliver bank shop"
+        ]
+    );
 }
 
 #[test]
