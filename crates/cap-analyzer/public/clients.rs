@@ -114,6 +114,11 @@ async fn the_node_decides_between_equal_counts() {
         let mut system = half_written();
         move_to(&mut system, 3, [1]);
         write(&mut system, &mut client(), "tea", "green").await;
+        assert_eq!(
+            version_at(&mut system, 3).map(|version| version.node),
+            Some(3),
+            "a write at node 3 should store a version whose `node` is 3"
+        );
         move_to(&mut system, reader, [cut_off]);
         assert_eq!(
             read(&mut system, "tea", Linearizable).await,
@@ -394,7 +399,7 @@ async fn a_session_orders_its_writes_key_by_key() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test]
 async fn both_sides_agree_after_healing() {
     let mut system = CapSimulator::new(3, AP);

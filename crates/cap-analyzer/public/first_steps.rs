@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::{CapClassification, CapError, CapSimulator, ConsistencyLevel};
 
-/// Section 1.4, hint 1.
-/// A writer crashes after it has reached one other node. If a read returns its value, the next read must too.
+/// Section 1.4, hint 1. A writer crashes after it has reached one other node. If a read returns its
+/// value, the next read must too.
 #[tokio::test]
 async fn strong_reads_agree_after_half_a_write() {
     let mut system = CapSimulator::new(3, CapClassification::CP);
@@ -15,7 +15,8 @@ async fn strong_reads_agree_after_half_a_write() {
     assert_eq!(
         written,
         Err(CapError::PartitionUnavailable),
-        "some nodes may have stored the value, so the write may still take effect"
+        "the client stopped after five messages to three nodes; some of them may have stored the \
+         value, so the write may still take effect"
     );
     system.network().stop_after(None);
     let first = system.read("tea", ConsistencyLevel::Linearizable).await;
@@ -27,7 +28,8 @@ async fn strong_reads_agree_after_half_a_write() {
     assert_eq!(
         value(first),
         value(second),
-        "two Linearizable reads, one after the other, must not disagree"
+        "after an interrupted write, a `Linearizable` read at node 1 and a later one without node \
+         1 should agree: the first must store its result at W nodes before it returns"
     );
 }
 
@@ -49,7 +51,7 @@ async fn a_cut_off_client_is_not_shown_less_than_it_has_written() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[tokio::test]
 async fn an_eventual_read_takes_no_time() {
     let mut system = CapSimulator::new(3, CapClassification::CP);
