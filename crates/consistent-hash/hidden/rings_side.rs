@@ -14,6 +14,8 @@ pub struct Ring {
     members: BTreeMap<String, u32>,
     shown: &'static [Shown],
     keys: Vec<String>,
+    /// Describes `keys` in a failure message.
+    keys_text: String,
     factor: usize,
 }
 
@@ -31,6 +33,7 @@ impl Ring {
                     .to_vec(),
             ]
             .concat(),
+            keys_text: r#"key_0 to key_19, key_0 again, "", n2#0, n10#0 and n1#0"#.to_owned(),
             factor: 0,
         }
     }
@@ -55,7 +58,10 @@ impl Ring {
                         if the node were added. (1.13)";
             if has_primaries {
                 view.near(
-                    "simulate_add() of this node, before it was added,",
+                    format!(
+                        "simulate_add() of this node for the keys {}, before it was added,",
+                        self.keys_text
+                    ),
                     moving,
                     1e-9,
                     rule,
@@ -209,7 +215,11 @@ impl Side<Call> for Ring {
                     let rule = "`simulate_remove` must return the fraction of the keys, from 0.0 to 1.0, whose primary would \
                                 change if the node were removed. (1.13)";
                     view.near(
-                        "simulate_remove() of this node, before it was removed,",
+                        format!(
+                            "simulate_remove() of this node for the keys {}, before it was \
+                             removed,",
+                            self.keys_text
+                        ),
                         moving,
                         1e-9,
                         rule,
@@ -223,7 +233,10 @@ impl Side<Call> for Ring {
                 };
                 self.show_moved("remove_node()", id, moved, rule, view);
             }
-            Call::Sample { count } => self.keys = keys(*count),
+            Call::Sample { count } => {
+                self.keys = keys(*count);
+                self.keys_text = format!("key_0 to key_{}", count - 1);
+            }
             Call::LookupHash { hash } => {
                 return self.show_found(self.ring.lookup_hash(*hash), view);
             }
@@ -272,7 +285,8 @@ impl Side<Call> for Ring {
             let counts: BTreeMap<_, _> = stats.keys_per_node.iter().collect();
             let rule = "The statistics must list every member with the number of keys for which it is the primary, even \
                  if that number is 0. (1.14)";
-            view.equal("keys_per_node", &counts, rule);
+            let name = format!("keys_per_node for the keys {}", self.keys_text);
+            view.equal(name, &counts, rule);
             let is_even = counts
                 .values()
                 .all(|count| Some(count) == counts.values().next());

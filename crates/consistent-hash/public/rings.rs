@@ -154,6 +154,12 @@ fn holders(ring: &ConsistentHashRing, key: &str) -> Vec<String> {
 #[test]
 fn three_teas_find_their_servers() {
     let ring = ring(1, 1, &["a", "b", "c"]);
+    assert_eq!(
+        ring.ring_debug(),
+        ["b", "c", "a"].map(|id| (hash_vnode(id, 0), id.to_string())),
+        "with one virtual node, `add_node` should put each node at `hash_vnode(id, 0)`, and \
+         `ring_debug` should list these positions in ascending order"
+    );
     for (key, at, primary) in [
         ("rooibos", 5.1, "c"),
         ("assam", 30.5, "a"),

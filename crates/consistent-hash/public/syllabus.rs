@@ -69,7 +69,8 @@ fn test_minimal_redistribution() {
     let moving = ring(150, 1, 10).simulate_add(&node("node_new", 100, 1), &keys());
     assert!(
         moving > 0.05 && moving < 0.15,
-        "an eleventh node should take about 1/11 of the keys (0.05 to 0.15); got {moving}"
+        "`simulate_add` should report that an eleventh node takes about 1/11 of the keys (0.05 to \
+         0.15); got {moving}"
     );
 }
 
@@ -89,7 +90,7 @@ fn test_replication_different_nodes() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[test]
 fn test_weight_distribution() {
     let mut ring = ring(100, 1, 0);
@@ -100,7 +101,7 @@ fn test_weight_distribution() {
     let ratio = keys_of("heavy") / keys_of("light");
     assert!(
         ratio > 2.0 && ratio < 4.0,
-        "weight 3 should give about three times the keys of weight 1 (2 to 4); the ratio is \
-         {ratio}"
+        "`distribution_stats` should count about three times as many keys for weight 3 as for \
+         weight 1 (2 to 4); the ratio is {ratio}"
     );
 }
