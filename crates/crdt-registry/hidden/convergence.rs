@@ -118,7 +118,7 @@ fn sets_show_the_insertions_whose_removal_they_have_not_seen() {
         [&all, &few],
         |set| set.len().to_string(),
         "7",
-        SEEN,
+        Kind::ORSet.rule(),
     );
 
     let inserters: Vec<_> = many_names(70).map(|name| set(&name, &[1])).collect();
@@ -145,7 +145,7 @@ fn sets_show_the_insertions_whose_removal_they_have_not_seen() {
             [&all, &remover],
             values,
             expected,
-            SEEN,
+            Kind::ORSet.rule(),
         );
     }
 
@@ -237,6 +237,6 @@ fn sets_converge_when_clones_of_a_replica_go_their_own_ways() {
         [&merged(&even, &odd), &remover],
         |set| set.len().to_string(),
         "1100",
-        SEEN,
+        Kind::ORSet.rule(),
     );
 }

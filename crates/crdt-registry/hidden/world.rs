@@ -24,6 +24,38 @@ pub(super) enum Kind {
     LWWMap,
 }
 
+impl Kind {
+    /// Explains how the changes that a replica has seen determine its value.
+    pub(super) fn rule(self) -> &'static str {
+        match self {
+            Kind::GCounter => {
+                "A counter counts each increment that it has seen exactly once, so a merge keeps \
+                 the greater count for each replica. (1.3, 1.4)"
+            }
+            Kind::PNCounter => {
+                "A counter counts each increment and each decrement that it has seen exactly \
+                 once, however often it merges them. (1.3, 1.5)"
+            }
+            Kind::LWWRegister => {
+                "A register keeps the write with the greatest time, and the greater replica name \
+                 breaks a tie. A new write's time is `max(clock.now(), t + 1)`, where `t` is the \
+                 greatest time that the replica has seen. All clocks start at 0. (1.7, 1.8)"
+            }
+            Kind::ORSet => {
+                "A value is in the set if the replica has seen an `insert` of it that no known \
+                 `remove` has undone. A `remove` undoes only the insertions that its own replica \
+                 had seen. (1.9, 1.10)"
+            }
+            Kind::LWWMap => {
+                "For each key, the `insert` or `remove` with the greatest time wins, and the \
+                 greater replica name breaks a tie. A new write's time is \
+                 `max(clock.now(), t + 1)`, where `t` is the greatest time that the replica has \
+                 seen. All clocks start at 0. (1.8, 1.12)"
+            }
+        }
+    }
+}
+
 pub(super) const KINDS: [Kind; 5] = [
     Kind::GCounter,
     Kind::PNCounter,
@@ -372,11 +404,11 @@ impl World {
             return Ok(());
         }
         Err(format!(
-            "{:?}: after \"{}\" replica {} shows [{shown}], expected [{expected}]. A replica's value must \
-             include every change that the replica has made or merged. (1.3)",
+            "{:?}: after \"{}\" replica {} shows [{shown}], expected [{expected}]. {}",
             self.kind,
             self.told(),
             label(&self.nodes, at),
+            self.kind.rule()
         ))
     }
 
