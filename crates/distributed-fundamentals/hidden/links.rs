@@ -55,7 +55,11 @@ enum Change {
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Transfer { message } => write!(f, "a message of {message} bytes over a new link"),
+            Self::Transfer { message } => write!(
+                f,
+                "a message of {message} bytes over a new link, which must have latency 10 ms, \
+                 bandwidth 1000000, mtu 1460 and header 40"
+            ),
             Self::TransferOver { message, costs } => write!(
                 f,
                 "a message of {message} bytes over a link with latency {} ms, bandwidth {}, mtu {} and header {}",
@@ -140,7 +144,7 @@ fn a_message_takes_latency_and_bandwidth_and_a_header_for_each_packet() {
         "the bandwidth of a new link",
         Link::new(b"key").bandwidth,
         1_000_000,
-        "By default there are 3 tries, the backoff grows from 100 ms up to 60 s, and each try may take 1 s. (1.2)",
+        "`Link::new` creates a link with a bandwidth of 1,000,000 bytes per second. (1.2)",
     );
 }
 

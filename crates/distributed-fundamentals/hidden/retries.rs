@@ -264,11 +264,13 @@ async fn who_fails_together_does_not_return_together() {
             check(
                 equal <= 75,
                 &format!(
-                    "the largest number of pauses of {what} that are within 20 ms of each other, for the seeds 0 \
-                     to 99, a backoff of 1 s, and {first_key} as `first_key`"
+                    "the largest number of pauses of {what} that are within 20 ms of each other, \
+                     for the seeds 0 to 99, `backoff_base_ms` {backoff_base_ms}, `max_backoff` 1 \
+                     s, and {first_key} as `first_key`"
                 ),
                 &equal,
-                "at most 75, because each pause must be drawn at random, using `seed`, between `backoff` / 2 and `backoff` (1.4)",
+                "at most 75, because each pause must be drawn at random, using `seed`, between \
+                 `backoff` / 2 and `backoff`, even when `backoff` has reached `max_backoff` (1.4)",
             );
         }
     }

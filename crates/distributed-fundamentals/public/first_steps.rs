@@ -16,18 +16,19 @@ fn nothing_arrives_at_once() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[test]
 fn a_node_that_is_silent_is_suspected() {
     let detector = FailureDetector::new(300);
     assert!(
         detector.is_node_alive(Duration::from_millis(200)),
-        "the node should count as alive after 200 ms: only two of three intervals have passed"
+        "with a timeout of 300 ms, the node should count as alive after 200 ms: only two of three \
+         intervals have passed"
     );
     assert!(
         !detector.is_node_alive(Duration::from_millis(400)),
-        "the node should be suspected after 400 ms: three intervals have passed without a \
-         heartbeat"
+        "with a timeout of 300 ms, the node should be suspected after 400 ms: three intervals \
+         have passed without a heartbeat"
     );
 }
 
@@ -46,9 +47,23 @@ async fn the_third_try_succeeds() {
         Ok(3),
         "`with_retry` should try again after each of the two errors, and return the third result"
     );
+
+    let mut tries = 0;
+    let result: Result<(), u32> = retries
+        .with_retry(|| {
+            tries += 1;
+            std::future::ready(Err(tries))
+        })
+        .await;
+    assert_eq!(
+        result,
+        Err(3),
+        "if every try fails, `with_retry` should return the third error: the default \
+         `retry_count` of 3 includes the first try"
+    );
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[test]
 fn an_answer_after_silence_is_omission() {
     let answered = |question| Observation::Answered {

@@ -160,9 +160,15 @@ async fn a_dropped_or_failed_call_uses_up_its_key() {
             "the call should still be waiting after 10 ms; got {dropped:?}"
         );
     }
-    for _ in 0..2 {
-        let _ = pay(&mut caller, MINUTE).await;
-    }
+    let earlier_tries = network.keys().len();
+    let _ = pay(&mut caller, MINUTE).await;
+    assert_eq!(
+        network.keys().len() - earlier_tries,
+        3,
+        "a call whose tries get `Timeout`, another call's response and `ConnectionRefused` should \
+         make exactly these three: the default `retry_count` of 3 includes the first try"
+    );
+    let _ = pay(&mut caller, MINUTE).await;
     assert_eq!(
         network.keys(),
         [7, 8, 9, 9, 9, 10],
