@@ -10,7 +10,8 @@ fn the_information_is_that_of_the_present_grant() {
     desk.ask_with("door", "alice", Some(ms(750)), &jobs)
         .expect("try_acquire of door by alice must be granted: the lock is free");
     check(
-        "get_lock_info of alice's door",
+        "get_lock_info after alice acquires door at 250 ms for 750 ms, with three entries of \
+         metadata",
         desk.info("door"),
         "door: alice from 250 ms until 1000 ms host=n7 job=backup é=",
         "`get_lock_info` describes the current grant: its holder, the time of the grant, the end of the lease, \
@@ -26,7 +27,8 @@ fn the_information_is_that_of_the_present_grant() {
     desk.ask_with("door", "bob", Some(ms(500)), &[("job", "restore")])
         .expect("try_acquire of door by bob must be granted: alice's lease has expired");
     check(
-        "get_lock_info of bob's door",
+        "get_lock_info after alice's lease has expired, and bob acquires door at 1,000 ms for 500 \
+         ms with the metadata job=restore",
         desk.info("door"),
         "door: bob from 1000 ms until 1500 ms job=restore",
         "`get_lock_info` describes only the current grant, without any metadata or times from earlier grants. (1.8)",
@@ -47,20 +49,22 @@ fn the_lists_show_what_is_held_now() {
     desk.pass(1_000);
     let rule = "`list_locks` and `list_client_locks` show only locks that are held now. An expired or released \
                 lock is not held, whether or not a clean-up has run. (1.8)";
+    let history = "after alice's leases of a and b have expired, she has released c but kept d, \
+                   and bob has acquired e and then a";
     check(
-        "list_locks",
+        &format!("list_locks {history}"),
         desk.held(),
         "a of bob, d of alice, e of bob",
         rule,
     );
     check(
-        "list_client_locks of alice",
+        &format!("list_client_locks of alice {history}"),
         desk.held_by("alice"),
         "d of alice",
         rule,
     );
     check(
-        "list_client_locks of bob",
+        &format!("list_client_locks of bob {history}"),
         desk.held_by("bob"),
         "a of bob, e of bob",
         rule,

@@ -195,7 +195,7 @@ impl Side<Call> for Desk {
                 }
             }
         }
-        self.show(view);
+        self.show(call, view);
     }
 }
 
@@ -349,7 +349,7 @@ impl Desk {
         instant.saturating_duration_since(self.opened).as_millis()
     }
 
-    fn show(&self, view: &mut View) {
+    fn show(&self, call: &Call, view: &mut View) {
         let held = self.service.list_locks().into_iter().map(|lock| {
             let (from, until) = (self.ms(lock.acquired_at), self.ms(lock.expires_at));
             let (id, holder, metadata) = (lock.lock_id, lock.holder, lock.metadata.get("lease"));
@@ -358,8 +358,27 @@ impl Desk {
             });
             format!("{id} of {holder} from {from} until {until} ms{metadata}")
         });
-        let rule = "`list_locks` shows the current grant of every lock that is held now. A guard renews its lease when \
-             half of it is left. (1.3, 1.5, 1.8)";
+        let rule = match call {
+            Call::DropGuard(_) => {
+                "Dropping a guard releases its own lease, and no other. `list_locks` shows only \
+                 the locks that are still held. (1.5, 1.8)"
+            }
+            Call::Release { .. } | Call::Renew { .. } => {
+                "`release` ends a lease and `renew` extends it, but only for its holder, with the \
+                 token of its grant. Nothing else in `list_locks` changes. (1.3, 1.7, 1.8)"
+            }
+            Call::EndSession(_) => {
+                "`end_session` releases all of this client's locks, and no others. `list_locks` \
+                 shows only the locks that are still held. (1.8, 1.9)"
+            }
+            Call::CleanUp | Call::Tick => {
+                "A clean-up or a tick must not change a lease that is still valid. (1.3, 1.10)"
+            }
+            _ => {
+                "`list_locks` shows the current grant of every lock that is held now. A guard \
+                 renews its lease when half of it is left. (1.3, 1.5, 1.8)"
+            }
+        };
         view.text("list_locks()", list(held.collect()), rule);
         for lock in LOCKS {
             let info = self.service.get_lock_info(&lock.to_owned());

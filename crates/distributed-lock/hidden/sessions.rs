@@ -10,13 +10,13 @@ fn the_end_of_a_session_releases_all_that_the_client_holds() {
     }
     let ended = desk.end_session("alice");
     check(
-        "end_session of alice",
+        "end_session of alice, who holds door and gate, while bob holds attic",
         ended,
         "door, gate",
         "`end_session` releases all locks that the client holds, and returns their ids. (1.9)",
     );
     check(
-        "the locks held after it",
+        "the locks held after end_session of alice, who held door and gate",
         desk.held(),
         "attic of bob",
         "`end_session` releases all of this client's locks, and other clients keep theirs. (1.9)",
@@ -71,10 +71,16 @@ fn the_end_of_a_session_does_not_hide_what_the_client_lost() {
         rule,
     );
     check(
-        "tick after it",
+        "tick after alice's leases of the locks lost and taken have expired, and she has ended \
+         her session",
         desk.tick(),
         "lost of alice expired, taken of alice expired",
         "If a lease expired before `end_session`, `tick` must still report that expiry. (1.9)",
     );
-    check("the locks held after it", desk.held(), "taken of bob", rule);
+    check(
+        "the locks held after end_session of alice, who had lost the lock taken to bob",
+        desk.held(),
+        "taken of bob",
+        rule,
+    );
 }

@@ -137,7 +137,7 @@ fn a_lease_has_a_maximum() {
     );
 }
 
-/// Section 1.10, hint 2.
+/// Section 1.10, no hint.
 #[test]
 fn a_holder_is_warned_before_its_lease_ends() {
     let (mut service, clock) = service();
@@ -239,7 +239,7 @@ fn a_token_lasts_through_a_renewal_and_ends_with_the_release() {
     );
 }
 
-/// Section 1.3, hint 2.
+/// Section 1.3, no hint.
 #[test]
 fn only_the_current_grant_releases_or_renews() {
     // The client, and its token: of an earlier grant, of the current one, or a greater one.
@@ -265,7 +265,7 @@ fn only_the_current_grant_releases_or_renews() {
     }
 }
 
-/// Section 1.3, no hint.
+/// Section 1.7, hint 3.
 #[test]
 fn a_late_renewal_does_not_cut_a_lease_short() {
     let (mut service, clock) = service();
@@ -283,7 +283,7 @@ fn a_late_renewal_does_not_cut_a_lease_short() {
     );
 }
 
-/// Section 1.3, hint 2.
+/// Section 1.3, no hint.
 #[test]
 fn no_clean_up_ends_a_renewed_lease_or_resets_the_tokens() {
     let (mut service, clock) = service();

@@ -151,7 +151,7 @@ fn an_expired_lock_is_free_again() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn only_the_token_of_the_holder_is_valid() {
     let mut service = LockService::new(LockServiceConfig::default());
