@@ -178,21 +178,20 @@ fn random_histories_are_varied() {
             gets.len(),
             2,
         );
-        let names = (0..300).map(|number| (&*format!("a{number}").leak(), &[9][..]));
-        let lab = Lab::new(&names.collect::<Vec<_>>(), |_| Ok(()));
-        let histories =
-            lab.record(|| find(|| lab.system(), seed_for("many actions").as_u64(), 300));
-        let steps = histories.concat();
-        let late = steps
-            .iter()
-            .filter(|step| step.name.len() == 4 && step.name >= "a260");
-        share(
-            "steps that use one of the last 40 of 300 actions",
-            late.count(),
-            steps.len(),
-            4,
-        );
     }
+    let names = (0..300).map(|number| (&*format!("a{number}").leak(), &[9][..]));
+    let lab = Lab::new(&names.collect::<Vec<_>>(), |_| Ok(()));
+    let histories = lab.record(|| find(|| lab.system(), seed_for("many actions").as_u64(), 300));
+    let steps = histories.concat();
+    let late = steps
+        .iter()
+        .filter(|step| step.name.len() == 4 && step.name >= "a260");
+    share(
+        "steps that use one of the last 40 of 300 actions",
+        late.count(),
+        steps.len(),
+        4,
+    );
     for (name, place, limit) in [
         ("put", 0, u64::MAX),
         ("get", 0, 1_000),
@@ -220,7 +219,8 @@ fn random_histories_are_varied() {
         let small = count(&|arg| 0 < arg && arg < root);
         share(
             &format!(
-                "`{name}` steps in which a wide-ranging argument is above 0 and below {root}, the square root of its limit"
+                "`{name}` steps in which the argument with the limit {limit} is above 0 and below \
+                 {root}, the square root of that limit"
             ),
             small,
             numbers.len(),

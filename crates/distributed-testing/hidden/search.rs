@@ -159,10 +159,11 @@ fn tries_all(actions: &[(&'static str, &[u64])], runs: usize, length: usize) {
             .iter()
             .find(|history| !tried.contains(&history[..]));
         let action = format!(
-            "the first history of {length} steps that `find` with {runs} runs does not try"
+            "the first history of {length} steps that `find` with {runs} runs does not try, when \
+             the actions and their limits are {actions:?}"
         );
-        let rule = "`find` must try every history of up to four steps if the number of such histories is at most \
-                    half of `runs`, as it is here. (1.5)";
+        let rule = "`find` must try every history up to the greatest length (at most four steps) \
+                    for which the number of such histories is at most half of `runs`. (1.5)";
         testbed::check_text(
             &action,
             missing.map_or("none".to_owned(), |steps| show(steps)),
@@ -327,7 +328,8 @@ fn a_history_that_ends_differently_the_second_time_is_flaky() {
         let expected = Some(("a failure".to_owned(), second != seconds[2]));
         check_eq(
             &format!(
-                "the message and `flaky` of a failure whose second run gives the error {second:?}"
+                "the message and `flaky` of a failure whose first run gives the error \"a \
+                 failure\", and whose second run gives the error {second:?}"
             ),
             found.map(|Failure { message, flaky, .. }| (message, flaky)),
             expected,

@@ -486,7 +486,7 @@ fn great_numbers_are_lowered_in_few_tries() {
     let (small, made) = shrunk(&lab, &[Step::new("wait", &[u64::MAX - 5])]);
     let rule = "`shrink` must lower each number to the smallest value with which the history still fails in the same way. (1.6)";
     check_eq(
-        "`shrink` of a wait that is too long",
+        "`shrink` of wait(u64::MAX - 5), when every wait of 123456789 or more fails",
         show(&small.steps),
         "[wait(123456789)]".to_owned(),
         rule,

@@ -2,7 +2,7 @@
 
 use crate::{DatabaseService, fail_each_hit};
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn fail_each_hit_runs_a_test_once_for_each_hit() {
     let mut runs = 0;
@@ -18,7 +18,7 @@ fn fail_each_hit_runs_a_test_once_for_each_hit() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn a_write_that_fails_stores_nothing() {
     let result = fail_each_hit(|registry| {

@@ -88,8 +88,8 @@ fn random_steps_stay_within_their_limits() {
     }
 }
 
-/// A correct broker. Only an impossible step, an acknowledgement without a delivery, breaks its property.
-/// Once all messages are acknowledged, it allows no step at all.
+/// A correct broker. Only an impossible step, an acknowledgement without a delivery, breaks its
+/// property. Once all messages are acknowledged, it allows no step at all.
 struct Broker {
     undelivered: i32,
     unacknowledged: i32,
@@ -120,7 +120,7 @@ impl System for Broker {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn a_correct_broker_survives_all_200_runs() {
     let made = Cell::new(0);
