@@ -74,8 +74,13 @@ fn each_saga_has_a_state_of_its_own() {
                 told.push(submission_side::event(last.clone()));
                 let stored = store.append(submission_side::event(last.clone()));
                 stored.expect("the store is in memory");
+                let recent: Vec<String> = events[end.saturating_sub(8)..end]
+                    .iter()
+                    .map(|event| format!("{event} of {:?}", event.saga))
+                    .collect();
+                let recent = recent.join(", ");
                 for saga in SAGAS.into_iter().chain(["other"]) {
-                    let name = format!("rebuild_state() of {saga} after {last} of {}", last.saga);
+                    let name = format!("rebuild_state() of {saga:?} (the log ends with {recent})");
                     let expected = reference::rebuild_state(&known, saga);
                     let shown = rebuild_state(&told, saga);
                     let part = |part: &str| format!("{part} in {name}");

@@ -37,7 +37,8 @@ impl TransactionLog for Disk {
     }
 }
 
-/// A request reaches it only when the reply is awaited, and after `delay`. Without a `vote`, all its replies are `None`.
+/// A request reaches it only when the reply is awaited, and after `delay`. Without a `vote`, all
+/// its replies are `None`.
 #[derive(Clone)]
 struct Company {
     vote: Option<ParticipantVote>,
@@ -105,7 +106,8 @@ fn coordinator(companies: &[Company], disk: Disk) -> TwoPhaseCoordinator {
     )
 }
 
-/// A coordinator of a flight, a hotel and a car, and the flight among them. The flight and the hotel vote yes.
+/// A coordinator of a flight, a hotel and a car, and the flight among them. The flight and the
+/// hotel vote yes.
 fn agency(car: Option<ParticipantVote>, disk: Disk) -> (TwoPhaseCoordinator, Company) {
     let companies = [Some(VoteCommit), Some(VoteCommit), car].map(Company::new);
     (coordinator(&companies, disk), companies[0].clone())
@@ -132,7 +134,7 @@ async fn book(
     )
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn two_of_three_are_not_enough() {
     for car in [Some(VoteAbort), None] {
@@ -150,7 +152,7 @@ async fn two_of_three_are_not_enough() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn slow_participants_hear_the_decision_too() {
     for (vote, delay, decision) in [
@@ -237,8 +239,9 @@ async fn a_restart_finishes_what_the_log_has_begun() {
         assert_eq!(
             ["rome", "oslo", "bern"].map(|txn| flight.heard(txn)),
             [[Commit], [Abort], [Abort]],
-            "`resume` should repeat the logged decisions and abort the undecided transaction, even \
-             if another participant is unreachable"
+            "the last records of three transactions are `Commit`, `Prepare` and `Abort`; `resume` \
+             should repeat the logged decisions and abort the undecided transaction, even if \
+             another participant is unreachable"
         );
         assert_eq!(
             confirmed,
@@ -248,7 +251,7 @@ async fn a_restart_finishes_what_the_log_has_begun() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_restart_gets_to_the_end_of_a_long_log_on_a_full_disk() {
     let disk = Disk {

@@ -50,7 +50,7 @@ async fn execute_with(ballots: [ParticipantVote; 2]) -> Result<(), TwoPCError> {
     coordinator.execute("journey").await
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_coordinator_commits_if_all_say_yes() {
     assert_eq!(
@@ -60,7 +60,7 @@ async fn a_coordinator_commits_if_all_say_yes() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_coordinator_aborts_if_one_says_no() {
     assert_eq!(

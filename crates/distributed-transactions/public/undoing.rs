@@ -168,12 +168,14 @@ async fn the_log_shows_a_step_in_doubt() {
 #[tokio::test(start_paused = true)]
 async fn a_crash_leaves_no_half_journey() {
     for call in ["book hotel", "cancel hotel"] {
-        let mut restarted = Journey::new(log_during(call).await, &[]);
+        let log = log_during(call).await;
+        let mut restarted = Journey::new(log.clone(), &[]);
         let result = finish(restarted.saga.resume()).await;
         assert_eq!(
             restarted.history(),
             "cancel hotel, cancel flight",
-            "after a crash during \"{call}\", `resume` should cancel what may be booked, the last step first"
+            "after a crash during \"{call}\", `resume` should cancel what may be booked, the last \
+             step first; `execute` had logged {log:?}"
         );
         assert_eq!(
             result,
@@ -234,7 +236,8 @@ async fn a_crash_at_any_moment_leaves_all_or_nothing() {
             let mut second = Journey::new([&log[..written], &oslo()].concat(), &[]);
             let result = finish(second.saga.resume()).await;
 
-            // The worst case: a booking that has timed out or was cut short has taken effect, and such a cancellation has not.
+            // The worst case: a booking that has timed out or was cut short has taken effect, and
+            // such a cancellation has not.
             let mut before = first.calls();
             before
                 .retain(|it| it.log.len() + usize::from(it.name.starts_with("cancel")) <= written);
