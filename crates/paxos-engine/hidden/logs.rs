@@ -91,7 +91,7 @@ fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
     let slot = log.append(value("third"));
     check(
         slot == Some(2),
-        "append after a failed append",
+        "the third append, after the first reached all 5 acceptors and the second only one",
         &slot,
         "`Some(2)`. The failed append keeps slot 1, because its value may still be chosen there. (1.8)",
     );
@@ -136,7 +136,7 @@ fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
     let slot = log.append(value("fourth"));
     check(
         slot == Some(3),
-        "append of the third leader",
+        "append of a new leader, when the slots 0 to 2 are chosen",
         &slot,
         "`Some(3)`, which is the next free slot (1.8)",
     );

@@ -366,7 +366,13 @@ impl Side<Accepted> for Learners {
             let chosen: BTreeSet<_> = chosen.map(|(of, _)| Accepted::value_of(*of)).collect();
             let learned = one.learner.learned_value(total);
             let learned = learned.as_ref().map(text);
-            let name = format!("learned_value({total}) is a chosen value");
+            let call = match total {
+                5 => "learned_value(5), where the acceptors 0 to 4 have the ids 0, 64, 256, 2^32 \
+                      and 2^48,"
+                    .to_owned(),
+                _ => format!("learned_value({total})"),
+            };
+            let name = format!("{call} is a chosen value");
             let rule = "A learner may report a value only if a majority of the acceptors has accepted it under \
                         one and the same number. (1.5)";
             let is_chosen = learned
@@ -374,9 +380,7 @@ impl Side<Accepted> for Learners {
                 .is_none_or(|value| chosen.contains(&**value));
             view.holds(name, is_chosen, rule);
             if one.accepted.len() == 1 && one.accepted[&of].len() == total {
-                let name = format!(
-                    "learned_value({total}) is a value after all have accepted one proposal"
-                );
+                let name = format!("{call} is a value after all have accepted one proposal");
                 view.holds(
                     no_progress(name),
                     learned.is_some(),
@@ -384,14 +388,13 @@ impl Side<Accepted> for Learners {
                      must report it. (1.5)",
                 );
             }
-            let name = format!("learned_value({total})");
             if chosen.len() > 1 {
                 // Correct acceptors never choose two values, so the result is unspecified.
-                view.open(name);
+                view.open(call);
             } else {
                 let rule = "`learned_value` returns the value that more than half of the acceptors have accepted \
                             under the same proposal number. If there is no such value, it returns `None`. (1.5)";
-                view.equal(name, learned, rule);
+                view.equal(call, learned, rule);
             }
         }
     }

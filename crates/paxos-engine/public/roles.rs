@@ -227,7 +227,7 @@ fn acceptances_count_under_one_number() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn a_learner_needs_three_acceptors_of_four() {
     let mut learner = Learner::new(0);

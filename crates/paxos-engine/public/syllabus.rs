@@ -30,7 +30,7 @@ fn test_acceptor_promise() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn test_acceptor_nack_lower() {
     let mut acceptor = Acceptor::new(0);
@@ -42,7 +42,7 @@ fn test_acceptor_nack_lower() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[tokio::test]
 async fn test_consensus_reached() {
     let mut instance = PaxosInstance::new(0, 5, 1);
