@@ -4,7 +4,7 @@ use tokio::time::{Duration, sleep};
 
 use super::cluster::TestCluster;
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_forwarded_request_finds_the_next_leader() {
     let cluster = TestCluster::new(3).await;
@@ -47,7 +47,7 @@ async fn a_write_in_doubt_is_not_reported_as_refused() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_forwarded_write_stays_in_doubt() {
     for fault in ["steps down", "crashes"] {
@@ -154,7 +154,7 @@ async fn the_longer_log_and_the_later_term_find_a_leader() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test(start_paused = true)]
 async fn overwritten_entries_leave_the_store_too() {
     let mut cluster = TestCluster::new(3).await;
