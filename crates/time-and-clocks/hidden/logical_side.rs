@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use testbed::{Side, View};
 
 use super::Call;
-use api::{LamportClock, LamportTimestamp, VectorClock, VectorComparison};
+use api::{LamportClock, LamportTimestamp, VectorClock};
 
 /// A Lamport clock and the vector clocks of three nodes.
 pub struct Clocks {
@@ -57,19 +57,11 @@ impl Side<Call> for Clocks {
         for (one, other) in [(0, 1), (1, 0), (1, 2), (2, 0), (2, 2)] {
             let name = format!("vector{one}.compare(vector{other})");
             let order = self.vectors[one].compare(&self.vectors[other]);
-            let rule = match order {
-                VectorComparison::HappenedBefore | VectorComparison::HappenedAfter => {
-                    "A clock happened before another if none of its counts is greater and at least one is smaller. A \
-                     missing count is 0. (1.7)"
-                }
-                VectorComparison::Concurrent => {
-                    "Two clocks are concurrent if each has a count that is greater than the other's. A missing count \
-                     is 0. (1.7)"
-                }
-                _ => {
-                    "Two clocks are equal if they have the same count for every node. A missing count is 0. (1.7)"
-                }
-            };
+            // Counts can only be read by sending them, so a wrong count often shows here first.
+            let rule = "Every `tick`, `send` and `receive` adds 1 to the clock's own count, and \
+                        `receive` first takes the maximum of each count. A clock happened before \
+                        another if none of its counts is greater and one is smaller. If each has \
+                        a greater count, they are concurrent. A missing count is 0. (1.7)";
             view.equal(name, order, rule);
         }
     }

@@ -317,7 +317,8 @@ fn a_slow_reply_counts_but_one_to_another_request_does_not() {
     let (synced, _) = world.sync(client.sync());
     check(
         matches!(synced, Ok(offset) if (offset + 7.0).abs() < 0.1),
-        "sync with two replies whose `origin` is not the time in the request, and a valid one",
+        "sync of a clock that is 7 s ahead, with two replies whose `origin` is not the time in \
+         the request, and a valid one",
         &synced,
         "about -7, the offset from the valid reply, because a reply with another `origin` does not count (1.4)",
     );

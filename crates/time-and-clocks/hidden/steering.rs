@@ -149,7 +149,8 @@ fn a_second_correction_replaces_what_is_left_of_the_first() {
     let found = world.error_of(clock.wall_time());
     check(
         (found - 0.025).abs() < 1e-5,
-        "the error 50 s after a second correction, of 0.05 s",
+        "the error of a clock that was 0.1 s ahead, after adjust(-0.1), 100 s, an adjust() by the \
+         remaining error, and 50 s more",
         &found,
         "0.025, because a small error is corrected at 500 ppm (1.5)",
     );
@@ -157,7 +158,8 @@ fn a_second_correction_replaces_what_is_left_of_the_first() {
     let found = world.error_of(clock.wall_time());
     check(
         found.abs() < 1e-5,
-        "the error 1,050 s after the second correction",
+        "the error of a clock that was 0.1 s ahead, after adjust(-0.1), 100 s, an adjust() by the \
+         remaining error, and 1,050 s more",
         &found,
         "0, because a new correction replaces what is left of the old one (1.5)",
     );

@@ -31,7 +31,7 @@ fn four_times_enclose_the_true_offset() {
     );
 }
 
-/// Section 1.3. The request takes no time, and the reply 2 s.
+/// Section 1.3, no hint. The request takes no time, and the reply 2 s.
 #[test]
 fn the_bounds_hold_on_both_sides_of_2036() {
     // The timestamps start again at 0 after these seconds.
@@ -43,12 +43,13 @@ fn the_bounds_hold_on_both_sides_of_2036() {
         assert_eq!(
             (least.round() as i64, greatest.round() as i64),
             (ahead - 2, ahead),
-            "the bounds of a server {ahead} s ahead, with t1 to t4 at {seconds:?} s since 1900"
+            "the bounds of a server {ahead} s ahead, with t1 to t4 at {seconds:?} s since 1900; \
+             `since` should return a signed difference, even across the wraparound at 2^32 s"
         );
     }
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn the_quickest_round_trip_is_the_best_sample() {
     let samples = [

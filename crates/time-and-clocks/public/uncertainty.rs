@@ -42,7 +42,7 @@ fn every_offset_that_a_majority_allows_is_kept() {
     );
 }
 
-/// Section 1.4, hint 1.
+/// Section 1.4, no hint.
 #[tokio::test]
 async fn one_wrong_server_is_outvoted() {
     for servers in [
@@ -64,7 +64,11 @@ async fn one_wrong_server_is_outvoted() {
                 .sync()
                 .await
                 .expect("`sync` should succeed, because one server replies and the earlier samples of the other two still agree");
-            assert_bounds_hold(&client, &machine, "after only the wrong server has replied");
+            assert_bounds_hold(
+                &client,
+                &machine,
+                "when only the wrong server replies, but the others' earlier samples still count",
+            );
         }
     }
 }
@@ -81,7 +85,11 @@ async fn the_bounds_widen_while_the_clock_drifts() {
             .await
             .expect("`sync` should succeed, because server a replies");
         machine.advance(HOUR);
-        assert_bounds_hold(&client, &machine, "an hour after the last `sync`");
+        assert_bounds_hold(
+            &client,
+            &machine,
+            &format!("an hour after the last `sync`, with a clock that drifts by {ppm} ppm"),
+        );
 
         machine.disconnect("a");
         assert_eq!(
@@ -109,7 +117,7 @@ async fn the_bounds_widen_while_the_clock_drifts() {
     }
 }
 
-/// Section 1.4, hint 2. The second reply is slow, so the first one remains the best sample.
+/// Section 1.4, no hint. The second reply is slow, so the first one remains the best sample.
 #[tokio::test]
 async fn an_old_sample_is_less_certain_than_it_was() {
     for ppm in [14, -14] {
@@ -125,7 +133,11 @@ async fn an_old_sample_is_less_certain_than_it_was() {
             .sync()
             .await
             .expect("`sync` should succeed, because the server replies again");
-        assert_bounds_hold(&client, &machine, "when the best sample is an hour old");
+        assert_bounds_hold(
+            &client,
+            &machine,
+            &format!("when the best sample is an hour old, and the clock drifts by {ppm} ppm"),
+        );
     }
 }
 
