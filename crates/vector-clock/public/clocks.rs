@@ -37,7 +37,7 @@ fn a_zero_says_the_same_as_no_entry() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn garbage_is_refused() {
     for text in ["not a clock", "null", "[]", "{a:1}", r#"{"a":1,}"#] {
@@ -131,7 +131,7 @@ fn all_comparisons_follow_the_table() {
     }
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[test]
 fn names_and_counts_arrive_as_they_were_sent() {
     let mut sent = VectorClock::new();
@@ -159,7 +159,7 @@ fn names_and_counts_arrive_as_they_were_sent() {
     }
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn half_a_clock_and_two_clocks_are_refused() {
     let whole = br#"{"Lima":2,"Oslo":1}"#;
