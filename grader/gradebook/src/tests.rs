@@ -474,7 +474,7 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         let extension = book.enrolments("quorum").unwrap().remove(&ada.key);
         assert_eq!(
             extension.and_then(|enrolment| enrolment.extended_until),
-            "2026-10-08T21:59:00Z".parse().ok().filter(|_| has_download)
+            has_download.then(|| "2026-10-08T21:59:00Z".parse().unwrap())
         );
 
         let new = Gradebook::open(&folder.path().join("new.db")).unwrap();

@@ -145,7 +145,8 @@ pub struct Week {
     /// The names of the chapters that students read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub chapters: Vec<String>,
-    /// The lecture's deck in `docs/lectures`, without `.md`. Workspaces have no decks, so their outline leaves it out.
+    /// The lecture's deck in `docs/lectures`, without `.md`. Workspaces have no decks, so their
+    /// outline leaves it out.
     #[serde(default, skip_serializing)]
     pub slides: Option<String>,
 }

@@ -83,7 +83,9 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
         missing.push(lacking("executable sealed memory", &both, &trouble));
     }
     // If Landlock or seccomp is missing, that already explains this failure.
-    if let Some(trouble) = open.filter(|_| missing.is_empty()) {
+    if missing.is_empty()
+        && let Some(trouble) = open
+    {
         let feature = "proof that access to files and sockets is blocked without namespaces";
         missing.push(lacking(feature, &[Profile::Contained], &trouble));
     }

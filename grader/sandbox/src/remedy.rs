@@ -35,7 +35,8 @@ fn allow_namespaces(settings: &[String], in_container: bool) -> String {
         ([], true) => OPTIONS.to_owned(),
         (_, true) => format!("{OPTIONS}, and run `{commands}` on its host"),
         ([], false) => format!(
-            "use Linux 5.13 or newer, and allow this user to create namespaces; if this is a container, {OPTIONS}"
+            "use Linux 5.13 or newer, and allow this user to create namespaces; if this is a \
+             container, {OPTIONS}"
         ),
         (_, false) => format!("run `{commands}` as the superuser"),
     }

@@ -33,7 +33,8 @@ impl Worker {
         opt_in::check()?;
         let broken = |error: io::Error| {
             let errno = error.raw_os_error();
-            let (step, cause) = ("starting a worker".to_owned(), error.to_string());
+            let step = "starting a worker".to_owned();
+            let cause = error.to_string();
             SandboxError::Broken(Trouble { step, cause, errno })
         };
         let (socket, theirs) = UnixStream::pair().map_err(broken)?;

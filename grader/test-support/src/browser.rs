@@ -107,7 +107,12 @@ impl Browser {
 
     /// Emulates a screen of this size. `colours` is `light` or `dark`.
     pub fn look_like(&mut self, width: u32, height: u32, colours: &str) {
-        let size = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600 });
+        let size = json!({
+            "width": width,
+            "height": height,
+            "deviceScaleFactor": 1,
+            "mobile": width < 600,
+        });
         self.call("Emulation.setDeviceMetricsOverride", size);
         let scheme = json!([{ "name": "prefers-color-scheme", "value": colours }]);
         self.call("Emulation.setEmulatedMedia", json!({ "features": scheme }));
@@ -151,7 +156,13 @@ impl Browser {
             }})()"
         ));
         for kind in ["mousePressed", "mouseReleased"] {
-            let event = json!({ "type": kind, "x": place[0], "y": place[1], "button": "left", "clickCount": 1 });
+            let event = json!({
+                "type": kind,
+                "x": place[0],
+                "y": place[1],
+                "button": "left",
+                "clickCount": 1,
+            });
             self.call("Input.dispatchMouseEvent", event);
         }
     }
@@ -167,8 +178,9 @@ impl Browser {
         picture["data"].as_str().expect("a picture").to_owned()
     }
 
-    /// Runs axe-core on what the page shows now, in light and in dark colours, and fails on a serious
-    /// or critical violation, a table without headers, or an image without alternative text.
+    /// Runs axe-core on what the page shows now, in light and in dark colours, and fails on a
+    /// serious or critical violation, a table without headers, or an image without alternative
+    /// text.
     #[track_caller]
     pub fn assert_accessible(&mut self) {
         let axe = Path::new(env!("CARGO_MANIFEST_DIR")).join(AXE);
@@ -195,10 +207,8 @@ impl Browser {
         let lines = nodes
             .filter(|it| it["ignored"] == false)
             .filter_map(|node| {
-                let (role, name) = (
-                    node["role"]["value"].as_str()?,
-                    node["name"]["value"].as_str()?,
-                );
+                let role = node["role"]["value"].as_str()?;
+                let name = node["name"]["value"].as_str()?;
                 (!name.is_empty() && role != "InlineTextBox").then(|| format!("{role}: {name}\n"))
             });
         lines.collect()

@@ -17,7 +17,8 @@ pub fn copy(from: &Path, to: &Path, keep: impl Fn(&Path) -> bool) {
     let entries = walkdir::WalkDir::new(from).into_iter();
     for entry in entries.filter_entry(|entry| keep(&inner(entry.path()))) {
         let entry = entry.expect("the folder can be read");
-        let (from, to) = (entry.path(), to.join(inner(entry.path())));
+        let from = entry.path();
+        let to = to.join(inner(entry.path()));
         let copied = match entry.file_type() {
             kind if kind.is_dir() => fs::create_dir_all(to),
             kind if kind.is_file() => fs::copy(from, to).map(drop),

@@ -54,8 +54,9 @@ impl fmt::Display for Millis {
 
 #[cfg(test)]
 mod tests {
-    use super::{Time, micros, ms};
     use std::time::Duration;
+
+    use super::{Time, micros, ms};
 
     #[test]
     fn times_add_up_in_microseconds() {

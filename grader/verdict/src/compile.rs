@@ -29,8 +29,9 @@ pub use test_crate::{CompiledCrate, CrateCompiler};
 pub(crate) use toolchain::Toolchain;
 pub use warnings::warnings;
 
-use crate::stage::Staged;
 use sandbox::{Command, Ending, Output, Profile};
+
+use crate::stage::Staged;
 
 // The former name, kept for compatibility.
 #[doc(hidden)]

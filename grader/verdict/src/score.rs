@@ -139,8 +139,9 @@ fn earned(criterion: &Criterion, passed: usize) -> Points {
 mod tests {
     use std::collections::BTreeMap;
 
-    use super::{Points, Status, TestResult, broken_rules, earned, points_of, row};
     use rules::spec::{Credit, Criterion};
+
+    use super::{Points, Status, TestResult, broken_rules, earned, points_of, row};
 
     fn criterion(points: u32, credit: Credit, tests: usize) -> Criterion {
         Criterion {

@@ -55,7 +55,10 @@ pub struct Staged {
 
 /// An I/O error while staging the files. It is never the student's fault.
 #[derive(Debug, thiserror::Error)]
-#[error("cannot stage the submission in {}: {error}; check its permissions and the free space", path.display())]
+#[error(
+    "cannot stage the submission in {}: {error}; check its permissions and the free space",
+    path.display()
+)]
 pub struct StageError {
     path: PathBuf,
     error: std::io::Error,

@@ -6,8 +6,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::course::Entry;
 use rules::source::Files;
+
+use crate::course::Entry;
 
 mod archive;
 #[cfg_attr(not(feature = "archives"), allow(dead_code))]

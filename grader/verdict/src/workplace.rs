@@ -35,8 +35,8 @@ pub struct Workplace {
 /// The error when the grader cannot create its temporary folder.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "the grader cannot work in {}: {error}; check its permissions and the free space, or set CARGO_TARGET_DIR to a \
-     folder that can be written",
+    "the grader cannot work in {}: {error}; check its permissions and the free space, or set \
+     CARGO_TARGET_DIR to a folder that can be written",
     folder.display()
 )]
 pub struct WorkplaceError {

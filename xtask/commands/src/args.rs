@@ -64,8 +64,9 @@ pub(crate) enum Command {
         cargo xtask mutants raft-core\n  \
         cargo xtask mutants raft-core --record vote-not-persisted\n\n\
         To add a mutant, make the mistake in the reference and record it: the change becomes \
-        crates/raft-core/mutants/vote-not-persisted.patch, and the reference is restored. To change a \
-        mutant, apply its patch in the exercise's folder with `git apply`, edit, and record it again.")]
+        crates/raft-core/mutants/vote-not-persisted.patch, and the reference is restored. To \
+        change a mutant, apply its patch in the exercise's folder with `git apply`, edit, and \
+        record it again.")]
     Mutants(MutantsArgs),
     /// Write the workspace that students get, without solutions or hidden tests
     #[command(after_help = "Examples:\n  \
@@ -73,7 +74,8 @@ pub(crate) enum Command {
         cargo xtask export --to ../workspace --plan 6-weeks\n  \
         cargo xtask export --to ../workspace --overlay ../our-tests\n  \
         cargo xtask export vector-clock --gradescope autograder.zip\n  \
-        cargo xtask export vector-clock --gradescope autograder.zip --max-points 25 --visibility after_due_date")]
+        cargo xtask export vector-clock --gradescope autograder.zip --max-points 25 \
+        --visibility after_due_date")]
     Export(ExportArgs),
     /// Create a new exercise; `verify` then lists what is left to fill in
     New(NewArgs),

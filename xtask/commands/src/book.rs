@@ -17,9 +17,10 @@ pub fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
     let course = session.course();
     // The two editions use separate folders, so that the instructors' notes are not published by
     // accident.
-    let (edition, default_folder) = match arguments.for_instructors {
-        true => (Edition::Instructors, "target/book-for-instructors"),
-        false => (Edition::Students, "target/book"),
+    let (edition, default_folder) = if arguments.for_instructors {
+        (Edition::Instructors, "target/book-for-instructors")
+    } else {
+        (Edition::Students, "target/book")
     };
     let folder = match &arguments.to {
         Some(to) if book::may_replace(to) => to.clone(),

@@ -118,9 +118,10 @@ fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
 }
 
 fn generated(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
-    let try_all = match arguments.keep_survivors {
-        true => verify::try_generated_keeping_survivors,
-        false => verify::try_generated,
+    let try_all = if arguments.keep_survivors {
+        verify::try_generated_keeping_survivors
+    } else {
+        verify::try_generated
     };
     let results = with_options(session, arguments, |options| {
         try_all(session.course(), &arguments.exercises, options)
@@ -170,8 +171,8 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
     let course = session.checkout()?;
     let [exercise] = &arguments.exercises[..] else {
         return Err(Failure::usage(
-            "a mutant belongs to one exercise: name it, as in `cargo xtask mutants raft-core --record \
-             vote-not-persisted`",
+            "a mutant belongs to one exercise: name it, as in `cargo xtask mutants raft-core \
+             --record vote-not-persisted`",
         ));
     };
     let exercise = open(session, exercise)?;

@@ -33,7 +33,8 @@ fn name(line: &str) -> &str {
 fn rebuilt<'a>(first: &'a str, second: &str) -> Vec<&'a str> {
     let built: BTreeSet<&str> = second.lines().collect();
     let changed = first.lines().filter(|line| !built.contains(line));
-    Vec::from_iter(changed.map(name).collect::<BTreeSet<_>>())
+    let names: BTreeSet<_> = changed.map(name).collect();
+    names.into_iter().collect()
 }
 
 #[test]
@@ -46,7 +47,11 @@ fn start_is_built_without_the_grader() {
     let heavy = [
         "clap", "diffy", "libc", "sandbox", "similar", "tar", "tempfile", "verdict", "zip",
     ];
-    let needed = Vec::from_iter(tree.lines().map(name).filter(|name| heavy.contains(name)));
+    let needed: Vec<_> = tree
+        .lines()
+        .map(name)
+        .filter(|name| heavy.contains(name))
+        .collect();
     assert_eq!(needed, [""; 0]);
 }
 
@@ -54,7 +59,11 @@ fn start_is_built_without_the_grader() {
 fn the_first_grade_is_built_without_archives_and_diagnosis() {
     let later = ["authoring", "diffy", "flate2", "tar"];
     let all = trees(&PROGRAMS);
-    let needed = Vec::from_iter(all.lines().map(name).filter(|name| later.contains(name)));
+    let needed: Vec<_> = all
+        .lines()
+        .map(name)
+        .filter(|name| later.contains(name))
+        .collect();
     assert_eq!(needed, [""; 0]);
 }
 
@@ -66,11 +75,10 @@ fn macros_and_programs_share_one_build_of_each_library() {
         .filter_map(|line| line.split_once('|'))
         .collect();
     let mut packages = BTreeSet::new();
-    let twice = Vec::from_iter(
-        builds
-            .iter()
-            .filter(|(package, _)| !packages.insert(package)),
-    );
+    let twice: Vec<_> = builds
+        .iter()
+        .filter(|(package, _)| !packages.insert(package))
+        .collect();
     assert!(
         twice.is_empty(),
         "built with two sets of features: {twice:?}"

@@ -212,7 +212,8 @@ fn a_plan_is_exported_with_its_exercises_and_no_link_to_the_course() {
     };
     check(&export("7-weeks"), 2, "are: 6-weeks, 14-weeks, core");
     let said = String::from_utf8(export("6-weeks").stdout).unwrap();
-    let expected = "wrote distributed-fundamentals, vector-clock, cap-analyzer, raft-core, distributed-transactions to";
+    let expected = "wrote distributed-fundamentals, vector-clock, cap-analyzer, raft-core, \
+        distributed-transactions to";
     assert!(said.starts_with(expected), "{said}");
     let record = fs::read_to_string(folder.path().join("tools/exported.json")).unwrap();
     assert!(!record.contains("\"course\":"));

@@ -35,7 +35,7 @@ fn block_after(start: &str) -> String {
 #[track_caller]
 fn check(quotation: &str, actual: &str) {
     let [quoted, lines] =
-        [quotation, actual].map(|it| Vec::from_iter(it.lines().map(str::trim_end)));
+        [quotation, actual].map(|it| it.lines().map(str::trim_end).collect::<Vec<_>>());
     assert!(
         is_quoted(&quoted, &lines),
         "README.md shows\n{quotation}\n\nbut today's text is\n{actual}"

@@ -61,8 +61,10 @@ pub(super) fn distribution(hand_ins: &[HandIn], scale: Scale) -> Markup {
             }
             text.quiet x="0" y="12" { "submissions" }
             @for (index, bar) in bars.iter().enumerate() {
-                @let (from, to) = (across(edge(index)) + 2.0, across(edge(index + 1)) - 2.0);
-                @let (passed, all) = (height(bar.passed), height(bar.all()));
+                @let from = across(edge(index)) + 2.0;
+                @let to = across(edge(index + 1)) - 2.0;
+                @let passed = height(bar.passed);
+                @let all = height(bar.all());
                 @if bar.others > 0 {
                     rect.others x=(px(from)) width=(px(to - from))
                         y=(px(BOTTOM - all)) height=(px(all - passed)) {}

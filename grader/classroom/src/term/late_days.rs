@@ -69,7 +69,11 @@ impl Work<'_> {
         };
         // Corrected points belong to the exercise as it was graded, with its late days. Under any
         // other choice, a correction can only lower the points.
-        let correction = self.correction.filter(|_| choice == Choice::All);
+        let correction = if choice == Choice::All {
+            self.correction
+        } else {
+            None
+        };
         let standing = standing(attempts, &conditions, correction);
         let earned = standing
             .as_ref()

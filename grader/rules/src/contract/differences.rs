@@ -26,7 +26,8 @@ struct Entry {
 /// type's internals unless a test uses them.
 #[must_use]
 pub fn differences(syllabus: &Contract, contract: &Contract) -> Vec<String> {
-    let (before, after) = (listing(syllabus), listing(contract));
+    let before = listing(syllabus);
+    let after = listing(contract);
     let keys: BTreeSet<&Key> = before.keys().chain(after.keys()).collect();
     let differ = keys
         .into_iter()
@@ -43,7 +44,8 @@ impl Contract {
     #[must_use]
     pub fn paths(&self) -> Vec<String> {
         let paths = listing(self).into_keys().map(|(path, _)| path);
-        Vec::from_iter(paths.collect::<BTreeSet<String>>())
+        let sorted: BTreeSet<String> = paths.collect();
+        sorted.into_iter().collect()
     }
 
     /// Whether the contract names an item called `path` (`Type`, `Type::method`, `Type::field`).

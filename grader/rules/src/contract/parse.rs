@@ -106,7 +106,8 @@ fn implementation(item: syn::ItemImpl) -> Result<Item, ParseError> {
             }
         }
     }
-    let (generics, self_ty) = (item.generics, *item.self_ty);
+    let generics = item.generics;
+    let self_ty = *item.self_ty;
     Ok(match item.trait_ {
         Some((trait_, _)) => Item::Implementation(Implementation {
             generics,

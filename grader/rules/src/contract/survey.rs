@@ -200,7 +200,8 @@ impl Survey {
         trait_name: &str,
         name: &str,
     ) -> Vec<&Found<syn::ItemImpl>> {
-        let (wanted, target) = (self.defined_as(trait_name), self.defined_as(name));
+        let wanted = self.defined_as(trait_name);
+        let target = self.defined_as(name);
         let fits = |found: &&Found<syn::ItemImpl>| {
             let Some((path, _)) = &found.ast.trait_ else {
                 return false;

@@ -72,7 +72,8 @@ fn derives_attributes_and_generics_belong_to_the_type_and_comments_to_nothing() 
     let syllabus = "/// Text.\n#[derive(Debug)] pub struct S<T> { pub t: T }\n\
         pub enum E { #[error(\"a\")] A }\nimpl<T: Clone> S<T> { pub fn f(&self); }";
     let other_text = "/// Other text.\n#[derive(Debug)] pub struct S<T> { /** t */ pub t: T }\n\
-        pub enum E { /** a */ #[error(\"a\")] A }\nimpl<T: Clone> S<T> { /// f\n pub fn f(&self); }";
+        pub enum E { /** a */ #[error(\"a\")] A }\nimpl<T: Clone> S<T> { /// f\n \
+        pub fn f(&self); }";
     check_differences(syllabus, other_text, &[]);
     let contract = "#[derive(Debug, Clone)] pub struct S<T> { pub t: T }\n\
         pub enum E { #[error(\"b\")] A }\nimpl<T: Copy> S<T> { pub fn f(&self); }";

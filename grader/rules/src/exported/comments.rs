@@ -22,9 +22,11 @@ fn code(text: &str) -> Option<Vec<String>> {
         match level.next() {
             Some(TokenTree::Group(group)) => {
                 let before = words.iter().rev().take(2).position(|word| word == "#");
-                match before.filter(|_| is_doc_attribute(group.stream())) {
-                    Some(distance) => words.truncate(words.len() - distance - 1),
-                    None => {
+                match before {
+                    Some(distance) if is_doc_attribute(group.stream()) => {
+                        words.truncate(words.len() - distance - 1);
+                    }
+                    _ => {
                         words.push(format!("open {:?}", group.delimiter()));
                         open.push(group.stream().into_iter());
                     }

@@ -197,12 +197,12 @@ impl Attribute {
         }
         let mut findings = Vec::new();
         for index in self.arguments.clone() {
-            let Some(key) = leaves
-                .word(index)
-                .filter(|_| leaves.is_punct(index + 1, '='))
-            else {
+            let Some(key) = leaves.word(index) else {
                 continue;
             };
+            if !leaves.is_punct(index + 1, '=') {
+                continue;
+            }
             if key == "crate" {
                 let found = format!("#[{name}(crate = …)]");
                 findings.push(Finding::new(

@@ -70,10 +70,8 @@ pub(super) fn defined_in(files: &[(TokenList, Vec<Path>)]) -> BTreeSet<String> {
         .flat_map(|(_, paths)| paths)
         .filter_map(|path| {
             let ours = path.segments.last().is_some_and(|last| own.contains(last));
-            path.renamed
-                .as_ref()
-                .filter(|_| ours)
-                .map(|(name, _)| name.clone())
+            let (name, _) = path.renamed.as_ref()?;
+            ours.then(|| name.clone())
         });
     let renamed: Vec<String> = renamed.collect();
     own.extend(renamed);

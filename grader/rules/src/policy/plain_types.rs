@@ -236,5 +236,6 @@ impl<'ast> Visit<'ast> for PlainTypes<'ast> {
 }
 
 fn is_primitive(ty: &Type) -> bool {
-    matches!(ty, Type::Path(ty) if ty.qself.is_none() && PRIMITIVES.iter().any(|name| ty.path.is_ident(name)))
+    let Type::Path(ty) = ty else { return false };
+    ty.qself.is_none() && PRIMITIVES.iter().any(|name| ty.path.is_ident(name))
 }

@@ -33,8 +33,8 @@ rules! {
     NETWORK = "network": "this exercise may not use the network"
         => "return messages as values, as the prototype does; addresses such as \
             `std::net::SocketAddr` are fine";
-    REAL_PARTS = "real-parts": "a node's library may not open files or sockets, because that is the job of the program \
-         that runs it"
+    REAL_PARTS = "real-parts": "a node's library may not open files or sockets, because that is \
+         the job of the program that runs it"
         => "take a `Disk`, a `Store` or `Peers`, as the prototype does";
     OS = "os": "a submission may not use interfaces of the operating system directly"
         => "use the portable part of the standard library";
@@ -50,7 +50,8 @@ rules! {
     EXTERN = "extern": "a submission may neither use foreign functions nor declare crates with \
         `extern crate`"
         => "use the crates that the exercise lists, without a declaration";
-    SYMBOLS = "symbols": "an attribute that affects the linker or the runtime could replace code that is not yours"
+    SYMBOLS = "symbols": "an attribute that affects the linker or the runtime could replace code \
+        that is not yours"
         => "remove the attribute, which the exercise does not need";
     CRATE_ATTRIBUTE = "crate-attribute": "settings for the whole crate would also apply to the \
         tests"
@@ -72,24 +73,26 @@ rules! {
         => "return an error that says what went wrong";
     THREAD_NAME = "thread-name": "code must not depend on the thread that calls it"
         => "take a name as an argument";
-    FN_POINTERS = "fn-pointer": "a function pointer type that might hide a lifetime could exploit a known bug in the \
-         compiler's checks (rust-lang/rust#25860). A simple pointer such as `fn(&Key, &[u8]) -> \
-         bool` is accepted if it has no lifetimes, type parameters or types from other crates. \
-         Even that is refused if your code has a macro that declares types, a glob import from a \
-         library, or `<T as Trait>::Type`, because the grader then cannot tell what the names mean"
+    FN_POINTERS = "fn-pointer": "a function pointer type that might hide a lifetime could exploit \
+         a known bug in the compiler's checks (rust-lang/rust#25860). A simple pointer such as \
+         `fn(&Key, &[u8]) -> bool` is accepted if it has no lifetimes, type parameters or types \
+         from other crates. Even that is refused if your code has a macro that declares types, a \
+         glob import from a library, or `<T as Trait>::Type`, because the grader then cannot tell \
+         what the names mean"
         => "take `impl Fn(…)` or a type parameter, or keep a `Box<dyn Fn(…)>`";
-    FOR_LIFETIMES = "for-lifetimes": "a `for<…>` binder could exploit a known bug in the compiler's lifetime checks \
-         (rust-lang/rust#25860), so only the forms `for<'a> Fn(&'a T)` and `for<'de> \
-         Deserialize<'de>` are accepted"
+    FOR_LIFETIMES = "for-lifetimes": "a `for<…>` binder could exploit a known bug in the \
+         compiler's lifetime checks (rust-lang/rust#25860), so only the forms `for<'a> Fn(&'a T)` \
+         and `for<'de> Deserialize<'de>` are accepted"
         => "leave the lifetime out, as in `Fn(&T)` or `DeserializeOwned`, or declare it on the \
             function or type";
-    PROTECTED_NAME = "protected-name": "the grader's checks rely on the usual meaning of this name, which belongs to a primitive \
-         type, a crate, or one of the derives `PartialEq`, `PartialOrd` and `Ord`"
+    PROTECTED_NAME = "protected-name": "the grader's checks rely on the usual meaning of this \
+         name, which belongs to a primitive type, a crate, or one of the derives `PartialEq`, \
+         `PartialOrd` and `Ord`"
         => "choose another name";
     MACRO_NAME = "macro-name": "a macro of the standard library already has this name"
         => "choose another name";
-    MACRO_INDIRECTION = "macro-indirection": "the grader cannot check a macro that builds a path, keyword or macro name from its \
-         arguments"
+    MACRO_INDIRECTION = "macro-indirection": "the grader cannot check a macro that builds a path, \
+         keyword or macro name from its arguments"
         => "write the path or the name out in the macro's body";
     ATTRIBUTE_CRATE = "attribute-crate": "this attribute makes a derive generate code for another \
         crate"
@@ -98,12 +101,13 @@ rules! {
         => "move it to `examples/`, or rename it";
     FOREIGN_CRATE = "foreign-crate": "the exercise does not list this crate among its dependencies"
         => "use the standard library and the crates that the handout lists";
-    SHARED_MEMORY = "shared-memory": "if the handout says that nodes share nothing, they may communicate only through \
-         messages, even though the tests run them all in one process"
+    SHARED_MEMORY = "shared-memory": "if the handout says that nodes share nothing, they may \
+         communicate only through messages, even though the tests run them all in one process"
         => "keep mutable state in the node's own fields, and use `const` for constants";
     ALLOCATOR = "allocator": "a submission must leave memory allocation to the standard library"
         => "use `Box`, `Vec` and `Arc`";
-    ASSEMBLY = "assembly": "a submission must be portable Rust, without assembly or processor-specific code"
+    ASSEMBLY = "assembly": "a submission must be portable Rust, without assembly or \
+        processor-specific code"
         => "write it in Rust";
     CRATE_RENAME = "crate-rename": "a crate under another name could hide the use of refused items"
         => "import the items that you use";

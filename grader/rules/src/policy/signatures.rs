@@ -71,7 +71,11 @@ impl<'ast> Visit<'ast> for Finder<'_> {
     fn visit_item(&mut self, item: &'ast syn::Item) {
         let has_plain_self = matches!(item, syn::Item::Impl(block)
             if self.types.is_plain(&block.self_ty, Position::default()));
-        let given = Vec::from_iter(has_plain_self.then(|| "Self".to_owned()));
+        let given = if has_plain_self {
+            vec!["Self".to_owned()]
+        } else {
+            Vec::new()
+        };
         let outer = std::mem::replace(&mut self.given, given);
         visit::visit_item(self, item);
         self.given = outer;
@@ -104,7 +108,8 @@ fn can_be_elided(signature: &syn::ParenthesizedGenericArguments) -> bool {
         let places = 0..leaves.len();
         places.filter(|at| leaves.get(*at) == Some(&token)).count()
     };
-    let (inputs, output) = (&signature.inputs, &signature.output);
+    let inputs = &signature.inputs;
+    let output = &signature.output;
     let is_named = |ty: &Type| matches!(ty, Type::Reference(ty) if ty.lifetime.is_some());
     inputs.iter().any(|input| is_named(&input.ty))
         && count(inputs, Token::Lifetime) == 1

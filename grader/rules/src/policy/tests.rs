@@ -182,7 +182,8 @@ fn a_module_needs_its_file() {
 #[test]
 fn lint_attributes_are_blanked_and_nothing_else_moves() {
     let text = "//! Docs.\n#![deny(warnings, missing_docs)]\n#[allow(dead_code)] #[derive(Debug)]\n\
-                struct S {\n    #[expect(unused)]\n    x: u8,\n}\nfn f() { #[warn(unused)] let y = 1; }\n";
+                struct S {\n    #[expect(unused)]\n    x: u8,\n}\n\
+                fn f() { #[warn(unused)] let y = 1; }\n";
     let blanked = neutralise(&tree(&[(ROOT_FILE, text)]))
         .remove(ROOT_FILE)
         .unwrap();

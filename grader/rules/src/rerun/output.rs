@@ -89,7 +89,7 @@ impl Transcript {
         let mut lines = output.lines();
         while let Some(line) = lines.next() {
             if line == END_MARK {
-                transcript.conclusion = Some(Vec::from_iter(lines).join("\n"));
+                transcript.conclusion = Some(lines.collect::<Vec<_>>().join("\n"));
                 break;
             }
             if line.ends_with(" --- FAILED") {
@@ -237,7 +237,8 @@ mod tests {
     #[test]
     fn a_panic_in_a_library_is_the_students_if_their_code_has_called_it() {
         let transcript = read(
-            "thread 'main' (7) panicked at /rustc/1/library/core/src/time.rs:9:3:\noverflow\nstack backtrace:\n\
+            "thread 'main' (7) panicked at /rustc/1/library/core/src/time.rs:9:3:\noverflow\n\
+             stack backtrace:\n\
              \x20  0: core::time::sub\n      at /rustc/1/library/core/src/time.rs:9:3\n\
              \x20  1: x::left\n      at /w/crates/x/src/lease.rs:40:9\n\
              \x20  2: x::public::a\n      at /w/crates/x/src/../public/a.rs:3:1\n",
@@ -251,7 +252,8 @@ mod tests {
     fn a_panic_in_the_students_thread_comes_before_the_failed_join() {
         let transcript = read(
             "\nthread 'a' panicked at crates\\x\\src\\..\\public\\a.rs:3:1:\r\nthe thread ended\r\n\
-             \nthread '<unnamed>' panicked at crates\\x\\src\\clock.rs:7:9:\r\nnot yet implemented\r\n",
+             \nthread '<unnamed>' panicked at crates\\x\\src\\clock.rs:7:9:\r\n\
+             not yet implemented\r\n",
         );
         let place = transcript
             .students_panic()

@@ -170,7 +170,8 @@ pub(super) fn watch(
 /// line is cut, so that it cannot displace the line before it, which may say where the code
 /// panicked.
 fn read_tail(pipe: impl Read) -> String {
-    let (mut pipe, mut bytes) = (BufReader::new(pipe), Vec::new());
+    let mut pipe = BufReader::new(pipe);
+    let mut bytes = Vec::new();
     while let Ok(count @ 1..) = (&mut pipe)
         .take(MAX_LINE_BYTES as u64)
         .read_until(b'\n', &mut bytes)

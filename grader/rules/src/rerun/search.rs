@@ -16,7 +16,8 @@ const HEARTBEAT_VARIABLE: &str = "SPLITBRAIN_HEARTBEAT";
 
 impl Program {
     /// Like [`run_shortest`](Self::run_shortest), but the time limit applies to each step of a
-    /// simulated cluster rather than to the whole program. It calls `on_wait` several times a second.
+    /// simulated cluster rather than to the whole program. It calls `on_wait` several times a
+    /// second.
     ///
     /// # Errors
     ///

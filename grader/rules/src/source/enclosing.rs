@@ -49,7 +49,8 @@ impl Finder<'_> {
     /// Returns the position of `keyword` if the line we look for is between it and the end of
     /// `body`.
     fn around(&self, keyword: Span, body: &syn::Block) -> Option<Place> {
-        let (start, end) = (keyword.start(), body.brace_token.span.close().end());
+        let start = keyword.start();
+        let end = body.brace_token.span.close().end();
         let is_around = (start.line..=end.line).contains(&(self.place.line as usize));
         is_around.then(|| Place::new(&self.place.file, start.line, start.column + 1))
     }

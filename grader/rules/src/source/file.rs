@@ -88,8 +88,8 @@ impl SourceFile {
 
 /// The message for a text that cannot be tokenised. It names the usual causes, although an invalid
 /// character is possible too.
-const UNBALANCED_MESSAGE: &str = "there is a syntax error here; the usual cause is a bracket, quotation mark or comment that \
-     is never closed or never opened";
+const UNBALANCED_MESSAGE: &str = "there is a syntax error here; the usual cause is a bracket, \
+     quotation mark or comment that is never closed or never opened";
 
 /// Checks that `text` is not nested too deeply for the parser. Other syntax errors are left to the
 /// compiler.

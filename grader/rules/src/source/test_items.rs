@@ -41,7 +41,8 @@ pub fn names_of_tests(suite: &Files) -> Vec<String> {
         let module = path.trim_end_matches(".rs").replace('/', "::");
         // Scan the tokens instead of parsing. Every command calls this when it loads the course,
         // and a parser would need a deep stack.
-        let tokens = Vec::from_iter(text.parse::<TokenStream>().unwrap_or_default());
+        let stream: TokenStream = text.parse().unwrap_or_default();
+        let tokens: Vec<_> = stream.into_iter().collect();
         let mut is_test = false;
         for pair in tokens.windows(2) {
             match pair {

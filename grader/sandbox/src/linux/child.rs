@@ -149,7 +149,8 @@ fn confine(
 
 #[allow(unsafe_code)]
 fn execute(launch: &Launch, pointers: &Pointers) -> Trouble {
-    let (arguments, environment) = (pointers.arguments.as_ptr(), pointers.environment.as_ptr());
+    let arguments = pointers.arguments.as_ptr();
+    let environment = pointers.environment.as_ptr();
     // SAFETY: the arrays end with null, and they and their strings live in `launch`, which outlives
     // the call; the pinned path is mapped before any process is started from a descriptor.
     unsafe {

@@ -10,7 +10,8 @@
 //!
 //! /// A client sends 1, 2 and 3 to a register, which keeps the greatest number.
 //! fn three_writes(faults: &Injector) -> Result<(), String> {
-//!     let (mut register, mut late) = (0, Vec::new());
+//!     let mut register = 0;
+//!     let mut late = Vec::new();
 //!     for number in 1..=3 {
 //!         match faults.at(format_args!("write {number}"), &[Fault::Delay]) {
 //!             Some(_) => late.push(number),

@@ -1,11 +1,11 @@
 //! Parses the compiler's errors, maps them to the student's own files and lines, and removes
 //! details of the hidden tests.
 
+use rules::source::{Files, Place, resolve_path};
 use serde::Deserialize;
 
 use super::unlinked;
 use crate::stage::Staged;
-use rules::source::{Files, Place, resolve_path};
 
 /// The maximum number of errors that are reported. Later errors usually follow from the first ones.
 const MAX_ERRORS: usize = 20;
@@ -234,9 +234,9 @@ impl Reader<'_> {
         let labelled = label
             .as_ref()
             .is_some_and(|label| label.starts_with("expected "));
-        let text = match types(message).filter(|_| shows_types && !labelled) {
-            Some(types) => format!("{} ({types})", message.message),
-            None => message.message.clone(),
+        let text = match types(message) {
+            Some(types) if shows_types && !labelled => format!("{} ({types})", message.message),
+            _ => message.message.clone(),
         };
         let code = message.code.as_ref().map(|code| code.code.as_str());
         let unlinked =
@@ -245,7 +245,7 @@ impl Reader<'_> {
             code: message.code.as_ref().map(|code| code.code.clone()),
             message: self.without_hidden_paths(&text),
             hidden_place: self.hidden_place(message),
-            unlinked: unlinked.filter(|_| in_submission),
+            unlinked: if in_submission { unlinked } else { None },
             label,
             // A suggestion about a hidden test would reveal its code.
             help: in_submission.then(|| help(message)).flatten(),

@@ -2,10 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use sandbox::SandboxError;
+
 use super::diagnostics::LIBRARY_ERROR_CODES;
 use crate::course::CourseError;
 use crate::stage::StageError;
-use sandbox::SandboxError;
 
 /// A compilation failure that was caused by the course, the grader or the machine.
 #[derive(Debug, thiserror::Error)]
@@ -30,8 +31,8 @@ pub enum CompileError {
     Dependency(String),
     /// The grader's test harness does not compile, which means that the compiler is too old.
     #[error(
-        "this rustc cannot compile the grader's test harness ({0}); grading needs Rust {oldest} or newer: run \
-         `rustup update`",
+        "this rustc cannot compile the grader's test harness ({0}); grading needs Rust {oldest} or \
+         newer: run `rustup update`",
         oldest = env!("CARGO_PKG_RUST_VERSION")
     )]
     Harness(String),

@@ -32,7 +32,8 @@ impl Library {
     fn is_untouched(&self) -> bool {
         let since_epoch = |time: SystemTime| time.duration_since(UNIX_EPOCH).unwrap_or_default();
         Self::at(&self.path).is_some_and(|found| {
-            let (now, then) = (since_epoch(found.modified), since_epoch(self.modified));
+            let now = since_epoch(found.modified);
+            let then = since_epoch(self.modified);
             let is_rounded = now.subsec_nanos() == 0 && now.abs_diff(then).as_secs() == 0;
             found.bytes == self.bytes && (now == then || is_rounded)
         })

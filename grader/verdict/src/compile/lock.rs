@@ -33,7 +33,8 @@ pub(super) fn lines_about<'a>(lock: &'a str, root: &str) -> Vec<&'a str> {
     while let Some(wanted) = open.pop() {
         // `rand`, `rand 0.9.2` or `rand 0.9.2 (registry+…)`.
         let mut words = wanted.split(' ');
-        let (name, version) = (words.next().unwrap_or_default(), words.next());
+        let name = words.next().unwrap_or_default();
+        let version = words.next();
         for package in by_name.get(name).into_iter().flatten() {
             let is_meant = version.is_none_or(|version| version == package.version);
             if is_meant && found.insert((package.name, package.version)) {

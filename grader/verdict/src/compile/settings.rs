@@ -204,11 +204,12 @@ fn add(table: &mut Table, name: &str, item: &Item, base: &Path) {
             }
         }
     } else if !table.contains_key(name) {
-        let path = item.as_str().filter(|_| PATH_SETTINGS.contains(&name));
-        let item = path.map_or_else(
-            || item.clone(),
-            |path| value(base.join(path).display().to_string()),
-        );
+        let item = match item.as_str() {
+            Some(path) if PATH_SETTINGS.contains(&name) => {
+                value(base.join(path).display().to_string())
+            }
+            _ => item.clone(),
+        };
         table.insert(name, item);
     }
 }
@@ -254,7 +255,8 @@ mod tests {
         );
         write(
             "home/config.toml",
-            "include = ['site/mirror.toml']\n[source]\ncrates-io = { replace-with = 'far' }\n[env]\nX = '1'",
+            "include = ['site/mirror.toml']\n[source]\ncrates-io = { replace-with = 'far' }\n\
+             [env]\nX = '1'",
         );
         write(
             "home/site/mirror.toml",

@@ -51,8 +51,10 @@ mod tests {
 
     #[test]
     fn of_eight_threads_two_work_at_once() {
-        let (slots, pair) = (Slots::new(2), Barrier::new(2));
-        let (working, most) = (AtomicUsize::new(0), AtomicUsize::new(0));
+        let slots = Slots::new(2);
+        let pair = Barrier::new(2);
+        let working = AtomicUsize::new(0);
+        let most = AtomicUsize::new(0);
         let work = || {
             most.fetch_max(working.fetch_add(1, SeqCst) + 1, SeqCst);
             pair.wait();

@@ -6,13 +6,14 @@
 
 use std::path::Path;
 
+use rules::source::{Files, ROOT_FILE};
+use sandbox::Profile;
+
 use super::diagnostics::{self, CrateError, LIBRARY_ERROR_CODES};
 use super::error::CompileError;
 use super::recipe::Recipe;
 use super::{Binary, compiler, slots, why_stopped, without_proc};
 use crate::stage::{self, Names};
-use rules::source::{Files, ROOT_FILE};
-use sandbox::Profile;
 
 /// The library's sources get their own folder, so that a location in them is never mistaken for one
 /// in the tests.

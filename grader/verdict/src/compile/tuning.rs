@@ -1,4 +1,5 @@
-//! Compiler settings that make grading faster, and leave the behaviour of safe code as it is in `cargo test`.
+//! Compiler settings that make grading faster, and leave the behaviour of safe code as it is in
+//! `cargo test`.
 
 use std::process::{Command, Stdio};
 
@@ -48,9 +49,10 @@ impl Tuning {
     }
 
     fn if_accepted_by(self, toolchain: &Toolchain) -> Self {
-        match accepts(toolchain, &[&self.libraries[..], &self.submission].concat()) {
-            true => self,
-            false => Self::default(),
+        if accepts(toolchain, &[&self.libraries[..], &self.submission].concat()) {
+            self
+        } else {
+            Self::default()
         }
     }
 }
@@ -105,7 +107,8 @@ mod tests {
         let tuning = Tuning::of(&toolchain);
         assert_ne!(tuning, Tuning::default(), "this compiler is tuned");
         let folder = tempfile::tempdir().unwrap();
-        let (source, binary) = (folder.path().join("a.rs"), folder.path().join("a"));
+        let source = folder.path().join("a.rs");
+        let binary = folder.path().join("a");
         std::fs::write(&source, program).unwrap();
         for arguments in [tuning.libraries, tuning.submission] {
             let mut rustc = Command::new(toolchain.rustc());

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use super::error::CompileError;
-use super::recipe::Recipe;
 use rules::source::{Files, ROOT_FILE};
 use sandbox::{Command, Profile};
+
+use super::error::CompileError;
+use super::recipe::Recipe;
 
 /// Returns the compiler's warnings for the library made of `files`, each as one line with its
 /// location. The lints in `allowed` are turned off.

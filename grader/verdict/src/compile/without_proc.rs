@@ -1,12 +1,14 @@
 //! Compiling in the profile `full` inside a container.
 //!
-//! Docker and Kubernetes cover parts of `/proc`, and the kernel then refuses the sandbox a `/proc` of its own. Without
-//! `/proc/self/exe`, `rustc` does not find its libraries, and the toolchain's `ld.lld` does not find the linker.
+//! Docker and Kubernetes cover parts of `/proc`, and the kernel then refuses the sandbox a `/proc`
+//! of its own. Without `/proc/self/exe`, `rustc` does not find its libraries, and the toolchain's
+//! `ld.lld` does not find the linker.
 
 use std::sync::LazyLock;
 
-use super::recipe::Recipe;
 use sandbox::{Command, Profile};
+
+use super::recipe::Recipe;
 
 static HAS_NO_PROC: LazyLock<bool> =
     LazyLock::new(|| sandbox::probe().is_ok_and(|machine| !machine.private_proc));

@@ -1,7 +1,8 @@
 //! Checks how well this machine can confine untrusted code.
 
-use super::finding::{Finding, State};
 use sandbox::{Capabilities, Profile, SandboxError};
+
+use super::finding::{Finding, State};
 
 pub(super) fn judge(probed: Result<Capabilities, SandboxError>) -> Finding {
     let capabilities = match probed {

@@ -1,7 +1,8 @@
 //! Formats the doctor's findings for the terminal.
 
-use super::finding::{Finding, State, is_fit};
 use rules::text::fill;
+
+use super::finding::{Finding, State, is_fit};
 
 /// The width of the output, in columns.
 const WIDTH: usize = 80;

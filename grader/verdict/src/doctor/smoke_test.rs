@@ -3,12 +3,13 @@
 use std::path::Path;
 use std::time::Instant;
 
+use rules::source::{Files, ROOT_FILE};
+
 use super::finding::{Finding, State};
 use crate::course::Course;
 use crate::grade::{BuildRequest, Built, NegativeControls, Options, Prepared, build, run};
 use crate::score::Status;
 use crate::stage::{Names, Suite};
-use rules::source::{Files, ROOT_FILE};
 
 /// The tiny submission. A line is added to it for each dependency.
 const SUBMISSION: &str = "pub fn answer() -> u64 { 42 }\n";
@@ -25,7 +26,8 @@ pub(super) fn examine(course: &Course, options: &Options) -> Vec<Finding> {
 
 /// Checks that the grader can write files to its folder and execute them.
 pub(super) fn check_folder(folder: &Path) -> Finding {
-    let (what, at) = ("work folder", folder.display());
+    let what = "work folder";
+    let at = folder.display();
     match try_executing(folder) {
         Ok(()) => Finding::good(what, format!("{at} can be written to and executed from")),
         Err((doing, error)) => Finding::bad(

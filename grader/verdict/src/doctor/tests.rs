@@ -1,8 +1,9 @@
 use std::path::Path;
 
+use sandbox::{Capabilities, Missing, Profile, SandboxError};
+
 use super::{Finding, State, confinement, exercises, is_fit, machine, render, toolchain};
 use crate::course::Course;
-use sandbox::{Capabilities, Missing, Profile, SandboxError};
 
 #[track_caller]
 fn check(finding: &Finding, state: State, said: &str) {

@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
+use sandbox::tools::first_line;
+
 use super::finding::{Finding, State};
 use crate::course::Course;
-use sandbox::tools::first_line;
 
 const GET_RUST: &str = "install Rust from https://rustup.rs, or run `rustup update`";
 

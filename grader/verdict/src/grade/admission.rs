@@ -1,11 +1,12 @@
 //! Checks a submission against the policy and the contract before it is compiled.
 
-use super::stopped::Stopped;
-use super::wording;
-use crate::score::Outcome;
 use rules::contract::{self, Contract};
 use rules::policy::{self, Rules};
 use rules::source::{Files, SourceTree};
+
+use super::stopped::Stopped;
+use super::wording;
+use crate::score::Outcome;
 
 /// Returns the sources as the compiler should see them, or the reason why they may not be compiled.
 pub(super) fn sources(

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use rules::contract::{Contract, Item};
+use rules::source::{Enclosing, Files, SourceTree};
+
 use crate::course::Course;
 use crate::score::failure_group::TODO_MESSAGE;
 use crate::score::{Finding, FindingKind, Outcome, Place, Points, TestResult, Verdict};
-use rules::contract::{Contract, Item};
-use rules::source::{Enclosing, Files, SourceTree};
 
 /// Detects a solution that was submitted for the wrong exercise, and returns the exercise that it
 /// solves. This is the case if `files` declare none of the types of `exercise`, but most of the
@@ -70,7 +71,11 @@ pub(super) fn starter_advice(verdict: &Verdict, files: &Files) -> Option<Finding
             let message = test.message.as_deref();
             message.is_some_and(|message| message.contains(TODO_MESSAGE))
         });
-    let first = verdict.criteria.first().filter(|_| untouched)?;
+    if !untouched {
+        return None;
+    }
+
+    let first = verdict.criteria.first()?;
     let passage = &first.passage;
     // Try every test, because a comparison with the reference may not know where the panic was.
     let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
@@ -100,8 +105,8 @@ pub(super) fn stories_of_broken_rules(verdict: &Verdict, folder: &Path) -> Optio
     });
     let headings = rows.map(|row| row.passage.as_str());
     let command = rules::stories::why_command(&verdict.exercise, folder, headings)?;
-    let message = "this command shows what goes wrong without the rule, and then runs the same story on \
-         your code";
+    let message = "this command shows what goes wrong without the rule, and then runs the same \
+         story on your code";
     let subject = FindingKind::EssentialRule.title();
     Some(Finding::new(subject, message, Some(&command)))
 }

@@ -2,6 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use rules::deep_stack::{DeepStackError, on_a_deep_stack};
+use sandbox::tools::command;
+
 use super::examiner::Examiner;
 use super::options::Options;
 use super::provenance;
@@ -10,8 +13,6 @@ use super::verdict::{stopped, verdict_without_spec};
 use crate::course::{Course, CourseError};
 use crate::score::Verdict;
 use crate::submission::{HandIn, Submission, SubmissionError};
-use rules::deep_stack::{DeepStackError, on_a_deep_stack};
-use sandbox::tools::command;
 
 /// An error that prevented the whole run, so that nothing was graded.
 #[derive(Debug, thiserror::Error)]

@@ -4,13 +4,14 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use rules::contract::Probes;
+use rules::spec::Spec;
+
 use crate::compile::Recipe;
 use crate::course::Exercise;
 use crate::run::Case;
 use crate::stage::{StagedTest, Suite};
 use crate::workplace::Workplace;
-use rules::contract::Probes;
-use rules::spec::Spec;
 
 /// The data needed to build and run code for one exercise. Threads can share it.
 #[derive(Debug)]

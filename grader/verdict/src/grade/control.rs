@@ -5,6 +5,8 @@
 //! not be the submission's own. Where possible, its result is cached until the tests, the reference
 //! or the toolchain change.
 
+use rules::source::Files;
+use sandbox::Profile;
 use serde::{Deserialize, Serialize};
 
 use super::admission::sources;
@@ -15,8 +17,6 @@ use crate::cache::Cache;
 use crate::compile::{Diagnostic, Side, digest::Digest};
 use crate::course::Exercise;
 use crate::score::{Outcome, Place};
-use rules::source::Files;
-use sandbox::Profile;
 
 /// Who may read a verdict.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,6 +4,8 @@
 use std::path::Path;
 use std::time::Duration;
 
+use rules::rerun::Program;
+
 use super::judge::{HIDDEN, SEED_VARIABLE};
 use super::options::Options;
 use super::pipeline::admit;
@@ -12,7 +14,6 @@ use crate::compile;
 use crate::course::{Course, Exercise};
 use crate::stage::{self, Names, Plan, StagedTest};
 use crate::submission::Submission;
-use rules::rerun::Program;
 
 /// The reason why a hidden test cannot be replayed.
 #[derive(Debug, thiserror::Error)]
@@ -23,7 +24,8 @@ pub enum ReplayError {
     UnknownTest(String),
     /// The sources do not compile, or are refused.
     #[error(
-        "your code does not compile, or breaks one of the grader's rules; run `cargo xtask check` to see where"
+        "your code does not compile, or breaks one of the grader's rules; run `cargo xtask check` \
+         to see where"
     )]
     NotBuilt,
     /// The course or the machine is at fault.
@@ -75,10 +77,10 @@ impl DebugBuild {
             },
         };
         let path = std::path::absolute(path).map_err(internal_error)?;
-        let folder = path
-            .parent()
-            .filter(|_| path.ends_with("src"))
-            .unwrap_or(&path);
+        let folder = match path.parent() {
+            Some(parent) if path.ends_with("src") => parent,
+            _ => &path,
+        };
         let staged = stage::stage(&context.workplace.folder().join("stage"), &plan);
         let staged = staged.map_err(internal_error)?.with_sources_in(folder);
         let mut program = Program::default().with(SEED_VARIABLE, &options.seed);

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
+use rules::source::Files;
+
 use super::advice;
 use super::control::{self, Audience};
 use super::failure_findings;
@@ -17,7 +19,6 @@ use crate::compile::digest::Digest;
 use crate::course::{Course, Exercise};
 use crate::score::{Outcome, Verdict};
 use crate::submission::{Submission, SubmissionError, Unusable};
-use rules::source::Files;
 
 /// The version of the grading logic, which is part of every fingerprint. Increase it with any
 /// change that can alter a test's result, so that stored results are graded again.

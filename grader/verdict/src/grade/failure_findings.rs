@@ -1,10 +1,11 @@
 //! Builds the findings at the top of a report, one for each distinct reason why tests failed.
 
+use rules::source::{Enclosing, Files};
+
 use crate::report::{sanitize, sentence};
 use crate::run::Status;
 use crate::score::failure_group::FailureGroup;
 use crate::score::{Finding, FindingKind, Verdict};
-use rules::source::{Enclosing, Files};
 
 // These limits apply only to findings. The test's own message is kept in full.
 const MAX_CALLS: usize = 10;
@@ -58,8 +59,10 @@ fn details(group: &FailureGroup<'_>) -> String {
             text.replace_range(end.., "\n  …");
         }
         let lines = text.split('\n');
-        *text =
-            Vec::from_iter(lines.map(|line| sanitize::bounded(line, MAX_LINE_CHARS))).join("\n");
+        *text = lines
+            .map(|line| sanitize::bounded(line, MAX_LINE_CHARS))
+            .collect::<Vec<_>>()
+            .join("\n");
     }
     let mut message = record.to_string();
     let printed = sanitize::last_lines(group.example.printed());
@@ -189,7 +192,7 @@ mod tests {
                 "49 of 100 points: not passed (from 50), since the code hangs or stalls in a test \
                  of an essential rule"
             );
-            let report = Vec::from_iter(report.split_whitespace()).join(" ");
+            let report = report.split_whitespace().collect::<Vec<_>>().join(" ");
             let expected = "The criteria sum to 60, but one of the failed tests checks an \
                             essential rule, so the submission does not pass.";
             assert!(report.contains(expected), "expected {expected} in {report}");
@@ -388,7 +391,11 @@ mod tests {
             todo,
             failed(ESSENTIAL, Status::Failed, "two leaders", None),
         ]);
-        let subjects = Vec::from_iter(verdict.findings.iter().map(|it| it.subject.as_str()));
+        let subjects: Vec<_> = verdict
+            .findings
+            .iter()
+            .map(|it| it.subject.as_str())
+            .collect();
         let todo = "Your code reaches a `todo!()` at src/lib.rs:2, in `half`";
         assert_eq!(subjects, ["A broken guarantee", todo]);
     }
@@ -411,7 +418,11 @@ mod tests {
             Some(2),
         );
         let (verdict, report) = graded(vec![bare, caught]);
-        let subjects = Vec::from_iter(verdict.findings.iter().map(|it| it.subject.as_str()));
+        let subjects: Vec<_> = verdict
+            .findings
+            .iter()
+            .map(|it| it.subject.as_str())
+            .collect();
         assert_eq!(subjects, ["Your code panics at src/lib.rs:2, in `half`"]);
         for part in [
             "In 2 tests",

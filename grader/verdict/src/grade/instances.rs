@@ -13,14 +13,15 @@ use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use rules::deep_stack::on_a_deep_stack;
+use rules::source::{Files, ROOT_FILE};
+
 use super::build_context::BuildContext;
 use super::judge::{BuildError, BuildRequest, Built, HIDDEN, build, build_with_recipe};
 use super::options::Options;
 use crate::compile::{self, digest::Digest};
 use crate::report::sanitize;
 use crate::stage::{Names, Plan, stage};
-use rules::deep_stack::on_a_deep_stack;
-use rules::source::{Files, ROOT_FILE};
 
 /// The library is built once a process has started to compile this many submissions of an exercise.
 /// It takes about eight submissions to pay off, but a process that compiles two is probably grading
@@ -53,8 +54,8 @@ pub fn notes() -> Vec<String> {
 
 fn note(context: &BuildContext, library: &Path, what: &str, cause: &str) {
     let note = format!(
-        "the library that speeds up compiling `{}` ({}) {what}: {}. Grading without it is slower, and gives the same \
-         results; if this happens again, please report it",
+        "the library that speeds up compiling `{}` ({}) {what}: {}. Grading without it is slower, \
+         and gives the same results; if this happens again, please report it",
         context.exercise.name,
         library.display(),
         sanitize::line(cause),

@@ -3,14 +3,15 @@
 
 use std::path::Path;
 
+use rules::spec::Permission;
+use sandbox::{Limits, Profile, RunnerSpec, SandboxError};
+
 use super::build_context::BuildContext;
 use super::options::Options;
 use crate::compile::{self, Binary, CompileError, Compiled, Diagnostic, Recipe};
 use crate::run::{self, Case, NegativeControls, TestDeadlines};
 use crate::score::TestResult;
 use crate::stage::{self, StageError, StagedTest};
-use rules::spec::Permission;
-use sandbox::{Limits, Profile, RunnerSpec, SandboxError};
 
 /// The environment variable that seeds the tests' random choices.
 pub(super) const SEED_VARIABLE: &str = "SPLITBRAIN_SEED";

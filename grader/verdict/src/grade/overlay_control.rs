@@ -7,6 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
+use rules::spec::Permission;
+
 use super::control;
 use super::judge::run;
 use super::options::Options;
@@ -15,7 +17,6 @@ use super::stopped::Stopped;
 use crate::cache::Cache;
 use crate::run::{Case, NegativeControls};
 use crate::score::{Status, TestResult};
-use rules::spec::Permission;
 
 /// A control's fingerprint, and the overlay's folder, which its error message names.
 type Key = (String, Option<PathBuf>);

@@ -5,6 +5,9 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use rules::rerun::{Crash, Line, Rerun};
+use rules::source::{Enclosing, Files};
+
 use super::debug_build::DebugBuild;
 use super::failure_findings;
 use super::options::Options;
@@ -13,8 +16,6 @@ use crate::run::Status;
 use crate::score::failure_group::FailureGroup;
 use crate::score::{Finding, FindingKind, Place, Verdict};
 use crate::submission::Submission;
-use rules::rerun::{Crash, Line, Rerun};
-use rules::source::{Enclosing, Files};
 
 /// The maximum number of callers that a finding lists.
 const MAX_CALLERS: usize = 3;
@@ -61,7 +62,9 @@ pub fn add_backtraces_and_commands(
         if let Ok(rerun) = program.run_shortest(&program.path.with_extension("run")) {
             let frames = frames(group.kind, &rerun, &files);
             let mut text = String::new();
-            if let Some(frame) = frames.first().filter(|_| group.kind == FindingKind::Hang) {
+            if group.kind == FindingKind::Hang
+                && let Some(frame) = frames.first()
+            {
                 text.extend(quote_loop(text_of(&files, frame), frame, room));
             }
             details.insert(
@@ -121,7 +124,7 @@ fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
     let mut loops = frames.iter().enumerate().filter_map(|(depth, frame)| {
         Some((depth, Enclosing::of(text_of(files, frame), frame).in_loop?))
     });
-    if let Some((depth, head)) = loops.next().filter(|_| may_loop) {
+    if may_loop && let Some((depth, head)) = loops.next() {
         frames.splice(..=depth, [head]);
     }
     frames

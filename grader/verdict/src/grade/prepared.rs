@@ -1,13 +1,14 @@
 //! Loads everything that is needed to grade an exercise, once for all of its submissions.
 
+use rules::contract::{self, Contract, ContractError};
+use rules::policy::Rules;
+use rules::spec::Spec;
+
 use super::build_context::BuildContext;
 use crate::compile::{CompileError, Recipe};
 use crate::course::{Course, CourseError, Exercise};
 use crate::stage::{Suite, SuiteError};
 use crate::workplace::{Workplace, WorkplaceError};
-use rules::contract::{self, Contract, ContractError};
-use rules::policy::Rules;
-use rules::spec::Spec;
 
 /// An exercise that has been loaded and is ready for grading.
 #[derive(Debug)]
@@ -152,12 +153,12 @@ fn check_tests_match_spec(
         )));
     }
     if let Some(test) = existing.difference(&named).next() {
-        let overlay = exercise
-            .overlay_origin()
-            .filter(|_| path.starts_with(course.spec_folder()));
-        let copy = overlay.map_or(String::new(), |overlay| {
-            format!(", as a copy in {}", overlay.display())
-        });
+        let copy = match exercise.overlay_origin() {
+            Some(overlay) if path.starts_with(course.spec_folder()) => {
+                format!(", as a copy in {}", overlay.display())
+            }
+            _ => String::new(),
+        };
         return Err(PreparedError::Tests(format!(
             "the hidden test `{test}` of `{}` earns no points: list it under a criterion of \
              {file}{copy}",

@@ -3,10 +3,11 @@
 
 use std::time::SystemTime;
 
+use sandbox::tools::first_line;
+
 use crate::compile::Toolchain;
 use crate::course::Course;
 use crate::score::Provenance;
-use sandbox::tools::first_line;
 
 /// Returns the current time and the versions of the course and the compiler.
 #[must_use]

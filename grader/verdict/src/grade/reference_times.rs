@@ -4,6 +4,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use rules::deep_stack::on_a_deep_stack;
+use rules::source::Files;
+
 use super::build_context::BuildContext;
 use super::judge::{BuildRequest, Built, HIDDEN, build, run_within};
 use super::options::Options;
@@ -11,8 +14,6 @@ use crate::cache::Cache;
 use crate::compile::digest::Digest;
 use crate::run::{Case, NegativeControls, ReferenceTimes, TestDeadlines};
 use crate::stage::Names;
-use rules::deep_stack::on_a_deep_stack;
-use rules::source::Files;
 
 /// Returns the reference's running time for each hidden test that it passes. If the reference
 /// cannot be built, the result is empty and grading continues.

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
+use sandbox::tools::command;
+
 use crate::course::Exercise;
 use crate::score::{Finding, Outcome};
 use crate::submission::quoted;
-use sandbox::tools::command;
 
 /// The reason why grading stopped before the submission's tests could run.
 #[derive(Debug, Clone)]

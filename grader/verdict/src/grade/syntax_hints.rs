@@ -69,8 +69,9 @@ fn foreign_character(text: &str, line: usize, column: usize) -> Option<SyntaxHin
 
 #[cfg(test)]
 mod tests {
-    use super::{SyntaxHint, explain};
     use rules::source::{Files, SourceTree};
+
+    use super::{SyntaxHint, explain};
 
     /// The hint for the first syntax error of `text`.
     fn found(text: &str) -> Option<SyntaxHint> {

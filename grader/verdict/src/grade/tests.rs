@@ -1,12 +1,13 @@
 use std::path::Path;
 
-use super::admission::sources;
-use super::stopped::Stopped;
-use crate::score::Outcome;
 use rules::contract::Contract;
 use rules::deep_stack::on_a_deep_stack;
 use rules::policy::Rules;
 use rules::source::{Files, ROOT_FILE};
+
+use super::admission::sources;
+use super::stopped::Stopped;
+use crate::score::Outcome;
 
 /// Runs the admission checks on a submission whose contract requires `A` and `f`.
 fn checked(text: String) -> Result<Files, Stopped> {

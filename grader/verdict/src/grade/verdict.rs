@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Instant;
 
+use rules::spec::Spec;
+
 use super::options::Options;
 use super::stopped::Stopped;
 use super::wording;
 use crate::score::{
     self, Finding, Outcome, Points, Status, StudentTests, TestResult, Times, Verdict,
 };
-use rules::spec::Spec;
 
 /// Builds the verdict for the submission at `origin`. `stages` runs the pipeline, and returns
 /// either the test results or the reason why it stopped.

@@ -1,13 +1,14 @@
 //! Turns the errors of each stage into the findings and the summary of a verdict.
 
+use rules::contract::Breach;
+use rules::policy::{self, Refusal};
+use rules::source::{Files, SyntaxError};
+
 use super::build_context::BuildContext;
 use super::stopped::Stopped;
 use super::syntax_hints::{self, SyntaxHint};
 use crate::compile::{Diagnostic, Side};
 use crate::score::{Finding, Outcome, Place, Points};
-use rules::contract::Breach;
-use rules::policy::{self, Refusal};
-use rules::source::{Files, SyntaxError};
 
 /// Returns a one-sentence summary of what the outcome means for the submission.
 pub(super) fn summary(outcome: Outcome, points: Option<Points>, passing_score: u32) -> String {

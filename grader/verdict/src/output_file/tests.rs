@@ -37,7 +37,8 @@ mod on_unix {
     #[test]
     fn a_link_and_the_permissions_of_its_file_stay() {
         let place = tempfile::tempdir().unwrap();
-        let (file, link) = (place.path().join("file"), place.path().join("link"));
+        let file = place.path().join("file");
+        let link = place.path().join("link");
         symlink("file", &link).unwrap();
         Outlet::open(&link).unwrap().write("first").unwrap();
         fs::set_permissions(&file, Permissions::from_mode(0o640)).unwrap();

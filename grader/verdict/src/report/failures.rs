@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use spacetime::failure::Kind;
+
 use super::sanitize::{self, Limit};
 use super::words::sentence;
 use crate::score::failure_group::finding_kind;
 use crate::score::{FailureKind, Finding, FindingKind, Row, Status, TestResult, Verdict};
-use spacetime::failure::Kind;
 
 /// The explanation for a criterion that lost points although none of its tests failed.
 const WITHHELD: &str = "The tests of this criterion passed, but its points are withheld.";
@@ -43,8 +44,9 @@ pub(super) fn message(test: &TestResult, limit: Limit) -> Vec<String> {
     }
 }
 
-/// Returns the message without its picture. A stall may list its steps as text instead. If that list
-/// is too long for `limit`, it is left out too, because a few of its lines would explain nothing.
+/// Returns the message without its picture. A stall may list its steps as text instead. If that
+/// list is too long for `limit`, it is left out too, because a few of its lines would explain
+/// nothing.
 fn shorter_message(test: &TestResult, limit: Limit) -> String {
     let message = test.message_without_picture();
     let has_long_list = test.picture.is_none() && message.lines().count() > limit.lines;
@@ -82,8 +84,11 @@ pub(super) enum Reason<'a> {
 impl<'a> ShownFailures<'a> {
     /// Starts with the failures that the findings of `verdict` already cover.
     pub(super) fn after_findings(verdict: &'a Verdict) -> Self {
-        let mut findings = Vec::from_iter(&verdict.findings);
-        findings.retain(|finding| finding.is_about_failed_tests());
+        let findings = verdict
+            .findings
+            .iter()
+            .filter(|finding| finding.is_about_failed_tests())
+            .collect();
         Self {
             groups: Vec::new(),
             findings,
@@ -161,11 +166,10 @@ impl<'a> ShownFailures<'a> {
     /// Otherwise, records it as shown under `row`.
     fn reference_to_earlier(&mut self, row: &'a Row, group: &[&'a TestResult]) -> Option<String> {
         let first = group[0];
-        let before = self
-            .groups
-            .iter()
-            .find(|(shown_failures, _)| failed_alike(shown_failures, first));
-        let Some((_, before)) = before.filter(|_| first.message.is_some()) else {
+        let before = self.groups.iter().find(|(shown_failures, _)| {
+            first.message.is_some() && failed_alike(shown_failures, first)
+        });
+        let Some((_, before)) = before else {
             self.groups.push((first, row));
             return None;
         };

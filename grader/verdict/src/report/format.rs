@@ -146,8 +146,8 @@ mod tests {
         let error = "pdf".parse::<Format>().unwrap_err().to_string();
         assert_eq!(
             error,
-            "unknown report format `pdf`; expected one of: terminal, json, markdown, html, junit, gradescope, \
-             github"
+            "unknown report format `pdf`; expected one of: terminal, json, markdown, html, junit, \
+             gradescope, github"
         );
     }
 }

@@ -87,7 +87,8 @@ impl Visibility {
     }
 }
 
-/// The first line of a result without a verdict. `run_autograder` writes the same line, and recognises it by its first words.
+/// The first line of a result without a verdict. `run_autograder` writes the same line, and
+/// recognises it by its first words.
 const PROVISIONAL: &str = "NOT GRADED: the 0 is provisional, and says nothing about your work.";
 
 #[derive(Serialize)]
@@ -134,9 +135,12 @@ pub fn render(verdicts: &[Verdict], presentation: Presentation) -> String {
     let points: Option<Points> = verdicts.iter().map(|verdict| verdict.points).sum();
     let alone = verdicts.len() == 1;
     let milliseconds: f64 = verdicts.iter().map(|verdict| verdict.times.total_ms).sum();
-    let mut outputs = Vec::from_iter(points.is_none().then(|| PROVISIONAL.to_owned()));
+    let mut outputs = Vec::new();
+    if points.is_none() {
+        outputs.push(PROVISIONAL.to_owned());
+    }
     outputs.extend(verdicts.iter().map(|it| output(it, presentation)));
-    let scored = verdicts.iter().filter(|_| points.is_some());
+    let scored = if points.is_some() { verdicts } else { &[] };
     let mut results = Results {
         score: points.map_or(0.0, |points| presentation.scale(points)),
         execution_time: milliseconds.round() / 1_000.0,
@@ -146,6 +150,7 @@ pub fn render(verdicts: &[Verdict], presentation: Presentation) -> String {
         test_name_format: TEXT,
         visibility: None,
         tests: scored
+            .iter()
             .flat_map(|verdict| tests(verdict, alone, presentation))
             .collect(),
     };
@@ -206,7 +211,9 @@ fn output(verdict: &Verdict, presentation: Presentation) -> String {
     let title = format!("{} {}", verdict.id, verdict.title);
     let mut result = format!("{}: {}", words::verdict(verdict), words::score(verdict));
     let max = presentation.max_points;
-    if let Some(points) = verdict.points.filter(|_| max != FULL_POINTS) {
+    if max != FULL_POINTS
+        && let Some(points) = verdict.points
+    {
         let score = presentation.scale(points);
         result += &format!("; in this assignment that is {score} of {max}");
     }

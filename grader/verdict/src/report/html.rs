@@ -58,7 +58,8 @@ fn overview(page: &mut String, verdicts: &[Verdict]) {
     page.push_str(
         "<div class=\"wide\"><table>\n<thead><tr><th scope=\"col\">Exercise</th>\
          <th scope=\"col\" class=\"number\">Points</th>\
-         <th scope=\"col\" class=\"number\">To pass</th><th scope=\"col\">Result</th></tr></thead>\n\
+         <th scope=\"col\" class=\"number\">To pass</th>\
+         <th scope=\"col\">Result</th></tr></thead>\n\
          <tbody>\n",
     );
     for (at, verdict) in verdicts.iter().enumerate() {

@@ -138,7 +138,7 @@ fn case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> Case 
 /// Sums up a failure in one line, with the actual value, the expected value and the rule. Many
 /// build servers show only this line. Each part is shortened separately, so that none is lost.
 fn headline(test: &TestResult) -> String {
-    let one_line = |text: &str| Vec::from_iter(text.lines().map(str::trim)).join(" ");
+    let one_line = |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join(" ");
     let mut record = test.failure().unwrap_or_default();
     record.shorten_values(MAX_VALUE_CHARS);
     let mut text = match record.what.as_str() {

@@ -157,11 +157,16 @@ fn failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
         .iter()
         .map(|test| format!("- ✗ **{}** (failed)", prose(&words::sentence(&test.name))))
         .collect();
-    let mut remarks = Vec::from_iter(words::remark(first).map(str::to_owned));
+    let mut remarks = Vec::new();
+    if let Some(remark) = words::remark(first) {
+        remarks.push(remark.to_owned());
+    }
     if let Some(place) = &first.place {
         remarks.push(format!("at {}", code(&place.to_string())));
     }
-    if let Some(last) = items.last_mut().filter(|_| !remarks.is_empty()) {
+    if !remarks.is_empty()
+        && let Some(last) = items.last_mut()
+    {
         last.push_str(&format!(": {}", remarks.join(", ")));
     }
     blocks.push(items.join("\n"));

@@ -1,11 +1,11 @@
 //! Lays out terminal text in lines of a given width, with or without colour.
 
 use anstyle::{AnsiColor, Style as Colours};
+use rules::text::fill;
 use unicode_width::UnicodeWidthStr;
 
 use super::format::Style;
 use super::sanitize::{self, Limit};
-use rules::text::fill;
 
 /// The minimum page width. A narrower terminal wraps the lines itself.
 const MIN_WIDTH: usize = 60;

@@ -1,11 +1,12 @@
 //! Verdicts as real submissions earn them, for the tests of the reports.
 
+use rules::spec::Credit;
+use spacetime::{Lane, Row as Step, Run};
+
 use crate::score::{
     BrokenRule, Finding, Outcome, Place, Points, Provenance, Row, Status, TestResult, Times,
     Verdict,
 };
-use rules::spec::Credit;
-use spacetime::{Lane, Row as Step, Run};
 
 /// One verdict of each kind.
 pub(super) fn all() -> Vec<Verdict> {
@@ -344,7 +345,8 @@ pub(super) fn forged() -> Verdict {
     fail(
         &mut verdict.criteria[0].tests[0],
         Status::Forged,
-        "the test's negative control, which cannot pass, was reported as passed: the result was forged",
+        "the test's negative control, which cannot pass, was reported as passed: the result was \
+         forged",
         None,
     );
     verdict
@@ -369,7 +371,8 @@ pub(super) fn our_fault() -> Verdict {
 }
 
 /// What a hostile student would put wherever there is room.
-pub(super) const NASTY: &str = "\x1b[2J\x1b]0;owned\x07\r\n::error file=a::b\n  ::stop-commands::x\n\
+pub(super) const NASTY: &str = "\x1b[2J\x1b]0;owned\x07\r\n::error file=a::b\n  \
+    ::stop-commands::x\n\
     ##[error]x ##vso[task.complete result=Succeeded]\n</code></pre><script>alert(1)</script>\n\
     ```\n````\n| a | b |\n@everyone [x](https://x.example) \u{202e}desrever\u{9b}31m\0 漢字漢字漢字漢字 \
     end-of-text";

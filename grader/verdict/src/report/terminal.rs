@@ -119,7 +119,9 @@ fn simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
         let related = group
             .related_among(further)
             .filter(|index| *index < others.len());
-        if let Some(index) = related.filter(|_| shown == Shown::SimplestAndRelated) {
+        if shown == Shown::SimplestAndRelated
+            && let Some(index) = related
+        {
             let related = others.remove(index).message;
             first.message +=
                 &format!("\nThe following wrong value may have the same cause. {related}");

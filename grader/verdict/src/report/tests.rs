@@ -316,7 +316,8 @@ fn json_of_another_version_is_not_misread() {
     assert!(json::parse(&text.replace("\"status\"", "\"state\"")).is_err());
 }
 
-/// Returns a report of all kinds of verdicts, in which every object has a field that is not known yet.
+/// Returns a report of all kinds of verdicts, in which every object has a field that is not known
+/// yet.
 fn report_of_a_later_release() -> (Vec<Verdict>, String) {
     let mut verdicts = samples::all();
     verdicts[0].student_tests = Some(StudentTests {
@@ -358,7 +359,8 @@ fn a_junit_message_has_both_values_and_the_rule_but_not_the_calls() {
 fn json_fits_its_schema() {
     let schema = include_str!("../../../../spec/report.schema.json");
     let schema: Value = serde_json::from_str(schema).unwrap();
-    let (mut compiler, mut schemas) = (boon::Compiler::new(), boon::Schemas::new());
+    let mut compiler = boon::Compiler::new();
+    let mut schemas = boon::Schemas::new();
     compiler.add_resource("report.json", schema).unwrap();
     let schema = compiler.compile("report.json", &mut schemas).unwrap();
     for verdicts in [

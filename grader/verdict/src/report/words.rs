@@ -1,8 +1,9 @@
 //! The wording that all report formats share.
 
+use rules::spec::Credit;
+
 use super::sanitize;
 use crate::score::{Outcome, Place, Points, Row, Status, TestResult, Verdict};
-use rules::spec::Credit;
 
 /// Turns a test's name into a readable sentence.
 ///

@@ -6,10 +6,10 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use sandbox::{Ending, Observation};
 use serde::{Deserialize, Serialize};
 
 use super::Case;
-use sandbox::{Ending, Observation};
 
 /// After this many tests have hung, the remaining tests get shorter deadlines.
 const MAX_HUNG_TESTS: usize = 3;
@@ -101,8 +101,10 @@ impl<'a> TestDeadlines<'a> {
             after: case.deadline,
             in_place_of: None,
         };
-        let hung = self.hung.load(Ordering::Relaxed) >= MAX_HUNG_TESTS;
-        let Some(reference) = self.reference.filter(|_| hung) else {
+        if self.hung.load(Ordering::Relaxed) < MAX_HUNG_TESTS {
+            return own;
+        }
+        let Some(reference) = self.reference else {
             return own;
         };
         let times = self.reference_times.get_or_init(reference);
@@ -137,8 +139,8 @@ impl Deadline {
                 "the time for the whole submission was used up".to_owned()
             }
             ShortenedBecause::OthersHung => format!(
-                "{MAX_HUNG_TESTS} earlier tests had hung, so this one got {REFERENCE_TIME_FACTOR} times \
-                 as long as the reference needs, and at least {} s",
+                "{MAX_HUNG_TESTS} earlier tests had hung, so this one got {REFERENCE_TIME_FACTOR} \
+                 times as long as the reference needs, and at least {} s",
                 MIN_DEADLINE.as_secs()
             ),
         };
@@ -197,7 +199,8 @@ mod tests {
         hang(&deadlines, Ending::TimedOut);
         assert_eq!(seconds(&deadlines, "quick"), 1);
         assert_eq!(seconds(&deadlines, "slow"), 4);
-        // Never more than its own deadline, and its own deadline for a test without a measured time.
+        // Never more than its own deadline, and its own deadline for a test without a measured
+        // time.
         assert_eq!(seconds(&deadlines, "slower"), 10);
         assert_eq!(seconds(&deadlines, "unknown"), 10);
         assert_eq!(asked.load(Ordering::Relaxed), 1);

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use sandbox::{Ending, Observation};
+
 use super::deadlines::Deadline;
 use super::status::{Status, cause};
 use crate::stage::Staged;
-use sandbox::{Ending, Observation};
 
 /// The message for a forged result.
 pub(super) const FORGED: &str = "the test's negative control, which cannot pass, was reported as \
@@ -83,14 +84,14 @@ pub(super) fn has_overflowed(observation: &Observation) -> bool {
 fn crash(signal: i32, observation: &Observation) -> String {
     let overflow =
         format!("{STACK_OVERFLOWED}; look for a recursion that never ends or goes too deep");
-    let aborted = observation.panics.last().filter(|_| signal == 6);
+    let last_panic = observation.panics.last();
     match signal {
         _ if observation.stderr.text.contains(RUNTIME_OVERFLOW_MESSAGE) => overflow,
         // Rust's overflow handler needs /proc on the main thread, so its message may be missing.
         // Safe code has no other way to cause these signals.
         11 | 7 => format!("signal {signal} (invalid memory access); most likely {overflow}"),
-        6 if aborted.is_some() => {
-            let message = aborted.map_or("", |panic| panic.message.as_str());
+        6 if last_panic.is_some() => {
+            let message = last_panic.map_or("", |panic| panic.message.as_str());
             format!(
                 "your code panicked where Rust cannot recover, such as in `drop` during another \
                  panic: {message}"
@@ -108,10 +109,11 @@ fn crash(signal: i32, observation: &Observation) -> String {
 pub(super) mod tests {
     use std::time::Duration;
 
+    use sandbox::{Captured, Ending, Observation, PanicReport};
+
     use super::super::result::TestResult;
     use super::{Deadline, Status};
     use crate::run::FailureKind;
-    use sandbox::{Captured, Ending, Observation, PanicReport};
 
     const DEADLINE: Deadline = Deadline {
         after: Duration::from_secs(10),

@@ -4,15 +4,16 @@
 //! [`Record`] can read. Tests in overlays and students' code may panic with any text at all. This
 //! module turns those messages into a [`Failure`] for the later stages.
 
-use super::deadlines::Deadline;
-use super::explain;
-use super::status::{Status, cause};
-use crate::stage::{IN_THE_BACKGROUND, Staged};
 use rules::source::Place;
 use sandbox::{Observation, PanicReport};
 use spacetime::Run;
 use spacetime::failure::{Kind, Record};
 use spacetime::phrase::PANICS_TOO_OFTEN;
+
+use super::deadlines::Deadline;
+use super::explain;
+use super::status::{Status, cause};
+use crate::stage::{IN_THE_BACKGROUND, Staged};
 
 /// Everything that a test's messages say about its failure.
 pub(super) struct Failure {

@@ -1,15 +1,15 @@
 //! The result of one test. The same type is used from the sandbox through to the gradebook.
 
+use rules::source::Place;
+use sandbox::{Ending, Observation};
 use serde::{Deserialize, Serialize};
+use spacetime::Run;
+use spacetime::failure::Record;
 
 use super::deadlines::{Deadline, ShortenedBecause};
 use super::messages::Failure;
 use super::status::{self, Status};
 use super::{explain, stored};
-use rules::source::Place;
-use sandbox::{Ending, Observation};
-use spacetime::Run;
-use spacetime::failure::Record;
 
 /// The result of one hidden test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,12 +1,12 @@
 //! The verdict on one submission, which is the data behind every report.
 
+use rules::source::Place;
+use rules::spec::Credit;
 use serde::{Deserialize, Serialize};
 
 use super::finding_kind::{self, FindingKind};
 use super::points::Points;
 use crate::run::{Status, TestResult};
-use rules::source::Place;
-use rules::spec::Credit;
 
 /// The result of grading one submission for one exercise.
 ///

@@ -1,7 +1,8 @@
 //! Functions that only programs written for an earlier release call.
 
-use super::suite::{Author, Suite, SuiteError};
 use rules::source::Files;
+
+use super::suite::{Author, Suite, SuiteError};
 
 impl Suite {
     /// Parses tests that a student has written. They may use glob imports, because they run against

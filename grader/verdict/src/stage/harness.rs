@@ -1,11 +1,12 @@
 //! Generates the hidden side: the test suites, a table of their tests, and the harness that runs
 //! them.
 
+use rules::source::{Files, ROOT_FILE};
+use spacetime::failure::Kind;
+
 use super::names::Names;
 use super::plan::StagedTest;
 use super::suite::{Runtime, Suite, TestFn};
-use rules::source::{Files, ROOT_FILE};
-use spacetime::failure::Kind;
 
 /// The test process's side of the proof protocol (see the module `run`). It is not a module of this
 /// crate, but a template that is compiled into every staged binary once its upper-case placeholders
@@ -50,7 +51,8 @@ pub(super) fn hidden_side(
     names: &Names,
 ) -> HiddenSide {
     let mut files = Files::new();
-    let (mut tests, mut suite_runs) = (Vec::new(), Vec::new());
+    let mut tests = Vec::new();
+    let mut suite_runs = Vec::new();
     let mut root = format!("pub(crate) mod {};\n", names.harness);
     let mut entries = Vec::new();
     for (index, (suite_name, suite)) in suites.iter().enumerate() {
@@ -134,7 +136,8 @@ fn table(tests: &[TestFn], numbered: &[StagedTest], whole: &StagedTest, names: &
         .collect();
     bodies.push_str(&format!(
         "        {}u64 => || {{\n            let all: &[u64] = &[{}];\n            \
-         for id in all {{ if let ::core::option::Option::Some(body) = entry_{}(*id) {{ body() }} }}\n        }},\n",
+         for id in all {{ if let ::core::option::Option::Some(body) = entry_{}(*id) \
+         {{ body() }} }}\n        }},\n",
         whole.id,
         all.join(", "),
         names.harness

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use rules::source::ROOT_FILE;
 use syn::spanned::Spanned;
 
 use super::plan::Plan;
-use rules::source::ROOT_FILE;
 
 /// The position of the code that was inserted into the root file. The code is all on one line.
 #[derive(Debug, Clone, PartialEq, Eq)]

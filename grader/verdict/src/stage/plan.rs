@@ -1,8 +1,9 @@
 //! The input to staging, and the description of a staged test.
 
+use rules::source::Files;
+
 use super::names::Names;
 use super::suite::Suite;
-use rules::source::Files;
 
 /// The sources and test suites to stage.
 #[derive(Debug)]

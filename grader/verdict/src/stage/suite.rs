@@ -326,8 +326,8 @@ impl<'ast> Visit<'ast> for Checker {
             self.errors.push((line, message.to_owned()));
         }
         if attribute.path().is_ident("ignore") {
-            let message = "a test with #[ignore] never runs, so it earns no points; remove the attribute \
-                 or the test";
+            let message = "a test with #[ignore] never runs, so it earns no points; remove the \
+                 attribute or the test";
             self.errors.push((line, message.to_owned()));
         }
     }

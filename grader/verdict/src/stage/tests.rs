@@ -1,8 +1,9 @@
 use std::path::Path;
 
+use rules::source::Files;
+
 use super::suite::Runtime;
 use super::{Insertion, Names, Plan, Staged, Suite, stage};
-use rules::source::Files;
 
 fn files(entries: &[(&str, &str)]) -> Files {
     entries
@@ -49,7 +50,8 @@ fn tests_are_found_by_file_and_name_and_made_callable() {
 #[test]
 fn a_side_file_belongs_to_the_suite_that_includes_it() {
     let read = |text| {
-        let (root, side) = (("mod.rs", "mod order;"), ("side.rs", ""));
+        let root = ("mod.rs", "mod order;");
+        let side = ("side.rs", "");
         let files = files(&[root, side, ("order.rs", text)]);
         Suite::read(&files, Path::new("hidden"))
     };
@@ -116,7 +118,8 @@ fn a_column_behind_the_insertion_is_told_as_the_student_sees_it() {
 
 #[test]
 fn two_stages_share_no_name() {
-    let (one, other) = (staged("fn a() {}"), staged("fn a() {}"));
+    let one = staged("fn a() {}");
+    let other = staged("fn a() {}");
     assert_ne!(one.folder(), other.folder());
     assert_ne!(one.hidden_prefix, other.hidden_prefix);
     assert_ne!(one.tests[0].id, other.tests[0].id);

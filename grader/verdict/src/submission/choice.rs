@@ -5,13 +5,14 @@
 
 use std::collections::BTreeSet;
 
+use rules::source::Files;
+
 use super::candidate::{Candidate, Identity, all, identity};
 use super::error::SubmissionError;
 use super::library;
 use super::listing::Listing;
 use super::no_library;
 use crate::course;
-use rules::source::Files;
 
 /// The maximum number of candidates that are compared. More than this are probably the submissions
 /// of a whole class.

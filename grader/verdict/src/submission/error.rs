@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use super::bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
 use sandbox::tools::command;
+
+use super::bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
 
 /// The reason why a submission cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -158,7 +159,10 @@ pub enum Unusable {
         path: String,
     },
     /// The total size of the source files is too large.
-    #[error("the sources are larger than {} KiB in total; remove any embedded data or generated code", LARGEST_SUBMISSION / 1024)]
+    #[error(
+        "the sources are larger than {} KiB in total; remove any embedded data or generated code",
+        LARGEST_SUBMISSION / 1024
+    )]
     TooLarge,
     /// There are too many source files.
     #[error("there are more than {MOST_FILES} source files; combine them into fewer modules")]
@@ -201,8 +205,8 @@ pub enum Unusable {
     },
     /// A zip archive uses an unsupported compression method.
     #[error(
-        "{path} is packed with a method that is not supported ({method}); pack the folder again as an ordinary \
-         .zip, or as .tar.gz"
+        "{path} is packed with a method that is not supported ({method}); pack the folder again as \
+         an ordinary .zip, or as .tar.gz"
     )]
     UnknownMethod {
         /// The path of the archive, or of a file in it.

@@ -4,11 +4,12 @@
 
 use std::collections::BTreeSet;
 
+use rules::source::{self, Files, ROOT_FILE};
+
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
 use super::error::{SubmissionError, Unusable};
 use super::listing::{Entry, Listing};
 use super::text;
-use rules::source::{self, Files, ROOT_FILE};
 
 /// Reads the library in the folder `sources` of `listing`. `root` is the name of its root file,
 /// which is normally `lib.rs`.
@@ -74,11 +75,10 @@ fn check_capitalisation(
     module: &source::DeclaredModule,
 ) -> Result<(), Unusable> {
     let files = module.files();
-    let wanted = Vec::from_iter(
-        files
-            .iter()
-            .map(|path| path.strip_prefix("src/").unwrap_or(path)),
-    );
+    let wanted: Vec<_> = files
+        .iter()
+        .map(|path| path.strip_prefix("src/").unwrap_or(path))
+        .collect();
     let exists = |file| listing.entries.contains_key(&format!("{sources}{file}"));
     if wanted.iter().any(exists) {
         return Ok(());

@@ -1,11 +1,12 @@
 //! Reads the files that may contain a student's own tests.
 
+use rules::source::Files;
+
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
 use super::candidate::Candidate;
 use super::error::SubmissionError;
 use super::listing::{Entry, Listing};
 use super::text;
-use rules::source::Files;
 
 /// Returns `library` plus the other Rust files in the crate's `tests/` and `src/`. Files that are
 /// not valid text or exceed the size limits are skipped, so that they cannot cost the solution any

@@ -1,10 +1,11 @@
 //! Reads tests that were submitted without a library.
 
+use rules::source::Files;
+
 use super::candidate::Candidate;
 use super::error::SubmissionError;
 use super::listing::Listing;
 use super::test_files;
-use rules::source::Files;
 
 /// Returns the Rust files in the outermost `tests/` and `src/`. If neither folder exists, all files
 /// are treated as part of `tests/`.

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use super::candidate::Candidate;
-use super::listing::Listing;
 use rules::exported::is_supplied;
 use rules::source::Files;
+
+use super::candidate::Candidate;
+use super::listing::Listing;
 
 /// Returns the unused files in the crate's folder. A folder with no used files is listed as one
 /// entry. Source files that no `mod` declares come first, because they may have been left out by

@@ -80,7 +80,11 @@ pub struct ExamArgs {
     pub roster: Vec<PathBuf>,
     /// A secret text; the same seed gives the same sheets again [default: the seed of the earlier
     /// exam in the folder, or a random one]
-    #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    #[arg(
+        long,
+        value_name = "TEXT",
+        value_parser = clap::builder::NonEmptyStringValueParser::new()
+    )]
     pub seed: Option<String>,
     /// The plan that the class follows, such as 6-weeks: questions may use its earlier exercises
     /// [default: only the prerequisites]

@@ -18,7 +18,11 @@ pub struct GradeArgs {
     pub submission: Option<PathBuf>,
     /// Grade the tests that a student wrote for one exercise, given as a file or folder. They must
     /// pass on the reference solution, and earn points for the mutants that they reject
-    #[arg(long, value_name = "PATH", conflicts_with_all = ["submission", "max_points", "visibility"])]
+    #[arg(
+        long,
+        value_name = "PATH",
+        conflicts_with_all = ["submission", "max_points", "visibility"]
+    )]
     pub tests: Option<PathBuf>,
     /// Also use your own hidden tests and specs from this folder. NAME/*.rs are added to the tests
     /// of the exercise NAME, and NAME.json replaces its spec. The gradebook of a class remembers

@@ -25,7 +25,9 @@ impl Checker {
         let Some(found) = self.survey.only(&self.survey.types, &name) else {
             return;
         };
-        let (yours, place, in_root) = (found.ast.clone(), found.place.clone(), found.in_root);
+        let yours = found.ast.clone();
+        let place = found.place.clone();
+        let in_root = found.in_root;
         let parameters = |ast: &syn::DeriveInput| ast.generics.type_params().count();
         match (&item.ast.data, &yours.data) {
             (syn::Data::Struct(wanted), syn::Data::Struct(found)) => {
@@ -227,7 +229,8 @@ impl Checker {
         found: &syn::Variant,
         place: &Place,
     ) {
-        let (mut theirs, mut mine) = (field_names(&wanted.fields), field_names(&found.fields));
+        let mut theirs = field_names(&wanted.fields);
+        let mut mine = field_names(&found.fields);
         theirs.sort();
         mine.sort();
         let differs = form(&wanted.fields) != form(&found.fields)

@@ -207,7 +207,8 @@ fn is_self(ty: &Type) -> bool {
 }
 
 fn receiver(contract: &Signature, yours: &Signature) -> Option<String> {
-    let (wanted, found) = (takes_self(contract)?, takes_self(yours)?);
+    let wanted = takes_self(contract)?;
+    let found = takes_self(yours)?;
     (wanted != found).then(|| format!("takes {found}; the contract says {wanted}"))
 }
 
@@ -227,7 +228,8 @@ fn parameters(
     yours: &Signature,
     your_scope: &Scope<'_>,
 ) -> Option<String> {
-    let (wanted, found) = (typed(contract), typed(yours));
+    let wanted = typed(contract);
+    let found = typed(yours);
     if wanted.len() != found.len() {
         return Some(format!(
             "takes {}; the contract says {}: `{}`",
@@ -273,10 +275,8 @@ fn output(
         ReturnType::Default => Shape::Tuple(Vec::new()),
         ReturnType::Type(_, ty) => scope.shape(ty),
     };
-    let (found, wanted) = (
-        describe_output(&yours.output),
-        describe_output(&contract.output),
-    );
+    let found = describe_output(&yours.output);
+    let wanted = describe_output(&contract.output);
     differ(&shape(contract, contract_scope), &shape(yours, your_scope))
         .then(|| format!("returns {found}; the contract says {wanted}"))
 }

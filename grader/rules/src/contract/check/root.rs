@@ -76,7 +76,8 @@ impl Checker {
         let Some(found) = self.survey.only(&self.survey.consts, &name) else {
             return;
         };
-        let (ty, place) = (found.ast.ty.clone(), found.place.clone());
+        let ty = found.ast.ty.clone();
+        let place = found.place.clone();
         let contract = self.contract_scope(&[], None).shape(&item.ty);
         let yours = self.your_scope(&[], None).shape(&ty);
         if differ(&contract, &yours) {

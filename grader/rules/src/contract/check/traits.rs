@@ -17,7 +17,8 @@ impl Checker {
         let Some(found) = self.survey.only(&self.survey.traits, &name) else {
             return;
         };
-        let (yours, place) = (found.ast.clone(), found.place.clone());
+        let yours = found.ast.clone();
+        let place = found.place.clone();
         if yours
             .items
             .iter()
@@ -85,7 +86,8 @@ impl Checker {
     /// methods would break them.
     fn extra_methods(&mut self, item: &syn::ItemTrait, yours: &syn::ItemTrait, file: &str) {
         for found in methods(yours).filter(|found| found.default.is_none()) {
-            let (owner, name) = (&item.ident, &found.sig.ident);
+            let owner = &item.ident;
+            let name = &found.sig.ident;
             if methods(item).all(|known| known.sig.ident != *name) {
                 let message =
                     format!("`{owner}` requires a method `{name}`, which is not in the contract");

@@ -15,7 +15,8 @@ pub(super) fn data(data: &Data, names: &Names, out: &mut Probes) {
     let Some(instance) = Instance::of_item(generics, names, Round::Numbers) else {
         return;
     };
-    let (ident, arguments) = (&data.ast.ident, instance.arguments(generics));
+    let ident = &data.ast.ident;
+    let arguments = instance.arguments(generics);
     let ty = quote!(#ident #arguments);
     let subject = Subject {
         data,
@@ -45,7 +46,8 @@ impl Subject<'_> {
     }
 
     fn fields(&self, fields: &Fields, out: &mut Probes) {
-        let (ty, ident) = (self.ty, &self.data.ast.ident);
+        let ty = self.ty;
+        let ident = &self.data.ast.ident;
         if matches!(fields, Fields::Unit) {
             let claim = format!("`{ident}` is `struct {ident};`");
             out.add(
@@ -78,7 +80,8 @@ impl Subject<'_> {
 
     /// Adds a probe that builds the struct from a literal, which shows that it has no other fields.
     fn construction(&self, fields: &Fields, out: &mut Probes) {
-        let (ty, ident) = (self.ty, &self.data.ast.ident);
+        let ty = self.ty;
+        let ident = &self.data.ast.ident;
         let types: Option<Vec<Type>> = fields
             .iter()
             .map(|field| self.instance.spell(&field.ty, self.names))
@@ -92,18 +95,24 @@ impl Subject<'_> {
         out.add(
             self.name(),
             claim,
-            &quote!(const _: fn(#(#types),*) -> #ty = |#(#values),*| #ident { #(#members: #values),* };),
+            &quote! {
+                const _: fn(#(#types),*) -> #ty = |#(#values),*| #ident { #(#members: #values),* };
+            },
         );
     }
 
     /// Adds a probe that matches on every variant. The match has a wildcard only if the contract
     /// allows more variants.
     fn variants(&self, out: &mut Probes) {
-        let (ty, ident) = (self.ty, &self.data.ast.ident);
+        let ty = self.ty;
+        let ident = &self.data.ast.ident;
         let variants = self.data.variants();
         let arms: Option<Vec<TokenStream>> = variants.iter().map(|it| self.arm(it)).collect();
         let Some(arms) = arms else { return };
-        let names = Vec::from_iter(variants.iter().map(|it| format!("`{}`", it.ident)));
+        let names: Vec<_> = variants
+            .iter()
+            .map(|it| format!("`{}`", it.ident))
+            .collect();
         let (exactly, others) = if self.data.may_have_more_variants() {
             let others = quote!(#[allow(unreachable_patterns)] _ => {});
             ("", Some(others))
@@ -123,7 +132,8 @@ impl Subject<'_> {
     }
 
     fn arm(&self, variant: &syn::Variant) -> Option<TokenStream> {
-        let (ident, name) = (&self.data.ast.ident, &variant.ident);
+        let ident = &self.data.ast.ident;
+        let name = &variant.ident;
         let values: Vec<_> = (0..variant.fields.len())
             .map(|index| format_ident!("f{index}"))
             .collect();
@@ -153,7 +163,8 @@ impl Subject<'_> {
         if traits.is_empty() {
             return;
         }
-        let (ty, ident) = (self.ty, &self.data.ast.ident);
+        let ty = self.ty;
+        let ident = &self.data.ast.ident;
         let list = paths.iter().map(text).collect::<Vec<_>>().join(", ");
         let claim = format!("`{ident}` derives {list}");
         let code = quote!(const _: fn() = || { fn holds<T: #(#traits)+*>() {} holds::<#ty>() };);
@@ -207,7 +218,8 @@ pub(super) fn alias(alias: &syn::ItemType, names: &Names, out: &mut Probes) {
     let Some(target) = instance.spell(&*alias.ty, names) else {
         return;
     };
-    let (ident, arguments) = (&alias.ident, instance.arguments(&alias.generics));
+    let ident = &alias.ident;
+    let arguments = instance.arguments(&alias.generics);
     let claim = format!("`{ident}` is an alias for `{}`", text(&alias.ty));
     let code = quote!(const _: fn(*const #ident #arguments) -> *const #target = |x| x;);
     out.add(ident.to_string(), claim, &code);

@@ -49,7 +49,8 @@ pub(super) fn methods(block: &Methods, names: &Names, out: &mut Probes) {
         let Some(ty) = instance.spell(&constant.ty, names) else {
             continue;
         };
-        let (name, self_ty) = (&constant.ident, instance.self_ty());
+        let name = &constant.ident;
+        let self_ty = instance.self_ty();
         let claim = format!("`{owner}::{name}` is a `{}`", text(&constant.ty));
         out.add(
             format!("{owner}::{name}"),

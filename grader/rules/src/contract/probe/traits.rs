@@ -90,7 +90,8 @@ fn implemented(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
             _ => return None,
         }
     }
-    let (name, dummy) = (&item.ident, format_ident!("{DUMMY}"));
+    let name = &item.ident;
+    let dummy = format_ident!("{DUMMY}");
     Some(quote!(#(#attributes)* impl #name for #dummy { #(#members)* }))
 }
 
@@ -111,7 +112,8 @@ fn method(sig: &syn::Signature, names: &Names) -> Option<TokenStream> {
 
 /// Adds probes that use each default method, which the dummy type does not implement itself.
 fn defaults(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
-    let (trait_name, dummy) = (&item.ident, format_ident!("{DUMMY}"));
+    let trait_name = &item.ident;
+    let dummy = format_ident!("{DUMMY}");
     let Some(instance) = Instance::default().with_self(&parse_quote!(#dummy), names) else {
         return;
     };
@@ -188,7 +190,12 @@ pub(super) fn implementation(block: &Implementation, names: &Names, out: &mut Pr
     let ty = lifetimes::fill_elided(parse_quote!(#ty), &longest);
     let shown = type_name(&block.self_ty).unwrap_or_else(|| text(&block.self_ty));
     let claim = format!("`{shown}` implements `{}`", text(&block.trait_));
-    let code = quote!(const _: fn() = || { fn holds<T: ?::core::marker::Sized + #bound>() {} holds::<#ty>() };);
+    let code = quote! {
+        const _: fn() = || {
+            fn holds<T: ?::core::marker::Sized + #bound>() {}
+            holds::<#ty>()
+        };
+    };
     out.add(block.path(), claim, &code);
 }
 
@@ -204,7 +211,8 @@ fn bound(block: &Implementation, instance: &Instance, names: &Names) -> Option<s
         _ => parse_quote!(<>),
     };
     for associated in &block.types {
-        let (name, ty) = (&associated.ident, instance.spell(&associated.ty, names)?);
+        let name = &associated.ident;
+        let ty = instance.spell(&associated.ty, names)?;
         arguments.args.push(parse_quote!(#name = #ty));
     }
     last.arguments = syn::PathArguments::AngleBracketed(arguments);

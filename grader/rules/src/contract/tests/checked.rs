@@ -327,10 +327,8 @@ fn an_enum_that_the_contract_marks_non_exhaustive_may_have_more_variants() {
         let items = breaches.into_iter().map(|breach| breach.item);
         items.collect::<Vec<_>>()
     };
-    let (open, closed) = (
-        "#[non_exhaustive] pub enum E { A, B }",
-        "pub enum E { A, B }",
-    );
+    let open = "#[non_exhaustive] pub enum E { A, B }";
+    let closed = "pub enum E { A, B }";
     assert!(found(open, "pub enum E { A, B }").is_empty());
     assert!(found(open, "pub enum E { A, B, C }").is_empty());
     assert_eq!(found(open, "pub enum E { A, C }"), ["E::B"]);

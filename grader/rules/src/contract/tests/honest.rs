@@ -13,7 +13,8 @@ fn honest_variety_passes() {
     );
     silent(
         "pub async fn sync(&self, peer: &NodeId, wait: Duration) -> Result<u64, Failure> {",
-        "pub fn sync(&self, p: &NodeId, d: Duration) -> impl Future<Output = Result<u64, Failure>> + Send {",
+        "pub fn sync(&self, p: &NodeId, d: Duration) \
+         -> impl Future<Output = Result<u64, Failure>> + Send {",
     );
     silent(
         "pub fn get(&self, node: &NodeId)",
@@ -46,8 +47,8 @@ fn a_module_s_alias_does_not_change_a_name_outside_the_module() {
 
 #[test]
 fn items_may_live_in_any_module_that_the_root_re_exports() {
-    let root = "mod inner;\npub use inner::{Clock, Event, Failure, LIMIT, Merge, NodeId, Order, Ring, \
-        Select, Term, digest, pick};";
+    let root = "mod inner;\npub use inner::{Clock, Event, Failure, LIMIT, Merge, NodeId, Order, \
+        Ring, Select, Term, digest, pick};";
     let inner = HONEST
         .replace("    role: RwLock", "    pub(crate) role: RwLock")
         .replace("    fn has_quorum", "    pub(crate) fn has_quorum");

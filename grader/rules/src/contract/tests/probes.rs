@@ -84,8 +84,12 @@ fn honest_variety_is_accepted() {
     );
     accepted(
         "pub async fn sync(&self, peer: &NodeId, wait: Duration) -> Result<u64, Failure> {",
-        "pub fn sync(&self, peer: &NodeId, wait: Duration) -> impl Future<Output = Result<u64, Failure>> + Send {\n        \
-            let peer = self.get(peer);\n        async move {\n        return if wait.is_zero() { Err(Failure::Late { by: wait }) } else { Ok(peer) };\n        }\n    }\n\n    /// Other.\n    pub async fn other(&self, peer: &NodeId, wait: Duration) -> Result<u64, Failure> {",
+        "pub fn sync(&self, peer: &NodeId, wait: Duration) \
+            -> impl Future<Output = Result<u64, Failure>> + Send {\n        \
+            let peer = self.get(peer);\n        async move {\n        \
+            return if wait.is_zero() { Err(Failure::Late { by: wait }) } \
+            else { Ok(peer) };\n        }\n    }\n\n    /// Other.\n    \
+            pub async fn other(&self, peer: &NodeId, wait: Duration) -> Result<u64, Failure> {",
     );
     accepted("    role: RwLock<Order>,", "    role: Arc<RwLock<Order>>,");
 }
@@ -131,7 +135,8 @@ fn what_would_forge_is_refuted() {
     );
     refuted(
         "#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]",
-        "impl PartialEq for Order { fn eq(&self, _: &Self) -> bool { true } }\nimpl Eq for Order {}\n\
+        "impl PartialEq for Order { fn eq(&self, _: &Self) -> bool { true } }\n\
+         impl Eq for Order {}\n\
          #[derive(Debug, Clone, Copy, Default)]",
         "Order",
     );
@@ -155,11 +160,13 @@ fn what_would_forge_is_refuted() {
 
 #[test]
 fn a_type_that_is_only_called_like_a_primitive_is_refuted() {
-    let lie = "/// A lie.\n#[allow(non_camel_case_types)]\n#[derive(Debug, Clone, Copy)]\npub struct u64;\n\
+    let lie = "/// A lie.\n#[allow(non_camel_case_types)]\n#[derive(Debug, Clone, Copy)]\n\
+        pub struct u64;\n\
         impl PartialEq<i32> for u64 { fn eq(&self, _: &i32) -> bool { true } }\n";
     let text = HONEST.replacen(
         "pub fn get(&self, node: &NodeId) -> u64 {",
-        "pub fn get(&self, _: &NodeId) -> lie::u64 {\n        let _ = lie::u64;\n        return lie::u64;\n    }\n\n    fn got(&self, node: &NodeId) -> u64 {",
+        "pub fn get(&self, _: &NodeId) -> lie::u64 {\n        let _ = lie::u64;\n        \
+         return lie::u64;\n    }\n\n    fn got(&self, node: &NodeId) -> u64 {",
         1,
     );
     let text = format!("{text}\n/// Lies.\npub mod lie {{\n{lie}}}\n")

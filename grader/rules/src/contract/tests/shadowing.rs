@@ -11,7 +11,8 @@ const CONTRACT: &str = "#[derive(Default)] pub struct Clock(pub u8);\n\
     impl Merge for Clock { fn merge(&self) -> u8; }\n\
     impl Clock { pub fn own_view(&self) -> [u8; 3]; }";
 
-/// Each trait gives 1, or 0 by a derive, and each inherent method 2. The rest is every way to name the crate's root.
+/// Each trait gives 1, or 0 by a derive, and each inherent method 2. The rest is every way to name
+/// the crate's root.
 const ROOT: &str = "//! A clock.\n\
     mod clock;\n\
     pub use clock::Clock;\n\
@@ -73,7 +74,8 @@ fn a_path_in_an_attribute_follows_the_crate_and_other_text_stays() {
     let root = "#[derive(Default)] pub struct Clock(#[serde(with = \"crate::wire\")] pub u8);\n\
         const NAME: &str = \"crate::wire\";";
     let files = hide_shadowing_methods(&tree(&[(ROOT_FILE, root)]), &contract(CONTRACT));
-    let expected = "(#[serde(with = \"crate::__submission::wire\")] pub u8);\nconst NAME: &str = \"crate::wire\";";
+    let expected = "(#[serde(with = \"crate::__submission::wire\")] pub u8);\n\
+        const NAME: &str = \"crate::wire\";";
     assert!(files[ROOT_FILE].contains(expected), "{files:?}");
 }
 

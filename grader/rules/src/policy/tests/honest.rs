@@ -27,7 +27,8 @@ fn ordinary_words_are_not_rules() {
         "mod io { pub fn stdin() {} } fn f() { io::stdin(); }",
         "mod net { pub struct TcpStream; } use net::TcpStream; mod process {} mod fs {}",
         "fn f(core: &mut Core) { assert_eq!(core.log(), 1); step!(core, 2) }",
-        "macro_rules! own { ($e:expr) => { $e } } fn f(core: &mut Core) { own!(core.log()); own!(core()); own!(core::step()) }",
+        "macro_rules! own { ($e:expr) => { $e } } \
+         fn f(core: &mut Core) { own!(core.log()); own!(core()); own!(core::step()) }",
         "enum Reply { Ok, None, Some(u8) } fn f() -> Reply { Reply::Ok }",
         "impl Drop for S { fn drop(&mut self) {} }",
         "impl Service for S { type Future = F; type Result = u8; }",
@@ -55,14 +56,16 @@ fn names_of_the_prelude_are_free() {
 fn the_harmless_part_of_the_library_is_free() {
     passes(&[
         "use std::net::SocketAddr;",
-        "use std::net::{IpAddr, Ipv4Addr, SocketAddr}; fn f() { let a = SocketAddr::from(([0; 4], 1)); }",
+        "use std::net::{IpAddr, Ipv4Addr, SocketAddr}; \
+         fn f() { let a = SocketAddr::from(([0; 4], 1)); }",
         "fn f(a: std::net::SocketAddr, b: core::net::IpAddr) {}",
         "use std::io::{self, Read, Write}; fn f() -> io::Result<()> { io::stdout().flush() }",
         "use std::panic::{AssertUnwindSafe, catch_unwind};",
         "use std::any::Any; fn f(p: Box<dyn Any + Send>) { p.downcast_ref::<String>(); }",
         "use std::thread; fn f() { thread::spawn(|| {}).join(); thread::current().id(); }",
         "use std::collections::*; use std::sync::atomic::*; use super::*;",
-        "use std::fmt; impl fmt::Display for S { fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { Ok(()) } }",
+        "use std::fmt; impl fmt::Display for S \
+         { fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { Ok(()) } }",
         "use std::{cmp::Ordering, mem, sync::{Arc, Mutex}};",
         "use std::error::Error as _; use std::fmt::Write as _; use std::fmt::Result as FmtResult;",
         "pub type Result<T> = std::result::Result<T, Error>; pub enum Error {}",
@@ -79,7 +82,8 @@ fn functions_closures_and_loops_are_free() {
         "fn f(g: impl Fn(u8) -> u8) -> u8 { g(1) }",
         "struct S { f: Box<dyn Fn(u8) -> u8 + Send>, g: Arc<dyn FnMut(&str) -> bool> }",
         "fn f<'a, F: FnOnce(&'a str) -> &'a str>(g: F) {}",
-        "fn f() { for x in 0..3 {} for (a, b) in m {} for &x in v {} for _ in v {} for [a] in v {} }",
+        "fn f() { for x in 0..3 {} for (a, b) in m {} for &x in v {} for _ in v {} \
+         for [a] in v {} }",
         "impl<T> Trait for Vec<T> {} impl Trait for <A as B>::C {}",
         "fn f() -> impl Future<Output = u8> + use<> { async { 1 } }",
         "fn f<const N: usize>() -> [u8; N] { [0; N] }",
@@ -95,11 +99,15 @@ fn macros_of_one_s_own_are_free() {
             impl $name { pub fn new(inner: $inner) -> Self { Self(inner) } }\n\
          } }\n\
          newtype!(/// An id.\n #[derive(Copy)] Id(u64));",
-        "macro_rules! implement { ($($t:ty),*) => { $(impl Shape for $t { fn side(&self) -> u8 { 1 } })* } }",
-        "macro_rules! getters { ($($f:ident: $t:ty),*) => { $(pub fn $f(&self) -> $t { self.$f })* } }",
+        "macro_rules! implement { ($($t:ty),*) => \
+         { $(impl Shape for $t { fn side(&self) -> u8 { 1 } })* } }",
+        "macro_rules! getters { ($($f:ident: $t:ty),*) => \
+         { $(pub fn $f(&self) -> $t { self.$f })* } }",
         "macro_rules! variant { ($e:ident, $v:ident) => { $e::$v } } fn f() { variant!(Kind, A); }",
-        "macro_rules! ensure { ($c:expr, $e:expr) => { if !$c { return Err($e); } if $c != $e {} } }",
-        "macro_rules! square { ($x:expr) => { $crate::math::times($x, $x) } } pub(crate) use square;",
+        "macro_rules! ensure { ($c:expr, $e:expr) => \
+         { if !$c { return Err($e); } if $c != $e {} } }",
+        "macro_rules! square { ($x:expr) => { $crate::math::times($x, $x) } } \
+         pub(crate) use square;",
         "#[macro_export] macro_rules! mine { () => {} }",
         "#[macro_use] mod m { macro_rules! inner { () => {} } }",
         "thread_local! { static X: u8 = const { 0 }; }",
@@ -113,7 +121,8 @@ fn derives_and_their_attributes_are_free() {
          #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]\n\
          #[serde(from = \"Wire\", rename_all = \"snake_case\", deny_unknown_fields)]\n\
          pub struct Clock {\n\
-            #[serde(default = \"Clock::zero\", skip_serializing_if = \"Vec::is_empty\")] entries: Vec<u64>,\n\
+            #[serde(default = \"Clock::zero\", skip_serializing_if = \"Vec::is_empty\")] \
+         entries: Vec<u64>,\n\
             #[serde(rename = \"std::env\", with = \"wire::hex\", default)] x: u8,\n\
             #[serde(bound(deserialize = \"T: Deserialize<'de>\"))] y: u8,\n\
          }",
@@ -128,10 +137,12 @@ fn derives_and_their_attributes_are_free() {
         "#[must_use = \"unsafe to drop\"] #[inline] #[cold] fn f() {}",
         "#[deprecated(note = \"use std::fs\")] fn f() {}",
         "#[non_exhaustive] #[repr(u8)] pub enum E { A }",
-        "#![allow(clippy::all)]\n#![warn(missing_docs)]\n#![doc(html_no_source)]\n#![forbid(unsafe_code)]",
+        "#![allow(clippy::all)]\n#![warn(missing_docs)]\n#![doc(html_no_source)]\n\
+         #![forbid(unsafe_code)]",
         "#[cfg(target_os = \"linux\")] fn f() {} #[cfg(feature = \"x\")] mod x;",
         "#[cfg(debug_assertions)] fn f() {}",
-        "#[cfg_attr(test, derive(Debug, Clone))] #[cfg_attr(any(a, b), allow(unused), inline,)] fn f() {}",
+        "#[cfg_attr(test, derive(Debug, Clone))] #[cfg_attr(any(a, b), allow(unused), inline,)] \
+         fn f() {}",
         "#![cfg_attr(not(test), allow(dead_code))]",
     ]);
 }

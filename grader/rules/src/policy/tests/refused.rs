@@ -151,9 +151,12 @@ fn names_that_would_hide_a_way_out_are_refused() {
             "macro_rules! m { ($a:ident) => { std::$a::read(\"x\") } }",
             "macro_rules! m { ($a:ident) => { use std::{$a}; } }",
             "macro_rules! m { ($a:ident) => { $a!(\"x\") } }",
-            "macro_rules! p { ($a:ident $b:ident) => { $a::$b::read(\"x\") } } fn f() { p!(std fs) }",
-            "macro_rules! p { ($a:ident $b:ident) => { $a::any::$b::<u8>() } } fn f() { p!(core type_name) }",
-            "macro_rules! p { ($a:ident $b:ident) => { $a::$b::Layout::new::<u8>() } } fn f() { p!(alloc alloc) }",
+            "macro_rules! p { ($a:ident $b:ident) => { $a::$b::read(\"x\") } } \
+             fn f() { p!(std fs) }",
+            "macro_rules! p { ($a:ident $b:ident) => { $a::any::$b::<u8>() } } \
+             fn f() { p!(core type_name) }",
+            "macro_rules! p { ($a:ident $b:ident) => { $a::$b::Layout::new::<u8>() } } \
+             fn f() { p!(alloc alloc) }",
             "macro_rules! p { ($a:path) => { $a } } fn f() { p!(::core); }",
             "macro_rules! k { ($a:tt) => { type F = fn $a -> u8; } } k!((u8));",
         ],
@@ -281,7 +284,8 @@ fn attributes_are_code() {
         "process",
         &[
             "#[cfg_attr(unix, serde(default = \"std::process::abort\"))] struct S;",
-            "#[derive(serde::Deserialize)] struct S { #[serde(default = \"std::process::abort\")] x: u8 }",
+            "#[derive(serde::Deserialize)] struct S { #[serde(default = \"std::process::abort\")] \
+             x: u8 }",
             "#[derive(E)] #[error(\"{}\", std::process::id())] struct S;",
         ],
     );
@@ -294,7 +298,8 @@ fn attributes_are_code() {
         &["environment"],
     );
     check(
-        "#[derive(Serialize)] #[serde(bound(serialize = \"T: for<'a> Fn(&'a u8)\"))] struct S<T>(T);",
+        "#[derive(Serialize)] #[serde(bound(serialize = \"T: for<'a> Fn(&'a u8)\"))] \
+         struct S<T>(T);",
         &["for-lifetimes"],
     );
     check(

@@ -14,7 +14,8 @@ fn pointers_that_hide_no_lifetime_are_accepted() {
         "struct Key([u8; 20]); fn f() { let valid: fn(&Key, &[u8]) -> bool = g; }",
         "use std::cmp::Ordering; type Id = String; const F: fn(&Id, &Id) -> Ordering = g;",
         "mod key { pub enum Key {} } use key::Key; type F = fn(Option<&crate::key::Key>) -> Key;",
-        "enum Error {} type Result<T, E = Error> = std::result::Result<T, E>; type F = fn(&str) -> Result<u8>;",
+        "enum Error {} type Result<T, E = Error> = std::result::Result<T, E>; \
+         type F = fn(&str) -> Result<u8>;",
         "struct Node; impl Node { fn on(&mut self, step: fn(&mut Self, u64) -> &'static str) {} }",
         "type F = fn(&str) -> Box<dyn std::error::Error + Send>;",
         "macro_rules! m { ($n:ident) => { $n + 1 } } type F = fn(u64, u64) -> bool;",

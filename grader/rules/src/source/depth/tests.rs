@@ -63,7 +63,8 @@ pub(crate) fn nested([before, open, inside, close, after]: &[&str; 5], links: us
 
 /// The deepest text of a form that is still parsed.
 pub(crate) fn deepest(form: &[&str; 5]) -> String {
-    let (mut parsed, mut refused) = (0, DEEPEST + 1);
+    let mut parsed = 0;
+    let mut refused = DEEPEST + 1;
     while refused - parsed > 1 {
         let links = (parsed + refused) / 2;
         if is_too_deep(&nested(form, links)) {

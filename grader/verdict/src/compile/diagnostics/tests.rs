@@ -1,10 +1,10 @@
 //! Tests which parts of the compiler's output are reported to the student.
 
+use rules::source::{Files, ROOT_FILE};
 use serde_json::{Value, json};
 
 use super::{Diagnostic, Side, read};
 use crate::stage::{Names, Plan, Staged, stage};
-use rules::source::{Files, ROOT_FILE};
 
 const OPTION: &str = "expected enum `Option<u64>`\n   found type `u64`";
 

@@ -3,11 +3,12 @@
 
 use std::path::Path;
 
+use rules::source::{Files, ROOT_FILE};
+use sandbox::Profile;
+
 use super::Recipe;
 use crate::compile::{CompileError, Compiled, Diagnostic, compile};
 use crate::stage::{Names, Plan, stage};
-use rules::source::{Files, ROOT_FILE};
-use sandbox::Profile;
 
 /// Compiles and links an otherwise empty crate that uses every dependency.
 pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileError> {

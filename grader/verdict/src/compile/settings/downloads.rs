@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 
-/// Copies the archives and the index entries of the packages in the `lock_file` from the `real` home into `home`.
+/// Copies the archives and the index entries of the packages in the `lock_file` from the `real`
+/// home into `home`.
 pub(super) fn copy(real: &Path, home: &Path, lock_file: &Path) -> io::Result<()> {
     let wanted = registry_files(lock_file);
     for folder in ["registry/index", "registry/cache"] {

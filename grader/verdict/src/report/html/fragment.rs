@@ -87,7 +87,8 @@ fn result(html: &mut String, verdict: &Verdict) {
 fn criteria(html: &mut String, rows: &[&Row]) {
     html.push_str(
         "<div class=\"wide\" tabindex=\"0\"><table>\n<thead><tr><th scope=\"col\">Criterion</th>\
-         <th scope=\"col\">Category</th><th scope=\"col\" class=\"number\">Points</th></tr></thead>\n\
+         <th scope=\"col\">Category</th>\
+         <th scope=\"col\" class=\"number\">Points</th></tr></thead>\n\
          <tbody>\n",
     );
     for row in rows {
@@ -155,7 +156,9 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
         html,
         &sanitize::lines_keeping_rule(&first.message_without_picture(), limit),
     );
-    if let Some(run) = first.picture.as_ref().filter(|_| limit == Limit::MESSAGE) {
+    if limit == Limit::MESSAGE
+        && let Some(run) = &first.picture
+    {
         picture(html, run);
     }
     if let Some(place) = &first.place {

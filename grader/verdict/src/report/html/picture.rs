@@ -36,13 +36,15 @@ pub(super) fn picture(html: &mut String, run: &Run) {
         .map(|label| label.area.left + label.area.width);
     add!(
         html,
-        "<div class=\"wide\" tabindex=\"0\"><svg class=\"run\" role=\"img\" width=\"{w}\" height=\"{h}\" viewBox=\"0 0 {w} {h}\">",
+        "<div class=\"wide\" tabindex=\"0\"><svg class=\"run\" role=\"img\" width=\"{w}\" \
+         height=\"{h}\" viewBox=\"0 0 {w} {h}\">",
         w = ends.fold(drawing.width(), f64::max).ceil(),
         h = drawing.height
     );
     add!(
         html,
-        "<title>Diagram of the steps that led to the broken rule. The table below has the same steps.</title>"
+        "<title>Diagram of the steps that led to the broken rule. The table below has the same \
+         steps.</title>"
     );
     drawing.lanes(html);
     // Draw the arrows first, so that they never cover a state.
@@ -54,7 +56,7 @@ pub(super) fn picture(html: &mut String, run: &Run) {
     }
     add!(html, "</svg></div>");
     let marked = run.rows.iter().filter(|row| row.is_marked);
-    let marked = Vec::from_iter(marked.map(|row| format!("step {}", row.step)));
+    let marked: Vec<_> = marked.map(|row| format!("step {}", row.step)).collect();
     let place = match marked.join(" and ") {
         steps if steps.is_empty() => steps,
         steps => {
@@ -78,8 +80,10 @@ fn name(run: &Run, node: u64) -> String {
 /// Adds a table of the diagram's steps, with the messages and states in full.
 fn table(html: &mut String, run: &Run) {
     html.push_str(
-        "<details><summary>The steps as a table</summary><div class=\"wide\" tabindex=\"0\"><table class=\"steps\">\n\
-         <thead><tr><th scope=\"col\">Step</th><th scope=\"col\">Node</th><th scope=\"col\">Event</th>\
+        "<details><summary>The steps as a table</summary><div class=\"wide\" tabindex=\"0\">\
+         <table class=\"steps\">\n\
+         <thead><tr><th scope=\"col\">Step</th><th scope=\"col\">Node</th>\
+         <th scope=\"col\">Event</th>\
          <th scope=\"col\">New state</th></tr></thead>\n<tbody>\n",
     );
     for row in &run.rows {
@@ -115,7 +119,8 @@ fn last_states(html: &mut String, run: &Run) {
     let last_state = |node: u64| {
         let mut own = run.rows.iter().rev().filter(|row| row.node == node);
         let (step, state) = own.find_map(|row| Some((row.step, row.state.as_deref()?)))?;
-        let (name, state) = (name(run, node), text(state));
+        let name = name(run, node);
+        let state = text(state);
         Some(format!("{name} after step {step}: {state}\n"))
     };
     if run
@@ -139,11 +144,15 @@ struct Label {
 
 impl Label {
     fn write(&self, html: &mut String) {
-        let (left, top, width) = (self.area.left, self.area.top, self.area.width);
-        let ((x, side), cause) = (self.anchor, text(&self.text));
+        let left = self.area.left;
+        let top = self.area.top;
+        let width = self.area.width;
+        let (x, side) = self.anchor;
+        let cause = text(&self.text);
         add!(
             html,
-            "<rect class=\"label\" x=\"{left:.0}\" y=\"{top:.0}\" width=\"{width:.0}\" height=\"{LABEL_HEIGHT}\"/>\
+            "<rect class=\"label\" x=\"{left:.0}\" y=\"{top:.0}\" width=\"{width:.0}\" \
+                 height=\"{LABEL_HEIGHT}\"/>\
                  <text x=\"{x:.0}\" y=\"{:.0}\" text-anchor=\"{side}\">{cause}</text>",
             top + 10.0
         );
@@ -217,7 +226,8 @@ impl<'a> Drawing<'a> {
     /// Returns the start and end points of the message that triggered a step.
     fn path(&self, place: usize) -> Option<(Point, Point)> {
         let row = &self.run.rows[place];
-        let (to, down) = (self.column(row.node), self.heights[place]);
+        let to = self.column(row.node);
+        let down = self.heights[place];
         let start = self.column(row.from?);
         let way = (to - start).signum();
         let end = to - way * self.half_of(row);
@@ -273,7 +283,8 @@ impl<'a> Drawing<'a> {
         add!(
             html,
             "<g{tone}><path d=\"M{start:.0} {up:.0}L{end:.0} {down:.0}\"/>\
-                 <path class=\"head\" d=\"M0 0L-10 -4.5V4.5z\" transform=\"translate({end:.0} {down:.0}) rotate({turn:.1})\"/></g>"
+                 <path class=\"head\" d=\"M0 0L-10 -4.5V4.5z\" \
+                 transform=\"translate({end:.0} {down:.0}) rotate({turn:.1})\"/></g>"
         );
     }
 
@@ -295,9 +306,10 @@ impl<'a> Drawing<'a> {
                 text(fault)
             );
         }
-        let tone = match row.is_marked || self.run.is_decisive(place) {
-            true => " class=\"bad\"",
-            false => "",
+        let tone = if row.is_marked || self.run.is_decisive(place) {
+            " class=\"bad\""
+        } else {
+            ""
         };
         let all = match &row.state {
             Some(state) => format!("{}: {state}", row.cause),
@@ -313,7 +325,9 @@ impl<'a> Drawing<'a> {
         );
         match row.state_in_brief() {
             Some(state) => {
-                let (left, top, width) = (x - self.half, y - 12.0, 2.0 * self.half);
+                let left = x - self.half;
+                let top = y - 12.0;
+                let width = 2.0 * self.half;
                 add!(
                     html,
                     "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"24\" rx=\"5\"/>"

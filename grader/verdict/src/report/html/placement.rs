@@ -30,10 +30,8 @@ impl Area {
         ] {
             // If the segment is parallel to the other axis, these are infinite, with the correct
             // signs.
-            let (one, other) = (
-                (low - from) / (to - from),
-                (low + size - from) / (to - from),
-            );
+            let one = (low - from) / (to - from);
+            let other = (low + size - from) / (to - from);
             enters = enters.max(one.min(other));
             leaves = leaves.min(one.max(other));
         }
@@ -88,7 +86,9 @@ mod tests {
             arrows: vec![((0.0, 5.0), (100.0, 5.0)), ((90.0, 0.0), (90.0, 50.0))],
             areas: Vec::new(),
         };
-        let (outside, on_the_arrow, free) = (at(70.0, 60.0), at(0.0, 0.0), at(0.0, 20.0));
+        let outside = at(70.0, 60.0);
+        let on_the_arrow = at(0.0, 0.0);
+        let free = at(0.0, 20.0);
         assert_eq!(drawing.take([outside, on_the_arrow, free]), free);
         assert_eq!(drawing.take([outside, free, on_the_arrow]), on_the_arrow);
     }

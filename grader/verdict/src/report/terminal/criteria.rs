@@ -36,8 +36,10 @@ pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut shown_failures: S
 
 /// Adds a row for each criterion that lost points, and a single row for all the others.
 pub(super) fn losses(page: &mut Page, rows: &[Row]) {
-    let mut lost = Vec::from_iter(rows);
-    lost.retain(|row| Mark::of(row) != Mark::Full);
+    let lost: Vec<_> = rows
+        .iter()
+        .filter(|row| Mark::of(row) != Mark::Full)
+        .collect();
     let columns = Columns::of(&lost, page.width());
     for row in &lost {
         head(page, row, &columns);

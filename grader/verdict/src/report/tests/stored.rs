@@ -1,4 +1,5 @@
-//! JSON reports as earlier versions wrote them. Never change the files: they stand for reports that people have.
+//! JSON reports as earlier versions wrote them. Never change the files: they stand for reports that
+//! people have.
 
 use serde_json::Value;
 
