@@ -1,7 +1,10 @@
 //! The command line. The doc comments of the commands and their fields are the help texts.
 //!
-//! To add a flag, add a field to the command's struct. To add a command, add a variant to
-//! `Command`, run it in `dispatch.rs`, and list it under a heading in `args/help.rs`.
+//! To add a flag, add a field to the command's struct. `grade -h` shows only the flags that
+//! `GRADE_SUMMARY` in `args/help.rs` lists, whereas `grade --help` shows them all.
+//!
+//! To add a command, add a variant to `Command`, run it in `dispatch.rs`, and list it in
+//! `COMMAND_GROUPS` in `args/help.rs`.
 
 mod author;
 mod class;

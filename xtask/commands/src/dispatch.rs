@@ -12,6 +12,7 @@ pub fn main(host: &dyn Host) -> ExitCode {
     // The grader runs this same executable as its sandbox helper and in place of rustc.
     verdict::become_helper_if_asked();
     exit::report_panics();
+    // Tell the libraries which command to name in their messages.
     sandbox::tools::is_called(host.name());
 
     let code = exit::code_of(|| {
@@ -80,6 +81,13 @@ pub(crate) fn run(command: &Command, host: &dyn Host) -> Result<u8, Failure> {
         #[cfg(feature = "authoring")]
         Command::Verify(arguments) => crate::verify::run(arguments, host),
         #[cfg(not(feature = "authoring"))]
-        _ => host.hand_over(crate::host::Feature::Authoring),
+        Command::Book(_)
+        | Command::Concepts(_)
+        | Command::Export(_)
+        | Command::Generate(_)
+        | Command::Hunt(_)
+        | Command::Mutants(_)
+        | Command::New(_)
+        | Command::Verify(_) => host.hand_over(crate::host::Feature::Authoring),
     }
 }

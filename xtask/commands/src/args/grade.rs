@@ -7,6 +7,8 @@ use clap::{ArgGroup, Args};
 
 use super::export::ResultsArgs;
 
+// A flag of this struct is also accepted with `--tests`, `--class` and `--final`, which
+// `grade::run` passes to other modules. Handle a new flag there too, or declare a conflict.
 /// Arguments of `grade`.
 #[derive(Debug, Clone, Default, Args)]
 pub struct GradeArgs {

@@ -7,7 +7,7 @@ use clap::{Arg, ArgAction, Command};
 
 /// The headings of the list of commands. Every command that is not hidden belongs under exactly
 /// one.
-pub(super) const READERS: [(&str, &[&str]); 3] = [
+pub(super) const COMMAND_GROUPS: [(&str, &[&str]); 3] = [
     (
         "For learners",
         &["start", "list", "play", "why", "hunt", "book"],
@@ -81,16 +81,16 @@ pub(super) fn arrange(command: Command, name: &str) -> Command {
     });
     let template = format!(
         "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{}Options:\n{{options}}{{after-help}}",
-        commands_by_reader(&command)
+        grouped_commands(&command)
     );
     command.help_template(template)
 }
 
-/// Renders one list of commands for each reader. clap has only one heading for all the subcommands
+/// Renders one list of commands for each group. clap has only one heading for all the subcommands
 /// of a command.
-fn commands_by_reader(command: &Command) -> String {
+fn grouped_commands(command: &Command) -> String {
     let mut text = String::new();
-    for (heading, names) in READERS {
+    for (heading, names) in COMMAND_GROUPS {
         let verbs = names
             .iter()
             .filter_map(|name| command.find_subcommand(name));

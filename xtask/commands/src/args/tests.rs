@@ -3,7 +3,7 @@ use clap::{CommandFactory, Parser};
 use verdict::report::gradescope::Visibility;
 
 use super::Command;
-use super::help::READERS;
+use super::help::COMMAND_GROUPS;
 
 fn parse(line: &str) -> Result<Command, clap::Error> {
     Command::try_parse_from(format!("xtask {line}").split(' '))
@@ -14,10 +14,10 @@ fn the_help_lists_every_visible_command_once() {
     let tree = Command::command();
     let visible = tree.get_subcommands().filter(|it| !it.is_hide_set());
     let mut visible: Vec<_> = visible.map(clap::Command::get_name).collect();
-    let mut listed = READERS.map(|(_, names)| names).concat();
+    let mut listed = COMMAND_GROUPS.map(|(_, names)| names).concat();
     visible.sort_unstable();
     listed.sort_unstable();
-    assert_eq!(listed, visible, "update `READERS` in args/help.rs");
+    assert_eq!(listed, visible, "update `COMMAND_GROUPS` in args/help.rs");
 }
 
 #[test]
