@@ -9,6 +9,7 @@ use gradebook::standing::Lateness;
 use gradebook::{Correction, Rules, Standing, StudentKey};
 use grader::score::Points;
 use jiff::Timestamp;
+use platforms::download::Platform;
 use platforms::grades::{self, Filled, Grade, Records, Timing};
 
 use crate::standings::Standings;
@@ -47,6 +48,9 @@ pub struct Upload {
     pub filled: Filled,
     /// The platform's name.
     pub platform: &'static str,
+    /// The platform that the file is for.
+    #[doc(hidden)]
+    pub destination: Platform,
     /// The grades that were entered on the platform and are left unchanged.
     kept: BTreeMap<StudentKey, f64>,
 }
@@ -95,6 +99,7 @@ impl Upload {
             kept: kept.collect(),
             filled: updated.filled,
             platform: updated.platform,
+            destination: updated.destination,
         })
     }
 

@@ -7,6 +7,7 @@ use classroom::{Overwrite, Run, Standings, Upload};
 use commands::args::ClassArgs;
 use commands::exit::Failure;
 use gradebook::{Directory, Gradebook, Rules};
+use platforms::download::Platform;
 use platforms::grades::Records;
 
 /// Resolves `--overwrite` and `--overwrite-all` to the students whose grades may be replaced.
@@ -64,7 +65,8 @@ pub fn prepare(
         }
         let rosters = arguments.roster.iter();
         let mut uploads = rosters.flat_map(|roster| fill(roster, None, &mut records.clone()));
-        return Ok(uploads.find(|upload| upload.platform == "Moodle").map(Ok));
+        let worksheet = uploads.find(|upload| upload.destination == Platform::Moodle);
+        return Ok(worksheet.map(Ok));
     };
 
     let upload = fill(file, arguments.column.as_deref(), &mut records);

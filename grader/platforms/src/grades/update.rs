@@ -24,6 +24,7 @@ pub use self::sent::note_scores;
 use self::shown::Shown;
 use super::matching::{Rows, Unmatched};
 use super::{Assignment, FillError, Filled, Grade, number};
+use crate::download::Platform;
 use crate::note::{Namesakes, Note};
 use crate::table::Table;
 
@@ -38,6 +39,9 @@ pub struct Updated {
     pub filled: Filled,
     /// The platform's name.
     pub platform: &'static str,
+    /// The platform that the file is for.
+    #[doc(hidden)]
+    pub destination: Platform,
     /// The points that stay on the platform instead of ours, keyed by the index of our grade.
     pub kept: BTreeMap<usize, f64>,
 }
@@ -157,7 +161,8 @@ pub fn update_timed(
     }
 
     // Write the file, and turn the remarks into notes.
-    let platform = form.platform().name();
+    let destination = form.platform();
+    let platform = destination.name();
     let is_worksheet = form.conventions.is_worksheet;
     let mut filled = form.fill(&to_fill)?;
     if is_repeated {
@@ -170,6 +175,7 @@ pub fn update_timed(
     Ok(Updated {
         filled,
         platform,
+        destination,
         kept,
     })
 }
