@@ -184,6 +184,9 @@ fn list(path: &Path) -> Result<Listing, SubmissionError> {
         .extension()
         .is_some_and(|end| end.eq_ignore_ascii_case("rs"))
     {
+        if file != path {
+            return Err(SubmissionError::NoSuchPath(path.to_owned()));
+        }
         return Ok(single(file));
     }
     let listing = archive::list(file)?;

@@ -29,9 +29,17 @@ impl<S: Strategy> Strategy for Swarm<S> {
     fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
         RUNS_BEGUN.set(RUNS_BEGUN.get() + 1);
         IS_DRAWING.set(true);
-        let tree = self.0.new_tree(runner);
-        IS_DRAWING.set(false);
-        tree
+        let _guard = StopOnDrop;
+        self.0.new_tree(runner)
+    }
+}
+
+/// Ends the swarm run, even if a strategy panics.
+struct StopOnDrop;
+
+impl Drop for StopOnDrop {
+    fn drop(&mut self) {
+        stop();
     }
 }
 
@@ -81,5 +89,24 @@ impl<T: Debug> Strategy for Varied<T> {
             *last = (RUNS_BEGUN.get(), (self.vary)(&mut random));
         }
         last.1.new_tree(runner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::strategy::Just;
+
+    use super::*;
+
+    #[test]
+    fn a_panicking_strategy_ends_the_swarm_run() {
+        let outcome = std::panic::catch_unwind(|| {
+            let broken = Just(0).prop_filter("broken", |_| panic!("a bug in the strategy"));
+            Swarm(broken)
+                .new_tree(&mut TestRunner::deterministic())
+                .is_ok()
+        });
+        assert!(outcome.is_err());
+        assert!(!IS_DRAWING.get());
     }
 }

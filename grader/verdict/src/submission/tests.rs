@@ -224,6 +224,13 @@ fn another_project_beside_the_exercise_is_none_of_its_versions() {
 }
 
 #[test]
+fn a_path_below_a_source_file_does_not_exist() {
+    let (_scratch, base) = folder("one", &[("lib.rs", b"fn a() {}")]);
+    let result = read(&base.join("lib.rs/anything"));
+    assert!(matches!(result, Err(SubmissionError::NoSuchPath(_))));
+}
+
+#[test]
 fn a_single_file_counts_as_the_library_whatever_it_is_called() {
     let (_scratch, base) = folder("one", &[("mine.rs", b"fn a() {}"), ("notes.txt", b"hello")]);
     for path in [base.join("mine.rs"), base.clone()] {
