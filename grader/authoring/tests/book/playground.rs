@@ -389,7 +389,7 @@ impl Visitor<'_> {
             self.browser.eval(&format!(
                 "void (location.hash = new URLSearchParams({fields}))"
             ));
-            let ending = "document.querySelector('.found :is(.finding, .problem)')";
+            let ending = "document.querySelector('.replay :is(.finding, .problem)')";
             self.wait(ending);
             let verdict = self.browser.eval(&format!("{ending}.textContent"));
             assert_contains(&verdict, link["guarantee"].as_str().unwrap());

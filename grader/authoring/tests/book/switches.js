@@ -6,9 +6,11 @@
   const find = (selector) => document.querySelector(selector);
 
   // The page's clock moves only with the runs that it searches, so a busy machine finds as much as
-  // an idle one. At this rate, the search gives up after 200 runs.
-  const MS_PER_RUN = 25;
+  // an idle one. The search gives up after five seconds on that clock.
+  const RUNS_PER_SEARCH = 200;
+  const MS_PER_RUN = 5000 / RUNS_PER_SEARCH;
   let now = 0;
+  let searchBegan = 0;
   performance.now = () => now;
   Object.assign(crypto, { getRandomValues: () => [1] });
   const countRuns = (/** @type {MessageEvent} */ { data }) => {
@@ -20,8 +22,11 @@
   const post = Worker.prototype.postMessage;
   Worker.prototype.postMessage = function (/** @type {any} */ job) {
     this.addEventListener("message", countRuns);
-    const isSearch = JSON.parse(job.request).ask === "search";
-    post.call(this, mustMiss && isSearch ? { ...job, mutant: 0 } : job);
+    const request = JSON.parse(job.request);
+    if (request.ask !== "search") return post.call(this, job);
+    const runsLeft = Math.max(1, RUNS_PER_SEARCH - (now - searchBegan) / MS_PER_RUN);
+    request.most_runs = Math.min(request.most_runs, runsLeft);
+    post.call(this, { ...job, request: JSON.stringify(request), mutant: mustMiss ? 0 : job.mutant });
   };
 
   async function finishWrittenStory() {
@@ -35,6 +40,7 @@
   /** @type {(story: string, forcesMiss: boolean) => Promise<object>} */
   page.probe.turnOff = async (story, forcesMiss) => {
     mustMiss = forcesMiss;
+    searchBegan = now;
     find("[data-key=playground]")?.click();
     find(`[data-key="rule ${story}"]`)?.click();
     await page.probe.until(() => find(".checked .doubtful") && !find(".checked .broken"));
