@@ -46,7 +46,7 @@ pub(crate) async fn bind(port: u16) -> io::Result<TcpListener> {
 }
 
 /// Serves `router`, and runs `node` on its own thread so that its blocking disk writes do not delay
-/// the request handlers.
+/// the request handlers. No request is answered until `node` has started and waits for the first time.
 ///
 /// # Errors
 ///
@@ -59,16 +59,22 @@ pub async fn serve<F>(
 where
     F: Future<Output = ()>,
 {
+    let (started, start) = tokio::sync::oneshot::channel();
     let (ended, end) = tokio::sync::oneshot::channel::<()>();
     std::thread::spawn(move || {
         let _ended = ended;
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
-            .build();
-        runtime
-            .expect("a Tokio runtime can be created")
-            .block_on(node());
+            .build()
+            .expect("a Tokio runtime can be created");
+        runtime.block_on(async {
+            // The runtime has only one thread, so this task cannot run before the node yields.
+            tokio::spawn(async { started.send(()) });
+            node().await;
+        });
     });
+    // If the node has stopped instead, `end` reports that below.
+    let _ = start.await;
     tokio::select! {
         served = axum::serve(listener, router) => served.map_err(|error| error.to_string()),
         _ = end => Err("the node has stopped; see its messages above".to_owned()),
@@ -83,5 +89,38 @@ pub fn finish(result: Result<(), impl Display>) -> ExitCode {
             eprintln!("error: {error}");
             ExitCode::FAILURE
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicBool, Ordering};
+    use std::time::Duration;
+
+    use axum::Router;
+    use axum::routing::get;
+    use bytes::Bytes;
+    use http::Request;
+    use node_kit::Peers;
+    use node_kit::real::HttpPeers;
+    use tokio::net::TcpListener;
+
+    #[tokio::test]
+    async fn a_request_waits_until_the_node_has_started() {
+        static STARTED: AtomicBool = AtomicBool::new(false);
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap().to_string();
+        let has_started = get(async || STARTED.load(Ordering::SeqCst).to_string());
+        let router = Router::new().route("/", has_started);
+        tokio::spawn(super::serve(listener, router, || async {
+            // Imitate a thread that the operating system is slow to start.
+            std::thread::sleep(Duration::from_millis(200));
+            STARTED.store(true, Ordering::SeqCst);
+            std::future::pending().await
+        }));
+
+        let request = Request::new(Bytes::new());
+        let response = HttpPeers::new().call(&address, request).await.unwrap();
+        assert_eq!(response.body(), "true");
     }
 }
