@@ -87,8 +87,11 @@ async fn a_record_whose_commit_is_refused_is_fetched_again() {
 async fn a_record_that_cannot_be_fetched_again_is_delivered() {
     let cluster = cluster(1);
     refuse_commits(&cluster, 1);
-    // This consumer has no partitions, so every seek fails.
+    // The topic has only partition 0, so a seek in another one always fails.
+    let mut record = job("first");
+    record.partition = 7;
     let consumer: Arc<rdkafka::consumer::StreamConsumer> = Arc::new(client(&cluster));
-    let mut first = FirstRecord::hold(Arc::clone(&consumer), job("first"));
-    assert!(first.release(&consumer).await.is_some());
+    let mut first = FirstRecord::hold(Arc::clone(&consumer), record);
+    let released = first.release(&consumer).await;
+    assert_eq!(released.map(|it| it.payload), Some(b"first".to_vec()));
 }
