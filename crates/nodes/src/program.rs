@@ -6,12 +6,14 @@ use std::process::ExitCode;
 
 use axum::Router;
 use tokio::net::TcpListener;
-use tokio::time::{Duration, Instant, sleep};
+use tokio::time::{Duration, Instant, sleep, timeout};
 
 #[doc(hidden)]
 pub use crate::compat::open_store;
 pub use crate::storage::make_folder;
 
+/// How long requests are held back for a node that blocks its thread instead of yielding.
+const START_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long to wait for another process to release a port.
 const PORT_RELEASE_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -46,7 +48,7 @@ pub(crate) async fn bind(port: u16) -> io::Result<TcpListener> {
 }
 
 /// Serves `router`, and runs `node` on its own thread so that its blocking disk writes do not delay
-/// the request handlers. No request is answered until `node` has started and waits for the first time.
+/// the request handlers. Requests wait until `node` first yields, but for at most five seconds.
 ///
 /// # Errors
 ///
@@ -74,7 +76,7 @@ where
         });
     });
     // If the node has stopped instead, `end` reports that below.
-    let _ = start.await;
+    let _ = timeout(START_TIMEOUT, start).await;
     tokio::select! {
         served = axum::serve(listener, router) => served.map_err(|error| error.to_string()),
         _ = end => Err("the node has stopped; see its messages above".to_owned()),
