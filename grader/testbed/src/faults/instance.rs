@@ -206,7 +206,7 @@ impl fmt::Display for PlannedFault {
                 return write!(f, "node {node} crashes for good at {}", Millis(self.begins));
             }
             FaultKind::Messages(fault) => {
-                return f.write_str(&fault.describe(self.begins, self.ends));
+                return f.write_str(&fault.describe(self.begins, self.ends, |id| id.to_string()));
             }
         }
         write!(f, " from {} to {}", Millis(self.begins), Millis(self.ends))?;

@@ -125,24 +125,31 @@ impl MessageFault {
     }
 
     /// Says which messages the fault strikes.
-    pub(crate) fn subject(&self) -> String {
+    pub(crate) fn subject(&self, name: impl Fn(NodeId) -> String) -> String {
         let which = match self.share {
             Share::All => "the messages",
             Share::OneIn(_) | Share::First => "some messages",
         };
         let route = match self.route {
             Route::Any => String::new(),
-            Route::From(from) => format!(" from {from}"),
-            Route::To(to) => format!(" to {to}"),
-            Route::FromOrTo(one) => format!(" from and to {one}"),
-            Route::FromTo(from, to) => format!(" from {from} to {to}"),
-            Route::Between(one, other) => format!(" between {one} and {other}"),
+            Route::From(from) => format!(" from {}", name(from)),
+            Route::To(to) => format!(" to {}", name(to)),
+            Route::FromOrTo(one) => format!(" from and to {}", name(one)),
+            Route::FromTo(from, to) => format!(" from {} to {}", name(from), name(to)),
+            Route::Between(one, other) => format!(" between {} and {}", name(one), name(other)),
         };
         format!("{which}{route}")
     }
 
-    /// Writes a sentence about the fault, which lasts from `begins` to `ends`.
-    pub(crate) fn describe(&self, begins: Duration, ends: Duration) -> String {
+    /// Writes a sentence about the fault, which lasts from `begins` to `ends`. The sentence calls
+    /// each node by its `name`.
+    #[must_use]
+    pub fn describe(
+        &self,
+        begins: Duration,
+        ends: Duration,
+        name: impl Fn(NodeId) -> String,
+    ) -> String {
         let kinds: Vec<_> = self.struck.iter().map(String::as_str).collect();
         let kinds = kinds.join(", ");
         let effect = match self.effect {
@@ -167,7 +174,7 @@ impl MessageFault {
         let ends = Millis(ends);
         let sentence = format!(
             "{} that are sent from {begins} to {ends} {effect}",
-            self.subject()
+            self.subject(name)
         );
         if kinds.is_empty() {
             sentence

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use spacetime::failure::{Kind, Record, details_follow};
+use spacetime::phrase::seed_line;
 
 use crate::faults::instance::Fault;
 use crate::report::event::Event;
@@ -158,7 +159,7 @@ impl fmt::Display for Failure {
             Origin::Seed(seed) if !self.repeatable => {
                 writeln!(f, "this run had the seed {seed:#018x}")?
             }
-            Origin::Seed(seed) => writeln!(f, "seed {seed:#018x} brings this run back")?,
+            Origin::Seed(seed) => writeln!(f, "{}", seed_line(format_args!("{seed:#018x}")))?,
             Origin::Schedule(number) => writeln!(f, "in schedule {number} of the exploration")?,
         }
         if !self.repeatable {
@@ -192,8 +193,10 @@ impl fmt::Display for WithoutFaults<'_> {
 }
 
 impl Failure {
-    /// Displays only the rule and the diagram, because a campaign lists the faults and seed itself.
-    pub(crate) fn without_faults(&self) -> impl fmt::Display {
+    /// Displays only the broken rule and the diagram. Use this for a scenario that injects its own
+    /// faults, which the simulator cannot list.
+    #[must_use]
+    pub fn without_faults(&self) -> impl fmt::Display {
         WithoutFaults(self)
     }
 

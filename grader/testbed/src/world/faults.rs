@@ -298,7 +298,7 @@ impl<P: Process> World<P> {
     /// Records that losses begin or end. A late message is recorded when it arrives.
     fn announce(&mut self, fault: &MessageFault, when: &str) {
         if fault.effect == Effect::Lose && fault.waits_for.is_none() && self.engine.is_recorded() {
-            let text = format!("{when}, {} are lost", fault.subject());
+            let text = format!("{when}, {} are lost", fault.subject(|id| id.to_string()));
             self.engine.record(0, What::Announced { text });
         }
     }
