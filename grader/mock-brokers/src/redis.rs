@@ -37,13 +37,19 @@ struct Session {
     transaction: Option<Transaction>,
 }
 
+/// A command that a test has asked to delay.
+struct HeldCommand {
+    name: &'static str,
+    /// The first client that has sent the command. Other clients are not delayed.
+    sender: Option<ClientId>,
+}
+
 /// A Redis server with strings and streams, but no scripts. Every write survives a crash.
 #[derive(Default)]
 pub struct Redis {
     keyspace: Keyspace,
     sessions: BTreeMap<ClientId, Session>,
-    /// The name of a command that has to wait, and the first client that sent it.
-    held: Option<(&'static str, Option<ClientId>)>,
+    held: Option<HeldCommand>,
 }
 
 impl MockBroker<Redis> {
@@ -55,13 +61,22 @@ impl MockBroker<Redis> {
 
     /// Delays the next command with this name until [`release`](Self::release) is called.
     pub fn hold(&self, command: &'static str) {
-        self.with(|redis| redis.held = Some((command, None)));
+        let held = HeldCommand {
+            name: command,
+            sender: None,
+        };
+        self.with(|redis| redis.held = Some(held));
     }
 
     /// Whether the command of [`hold`](Self::hold) has arrived.
     #[must_use]
     pub fn is_holding(&self) -> bool {
-        self.with(|redis| matches!(redis.held, Some((_, Some(_)))))
+        self.with(|redis| {
+            redis
+                .held
+                .as_ref()
+                .is_some_and(|held| held.sender.is_some())
+        })
     }
 
     /// Lets the command that [`hold`](Self::hold) has delayed proceed.
@@ -73,9 +88,14 @@ impl MockBroker<Redis> {
     #[must_use]
     pub fn pending(&self, stream: &str) -> usize {
         self.with(|redis| {
-            let stream = redis.keyspace.stream(stream).ok().flatten();
-            let groups = stream.into_iter().flat_map(|stream| stream.groups.values());
-            groups.map(|group| group.pending.len()).sum()
+            let Ok(Some(stream)) = redis.keyspace.stream(stream) else {
+                return 0;
+            };
+            stream
+                .groups
+                .values()
+                .map(|group| group.pending.len())
+                .sum()
         })
     }
 
@@ -87,11 +107,10 @@ impl MockBroker<Redis> {
             String::from_utf8_lossy(&payload.unwrap_or(fields)[1]).into()
         };
         self.with(|redis| {
-            let stream = redis.keyspace.stream(stream).ok().flatten();
-            let entries = stream
-                .into_iter()
-                .flat_map(|stream| stream.entries.values());
-            entries.map(value).collect()
+            let Ok(Some(stream)) = redis.keyspace.stream(stream) else {
+                return Vec::new();
+            };
+            stream.entries.values().map(value).collect()
         })
     }
 
@@ -100,18 +119,22 @@ impl MockBroker<Redis> {
     ///
     /// # Panics
     ///
-    /// The stream does not exist, or the clock has not been advanced by `idle` yet.
+    /// If the stream does not exist, or the clock has not been advanced by `idle` yet.
     pub fn add_pending(&self, stream: &str, field: &str, value: &str, idle: Duration) {
         self.with(|redis| {
-            let then = redis.keyspace.now.checked_sub(idle.as_millis() as usize);
-            let then = then.expect("a clock past `idle`");
+            let delivered_at = redis
+                .keyspace
+                .now
+                .checked_sub(idle.as_millis() as usize)
+                .expect("a clock past `idle`");
             let stream = redis.keyspace.stream(stream).ok().flatten();
             let stream = stream.expect("a stream that exists");
-            let id = stream.next_id(then);
+
+            let id = stream.next_id(delivered_at);
             stream.append(id, vec![field.into(), value.into()]);
             for group in stream.groups.values_mut() {
                 group.last_delivered = id;
-                group.assign(id, "other", then).deliveries += 1;
+                group.assign(id, "other", delivered_at).deliveries += 1;
             }
         });
     }
@@ -130,24 +153,28 @@ impl Session {
         command: &Command,
         keys: &mut Keyspace,
     ) -> Outcome<Option<Reply>> {
-        let (name, mut args) = Args::of(command);
+        let (name, mut args) = Args::split(command);
         let handler = commands::find(&name, command.len());
+
         if let Some(transaction) = &mut self.transaction
             && !matches!(name.as_str(), "MULTI" | "EXEC" | "DISCARD" | "WATCH")
         {
-            transaction.is_aborted |= handler.is_err();
-            handler?;
+            if let Err(error) = handler {
+                transaction.is_aborted = true;
+                return Err(error);
+            }
             transaction.queued.push(command.clone());
             return Ok(Some(b"+QUEUED\r\n".into()));
         }
+
         if matches!(name.as_str(), "XREAD" | "XREADGROUP") {
             return self.read(&name, &mut args, keys);
         }
-        match handler? {
-            Some(handler) => handler(keys, &mut args),
-            None => self.run_own(client, &name, &mut args, keys),
-        }
-        .map(Some)
+        let reply = match handler? {
+            Some(handler) => handler(keys, &mut args)?,
+            None => self.run_session_command(client, &name, &mut args, keys)?,
+        };
+        Ok(Some(reply))
     }
 
     fn read(
@@ -172,7 +199,7 @@ impl Session {
     }
 
     /// Runs a command that reads or changes the state of the connection.
-    fn run_own(
+    fn run_session_command(
         &mut self,
         client: ClientId,
         name: &str,
@@ -191,7 +218,11 @@ impl Session {
                     self.watched.push((key.clone(), keys.changes(&key)));
                 }
             }
-            ("DISCARD" | "UNWATCH", _) => (self.watched, self.transaction) = (Vec::new(), None),
+            ("DISCARD" | "UNWATCH", _) => {
+                self.watched.clear();
+                self.transaction = None;
+            }
+            // The only remaining command is `CLIENT`.
             _ => match args.keyword()?.as_str() {
                 "ID" => return Ok(integer(client)),
                 "GETNAME" => return Ok(self.name.as_ref().map_or(NIL.into(), bulk)),
@@ -215,6 +246,7 @@ impl Session {
         {
             return Ok(NIL_ARRAY.into());
         }
+
         Ok(array(transaction.queued.iter().map(|command| {
             let reply = self.run(client, command, keys);
             // Reads never block inside a transaction.
@@ -229,12 +261,16 @@ impl Protocol for Redis {
 
     fn handle(&mut self, client: ClientId, input: &[u8], out: &Outbox) -> Option<usize> {
         let (command, length) = parse(input)?;
-        if let Some((name, sender)) = &mut self.held
-            && Args::of(&command).0.eq_ignore_ascii_case(name)
-            && *sender.get_or_insert(client) == client
+
+        // A held command stays in the input, so the server offers it again later.
+        let (name, _) = Args::split(&command);
+        if let Some(held) = &mut self.held
+            && name.eq_ignore_ascii_case(held.name)
+            && *held.sender.get_or_insert(client) == client
         {
             return None;
         }
+
         let session = self.sessions.entry(client).or_default();
         let reply = session.run(client, &command, &mut self.keyspace);
         out.send(client, encode(reply.transpose()?));

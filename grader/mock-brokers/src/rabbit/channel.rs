@@ -7,7 +7,7 @@ use amq_protocol::protocol::{AMQPClass, basic};
 use amq_protocol::types::ShortString;
 
 use super::frames::ChannelId;
-use super::message::Stored;
+use super::message::Message;
 use super::queues::{Consumer, Queues};
 use super::refusal::{Outcome, Refusal};
 use crate::server::Outbox;
@@ -16,7 +16,7 @@ const NO_ROUTE: u16 = 312;
 
 /// A message being published, which is complete once its body has `size` bytes.
 pub(super) struct Publish {
-    pub(super) message: Stored,
+    pub(super) message: Message,
     pub(super) mandatory: bool,
     pub(super) size: usize,
 }
@@ -26,21 +26,29 @@ pub(super) struct Unacked {
     queue: String,
     /// The consumer's tag, or `None` if the message was fetched with `basic.get`.
     consumer: Option<ShortString>,
-    message: Stored,
+    message: Message,
+}
+
+/// An ack, a nack or a reject inside a transaction.
+struct Settlement {
+    tag: u64,
+    delivery: Unacked,
+    requeue: bool,
 }
 
 /// The operations that are deferred until a commit.
 #[derive(Default)]
 pub(super) struct Transaction {
     publishes: Vec<Publish>,
-    /// The settled deliveries, each with its tag and whether to requeue it.
-    settled: Vec<(u64, Unacked, bool)>,
+    settled: Vec<Settlement>,
 }
 
 pub(super) struct Channel {
     pub(super) id: ChannelId,
+    /// Whether the client has turned on publisher confirms.
     pub(super) confirms: bool,
     pub(super) transaction: Option<Transaction>,
+    /// The message whose header or body is still arriving.
     pub(super) incoming: Option<Publish>,
     /// The limit on unacknowledged deliveries for each new consumer, or 0 for no limit.
     pub(super) prefetch: usize,
@@ -48,8 +56,11 @@ pub(super) struct Channel {
     pub(super) global_prefetch: usize,
     /// The unacknowledged deliveries, keyed by delivery tag.
     pub(super) unacked: BTreeMap<u64, Unacked>,
+    /// The number of publishes since confirms were turned on.
     published: u64,
+    /// The sequence number of the last publish that was confirmed or refused.
     confirmed: u64,
+    /// The latest delivery tag.
     delivered: u64,
 }
 
@@ -90,20 +101,18 @@ impl Channel {
             self.id
                 .send(AMQPClass::Basic(basic::AMQPMethod::Nack(nack)), out);
         } else if !refuses {
-            self.published += u64::from(self.confirms);
+            if self.confirms {
+                self.published += 1;
+            }
             self.route(&publish, queues, out);
         }
     }
 
-    fn route(
-        &self,
-        Publish {
-            message, mandatory, ..
-        }: &Publish,
-        queues: &mut Queues,
-        out: &Outbox,
-    ) {
-        if !queues.route(message) && *mandatory {
+    /// Adds a message to its queues. A mandatory message that has none goes back to the publisher.
+    fn route(&self, publish: &Publish, queues: &mut Queues, out: &Outbox) {
+        let message = &publish.message;
+        let is_routed = queues.route(message);
+        if !is_routed && publish.mandatory {
             let returned = basic::Return {
                 reply_code: NO_ROUTE,
                 reply_text: "NO_ROUTE".into(),
@@ -128,27 +137,28 @@ impl Channel {
         }
     }
 
+    /// Whether the prefetch limits of both `consumer` and the channel allow another delivery.
     pub(super) fn has_room_for(&self, consumer: &Consumer) -> bool {
-        let held = || {
-            self.unacked
-                .values()
-                .filter_map(|held| held.consumer.as_ref())
-        };
-        let is_below = |limit, tags: &mut dyn Iterator<Item = &ShortString>| {
-            limit == 0 || tags.count() < limit
-        };
-        consumer.no_ack
-            || is_below(
-                consumer.prefetch,
-                &mut held().filter(|tag| **tag == consumer.tag),
-            ) && is_below(self.global_prefetch, &mut held())
+        if consumer.no_ack {
+            return true;
+        }
+
+        let holders = self
+            .unacked
+            .values()
+            .filter_map(|delivery| delivery.consumer.as_ref());
+        let own = holders.clone().filter(|tag| **tag == consumer.tag);
+        if consumer.prefetch > 0 && own.count() >= consumer.prefetch {
+            return false;
+        }
+        self.global_prefetch == 0 || holders.count() < self.global_prefetch
     }
 
     pub(super) fn deliver(
         &mut self,
         queue: &str,
         consumer: &Consumer,
-        message: Stored,
+        message: Message,
         out: &Outbox,
     ) {
         self.delivered += 1;
@@ -173,6 +183,7 @@ impl Channel {
             self.id.send(AMQPClass::Basic(empty), out);
             return Ok(());
         };
+
         self.delivered += 1;
         let answer = basic::GetOk {
             delivery_tag: self.delivered,
@@ -189,16 +200,14 @@ impl Channel {
         Ok(())
     }
 
-    fn hold(&mut self, queue: &str, consumer: Option<ShortString>, message: Stored) {
-        let queue = queue.to_owned();
-        self.unacked.insert(
-            self.delivered,
-            Unacked {
-                queue,
-                consumer,
-                message,
-            },
-        );
+    /// Keeps the latest delivery until the client settles it.
+    fn hold(&mut self, queue: &str, consumer: Option<ShortString>, message: Message) {
+        let delivery = Unacked {
+            queue: queue.to_owned(),
+            consumer,
+            message,
+        };
+        self.unacked.insert(self.delivered, delivery);
     }
 
     /// Handles an ack, a nack or a reject. With `multiple`, tag 0 means all deliveries.
@@ -220,10 +229,15 @@ impl Channel {
             (_, false) => tag..=tag,
         };
         let tags: Vec<u64> = self.unacked.range(tags).map(|(&tag, _)| tag).collect();
-        for (tag, held) in tags.iter().filter_map(|tag| self.unacked.remove_entry(tag)) {
+
+        for (tag, delivery) in tags.iter().filter_map(|tag| self.unacked.remove_entry(tag)) {
             match &mut self.transaction {
-                Some(transaction) => transaction.settled.push((tag, held, requeue)),
-                None if requeue => queues.requeue(&held.queue, held.message),
+                Some(transaction) => transaction.settled.push(Settlement {
+                    tag,
+                    delivery,
+                    requeue,
+                }),
+                None if requeue => queues.requeue(&delivery.queue, delivery.message),
                 None => {}
             }
         }
@@ -231,16 +245,19 @@ impl Channel {
     }
 
     pub(super) fn requeue_all(&mut self, queues: &mut Queues) {
-        for held in std::mem::take(&mut self.unacked).into_values() {
-            queues.requeue(&held.queue, held.message);
+        for delivery in std::mem::take(&mut self.unacked).into_values() {
+            queues.requeue(&delivery.queue, delivery.message);
         }
     }
 
     pub(super) fn commit(&mut self, queues: &mut Queues, refuses: bool, out: &Outbox) -> Outcome {
         let Transaction { publishes, settled } = self.end_transaction()?;
-        for (_, held, _) in settled.into_iter().filter(|&(_, _, requeue)| requeue) {
-            queues.requeue(&held.queue, held.message);
+        for settlement in settled {
+            if settlement.requeue {
+                queues.requeue(&settlement.delivery.queue, settlement.delivery.message);
+            }
         }
+
         if refuses && !publishes.is_empty() {
             return Err(Refusal::precondition_failed("partial tx completion"));
         }
@@ -251,9 +268,9 @@ impl Channel {
     }
 
     pub(super) fn roll_back(&mut self) -> Outcome {
-        let settled = self.end_transaction()?.settled.into_iter();
-        self.unacked
-            .extend(settled.map(|(tag, held, _)| (tag, held)));
+        for settlement in self.end_transaction()?.settled {
+            self.unacked.insert(settlement.tag, settlement.delivery);
+        }
         Ok(())
     }
 

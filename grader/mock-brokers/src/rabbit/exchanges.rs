@@ -43,9 +43,13 @@ impl Exchange {
 }
 
 fn words(key: &str) -> Vec<&str> {
-    key.split('.').filter(|_| !key.is_empty()).collect()
+    if key.is_empty() {
+        return Vec::new();
+    }
+    key.split('.').collect()
 }
 
+/// Matches a topic pattern, in which `*` stands for one word and `#` for any number of words.
 fn matches_topic(pattern: &[&str], key: &[&str]) -> bool {
     match (pattern, key) {
         (["#", rest @ ..], _) => (0..=key.len()).any(|skip| matches_topic(rest, &key[skip..])),
@@ -57,12 +61,12 @@ fn matches_topic(pattern: &[&str], key: &[&str]) -> bool {
 }
 
 pub(super) fn check_not_reserved(name: &str) -> Outcome {
-    match name.starts_with("amq.") {
-        true => Err(Refusal::access_refused(
+    if name.starts_with("amq.") {
+        return Err(Refusal::access_refused(
             "the name has the reserved prefix 'amq.*'",
-        )),
-        false => Ok(()),
+        ));
     }
+    Ok(())
 }
 
 impl Exchanges {
@@ -80,7 +84,8 @@ impl Exchanges {
     }
 
     pub(super) fn declare(&mut self, declare: &Declare) -> Outcome {
-        let (name, kind) = (declare.exchange.as_str(), declare.kind.as_str());
+        let name = declare.exchange.as_str();
+        let kind = declare.kind.as_str();
         if declare.passive || name.is_empty() {
             return self.get(name).map(drop);
         }
@@ -94,6 +99,7 @@ impl Exchanges {
                 "exchange_declare with auto_delete, internal or arguments",
             ));
         }
+
         match self.0.get(name) {
             Some(old) if old.kind == kind && old.durable == declare.durable => {}
             Some(_) => {
@@ -128,11 +134,15 @@ impl Exchanges {
         if exchange.is_empty() {
             return [routing_key.to_owned()].into();
         }
-        let bound = self.0.get(exchange).into_iter().flat_map(|exchange| {
-            let bindings = exchange.bindings.iter();
-            bindings.filter(move |(_, key)| exchange.matches(key, routing_key))
-        });
-        bound.map(|(queue, _)| queue.clone()).collect()
+        let Some(exchange) = self.0.get(exchange) else {
+            return BTreeSet::new();
+        };
+        exchange
+            .bindings
+            .iter()
+            .filter(|(_, key)| exchange.matches(key, routing_key))
+            .map(|(queue, _)| queue.clone())
+            .collect()
     }
 
     pub(super) fn unbind_all(&mut self, queue: &str) {

@@ -3,7 +3,7 @@
 use amq_protocol::frame::{AMQPContentHeader, AMQPFrame, WriteContext, gen_frame};
 use amq_protocol::protocol::{AMQPClass, basic};
 
-use super::message::Stored;
+use super::message::Message;
 use crate::server::{ClientId, Outbox};
 
 pub(super) const FRAME_MAX: u32 = 131_072;
@@ -23,7 +23,7 @@ impl ChannelId {
         self.send_frame(&AMQPFrame::Method(self.number, method), out);
     }
 
-    pub(super) fn send_content(self, method: basic::AMQPMethod, message: &Stored, out: &Outbox) {
+    pub(super) fn send_content(self, method: basic::AMQPMethod, message: &Message, out: &Outbox) {
         self.send(AMQPClass::Basic(method), out);
         let header = AMQPContentHeader {
             class_id: BASIC_CLASS,

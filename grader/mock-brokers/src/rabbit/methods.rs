@@ -3,7 +3,7 @@
 use amq_protocol::protocol::{AMQPClass, basic, channel, confirm, exchange, queue, tx};
 
 use super::channel::{Channel, Publish};
-use super::message::Stored;
+use super::message::Message;
 use super::queues::{Consumer, Queues};
 use super::refusal::{Outcome, Refusal};
 use crate::server::Outbox;
@@ -74,13 +74,15 @@ impl Call<'_> {
 
     fn queue(&mut self, method: queue::AMQPMethod) -> Outcome {
         use queue::AMQPMethod as Method;
-        let (queues, client) = (&mut *self.queues, self.channel.id.client);
+        let queues = &mut *self.queues;
+        let client = self.channel.id.client;
         let (nowait, answer) = match method {
             Method::Declare(declare) => (
                 declare.nowait,
                 Method::DeclareOk(queues.declare(declare, client)?),
             ),
             Method::Bind(bind) => {
+                // If both are missing, the error names the exchange.
                 queues.exchanges.get(bind.exchange.as_str())?;
                 queues.get(bind.queue.as_str(), client)?;
                 let bindings = &mut queues.exchanges.get(bind.exchange.as_str())?.bindings;
@@ -90,7 +92,9 @@ impl Call<'_> {
             Method::Unbind(unbind) => {
                 let binding = (unbind.queue.into(), unbind.routing_key.into());
                 match queues.exchanges.get(unbind.exchange.as_str()) {
-                    Ok(exchange) => _ = exchange.bindings.remove(&binding),
+                    Ok(exchange) => {
+                        exchange.bindings.remove(&binding);
+                    }
                     Err(refusal) if unbind.exchange.as_str().is_empty() => return Err(refusal),
                     Err(_) => {}
                 }
@@ -118,7 +122,8 @@ impl Call<'_> {
 
     fn basic(&mut self, method: basic::AMQPMethod) -> Outcome {
         use basic::AMQPMethod as Method;
-        let (channel, queues) = (&mut *self.channel, &mut *self.queues);
+        let channel = &mut *self.channel;
+        let queues = &mut *self.queues;
         let (nowait, answer) = match method {
             Method::Publish(publish) => return self.start_publish(publish),
             Method::Consume(consume) => (consume.nowait, Method::ConsumeOk(self.consume(consume)?)),
@@ -137,9 +142,10 @@ impl Call<'_> {
                 (false, Method::RecoverOk(basic::RecoverOk {}))
             }
             Method::Qos(qos) => {
-                match qos.global {
-                    true => channel.global_prefetch = qos.prefetch_count.into(),
-                    false => channel.prefetch = qos.prefetch_count.into(),
+                if qos.global {
+                    channel.global_prefetch = qos.prefetch_count.into();
+                } else {
+                    channel.prefetch = qos.prefetch_count.into();
                 }
                 (false, Method::QosOk(basic::QosOk {}))
             }
@@ -166,10 +172,10 @@ impl Call<'_> {
             self.queues.exchanges.get(publish.exchange.as_str())?;
         }
         self.channel.incoming = Some(Publish {
-            message: Stored {
+            message: Message {
                 exchange: publish.exchange,
                 routing_key: publish.routing_key,
-                ..Stored::default()
+                ..Message::default()
             },
             mandatory: publish.mandatory,
             size: 0,
@@ -183,25 +189,23 @@ impl Call<'_> {
             "" => self.queues.generate_name("amq.ctag"),
             _ => consume.consumer_tag,
         };
-        let mut all = self
+        let is_tag_in_use = self
             .queues
             .by_name
             .values()
-            .flat_map(|queue| &queue.consumers);
-        if all.any(|consumer| consumer.channel == id && consumer.tag == tag) {
+            .flat_map(|queue| &queue.consumers)
+            .any(|consumer| consumer.channel == id && consumer.tag == tag);
+        if is_tag_in_use {
             return Err(Refusal::not_allowed("attempt to reuse a consumer tag"));
         }
-        let consumers = &mut self
-            .queues
-            .get(consume.queue.as_str(), id.client)?
-            .consumers;
-        if consumers
-            .iter()
-            .any(|other| other.exclusive || consume.exclusive)
-        {
+
+        let queue = self.queues.get(consume.queue.as_str(), id.client)?;
+        let conflicts = |other: &Consumer| other.exclusive || consume.exclusive;
+        if queue.consumers.iter().any(conflicts) {
             return Err(Refusal::access_refused("the queue is in exclusive use"));
         }
-        consumers.push_back(Consumer {
+
+        queue.consumers.push_back(Consumer {
             channel: id,
             tag: tag.clone(),
             no_ack: consume.no_ack,

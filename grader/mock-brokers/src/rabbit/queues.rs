@@ -7,7 +7,7 @@ use amq_protocol::types::ShortString;
 
 use super::exchanges::{Exchanges, check_not_reserved};
 use super::frames::ChannelId;
-use super::message::Stored;
+use super::message::Message;
 use super::refusal::{Outcome, Refusal};
 use crate::lacking::lacks;
 use crate::server::{ClientId, Outbox};
@@ -30,7 +30,8 @@ pub(super) struct Queue {
     auto_delete: bool,
     /// The connection that owns the queue, if it is exclusive.
     owner: Option<ClientId>,
-    pub(super) ready: BTreeMap<u64, Stored>,
+    /// The messages that are waiting for a consumer, keyed by position.
+    pub(super) ready: BTreeMap<u64, Message>,
     /// The consumers in round-robin order.
     pub(super) consumers: VecDeque<Consumer>,
 }
@@ -66,6 +67,8 @@ impl Queues {
     ) -> Outcome<queue::DeclareOk> {
         let mut name = declare.queue;
         let owner = declare.exclusive.then_some(client);
+
+        // A passive declaration never creates the queue.
         if !declare.passive && !self.by_name.contains_key(name.as_str()) {
             check_not_reserved(name.as_str())?;
             if name.as_str().is_empty() {
@@ -84,6 +87,8 @@ impl Queues {
             };
             self.by_name.insert(name.to_string(), queue);
         }
+
+        // Unless it is passive, the declaration must agree with the existing queue.
         let queue = self.get(name.as_str(), client)?;
         if !declare.passive && queue.owner != owner {
             return Err(Refusal::locked("inequivalent arg 'exclusive'"));
@@ -95,6 +100,7 @@ impl Queues {
                 "inequivalent arg 'durable' or 'auto_delete'",
             ));
         }
+
         Ok(queue::DeclareOk {
             message_count: queue.ready.len() as u32,
             consumer_count: queue.consumers.len() as u32,
@@ -114,13 +120,14 @@ impl Queues {
             return Ok(0);
         }
         let queue = self.get(name, client)?;
-        if delete.if_unused && !queue.consumers.is_empty()
-            || delete.if_empty && !queue.ready.is_empty()
+        if (delete.if_unused && !queue.consumers.is_empty())
+            || (delete.if_empty && !queue.ready.is_empty())
         {
             return Err(Refusal::precondition_failed(
                 "the queue is in use or not empty",
             ));
         }
+
         for Consumer { channel, tag, .. } in queue.consumers.drain(..) {
             let cancel = basic::Cancel {
                 consumer_tag: tag,
@@ -129,34 +136,33 @@ impl Queues {
             channel.send(AMQPClass::Basic(basic::AMQPMethod::Cancel(cancel)), out);
         }
         let count = queue.ready.len() as u32;
-        self.remove(|other, _| other == name);
+        self.remove_if(|other, _| other == name);
         Ok(count)
     }
 
     /// Adds the message to each matching queue, and returns whether there was one.
-    pub(super) fn route(&mut self, message: &Stored) -> bool {
+    pub(super) fn route(&mut self, message: &Message) -> bool {
         self.serial += 1;
         let position = self.serial;
-        let mut routed = false;
-        for name in self
+        let names = self
             .exchanges
-            .route(message.exchange.as_str(), message.routing_key.as_str())
-        {
+            .route(message.exchange.as_str(), message.routing_key.as_str());
+
+        let mut routed = false;
+        for name in names {
             if let Some(queue) = self.by_name.get_mut(&name) {
-                queue.ready.insert(
+                let copy = Message {
                     position,
-                    Stored {
-                        position,
-                        ..message.clone()
-                    },
-                );
+                    ..message.clone()
+                };
+                queue.ready.insert(position, copy);
                 routed = true;
             }
         }
         routed
     }
 
-    pub(super) fn requeue(&mut self, queue: &str, mut message: Stored) {
+    pub(super) fn requeue(&mut self, queue: &str, mut message: Message) {
         if let Some(queue) = self.by_name.get_mut(queue) {
             message.redelivered = true;
             queue.ready.insert(message.position, message);
@@ -165,7 +171,7 @@ impl Queues {
 
     /// Removes the selected consumers, and any `auto_delete` queue that thereby loses its last one.
     pub(super) fn cancel(&mut self, is_cancelled: impl Fn(&Consumer) -> bool) {
-        self.remove(|_, queue| {
+        self.remove_if(|_, queue| {
             let had_consumers = !queue.consumers.is_empty();
             queue.consumers.retain(|consumer| !is_cancelled(consumer));
             queue.auto_delete && had_consumers && queue.consumers.is_empty()
@@ -173,13 +179,13 @@ impl Queues {
     }
 
     pub(super) fn remove_exclusive(&mut self, client: ClientId) {
-        self.remove(|_, queue| queue.owner == Some(client));
+        self.remove_if(|_, queue| queue.owner == Some(client));
     }
 
     /// Keeps only the persistent messages in durable queues. All are marked as redelivered, because
     /// after a crash RabbitMQ does not know which it has delivered.
-    pub(super) fn keep_what_is_on_disk(&mut self) {
-        self.remove(|_, queue| !queue.durable);
+    pub(super) fn discard_transient(&mut self) {
+        self.remove_if(|_, queue| !queue.durable);
         for queue in self.by_name.values_mut() {
             queue.ready.retain(|_, stored| {
                 stored.redelivered = true;
@@ -188,9 +194,10 @@ impl Queues {
         }
     }
 
-    fn remove(&mut self, mut selects: impl FnMut(&str, &mut Queue) -> bool) {
+    /// Removes the queues that satisfy `predicate`, along with their bindings.
+    fn remove_if(&mut self, mut predicate: impl FnMut(&str, &mut Queue) -> bool) {
         self.by_name.retain(|name, queue| {
-            let is_selected = selects(name, queue);
+            let is_selected = predicate(name, queue);
             if is_selected {
                 self.exchanges.unbind_all(name);
             }

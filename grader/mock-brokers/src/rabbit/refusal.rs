@@ -2,7 +2,7 @@
 
 use crate::lacking::lacks;
 
-/// The only one of these codes that closes the whole connection.
+/// The reply code for an error that closes the whole connection, and not just a channel.
 pub(super) const NOT_ALLOWED: u16 = 530;
 
 pub(super) type Outcome<T = ()> = Result<T, Refusal>;
@@ -44,6 +44,7 @@ impl Refusal {
 
     fn new(code: u16, name: &str, reason: &str) -> Self {
         let mut text = format!("{name} - {reason}");
+        // The text is sent as a short string, whose length must fit into one byte.
         while text.len() > usize::from(u8::MAX) {
             text.pop();
         }

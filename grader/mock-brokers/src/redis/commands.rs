@@ -72,6 +72,7 @@ fn select(_: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
 }
 
 fn time(keys: &mut Keyspace, _: &mut Args<'_>) -> Outcome {
-    let parts = [keys.now / 1000, keys.now % 1000 * 1000];
-    Ok(array(parts.map(|part| bulk(part.to_string()))))
+    let seconds = keys.now / 1000;
+    let micros = (keys.now % 1000) * 1000;
+    Ok(array([bulk(seconds.to_string()), bulk(micros.to_string())]))
 }

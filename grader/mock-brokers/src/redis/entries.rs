@@ -1,11 +1,11 @@
 //! The commands that add, list and remove the entries of a stream.
 
 use super::keyspace::Keyspace;
-use super::resp::{Args, NIL, NIL_ARRAY, Outcome, SYNTAX, array, integer, lacks, number};
-use super::stream::{EntryId, Interval, Stream, entry_reply, id_reply, parse_id};
+use super::resp::{Args, NIL, NIL_ARRAY, Outcome, SYNTAX_ERROR, array, integer, lacks, number};
+use super::stream::{EntryId, Interval, Stream, entry_reply, id_reply, parse_id, parse_ids};
 
 /// The number of small entries that Redis stores in a node. With `~`, it trims only whole nodes.
-const NODE: usize = 100;
+const ENTRIES_PER_NODE: usize = 100;
 
 /// `MAXLEN` or `MINID`, with its arguments.
 struct Trim {
@@ -22,13 +22,15 @@ impl Trim {
             return Ok(None);
         }
         let is_approximate = !args.accept("=") && args.accept("~");
-        let (max_length, min_id) = match by_length {
-            true => (args.number()?, (0, 0)),
-            false => (usize::MAX, parse_id(&args.text()?)?),
+        let (max_length, min_id) = if by_length {
+            (args.number()?, (0, 0))
+        } else {
+            (usize::MAX, parse_id(&args.text()?)?)
         };
-        let limit = match is_approximate && args.accept("LIMIT") {
-            true => args.number()?,
-            false => 0,
+        let limit = if is_approximate && args.accept("LIMIT") {
+            args.number()?
+        } else {
+            0
         };
         Ok(Some(Self {
             max_length,
@@ -46,7 +48,7 @@ impl Trim {
             .max(length.saturating_sub(self.max_length))
             .min(self.limit);
         if self.is_approximate && count < length {
-            count -= count % NODE;
+            count -= count % ENTRIES_PER_NODE;
         }
         for _ in 0..count {
             stream.entries.pop_first();
@@ -63,20 +65,27 @@ fn refuse_newer_options(command: &str, args: &mut Args<'_>) -> Outcome<()> {
     }
 }
 
+/// Handles `XADD`.
 pub(super) fn add(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
-    let (key, now) = (args.text()?, keys.now);
+    let key = args.text()?;
+    let now = keys.now;
+    // `NOMKSTREAM` may come before or after the trimming options.
     let must_exist = args.accept("NOMKSTREAM");
     let trim = Trim::parse(args)?;
     let must_exist = args.accept("NOMKSTREAM") || must_exist;
     refuse_newer_options("XADD", args)?;
-    let (wanted, fields) = (args.text()?, args.0);
+    let wanted = args.text()?;
+    let fields = args.remaining();
     if fields.is_empty() || fields.len() % 2 == 1 {
         return Err("ERR wrong number of arguments for 'xadd' command".into());
     }
+
+    // Choose the id first, because an invalid one must not create the stream.
     let empty = Stream::default();
     let stream = match keys.stream(&key)? {
+        Some(stream) => &*stream,
         None if must_exist => return Ok(NIL.into()),
-        stream => stream.map_or(&empty, |stream| &*stream),
+        None => &empty,
     };
     let id = match wanted.strip_suffix("-*").map(number).transpose()? {
         Some(time) if time == stream.last_id.0 => stream.next_id(time),
@@ -90,6 +99,7 @@ pub(super) fn add(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
                 .into(),
         );
     }
+
     keys.touch(&key);
     let stream = keys.stream_or_new(&key)?;
     stream.append(id, fields.to_vec());
@@ -105,10 +115,13 @@ pub(super) fn length(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
 }
 
 pub(super) fn range<const REVERSED: bool>(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
-    let (key, first, second) = (args.text()?, args.text()?, args.text()?);
-    let interval = match REVERSED {
-        true => Interval::parse(&second, &first)?,
-        false => Interval::parse(&first, &second)?,
+    let key = args.text()?;
+    let first = args.text()?;
+    let second = args.text()?;
+    let interval = if REVERSED {
+        Interval::parse(&second, &first)?
+    } else {
+        Interval::parse(&first, &second)?
     };
     let count = if args.accept("COUNT") {
         args.number()?
@@ -116,13 +129,14 @@ pub(super) fn range<const REVERSED: bool>(keys: &mut Keyspace, args: &mut Args<'
         usize::MAX
     };
     args.end()?;
+
     let Some(Stream { entries, .. }) = keys.stream(&key)? else {
         return Ok(array([]));
     };
     if count == 0 {
         return Ok(NIL_ARRAY.into());
     }
-    let mut ids: Vec<_> = interval.of(entries).map(|(id, _)| id).collect();
+    let mut ids: Vec<_> = interval.select(entries).map(|(id, _)| id).collect();
     if REVERSED {
         ids.reverse();
     }
@@ -135,8 +149,7 @@ pub(super) fn range<const REVERSED: bool>(keys: &mut Keyspace, args: &mut Args<'
 
 pub(super) fn delete(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
     let key = args.text()?;
-    let ids = args.texts().into_iter().map(|id| parse_id(&id));
-    let ids = ids.collect::<Outcome<Vec<_>>>()?;
+    let ids = parse_ids(&args.texts())?;
     remove(keys, &key, |stream| {
         ids.iter()
             .filter_map(|id| stream.entries.remove(id))
@@ -145,7 +158,8 @@ pub(super) fn delete(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
 }
 
 pub(super) fn trim(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
-    let (key, trim) = (args.text()?, Trim::parse(args)?.ok_or(SYNTAX)?);
+    let key = args.text()?;
+    let trim = Trim::parse(args)?.ok_or(SYNTAX_ERROR)?;
     refuse_newer_options("XTRIM", args)?;
     args.end()?;
     remove(keys, &key, |stream| trim.apply(stream))

@@ -6,19 +6,25 @@ use super::stream::{EntryId, Group, Interval, entry_reply, id_reply, parse_id};
 
 const NO_KEY: &str = "ERR The XGROUP subcommand requires the key to exist";
 
+/// Handles the subcommands of `XGROUP`.
 pub(super) fn manage(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
     let action = args.keyword()?;
     if action == "HELP" {
         return Err(lacks("XGROUP HELP"));
     }
-    let (key, name, now) = (args.text()?, args.text()?, keys.now);
+
+    let key = args.text()?;
+    let name = args.text()?;
+    let now = keys.now;
     if action == "CREATE" {
         return create(keys, &key, name, args);
     }
+
     let stream = keys.stream(&key)?.ok_or(NO_KEY)?;
     if action == "DESTROY" {
         return Ok(integer(u8::from(stream.groups.remove(&name).is_some())));
     }
+
     let group = stream.groups.get_mut(&name).ok_or(NO_GROUP)?;
     match action.as_str() {
         "SETID" => {
@@ -32,7 +38,7 @@ pub(super) fn manage(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
         }
         "DELCONSUMER" => {
             let consumer = args.text()?;
-            let count = group.pending_of(&consumer);
+            let count = group.pending_count(&consumer);
             group.pending.retain(|_, entry| entry.consumer != consumer);
             group.consumers.remove(&consumer);
             Ok(integer(count))
@@ -43,18 +49,24 @@ pub(super) fn manage(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
 
 fn create(keys: &mut Keyspace, key: &str, name: String, args: &mut Args<'_>) -> Outcome {
     let start = args.text()?;
+    // `MKSTREAM` may come before or after `ENTRIESREAD`.
     let makes_stream = args.accept("MKSTREAM");
     if args.accept("ENTRIESREAD") {
         args.number::<isize>()?;
     }
     let makes_stream = args.accept("MKSTREAM") || makes_stream;
     args.end()?;
-    let last_id = keys.stream(key)?.map(|stream| stream.last_id);
-    let last_id = last_id.or(makes_stream.then_some((0, 0))).ok_or(NO_KEY)?;
+
+    let last_id = match keys.stream(key)? {
+        Some(stream) => stream.last_id,
+        None if makes_stream => (0, 0),
+        None => return Err(NO_KEY.into()),
+    };
     let group = Group {
         last_delivered: parse_start(&start, last_id)?,
         ..Group::default()
     };
+
     let groups = &mut keys.stream_or_new(key)?.groups;
     if groups.contains_key(&name) {
         return Err("BUSYGROUP Consumer Group name already exists".into());
@@ -73,7 +85,9 @@ fn parse_start(word: &str, last_id: EntryId) -> Outcome<EntryId> {
 
 /// Handles `XINFO`, omitting the fields about the real server's memory and statistics.
 pub(super) fn describe(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
-    let (subject, key, now) = (args.keyword()?, args.text()?, keys.now);
+    let subject = args.keyword()?;
+    let key = args.text()?;
+    let now = keys.now;
     let stream = keys.stream(&key)?.ok_or("ERR no such key")?;
     let entries = &stream.entries;
     match subject.as_str() {
@@ -91,7 +105,7 @@ pub(super) fn describe(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
             ]))
         }
         "GROUPS" => Ok(array(stream.groups.iter().map(|(name, group)| {
-            let unread = Interval::after(group.last_delivered).of(entries);
+            let unread = Interval::after(group.last_delivered).select(entries);
             map([
                 ("name", bulk(name)),
                 ("consumers", integer(group.consumers.len())),
@@ -105,7 +119,7 @@ pub(super) fn describe(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
             Ok(array(group.consumers.iter().map(|(name, seen)| {
                 map([
                     ("name", bulk(name)),
-                    ("pending", integer(group.pending_of(name))),
+                    ("pending", integer(group.pending_count(name))),
                     ("idle", integer(now - seen)),
                 ])
             })))

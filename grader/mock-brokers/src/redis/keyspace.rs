@@ -53,8 +53,9 @@ impl Keyspace {
     pub(super) fn set(&mut self, key: &str, value: Vec<u8>, deadline: Option<usize>) {
         self.delete(key);
         self.values.insert(key.to_owned(), Value::String(value));
-        self.deadlines
-            .extend(deadline.map(|at| (key.to_owned(), at)));
+        if let Some(deadline) = deadline {
+            self.deadlines.insert(key.to_owned(), deadline);
+        }
         self.touch(key);
     }
 
@@ -85,12 +86,10 @@ impl Keyspace {
         Ok(self.stream(key)?.expect("the key exists"))
     }
 
-    /// A group, and the entries of its stream.
+    /// Returns a consumer group, and the entries of its stream.
     pub(super) fn group(&mut self, key: &str, name: &str) -> Outcome<(&mut Group, &Entries)> {
         let stream = self.stream(key)?.ok_or(NO_GROUP)?;
-        Ok((
-            stream.groups.get_mut(name).ok_or(NO_GROUP)?,
-            &stream.entries,
-        ))
+        let group = stream.groups.get_mut(name).ok_or(NO_GROUP)?;
+        Ok((group, &stream.entries))
     }
 }

@@ -1,32 +1,44 @@
 //! The commands that acknowledge, list and claim pending entries.
 
 use super::keyspace::Keyspace;
-use super::resp::{Args, NIL, NIL_ARRAY, Outcome, Reply, SYNTAX, array, bulk, integer};
-use super::stream::{Entries, EntryId, Group, Interval, entry_reply, id_reply, parse_id};
+use super::resp::{Args, NIL, NIL_ARRAY, Outcome, Reply, SYNTAX_ERROR, array, bulk, integer};
+use super::stream::{
+    Entries, EntryId, Group, Interval, entry_reply, id_reply, parse_id, parse_ids,
+};
 
 /// `XAUTOCLAIM` looks at this many pending entries for each one that it may return.
-const ATTEMPTS: usize = 10;
+const SCAN_FACTOR: usize = 10;
 
+/// Handles `XACK`.
 pub(super) fn acknowledge(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
-    let (key, name) = (args.text()?, args.text()?);
+    let key = args.text()?;
+    let name = args.text()?;
     let Some(group) = keys
         .stream(&key)?
         .and_then(|stream| stream.groups.get_mut(&name))
     else {
         return Ok(integer(0));
     };
-    let ids = args.texts().into_iter().map(|id| parse_id(&id));
-    let ids = ids.collect::<Outcome<Vec<_>>>()?;
-    Ok(integer(
-        ids.iter().filter_map(|id| group.pending.remove(id)).count(),
-    ))
+
+    let mut acknowledged = 0;
+    for id in parse_ids(&args.texts())? {
+        if group.pending.remove(&id).is_some() {
+            acknowledged += 1;
+        }
+    }
+    Ok(integer(acknowledged))
 }
 
+/// Handles `XPENDING`, which lists the entries in a range, or gives a summary if there is no range.
 pub(super) fn list(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
-    let (key, name, now) = (args.text()?, args.text()?, keys.now);
-    if args.0.is_empty() {
-        return Ok(summary(keys.group(&key, &name)?.0));
+    let key = args.text()?;
+    let name = args.text()?;
+    let now = keys.now;
+    if args.remaining().is_empty() {
+        let (group, _) = keys.group(&key, &name)?;
+        return Ok(summary(group));
     }
+
     let min_idle = if args.accept("IDLE") {
         args.number()?
     } else {
@@ -36,21 +48,22 @@ pub(super) fn list(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
     let count = args.number::<isize>()?.max(0).unsigned_abs();
     let consumer = args.text().ok();
     args.end()?;
+
     let (group, _) = keys.group(&key, &name)?;
-    let rows = interval.of(&group.pending).filter_map(|(id, entry)| {
-        let idle = entry.idle(now);
-        let is_wanted =
-            idle >= min_idle && consumer.as_ref().is_none_or(|name| *name == entry.consumer);
-        is_wanted.then(|| {
+    let rows = interval
+        .select(&group.pending)
+        .filter(|(_, entry)| entry.idle(now) >= min_idle)
+        .filter(|(_, entry)| consumer.as_ref().is_none_or(|name| *name == entry.consumer))
+        .take(count)
+        .map(|(id, entry)| {
             array([
                 id_reply(id),
                 bulk(&entry.consumer),
-                integer(idle),
+                integer(entry.idle(now)),
                 integer(entry.deliveries),
             ])
-        })
-    });
-    Ok(array(rows.take(count)))
+        });
+    Ok(array(rows))
 }
 
 fn summary(group: &Group) -> Reply {
@@ -58,12 +71,12 @@ fn summary(group: &Group) -> Reply {
     let (Some(first), Some(last)) = (ids().next(), ids().next_back()) else {
         return array([integer(0), NIL.into(), NIL.into(), NIL_ARRAY.into()]);
     };
-    let counts = group
+    let rows = group
         .consumers
         .keys()
-        .map(|name| (name, group.pending_of(name)));
-    let rows = counts.filter(|&(_, count)| count > 0);
-    let rows = rows.map(|(name, count)| array([bulk(name), bulk(count.to_string())]));
+        .map(|name| (name, group.pending_count(name)))
+        .filter(|&(_, count)| count > 0)
+        .map(|(name, count)| array([bulk(name), bulk(count.to_string())]));
     array([
         integer(ids().len()),
         id_reply(first),
@@ -72,16 +85,26 @@ fn summary(group: &Group) -> Reply {
     ])
 }
 
+/// Handles `XCLAIM`.
 pub(super) fn claim(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
-    let (key, name, consumer, now) = (args.text()?, args.text()?, args.text()?, keys.now);
+    let key = args.text()?;
+    let name = args.text()?;
+    let consumer = args.text()?;
+    let now = keys.now;
     let (group, entries) = keys.group(&key, &name)?;
     let min_idle: usize = args.number()?;
+
+    // The options begin at the first argument that is not an id.
     let mut ids = Vec::new();
-    while let Ok(id) = Args(args.0).text().and_then(|word| parse_id(&word)) {
+    while let Ok(id) = args.peek().and_then(|word| parse_id(&word)) {
         args.bytes()?;
         ids.push(id);
     }
-    let (mut delivered_at, mut deliveries, mut force, mut just_id) = (now, None, false, false);
+
+    let mut delivered_at = now;
+    let mut deliveries = None;
+    let mut force = false;
+    let mut just_id = false;
     while let Ok(option) = args.keyword() {
         match option.as_str() {
             "IDLE" => delivered_at = now.wrapping_sub(args.number()?),
@@ -93,53 +116,68 @@ pub(super) fn claim(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
             _ => return Err(format!("ERR Unrecognized XCLAIM option '{option}'")),
         }
     }
+
     group.consumers.insert(consumer.clone(), now);
     let mut claimed = Vec::new();
     for id in ids {
-        let earlier = match group.pending.get(&id) {
-            _ if !entries.contains_key(&id) => {
-                group.pending.remove(&id);
-                continue;
-            }
+        if !entries.contains_key(&id) {
+            group.pending.remove(&id);
+            continue;
+        }
+        let earlier_deliveries = match group.pending.get(&id) {
             Some(entry) if entry.idle(now) >= min_idle => entry.deliveries,
             None if force => 1,
             _ => continue,
         };
         let entry = group.assign(id, &consumer, delivered_at);
-        entry.deliveries = deliveries.unwrap_or(earlier + usize::from(!just_id));
+        // A claim with `JUSTID` does not count as a delivery.
+        entry.deliveries = deliveries.unwrap_or(earlier_deliveries + usize::from(!just_id));
         claimed.push(claimed_reply(entries, id, just_id));
     }
     Ok(array(claimed))
 }
 
+/// Handles `XAUTOCLAIM`.
 pub(super) fn claim_idle(keys: &mut Keyspace, args: &mut Args<'_>) -> Outcome {
-    let (key, name, consumer, now) = (args.text()?, args.text()?, args.text()?, keys.now);
-    let (min_idle, interval) = (
-        args.number::<usize>()?,
-        Interval::parse(&args.text()?, "+")?,
-    );
-    let (mut count, mut just_id) = (100_usize, false);
+    let key = args.text()?;
+    let name = args.text()?;
+    let consumer = args.text()?;
+    let now = keys.now;
+    let min_idle = args.number::<usize>()?;
+    let interval = Interval::parse(&args.text()?, "+")?;
+
+    let mut count = 100_usize;
+    let mut just_id = false;
     while let Ok(option) = args.keyword() {
         match option.as_str() {
             "COUNT" => count = args.number()?,
             "JUSTID" => just_id = true,
-            _ => return Err(SYNTAX.into()),
+            _ => return Err(SYNTAX_ERROR.into()),
         }
     }
     if count == 0 {
         return Err("ERR COUNT must be > 0".into());
     }
+
     let (group, entries) = keys.group(&key, &name)?;
     group.consumers.insert(consumer.clone(), now);
+
+    // Scan for idle and deleted entries. The cursor is where the client's next call should start.
     let (due, cursor) = {
-        let mut rest = interval.of(&group.pending);
-        let looked_at = rest.by_ref().take(count.saturating_mul(ATTEMPTS));
-        let due = looked_at
-            .filter(|(id, entry)| entry.idle(now) >= min_idle || !entries.contains_key(id));
-        let due: Vec<EntryId> = due.take(count).map(|(id, _)| id).collect();
-        (due, rest.next().map_or((0, 0), |(id, _)| id))
+        let mut rest = interval.select(&group.pending);
+        let due: Vec<EntryId> = rest
+            .by_ref()
+            .take(count.saturating_mul(SCAN_FACTOR))
+            .filter(|(id, entry)| entry.idle(now) >= min_idle || !entries.contains_key(id))
+            .take(count)
+            .map(|(id, _)| id)
+            .collect();
+        let cursor = rest.next().map_or((0, 0), |(id, _)| id);
+        (due, cursor)
     };
-    let (mut claimed, mut deleted) = (Vec::new(), Vec::new());
+
+    let mut claimed = Vec::new();
+    let mut deleted = Vec::new();
     for id in due {
         if entries.contains_key(&id) {
             group.assign(id, &consumer, now).deliveries += usize::from(!just_id);

@@ -4,16 +4,21 @@ use std::cmp::Reverse;
 use std::time::Duration;
 
 use super::keyspace::Keyspace;
-use super::resp::{Args, NIL_ARRAY, Outcome, Reply, SYNTAX, array, bulk, integer, lacks};
-use super::stream::{EntryId, Interval, entry_parts, entry_reply, parse_id};
+use super::resp::{Args, NIL_ARRAY, Outcome, Reply, SYNTAX_ERROR, array, bulk, integer, lacks};
+use super::stream::{Entries, EntryId, Group, Interval, entry_parts, entry_reply, parse_id};
+
+/// The arguments of the `GROUP` option.
+struct Member {
+    group: String,
+    consumer: String,
+}
 
 /// A read whose `$` is resolved, so that it can be tried again while it blocks.
 #[derive(Default)]
 pub(super) struct Read {
     pub(super) block: Duration,
     count: usize,
-    /// The group and the consumer.
-    member: Option<(String, String)>,
+    member: Option<Member>,
     no_ack: bool,
     /// The argument of `CLAIM`. Entries that have been pending this many milliseconds come first.
     min_idle: Option<usize>,
@@ -34,11 +39,15 @@ impl Read {
                         millis => Duration::from_millis(millis),
                     }
                 }
-                ("GROUP", true) => read.member = Some((args.text()?, args.text()?)),
+                ("GROUP", true) => {
+                    let group = args.text()?;
+                    let consumer = args.text()?;
+                    read.member = Some(Member { group, consumer });
+                }
                 ("NOACK", true) => read.no_ack = true,
                 ("CLAIM", true) => read.min_idle = Some(args.number()?),
                 (option @ ("MAXCOUNT" | "MAXSIZE"), _) => return Err(lacks(option)),
-                _ => return Err(SYNTAX.into()),
+                _ => return Err(SYNTAX_ERROR.into()),
             }
         }
         if read.count == 0 {
@@ -47,6 +56,8 @@ impl Read {
         if in_group && read.member.is_none() {
             return Err("ERR Missing GROUP option for XREADGROUP".into());
         }
+
+        // `STREAMS` is followed by all the keys, and then by an id for each.
         let lists = args.texts();
         if lists.is_empty() || lists.len() % 2 == 1 {
             return Err(
@@ -56,8 +67,8 @@ impl Read {
         }
         let (names, starts) = lists.split_at(lists.len() / 2);
         for (key, start) in names.iter().zip(starts) {
-            if let Some((group, _)) = &read.member {
-                keys.group(key, group)?;
+            if let Some(member) = &read.member {
+                keys.group(key, &member.group)?;
             }
             let stream = keys.stream(key)?;
             let start = match (start.as_str(), in_group) {
@@ -81,21 +92,21 @@ impl Read {
             let entries = match &self.member {
                 Some(member) => self.read_in_group(keys, key, member, *start)?,
                 None => keys.stream(key)?.map_or(Vec::new(), |stream| {
-                    let later = Interval::after(start.unwrap_or_default()).of(&stream.entries);
+                    let later = Interval::after(start.unwrap_or_default()).select(&stream.entries);
                     let reply = |(id, _)| entry_reply(&stream.entries, id);
                     later.take(self.count).map(reply).collect()
                 }),
             };
+            // A read of pending entries lists the stream even if there are none, and never blocks.
             let is_history = self.member.is_some() && start.is_some();
             if is_history || !entries.is_empty() {
                 rows.push(array([bulk(key), array(entries)]));
             }
         }
-        Ok(if rows.is_empty() {
-            NIL_ARRAY.into()
-        } else {
-            array(rows)
-        })
+        if rows.is_empty() {
+            return Ok(NIL_ARRAY.into());
+        }
+        Ok(array(rows))
     }
 
     /// Reads the consumer's pending entries after `start`, or new entries if there is no `start`.
@@ -103,36 +114,26 @@ impl Read {
         &self,
         keys: &mut Keyspace,
         key: &str,
-        (group, consumer): &(String, String),
+        member: &Member,
         start: Option<EntryId>,
     ) -> Outcome<Vec<Reply>> {
         let now = keys.now;
-        let (group, entries) = keys.group(key, group)?;
+        let consumer = &member.consumer;
+        let (group, entries) = keys.group(key, &member.group)?;
         group.consumers.insert(consumer.clone(), now);
-        let mut ids = Vec::new();
-        if let Some(start) = start {
-            let later = Interval::after(start).of(&group.pending);
-            let own = later.filter(|(_, entry)| entry.consumer == *consumer);
-            ids.extend(own.take(self.count).map(|(id, _)| id));
-        } else {
-            if let Some(min_idle) = self.min_idle {
-                let idle = group
-                    .pending
-                    .iter()
-                    .filter(|(id, entry)| entry.idle(now) >= min_idle && entries.contains_key(id));
-                ids.extend(idle.map(|(&id, _)| id));
-                ids.sort_by_key(|id| Reverse(group.pending[id].idle(now)));
-                ids.truncate(self.count);
-            }
-            let new = Interval::after(group.last_delivered).of(entries);
-            for (id, _) in new.take(self.count - ids.len()) {
-                group.last_delivered = id;
-                // If `XGROUP SETID` has rewound the group, the entry may still be pending.
-                group.pending.remove(&id);
-                ids.push(id);
-            }
-        }
-        let deliver = |id| {
+
+        let ids = match start {
+            Some(start) => Interval::after(start)
+                .select(&group.pending)
+                .filter(|(_, entry)| entry.consumer == *consumer)
+                .take(self.count)
+                .map(|(id, _)| id)
+                .collect(),
+            None => self.take_next_ids(group, entries, now),
+        };
+
+        let mut replies = Vec::new();
+        for id in ids {
             let mut parts = entry_parts(entries, id).to_vec();
             let earlier = group.pending.get(&id);
             if self.min_idle.is_some() && start.is_none() {
@@ -142,8 +143,33 @@ impl Read {
             if entries.contains_key(&id) && (earlier.is_some() || !self.no_ack) {
                 group.assign(id, consumer, now).deliveries += 1;
             }
-            array(parts)
-        };
-        Ok(ids.into_iter().map(deliver).collect())
+            replies.push(array(parts));
+        }
+        Ok(replies)
+    }
+
+    /// Chooses the entries for a read with the id `>`, and advances the group past the new ones.
+    fn take_next_ids(&self, group: &mut Group, entries: &Entries, now: usize) -> Vec<EntryId> {
+        let mut ids = Vec::new();
+
+        // With `CLAIM`, the entries that have been idle for longest come first.
+        if let Some(min_idle) = self.min_idle {
+            for (id, entry) in &group.pending {
+                if entry.idle(now) >= min_idle && entries.contains_key(id) {
+                    ids.push(*id);
+                }
+            }
+            ids.sort_by_key(|id| Reverse(group.pending[id].idle(now)));
+            ids.truncate(self.count);
+        }
+
+        let unread = Interval::after(group.last_delivered).select(entries);
+        for (id, _) in unread.take(self.count - ids.len()) {
+            group.last_delivered = id;
+            // If `XGROUP SETID` has rewound the group, the entry may still be pending.
+            group.pending.remove(&id);
+            ids.push(id);
+        }
+        ids
     }
 }

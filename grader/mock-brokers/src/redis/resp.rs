@@ -14,7 +14,7 @@ pub(super) type Outcome<T = Reply> = Result<T, String>;
 
 pub(super) const NIL: &[u8] = b"$-1\r\n";
 pub(super) const NIL_ARRAY: &[u8] = b"*-1\r\n";
-pub(super) const SYNTAX: &str = "ERR syntax error";
+pub(super) const SYNTAX_ERROR: &str = "ERR syntax error";
 
 pub(super) fn ok() -> Outcome {
     Ok(b"+OK\r\n".into())
@@ -58,17 +58,26 @@ pub(super) fn number<T: FromStr>(word: &str) -> Outcome<T> {
 }
 
 /// The remaining arguments of a command.
-pub(super) struct Args<'a>(pub(super) &'a [Vec<u8>]);
+pub(super) struct Args<'a>(&'a [Vec<u8>]);
 
 impl<'a> Args<'a> {
-    /// The name of `command` in upper case, and its arguments.
-    pub(super) fn of(command: &'a Command) -> (String, Self) {
+    /// Splits `command` into its name, in upper case, and its arguments.
+    pub(super) fn split(command: &'a Command) -> (String, Self) {
         let mut args = Self(command);
         (args.keyword().unwrap_or_default(), args)
     }
 
+    pub(super) fn remaining(&self) -> &'a [Vec<u8>] {
+        self.0
+    }
+
+    /// Returns the next argument without consuming it.
+    pub(super) fn peek(&self) -> Outcome<String> {
+        Self(self.0).text()
+    }
+
     pub(super) fn bytes(&mut self) -> Outcome<&'a [u8]> {
-        let (first, rest) = self.0.split_first().ok_or(SYNTAX)?;
+        let (first, rest) = self.0.split_first().ok_or(SYNTAX_ERROR)?;
         self.0 = rest;
         Ok(first)
     }
@@ -93,21 +102,30 @@ impl<'a> Args<'a> {
 
     /// Reads the next argument if it is `keyword`.
     pub(super) fn accept(&mut self, keyword: &str) -> bool {
-        let is_next = |word: &Vec<u8>| word.eq_ignore_ascii_case(keyword.as_bytes());
-        self.0.first().is_some_and(is_next) && self.bytes().is_ok()
+        match self.0.split_first() {
+            Some((first, rest)) if first.eq_ignore_ascii_case(keyword.as_bytes()) => {
+                self.0 = rest;
+                true
+            }
+            _ => false,
+        }
     }
 
     /// Fails if an argument is left.
     pub(super) fn end(&self) -> Outcome<()> {
-        self.0.is_empty().then_some(()).ok_or_else(|| SYNTAX.into())
+        if !self.0.is_empty() {
+            return Err(SYNTAX_ERROR.into());
+        }
+        Ok(())
     }
 }
 
 /// Parses the first command in `input`, and also returns its length in bytes.
 pub(super) fn parse(input: &[u8]) -> Option<(Command, usize)> {
     let (head, mut length) = first_line(input)?;
+    let count: i32 = head.strip_prefix('*')?.parse().ok()?;
     let mut words = Vec::new();
-    for _ in 0..head.strip_prefix('*')?.parse().ok()? {
+    for _ in 0..count {
         let (head, skipped) = first_line(input.get(length..)?)?;
         let start = length + skipped;
         let end = start + head.strip_prefix('$')?.parse::<usize>().ok()?;

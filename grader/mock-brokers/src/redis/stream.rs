@@ -6,19 +6,28 @@ use std::ops::RangeBounds;
 
 use super::resp::{NIL_ARRAY, Outcome, Reply, array, bulk};
 
-/// Milliseconds and a sequence number.
+/// An entry's id, which consists of a time in milliseconds and a sequence number.
 pub(super) type EntryId = (usize, usize);
 /// The entries of a stream, each as a list of alternating field names and values.
 pub(super) type Entries = BTreeMap<EntryId, Vec<Vec<u8>>>;
 
 pub(super) fn parse_id(word: &str) -> Outcome<EntryId> {
     let (time, sequence) = word.split_once('-').unwrap_or((word, "0"));
-    let id = time.parse().ok().zip(sequence.parse().ok());
-    Ok(id.ok_or("ERR Invalid stream ID specified as stream command argument")?)
+    match (time.parse(), sequence.parse()) {
+        (Ok(time), Ok(sequence)) => Ok((time, sequence)),
+        _ => Err("ERR Invalid stream ID specified as stream command argument".into()),
+    }
+}
+
+pub(super) fn parse_ids(words: &[String]) -> Outcome<Vec<EntryId>> {
+    words.iter().map(|word| parse_id(word)).collect()
 }
 
 /// A range of ids, whose bounds are written as `-`, `+`, `5`, `5-1` or `(5-1`.
-pub(super) struct Interval(Bound<EntryId>, Bound<EntryId>);
+pub(super) struct Interval {
+    start: Bound<EntryId>,
+    end: Bound<EntryId>,
+}
 
 impl Interval {
     pub(super) fn parse(start: &str, end: &str) -> Outcome<Self> {
@@ -36,19 +45,27 @@ impl Interval {
                 Excluded(id)
             })
         };
-        Ok(Self(bound(start, 0)?, bound(end, usize::MAX)?))
+        Ok(Self {
+            start: bound(start, 0)?,
+            end: bound(end, usize::MAX)?,
+        })
     }
 
     pub(super) fn after(id: EntryId) -> Self {
-        Self(Excluded(id), Unbounded)
+        Self {
+            start: Excluded(id),
+            end: Unbounded,
+        }
     }
 
     /// Iterates over this range of `map`. Unlike `BTreeMap::range`, it allows a reversed range.
-    pub(super) fn of<T>(self, map: &BTreeMap<EntryId, T>) -> impl Iterator<Item = (EntryId, &T)> {
-        let later = map
-            .range((self.0, Unbounded))
-            .map(|(&id, value)| (id, value));
-        later.take_while(move |(id, _)| (Unbounded, self.1).contains(id))
+    pub(super) fn select<T>(
+        self,
+        map: &BTreeMap<EntryId, T>,
+    ) -> impl Iterator<Item = (EntryId, &T)> {
+        map.range((self.start, Unbounded))
+            .map(|(&id, value)| (id, value))
+            .take_while(move |(id, _)| (Unbounded, self.end).contains(id))
     }
 }
 
@@ -95,11 +112,12 @@ impl Group {
     pub(super) fn assign(&mut self, id: EntryId, consumer: &str, now: usize) -> &mut Pending {
         self.consumers.entry(consumer.to_owned()).or_insert(now);
         let entry = self.pending.entry(id).or_default();
-        (entry.consumer, entry.delivered_at) = (consumer.to_owned(), now);
+        entry.consumer = consumer.to_owned();
+        entry.delivered_at = now;
         entry
     }
 
-    pub(super) fn pending_of(&self, consumer: &str) -> usize {
+    pub(super) fn pending_count(&self, consumer: &str) -> usize {
         let entries = self.pending.values();
         entries.filter(|entry| entry.consumer == consumer).count()
     }
@@ -116,7 +134,12 @@ pub(super) struct Stream {
 
 impl Stream {
     pub(super) fn next_id(&self, now: usize) -> EntryId {
-        (now, 0).max((self.last_id.0, self.last_id.1.saturating_add(1)))
+        let (last_time, last_sequence) = self.last_id;
+        if now > last_time {
+            (now, 0)
+        } else {
+            (last_time, last_sequence.saturating_add(1))
+        }
     }
 
     pub(super) fn append(&mut self, id: EntryId, fields: Vec<Vec<u8>>) {
