@@ -20,9 +20,9 @@ fn write(exercise: &Path) -> Result<(), GenerateError> {
     let texts = protobuf::modules(&exercise.join("proto"))?;
     for (path, text) in texts {
         let path = source.join(path);
-        let written = std::fs::create_dir_all(source.join("proto"))
-            .and_then(|()| std::fs::write(&path, text));
-        written.map_err(|error| GenerateError::File { path, error })?;
+        std::fs::create_dir_all(source.join("proto"))
+            .and_then(|()| std::fs::write(&path, text))
+            .map_err(|error| GenerateError::File { path, error })?;
     }
     Ok(())
 }

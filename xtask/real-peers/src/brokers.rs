@@ -13,6 +13,7 @@ use crate::{Server, free_port, program};
 struct Probe {
     port: u16,
     request: &'static [u8],
+    /// The first byte of a ready broker's answer.
     first_byte: u8,
 }
 
@@ -127,7 +128,9 @@ impl Broker {
         let epmd = Server::start(command, || {
             TcpStream::connect((Ipv4Addr::LOCALHOST, epmd_port)).is_ok()
         })?;
-        let (script, distribution_port) = (rabbitmq_script()?, free_port()?);
+
+        let script = rabbitmq_script()?;
+        let distribution_port = free_port()?;
         let probe = Probe {
             port: free_port()?,
             request: b"AMQP\0\0\x09\x01",
@@ -166,6 +169,7 @@ impl Broker {
             ]);
             command
         };
+
         let server = Server::start(command, || probe.succeeds())?;
         Ok(Self {
             server,

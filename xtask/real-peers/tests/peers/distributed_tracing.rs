@@ -23,7 +23,8 @@ use outage::{Backend, TIMEOUT, eventually, killed_under_load};
 use rotel::Rotel;
 
 pub fn tests() -> Vec<Trial> {
-    let (jaeger, rotel) = (&[jaeger::PROGRAM], &[rotel::PROGRAM]);
+    let jaeger = &[jaeger::PROGRAM];
+    let rotel = &[rotel::PROGRAM];
     vec![
         test(
             "Jaeger joins the spans of two services into one trace",
@@ -78,12 +79,15 @@ pub fn tests() -> Vec<Trial> {
 /// Returns the trace id.
 fn record_order<E: SpanExporter + 'static>(exporter: impl Fn() -> E) -> String {
     let [shop, bank] = ["shop", "bank"].map(|service| {
-        let builder = TracerProvider::builder().with_service_name(service);
-        builder.with_exporter(exporter()).build()
+        TracerProvider::builder()
+            .with_service_name(service)
+            .with_exporter(exporter())
+            .build()
     });
     let layer = OpenTelemetryLayer::new("checkout").with_provider(&shop);
     let dispatch = TracingSubscriber::new().with_layer(layer).into_dispatch();
     let propagator = TraceContextPropagator::new();
+
     let trace_id = tracing::dispatcher::with_default(&dispatch, || {
         let _order = tracing::info_span!("order", user = "ada").entered();
         let _charge = tracing::info_span!("charge").entered();
@@ -98,6 +102,7 @@ fn record_order<E: SpanExporter + 'static>(exporter: impl Fn() -> E) -> String {
         tracing::error!(balance = 3, "no funds");
         context.trace_id.0
     });
+
     for (provider, exported) in [(shop, 2), (bank, 1)] {
         let expected = ExportStats {
             exported,
@@ -119,6 +124,7 @@ fn trace_in_jaeger() -> Result<(), Failed> {
         let trace = jaeger.trace(&trace_id)?;
         (trace["spans"].as_array()?.len() == 3).then_some(trace)
     })?;
+
     let spans = trace["spans"].as_array().ok_or("the trace has no spans")?;
     let [order, charge, debit] = ["order", "charge", "debit"].map(|name| {
         let span = spans.iter().find(|span| span["operationName"] == name);
@@ -131,6 +137,7 @@ fn trace_in_jaeger() -> Result<(), Failed> {
         let pair = pairs.as_array()?.iter().find(|pair| pair["key"] == key)?;
         Some(pair["value"].clone())
     };
+
     assert_eq!(
         [order, charge, debit].map(service),
         ["shop", "shop", "bank"],
@@ -142,13 +149,18 @@ fn trace_in_jaeger() -> Result<(), Failed> {
         "expected `order` to be the root"
     );
     for (child, parent) in [(charge, order), (debit, charge)] {
-        let expected = json!([{"refType": "CHILD_OF", "traceID": parent["traceID"], "spanID": parent["spanID"]}]);
+        let expected = json!([{
+            "refType": "CHILD_OF",
+            "traceID": parent["traceID"],
+            "spanID": parent["spanID"],
+        }]);
         assert_eq!(
             child["references"], expected,
             "the parent of {}",
             child["operationName"]
         );
     }
+
     assert_eq!(
         value(&order["tags"], "user"),
         Some(json!("ada")),
@@ -179,6 +191,7 @@ fn trace_in_rotel() -> Result<(), Failed> {
     eventually("three spans in Rotel's output", || {
         (rotel.values("Status message").len() == 3).then_some(())
     })?;
+
     assert_eq!(
         rotel.values("-> service.name"),
         ["Str(shop)", "Str(bank)"],
@@ -229,8 +242,8 @@ fn metrics_in_rotel() -> Result<(), Failed> {
                 .await;
         });
     };
-    // The latest counter, and the sum and the three buckets of the latest histogram.
-    let shows = |rotel: &Rotel, expected: [&str; 5]| {
+    // Waits for the counter, the histogram's sum and its three buckets to have these values.
+    let wait_for_metrics = |rotel: &Rotel, expected: [&str; 5]| {
         let labels = [
             "Value",
             "Sum",
@@ -243,16 +256,21 @@ fn metrics_in_rotel() -> Result<(), Failed> {
             (latest == expected).then_some(())
         })
     };
+
     order(1, 5.0);
-    shows(&rotel, ["1", "5", "1", "0", "0"])?;
+    wait_for_metrics(&rotel, ["1", "5", "1", "0", "0"])?;
+
+    // Orders during an outage appear in the totals afterwards.
     rotel.kill()?;
     for _ in 0..20 {
         order(1, 50.0);
         std::thread::sleep(Duration::from_millis(10));
     }
     rotel.restart()?;
-    shows(&rotel, ["21", "1005", "1", "20", "0"])?;
+    wait_for_metrics(&rotel, ["21", "1005", "1", "20", "0"])?;
+
+    // Shutting down exports the last order.
     order(300, 500.0);
     provider.shutdown(TIMEOUT).map_err(|error| error.0)?;
-    shows(&rotel, ["321", "1505", "1", "20", "1"])
+    wait_for_metrics(&rotel, ["321", "1505", "1", "20", "1"])
 }

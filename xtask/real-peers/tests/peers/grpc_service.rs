@@ -68,7 +68,7 @@ fn output(command: &mut Command) -> Result<String, Failed> {
     Ok(String::from_utf8_lossy(&text).into_owned())
 }
 
-fn expect(output: &str, wanted: &[&str]) -> Result<(), Failed> {
+fn expect_contains(output: &str, wanted: &[&str]) -> Result<(), Failed> {
     match wanted.iter().find(|wanted| !output.contains(**wanted)) {
         Some(missing) => Err(format!("expected {missing:?} in:\n{output}").into()),
         None => Ok(()),
@@ -86,22 +86,24 @@ fn grpcurl() -> Result<(), Failed> {
                 .args(arguments),
         )
     };
+
     let services = call(&[&address, "list"])?;
-    expect(
+    expect_contains(
         &services,
         &["taskservice.TaskService", "grpc.health.v1.Health"],
     )?;
     let health = call(&[&address, "grpc.health.v1.Health/Check"])?;
-    expect(&health, &["SERVING"])?;
+    expect_contains(&health, &["SERVING"])?;
+
     let create = [address.as_str(), "taskservice.TaskService/CreateTask"];
     let task = ["-d", r#"{"title": "sweep"}"#];
-    expect(
+    expect_contains(
         &call(&[&task[..], &create].concat())?,
         &["Code: Unauthenticated"],
     )?;
     let token = ["-H", "authorization: Bearer secret"];
     let created = call(&[&token[..], &task, &create].concat())?;
-    expect(&created, &[r#""title": "sweep""#, r#""id": "#])
+    expect_contains(&created, &[r#""title": "sweep""#, r#""id": "#])
 }
 
 /// Runs `peer.py`.
@@ -131,7 +133,7 @@ watched 2 DEADLINE_EXCEEDED
 too large OUT_OF_RANGE
 afterwards OK
 ";
-    expect(&seen, &[wanted])
+    expect_contains(&seen, &[wanted])
 }
 
 /// Checks that the client alternates between two servers, avoids one while it is down, and uses it
@@ -144,6 +146,7 @@ fn calls_grpcio() -> Result<(), Failed> {
         Server::start(command, answers(port))
     };
     let mut servers = [start(ports[0])?, start(ports[1])?];
+
     let config = GrpcClientConfig {
         endpoints: ports
             .map(|port| format!("http://127.0.0.1:{port}"))
@@ -173,16 +176,23 @@ fn calls_grpcio() -> Result<(), Failed> {
         titles.dedup();
         Ok(titles)
     };
+
     let mut both = ports.map(|port| port.to_string()).to_vec();
     both.sort();
     assert_eq!(answering()?, both, "two servers take turns");
+
     let missing = call("missing");
     assert!(
-        matches!(&missing, Err(ClientError::GrpcError(status)) if status.message() == "no such task"),
+        matches!(
+            &missing,
+            Err(ClientError::GrpcError(status)) if status.message() == "no such task"
+        ),
         "the error of a server arrives: {missing:?}"
     );
+
     servers[0].kill()?;
     assert_eq!(answering()?, [ports[1].to_string()], "one server is down");
+
     servers[0].restart(answers(ports[0]))?;
     let restarted = Instant::now();
     while answering()? != both {

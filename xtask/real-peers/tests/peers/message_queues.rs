@@ -23,10 +23,10 @@ use redis::AsyncCommands;
 use redis::streams::{StreamClaimOptions, StreamPendingCountReply};
 use tokio::time::{sleep, timeout};
 
-use load::{PAUSE, consume, distinct, number, publish_through, until};
+use load::{PAUSE, Received, consume, distinct, duplicates, number, publish_through, until};
 
 /// The time limit for a test, which allows for starting RabbitMQ twice on a busy machine.
-const LIMIT: Duration = Duration::from_secs(420);
+const TEST_TIMEOUT: Duration = Duration::from_secs(420);
 /// How long subscribers may take to receive the next missing message once publishing has ended.
 const CATCH_UP: Duration = Duration::from_secs(45);
 
@@ -106,7 +106,7 @@ fn block_on(test: impl Future<Output = Result<(), Failed>>) -> Result<(), Failed
         .enable_all()
         .build()?;
     // Boxed, so that the runtime is compiled once and not for each test.
-    runtime.block_on(async { timeout(LIMIT, test).await }.boxed_local())?
+    runtime.block_on(async { timeout(TEST_TIMEOUT, test).await }.boxed_local())?
 }
 
 /// Kills and restarts the broker, while the other futures of the test go on. The broker stays in
@@ -138,72 +138,73 @@ async fn nothing_confirmed_is_lost(
     );
     drop(failing);
 
-    let workers = (
-        subscribe("a", PointToPoint).await?,
-        subscribe("b", PointToPoint).await?,
-    );
-    let [a, b, audit] = Default::default();
+    let worker_a = subscribe("a", PointToPoint).await?;
+    let worker_b = subscribe("b", PointToPoint).await?;
+    let [a, b, audit]: [Received; 3] = Default::default();
     let subscribers = async {
         tokio::join!(
-            consume(workers.0, &a),
-            consume(workers.1, &b),
+            consume(worker_a, &a),
+            consume(worker_b, &b),
             consume(listener, &audit)
         )
     };
-    let story = async {
+
+    let scenario = async {
         let crash = async {
             until(|| !a.borrow().is_empty() && !b.borrow().is_empty()).await;
             crash.await;
         };
         let mut confirmed = publish_through(queue, crash).await;
         confirmed.insert(abandoned);
-        let missing = |group: &[_]| confirmed.difference(&distinct(group).0).count();
+
+        let missing = |group: &[_]| confirmed.difference(&distinct(group)).count();
         let all_missing = || missing(&[&a, &b]) + missing(&[&audit]);
         // On Kafka each `ack` waits for a commit, so catching up can take minutes on a busy
         // machine. Fail only if progress stops.
-        while let before @ 1.. = all_missing() {
+        while all_missing() > 0 {
+            let before = all_missing();
             let progress = timeout(CATCH_UP, until(|| all_missing() < before)).await;
             assert!(
                 progress.is_ok(),
-                "expected no loss; of {} messages the workers lack {}, the listener {}, and none of these came in {CATCH_UP:?}",
+                "expected no loss; of {} messages the workers lack {}, the listener {}, \
+                 and none of these came in {CATCH_UP:?}",
                 confirmed.len(),
                 missing(&[&a, &b]),
                 missing(&[&audit])
             );
         }
-        let (count, repeated) = (confirmed.len(), distinct(&[&a, &b]).1);
+        let count = confirmed.len();
+        let repeated = duplicates(&[&a, &b]);
         println!("{name}: {count} confirmed, none lost; the workers got {repeated} twice");
     };
+
     tokio::select! {
         _ = subscribers => unreachable!("subscribers do not end"),
-        () = story => Ok(()),
+        () = scenario => Ok(()),
     }
 }
 
 async fn kafka() -> Result<(), Failed> {
     let cluster = MockCluster::new(3)?;
     cluster.create_topic("jobs", 4, 3)?;
-    // The classic group protocol, in which the mock's rebalance takes almost a session.
+    // This uses the classic group protocol, in which the mock's rebalance takes almost a whole
+    // session timeout, so keep that short.
     let config = KafkaConfig::new(&cluster.bootstrap_servers())
         .option("session.timeout.ms", "3000")
         .option("heartbeat.interval.ms", "300")
         .option("fetch.wait.max.ms", "20")
         .option("reconnect.backoff.max.ms", "200");
     let outage = async {
-        (1..=3)
-            .try_for_each(|broker| cluster.broker_down(broker))
-            .unwrap();
+        for broker in 1..=3 {
+            cluster.broker_down(broker).unwrap();
+        }
         sleep(Duration::from_millis(500)).await;
-        (1..=3)
-            .try_for_each(|broker| cluster.broker_up(broker))
-            .unwrap();
+        for broker in 1..=3 {
+            cluster.broker_up(broker).unwrap();
+        }
     };
-    nothing_confirmed_is_lost(
-        "Kafka",
-        &MessageQueue::Kafka(FutureProducer::new(config)),
-        outage,
-    )
-    .await
+    let queue = MessageQueue::Kafka(FutureProducer::new(config));
+    nothing_confirmed_is_lost("Kafka", &queue, outage).await
 }
 
 async fn rabbitmq() -> Result<(), Failed> {
@@ -217,11 +218,11 @@ async fn rabbitmq() -> Result<(), Failed> {
     nothing_confirmed_is_lost("RabbitMQ", &queue, crash(&mut Some(broker))).await
 }
 
-/// Runs `story` while repeatedly setting the idle time of pending entries to `CLAIM_AFTER`. This
+/// Runs `scenario` while repeatedly setting the idle time of pending entries to `CLAIM_AFTER`. This
 /// saves waiting, and lets workers claim entries that others are still processing.
 async fn with_early_claims(
     url: &str,
-    story: impl Future<Output = Result<(), Failed>>,
+    scenario: impl Future<Output = Result<(), Failed>>,
 ) -> Result<(), Failed> {
     let client = redis::Client::open(url)?;
     let age = async |group: &str| -> redis::RedisResult<()> {
@@ -246,7 +247,7 @@ async fn with_early_claims(
     };
     tokio::select! {
         () = keep_aging => unreachable!("aging does not end"),
-        result = story => result,
+        result = scenario => result,
     }
 }
 
@@ -271,10 +272,8 @@ async fn relay(mut worker: Subscription, refused: &RefCell<Vec<u64>>) {
         if number(&input) % 100 == 7 && !input.redelivered {
             sleep(Duration::from_millis(700)).await;
         }
-        if let Ok(false) = worker
-            .forward(&input, &Message::new("done", input.payload.clone()))
-            .await
-        {
+        let output = Message::new("done", input.payload.clone());
+        if let Ok(false) = worker.forward(&input, &output).await {
             refused.borrow_mut().push(number(&input));
         }
     }
@@ -282,46 +281,43 @@ async fn relay(mut worker: Subscription, refused: &RefCell<Vec<u64>>) {
 
 async fn redis_exactly_once() -> Result<(), Failed> {
     let broker = Broker::redis()?;
-    let (url, mut broker) = (broker.url(), Some(broker));
+    let url = broker.url();
+    let mut broker = Some(broker);
     let queue = MessageQueue::Redis(RedisStreams::new(&url)?);
     let refused = RefCell::default();
     let mut workers = Vec::new();
     for name in ["a", "b", "c", "d"] {
-        workers.push(relay(
-            queue
-                .subscribe("jobs", name, PointToPoint, ExactlyOnce)
-                .await?,
-            &refused,
-        ));
+        let worker = queue
+            .subscribe("jobs", name, PointToPoint, ExactlyOnce)
+            .await?;
+        workers.push(relay(worker, &refused));
     }
-    let story = async {
+
+    let scenario = async {
         let confirmed = publish_through(&queue, crash(&mut broker)).await;
         let mut reader = queue
             .subscribe("done", "reader", PubSub, AtMostOnce)
             .await?;
-        let outputs = RefCell::<Vec<u64>>::default();
+        let outputs = Received::default();
+
         // After the last expected output, wait long enough for a slow worker to publish a
         // duplicate.
         loop {
-            let is_complete = confirmed.is_subset(&distinct(&[&outputs]).0);
-            match reader
-                .next(if is_complete {
-                    Duration::from_secs(1)
-                } else {
-                    CATCH_UP
-                })
-                .await?
-            {
+            let is_complete = confirmed.is_subset(&distinct(&[&outputs]));
+            let wait = if is_complete {
+                Duration::from_secs(1)
+            } else {
+                CATCH_UP
+            };
+            match reader.next(wait).await? {
                 Some(output) => outputs.borrow_mut().push(number(&output)),
                 None => break,
             }
         }
-        let (different, repeated) = distinct(&[&outputs]);
-        assert_eq!(
-            (confirmed.difference(&different).count(), repeated),
-            (0, 0),
-            "lost and repeated outputs"
-        );
+
+        let lost = confirmed.difference(&distinct(&[&outputs])).count();
+        let repeated = duplicates(&[&outputs]);
+        assert_eq!((lost, repeated), (0, 0), "lost and repeated outputs");
         let refused = refused.borrow().len();
         assert!(
             refused > 0,
@@ -333,9 +329,10 @@ async fn redis_exactly_once() -> Result<(), Failed> {
         );
         Ok(())
     };
+
     tokio::select! {
         _ = futures_util::future::join_all(workers) => unreachable!("workers do not end"),
-        result = with_early_claims(&url, story) => result,
+        result = with_early_claims(&url, scenario) => result,
     }
 }
 
@@ -343,12 +340,10 @@ async fn nats() -> Result<(), Failed> {
     let broker = Broker::nats()?;
     let queue = MessageQueue::Nats(nats_connect(&broker.url()).await?);
     let subscribe = |name, pattern| queue.subscribe("jobs", name, pattern, AtMostOnce);
-    let (first, second) = (
-        subscribe("a", PointToPoint).await?,
-        subscribe("b", PointToPoint).await?,
-    );
+    let first = subscribe("a", PointToPoint).await?;
+    let second = subscribe("b", PointToPoint).await?;
     let listener = subscribe("audit", PubSub).await?;
-    let [a, b, audit] = Default::default();
+    let [a, b, audit]: [Received; 3] = Default::default();
     let subscribers = async {
         tokio::join!(
             consume(first, &a),
@@ -356,16 +351,18 @@ async fn nats() -> Result<(), Failed> {
             consume(listener, &audit)
         )
     };
+
     let mut broker = Some(broker);
-    let story = async {
+    let scenario = async {
         let sent = publish_through(&queue, crash(&mut broker)).await;
         let last = sent.last().expect("some were sent");
-        let has_last = |group: &[_]| distinct(group).0.contains(last);
+        let has_last = |group: &[_]| distinct(group).contains(last);
         let arrived = timeout(
             CATCH_UP,
             until(|| has_last(&[&a, &b]) && has_last(&[&audit])),
         )
         .await;
+
         assert!(
             arrived.is_ok(),
             "expected both groups to get the last message after the restart"
@@ -375,15 +372,16 @@ async fn nats() -> Result<(), Failed> {
             "expected both workers to get a share"
         );
         assert_eq!(
-            (distinct(&[&a, &b]).1, distinct(&[&audit]).1),
+            (duplicates(&[&a, &b]), duplicates(&[&audit])),
             (0, 0),
             "repeated messages in each group"
         );
-        let lost = sent.difference(&distinct(&[&audit]).0).count();
+        let lost = sent.difference(&distinct(&[&audit])).count();
         println!("NATS: {} sent, {lost} lost, none repeated", sent.len());
     };
+
     tokio::select! {
         _ = subscribers => unreachable!("subscribers do not end"),
-        () = story => Ok(()),
+        () = scenario => Ok(()),
     }
 }

@@ -14,7 +14,7 @@ mod etcd_gateway;
 mod registry_calls;
 
 use etcd_gateway::Etcd;
-use registry_calls::{Ours, Script};
+use registry_calls::{LocalRegistry, Script};
 
 const SCRIPTS: usize = 20;
 const CALLS: usize = 40;
@@ -36,7 +36,8 @@ pub fn tests() -> Vec<Trial> {
 
 /// Starts a single etcd node, and returns it with its client port.
 fn etcd() -> std::io::Result<(Server, u16)> {
-    let (port, peers) = (free_port()?, free_port()?);
+    let port = free_port()?;
+    let peers = free_port()?;
     let url = |port: u16| format!("http://127.0.0.1:{port}");
     let command = |folder: &Path| {
         let mut command = Command::new("etcd");
@@ -64,23 +65,26 @@ fn same_as_etcd() -> Result<(), Failed> {
     let runtime = runtime()?;
     for number in 0..SCRIPTS {
         let mut script = Script::new(&format!("etcd {number}"));
-        let mut ours = Ours::new();
+        let mut ours = LocalRegistry::new();
         let mut etcd = Etcd::new(port)?;
-        let mut story = String::new();
+        let mut history = String::new();
         for _ in 0..CALLS {
             let current = runtime.block_on(ours.revision());
             let call = script.call(current);
-            let answers = (runtime.block_on(ours.call(&call)), etcd.call(&call)?);
-            story += &format!("{call:?}\n    {}\n", answers.0);
-            if answers.0 != answers.1 {
-                return Err(format!("{story}etcd: {}", answers.1).into());
+            let actual = runtime.block_on(ours.call(&call));
+            let expected = etcd.call(&call)?;
+            history += &format!("{call:?}\n    {actual}\n");
+            if actual != expected {
+                return Err(format!("{history}etcd: {expected}").into());
             }
         }
+
         // etcd 3.4 forgets deletions in the compacted revision itself.
         let from = script.compacted + 1;
-        let events = (runtime.block_on(ours.events(from)), etcd.events(from)?);
-        if events.0 != events.1 {
-            return Err(format!("{story}{:#?}\netcd: {:#?}", events.0, events.1).into());
+        let actual = runtime.block_on(ours.events(from));
+        let expected = etcd.events(from)?;
+        if actual != expected {
+            return Err(format!("{history}{actual:#?}\netcd: {expected:#?}").into());
         }
     }
     Ok(())
@@ -91,6 +95,7 @@ fn dies_and_returns() -> Result<(), Failed> {
     let (mut server, port) = etcd()?;
     let address = format!("127.0.0.1:{port}");
     let timeout = Duration::from_secs(5);
+
     let http = |path: &str, expected_status| HealthCheckDef::Http {
         url: format!("http://{address}{path}"),
         method: "GET".to_owned(),
@@ -117,6 +122,7 @@ fn dies_and_returns() -> Result<(), Failed> {
         http("/no-such-page", 200),
         grpc(Some("no.such.Service")),
     ];
+
     let runtime = runtime()?;
     let passes = |check: &HealthCheckDef| {
         let started = Instant::now();
@@ -124,20 +130,21 @@ fn dies_and_returns() -> Result<(), Failed> {
         let answer = runtime.block_on(probe);
         answer.map_err(|_| format!("{check:?} has no answer after {:?}", started.elapsed()))
     };
-    for (is_up, what) in [(true, "runs"), (false, "was killed"), (true, "runs again")] {
-        match what {
-            "was killed" => server.kill()?,
-            "runs again" => server.restart(|| Etcd::is_healthy(port))?,
-            _ => {}
-        }
+    let run_checks = |is_up: bool, state: &str| -> Result<(), Failed> {
         let expected = good.iter().map(|check| (check, is_up));
         for (check, expected) in expected.chain(bad.iter().map(|check| (check, false))) {
             let found = passes(check)?;
             assert!(
                 found == expected,
-                "etcd {what}, {check:?}: got {found}, expected {expected}"
+                "etcd {state}, {check:?}: got {found}, expected {expected}"
             );
         }
-    }
-    Ok(())
+        Ok(())
+    };
+
+    run_checks(true, "runs")?;
+    server.kill()?;
+    run_checks(false, "was killed")?;
+    server.restart(|| Etcd::is_healthy(port))?;
+    run_checks(true, "runs again")
 }

@@ -12,11 +12,11 @@ use tonic_grpc::{
     Request, Response, Status, User, UserService, UserServiceClient, UserServiceServer,
 };
 
-/// Where `users.proto` is.
+/// The folder that contains `users.proto`.
 const PROTO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../crates/tonic-grpc/proto");
 const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/peers/tonic_grpc");
 /// The status message that both scripts send and expect.
-const TEXT: &str = "Größe 100% überschritten: 値";
+const STATUS_MESSAGE: &str = "Größe 100% überschritten: 値";
 
 /// All status codes except `Ok`, in numerical order.
 const CODES: [Code; 16] = [
@@ -65,13 +65,13 @@ impl UserService for Service {
         let id = req.get_ref().user_id.clone();
         if let Some(number) = id.strip_prefix("status ") {
             let number: usize = number.parse().expect("the number of a code");
-            return Err(Status::new(CODES[number - 1], TEXT));
+            return Err(Status::new(CODES[number - 1], STATUS_MESSAGE));
         }
         match id.as_str() {
             "slow" => tokio::time::sleep(Duration::from_secs(60)).await,
             "metadata" => {
                 let mut response = Response::new(GetUserResponse { user: None });
-                copy(req.metadata(), response.metadata_mut());
+                copy_metadata(req.metadata(), response.metadata_mut());
                 return Ok(response);
             }
             _ => {}
@@ -87,7 +87,7 @@ impl UserService for Service {
     }
 }
 
-fn copy(from: &MetadataMap, to: &mut MetadataMap) {
+fn copy_metadata(from: &MetadataMap, to: &mut MetadataMap) {
     for tag in from.get_all("tag") {
         to.append("tag", tag);
     }
@@ -182,13 +182,8 @@ fn the_client_calls_python() -> Result<(), Failed> {
         name: "Ada".into(),
         email: "a@b.c".into(),
     };
-    assert_eq!(
-        created
-            .map_err(|status| format!("{status:?}"))?
-            .get_ref()
-            .user,
-        ada
-    );
+    let created = created.map_err(|status| format!("{status:?}"))?;
+    assert_eq!(created.get_ref().user, ada);
 
     let found = get("1").map_err(|status| format!("{status:?}"))?;
     assert_eq!(found.get_ref().user, Some(ada));
@@ -200,7 +195,10 @@ fn the_client_calls_python() -> Result<(), Failed> {
 
     for (number, expected) in (1..).zip(CODES) {
         let status = get(&format!("status {number}")).expect_err("the server refuses the call");
-        assert_eq!((status.code(), status.message()), (expected, TEXT));
+        assert_eq!(
+            (status.code(), status.message()),
+            (expected, STATUS_MESSAGE)
+        );
     }
     assert_eq!(
         code("slow"),

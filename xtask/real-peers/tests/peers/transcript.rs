@@ -14,13 +14,15 @@ impl Transcript {
     /// Compares a double's transcript with the `real` one. The error lists every step that differs.
     pub fn compare_with(self, real: Self) -> Result<(), Failed> {
         assert_eq!(self.0.len(), real.0.len(), "the steps on both sides");
-        let steps = self.0.iter().zip(&real.0).zip(1..);
-        let differences: Vec<String> = steps
-            .filter(|((double, real), _)| double != real)
-            .map(|(((step, double), (_, real)), number)| {
-                format!("step {number}, {step}\n    the double:      {double}\n    the real server: {real}")
-            })
-            .collect();
+
+        let mut differences = Vec::new();
+        for (index, ((step, double), (_, real))) in self.0.iter().zip(&real.0).enumerate() {
+            if double != real {
+                differences.push(format!("step {}, {step}", index + 1));
+                differences.push(format!("    the double:      {double}"));
+                differences.push(format!("    the real server: {real}"));
+            }
+        }
         if differences.is_empty() {
             return Ok(());
         }
@@ -32,7 +34,7 @@ impl Transcript {
     }
 }
 
-/// The lines of `script` that are neither empty nor a comment.
+/// Returns the lines of `script` that are neither empty nor a comment.
 pub fn steps(script: &str) -> impl Iterator<Item = &str> {
     script
         .lines()

@@ -28,7 +28,8 @@ use super::rotel::Rotel;
 use crate::transcript::Transcript;
 
 pub fn answers_as_rotel() -> Result<(), Failed> {
-    let (double, rotel) = (collector::Collector::started(), Rotel::start()?);
+    let double = collector::Collector::started();
+    let rotel = Rotel::start()?;
     let runtime = tokio::runtime::Runtime::new()?;
     let real = runtime.block_on(answers(format!("http://{}", rotel.endpoint)))?;
     runtime

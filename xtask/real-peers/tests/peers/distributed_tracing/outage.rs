@@ -44,12 +44,12 @@ pub fn eventually<T>(what: &str, mut find: impl FnMut() -> Option<T>) -> Result<
 
 /// Records the ids of confirmed spans. A test that holds the lock keeps the next export from
 /// starting.
-struct Confirming<E> {
+struct RecordingExporter<E> {
     exporter: E,
     confirmed: Arc<Mutex<BTreeSet<String>>>,
 }
 
-impl<E: SpanExporter> SpanExporter for Confirming<E> {
+impl<E: SpanExporter> SpanExporter for RecordingExporter<E> {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         let ids: Vec<String> = spans.iter().map(|span| span.span_id.0.clone()).collect();
         let mut confirmed = self.confirmed.lock().unwrap();
@@ -82,7 +82,7 @@ pub fn killed_under_load<B: Backend + 'static>() -> Result<(), Failed> {
     let provider = TracerProvider::builder()
         .with_service_name(SERVICE)
         .with_config(config)
-        .with_exporter(Confirming {
+        .with_exporter(RecordingExporter {
             exporter: backend.exporter(),
             confirmed: Arc::clone(&confirmed),
         })
@@ -97,14 +97,18 @@ pub fn killed_under_load<B: Backend + 'static>() -> Result<(), Failed> {
     let (ended, confirmed_before) = thread::scope(|scope| {
         let stop_load = StopOnDrop(&stop);
         let load = scope.spawn(|| {
-            let (tracer, mut ended) = (provider.tracer("load"), 0);
+            let tracer = provider.tracer("load");
+            let mut ended = 0;
             while ended < MAX_SPANS && !stop.load(Ordering::Relaxed) {
-                (0..10).for_each(|_| tracer.start("request").end());
+                for _ in 0..10 {
+                    tracer.start("request").end();
+                }
                 ended += 10;
                 thread::sleep(Duration::from_millis(5));
             }
             ended
         });
+
         eventually("500 exported spans", || {
             (stats().exported >= 500).then_some(())
         })?;

@@ -22,9 +22,12 @@ impl Rotel {
     pub fn values(&self, label: &str) -> Vec<String> {
         let output = std::fs::read_to_string(self.server.folder().join("output.txt"));
         let output = output.unwrap_or_default();
-        let lines = output.lines().filter_map(|line| line.split_once(':'));
-        let found = lines.filter(|(found, _)| found.trim() == label);
-        found.map(|(_, value)| value.trim().to_owned()).collect()
+        output
+            .lines()
+            .filter_map(|line| line.split_once(':'))
+            .filter(|(name, _)| name.trim() == label)
+            .map(|(_, value)| value.trim().to_owned())
+            .collect()
     }
 }
 

@@ -38,8 +38,9 @@ pub fn large_batch<B: Backend>() -> Result<(), Failed> {
 
 pub fn many_events() -> Result<(), Failed> {
     let rotel = Rotel::start()?;
-    let provider = TracerProvider::builder().with_exporter(rotel.exporter());
-    let provider = provider.build();
+    let provider = TracerProvider::builder()
+        .with_exporter(rotel.exporter())
+        .build();
     let layer = OpenTelemetryLayer::new("worker").with_provider(&provider);
     let dispatch = TracingSubscriber::new().with_layer(layer).into_dispatch();
     tracing::dispatcher::with_default(&dispatch, || {

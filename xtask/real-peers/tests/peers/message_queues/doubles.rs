@@ -8,7 +8,8 @@ use libtest_mimic::Failed;
 use mock_brokers::{MockBroker, Rabbit, Redis, lacking_commands};
 
 pub async fn lacking_commands_are_named() -> Result<(), Failed> {
-    let (redis, rabbit) = (MockBroker::<Redis>::start(), MockBroker::<Rabbit>::start());
+    let redis = MockBroker::<Redis>::start();
+    let rabbit = MockBroker::<Rabbit>::start();
     let mut connection = redis::connect(&redis.url()).await?;
     ::redis::cmd("PING").exec_async(&mut connection).await?;
     assert_eq!(lacking_commands(), [""; 0], "after a known command");
@@ -19,7 +20,8 @@ pub async fn lacking_commands_are_named() -> Result<(), Failed> {
         .exec_async(&mut connection)
         .await;
     let connection = lapin::Connection::connect(&rabbit.url(), Default::default()).await?;
-    let (to, from) = ("amq.topic".into(), "amq.direct".into());
+    let to = "amq.topic".into();
+    let from = "amq.direct".into();
     let channel = connection.create_channel().await?;
     let bound = channel
         .exchange_bind(
@@ -30,6 +32,7 @@ pub async fn lacking_commands_are_named() -> Result<(), Failed> {
             Default::default(),
         )
         .await;
+
     for (error, name) in [
         (format!("{script:?}"), "EVAL"),
         (format!("{bound:?}"), "exchange_bind"),

@@ -9,9 +9,12 @@ use message_queues::{Message, MessageQueue, Subscription};
 use tokio::time::sleep;
 
 /// How many messages are confirmed before the crash, and how many after the restart.
-pub const PHASE: usize = 300;
+pub const MESSAGES_PER_PHASE: usize = 300;
 pub const PAUSE: Duration = Duration::from_millis(20);
 const PUBLISHERS: usize = 8;
+
+/// The numbers of the messages that one subscriber has received, in order.
+pub type Received = RefCell<Vec<u64>>;
 
 pub async fn until(holds: impl Fn() -> bool) {
     while !holds() {
@@ -32,14 +35,14 @@ pub async fn publish_through(
     queue: &MessageQueue,
     crash: impl Future<Output = ()>,
 ) -> BTreeSet<u64> {
-    let (confirmed, next, done) = (
-        RefCell::new(BTreeSet::new()),
-        Cell::new(0_u64),
-        Cell::new(false),
-    );
+    let confirmed = RefCell::new(BTreeSet::new());
+    let next = Cell::new(0_u64);
+    let done = Cell::new(false);
+
     let publisher = async |_| {
         while !done.get() {
-            let number = next.replace(next.get() + 1);
+            let number = next.get();
+            next.set(number + 1);
             let message =
                 Message::new("jobs", number.to_be_bytes().into()).with_key(&number.to_string());
             if queue.publish(&message).await.is_ok() {
@@ -48,23 +51,23 @@ pub async fn publish_through(
             sleep(Duration::from_millis(5)).await;
         }
     };
-    let story = async {
-        until(|| confirmed.borrow().len() >= PHASE).await;
+    let scenario = async {
+        until(|| confirmed.borrow().len() >= MESSAGES_PER_PHASE).await;
         crash.await;
         let first_after = next.get();
-        until(|| confirmed.borrow().range(first_after..).count() >= PHASE).await;
+        until(|| confirmed.borrow().range(first_after..).count() >= MESSAGES_PER_PHASE).await;
         done.set(true);
     };
-    tokio::join!(join_all((0..PUBLISHERS).map(publisher)), story);
+    tokio::join!(join_all((0..PUBLISHERS).map(publisher)), scenario);
     confirmed.into_inner()
 }
 
-/// Takes and acknowledges messages, and adds their numbers to `taken`, until the future is dropped.
-pub async fn consume(mut subscription: Subscription, taken: &RefCell<Vec<u64>>) {
+/// Receives, records and acknowledges messages until the future is dropped.
+pub async fn consume(mut subscription: Subscription, received: &Received) {
     loop {
         match subscription.next(Duration::from_millis(200)).await {
             Ok(Some(message)) => {
-                taken.borrow_mut().push(number(&message));
+                received.borrow_mut().push(number(&message));
                 // An ack may fail during the outage, in which case the message is redelivered.
                 let _ = subscription.ack(&message).await;
             }
@@ -74,13 +77,16 @@ pub async fn consume(mut subscription: Subscription, taken: &RefCell<Vec<u64>>) 
     }
 }
 
-/// Returns the distinct numbers in `taken`, and the number of duplicates.
-pub fn distinct(taken: &[&RefCell<Vec<u64>>]) -> (BTreeSet<u64>, usize) {
-    let all: Vec<u64> = taken
+/// Returns the distinct numbers that a group of subscribers has received.
+pub fn distinct(group: &[&Received]) -> BTreeSet<u64> {
+    group
         .iter()
-        .flat_map(|taken| taken.borrow().clone())
-        .collect();
-    let different: BTreeSet<u64> = all.iter().copied().collect();
-    let repeated = all.len() - different.len();
-    (different, repeated)
+        .flat_map(|received| received.borrow().clone())
+        .collect()
+}
+
+/// Counts the deliveries of a message that the group had already received.
+pub fn duplicates(group: &[&Received]) -> usize {
+    let total: usize = group.iter().map(|received| received.borrow().len()).sum();
+    total - distinct(group).len()
 }

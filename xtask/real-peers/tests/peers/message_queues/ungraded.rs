@@ -120,6 +120,7 @@ pub async fn kafka_refusals() -> Result<(), Failed> {
             .option("fetch.error.backoff.ms", "10");
         let queue = MessageQueue::Kafka(FutureProducer::new(config));
         publish_until_confirmed(&queue, &job(1)).await;
+
         cluster.request_errors(request, &[refusal; 10_000]);
         let mut worker = worker(&queue).await?;
         for wait in [WAIT, Duration::ZERO] {
@@ -159,7 +160,8 @@ pub async fn kafka_revocation() -> Result<(), Failed> {
     let config = KafkaConfig::new(&cluster.bootstrap_servers()).group_id("workers");
     let producer = FutureProducer::new(config.clone());
     let mut consumer = StreamConsumer::new(config.clone().option("group.protocol", "consumer"));
-    let (mut polled, mut partitions) = (Vec::new(), TopicPartitionList::new());
+    let mut polled = Vec::new();
+    let mut partitions = TopicPartitionList::new();
     // The second subscription revokes the first one's partition.
     for topic in ["jobs", "mail"] {
         cluster.create_topic(topic, 1, 1)?;

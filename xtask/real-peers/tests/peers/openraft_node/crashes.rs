@@ -12,11 +12,12 @@ use tempfile::TempDir;
 use super::process::command;
 
 /// How long a cluster may take to serve again, on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The nodes 1 to 3, at the indices 0 to 2.
+/// A cluster of three processes. Node `n` is at index `n - 1`.
 struct Cluster {
     servers: Vec<Server>,
+    /// The socket on which each node serves clients.
     clients: Vec<PathBuf>,
     _sockets: TempDir,
 }
@@ -30,8 +31,9 @@ enum Transport {
 impl Cluster {
     fn form(transport: &Transport, snapshot_every: u64) -> Result<Self, Failed> {
         let sockets = TempDir::new()?;
-        let (mut servers, mut clients, mut form) =
-            (Vec::new(), Vec::new(), vec!["form".to_owned()]);
+        let mut servers = Vec::new();
+        let mut clients = Vec::new();
+        let mut form = vec!["form".to_owned()];
         for id in 1..=3 {
             let addr = match transport {
                 Transport::Tcp => format!("127.0.0.1:{}", free_port()?),
@@ -54,7 +56,7 @@ impl Cluster {
     /// Asks the nodes in turn until one answers successfully, and returns its index and the answer.
     fn ask_leader(&self, words: &[&str]) -> Result<(usize, String), Failed> {
         let start = Instant::now();
-        while start.elapsed() < PATIENCE {
+        while start.elapsed() < TIMEOUT {
             for (node, client) in self.clients.iter().enumerate() {
                 if let Ok(answer) = ask(client, &words.join("\t"))
                     && !answer.starts_with("Err")
@@ -64,16 +66,18 @@ impl Cluster {
             }
             std::thread::sleep(Duration::from_millis(2));
         }
-        Err(format!("no node has answered {words:?} within {PATIENCE:?}").into())
+        Err(format!("no node has answered {words:?} within {TIMEOUT:?}").into())
     }
 
     /// Returns the index of the leader that has acknowledged the write.
     fn set(&self, key: &str, value: &str) -> Result<usize, Failed> {
-        Ok(self.ask_leader(&["set", key, value])?.0)
+        let (leader, _) = self.ask_leader(&["set", key, value])?;
+        Ok(leader)
     }
 
     fn get(&self, key: &str) -> Result<String, Failed> {
-        Ok(self.ask_leader(&["get", key])?.1)
+        let (_, value) = self.ask_leader(&["get", key])?;
+        Ok(value)
     }
 
     fn restart(&mut self, node: usize) -> io::Result<()> {
@@ -87,7 +91,7 @@ fn is_up(client: &Path) -> bool {
 
 fn ask(client: &Path, line: &str) -> io::Result<String> {
     let mut connection = UnixStream::connect(client)?;
-    connection.set_read_timeout(Some(PATIENCE))?;
+    connection.set_read_timeout(Some(TIMEOUT))?;
     connection.write_all(format!("{line}\n").as_bytes())?;
     let mut answer = String::new();
     BufReader::new(connection).read_line(&mut answer)?;
@@ -105,6 +109,8 @@ pub fn killed_nodes() -> Result<(), Failed> {
         for n in 0..10 {
             leader = cluster.set(&format!("{round}-{n}"), "value")?;
         }
+
+        // Kill the leader, or every node in the last round.
         let killed = if round == 4 {
             vec![0, 1, 2]
         } else {
@@ -122,6 +128,7 @@ pub fn killed_nodes() -> Result<(), Failed> {
             cluster.restart(node)?;
         }
     }
+
     for round in 0..5 {
         for n in 0..10 {
             let value = cluster.get(&format!("{round}-{n}"))?;
@@ -148,12 +155,13 @@ pub fn restarted_leader() -> Result<(), Failed> {
     for server in &mut cluster.servers {
         server.kill()?;
     }
+
     // Restart the leader first, so that it stays leader and the read has to wait for the others.
     cluster.restart(leader)?;
     let client = cluster.clients[leader].clone();
     let first_read = std::thread::spawn(move || {
         let start = Instant::now();
-        while start.elapsed() < PATIENCE {
+        while start.elapsed() < TIMEOUT {
             match ask(&client, "get\tkey") {
                 Ok(answer) if answer.starts_with("Err(Network") => {}
                 answer => return answer.ok().filter(|answer| !answer.starts_with("Err")),
@@ -163,6 +171,7 @@ pub fn restarted_leader() -> Result<(), Failed> {
     });
     cluster.restart((leader + 1) % 3)?;
     cluster.restart((leader + 2) % 3)?;
+
     let read = match first_read.join().map_err(|_| "the reader has panicked")? {
         Some(read) => read,
         // On a busy machine another node may have been elected.

@@ -18,20 +18,20 @@ type Changes = Vec<(String, Option<Vec<u8>>)>;
 
 impl FileDisk {
     pub fn open(path: &Path) -> io::Result<Self> {
-        let options = File::options()
+        let mut file = File::options()
             .create(true)
             .read(true)
             .append(true)
-            .to_owned();
-        let mut file = options.open(path)?;
+            .open(path)?;
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
-        let (mut records, mut rest) = (BTreeMap::new(), &bytes[..]);
+
+        let mut records = BTreeMap::new();
+        let mut rest = &bytes[..];
         // The last change may be incomplete if the process was killed while writing it.
         while let Some((length, after)) = rest.split_first_chunk() {
-            let Some((changes, after)) =
-                after.split_at_checked(u32::from_be_bytes(*length) as usize)
-            else {
+            let length = u32::from_be_bytes(*length) as usize;
+            let Some((changes, after)) = after.split_at_checked(length) else {
                 break;
             };
             let changes: Changes = postcard::from_bytes(changes).map_err(io::Error::other)?;
@@ -43,6 +43,7 @@ impl FileDisk {
             }
             rest = after;
         }
+
         file.set_len((bytes.len() - rest.len()) as u64)?;
         let file = Mutex::new(file);
         Ok(Self { file, records })

@@ -48,6 +48,7 @@ async fn serve(settings: &str) -> Result<(), Box<dyn Error>> {
     let [id, addr, clients, snapshot_every] = settings[..] else {
         return Err("expected four settings".into());
     };
+
     let config = Config {
         heartbeat_interval: 100,
         election_timeout_min: 400,
@@ -64,6 +65,8 @@ async fn serve(settings: &str) -> Result<(), Box<dyn Error>> {
     };
     let storage = MemStorage::open(Arc::new(FileDisk::open(Path::new("disk"))?))?;
     let node = RaftNode::open(id.parse()?, config, storage, network).await?;
+
+    // Serve the other nodes in the background.
     let serving = node.clone();
     if is_unix {
         let listener = bind_again(addr)?;
@@ -77,6 +80,8 @@ async fn serve(settings: &str) -> Result<(), Box<dyn Error>> {
         let listener = TcpListener::bind(addr).await?;
         tokio::spawn(async move { serving.serve(listener).await });
     }
+
+    // Serve clients, with one request per connection.
     let listener = bind_again(clients)?;
     loop {
         let (client, _) = listener.accept().await?;
@@ -110,7 +115,8 @@ async fn answer(node: &RaftNode, line: &str) -> String {
     let words: Vec<&str> = line.split('\t').collect();
     match words[..] {
         ["set", key, value] => {
-            let (key, value) = (key.to_owned(), value.into());
+            let key = key.to_owned();
+            let value = value.into();
             let written = node.client_write(Request::Set { key, value }).await;
             format!("{written:?}")
         }
@@ -118,12 +124,14 @@ async fn answer(node: &RaftNode, line: &str) -> String {
             Ok(value) => String::from_utf8_lossy(&value.unwrap_or_default()).into_owned(),
             Err(error) => format!("Err({error})"),
         },
-        ["form", ..] => {
-            let info = |(addr, id): (&&str, u64)| {
-                let addr = (*addr).to_owned();
-                NodeInfo { id, addr }
-            };
-            let nodes = words[1..].iter().zip(1..).map(info).collect();
+        ["form", ref addrs @ ..] => {
+            let nodes = (1..)
+                .zip(addrs)
+                .map(|(id, &addr)| NodeInfo {
+                    id,
+                    addr: addr.to_owned(),
+                })
+                .collect();
             format!("{:?}", node.initialize(nodes).await)
         }
         _ => format!("{:?}", node.metrics()),

@@ -29,10 +29,14 @@ impl Connector for Nodes {
         let node = lock(&self.0).get(addr).cloned();
         Box::pin(async move {
             let node = node.ok_or(io::ErrorKind::ConnectionRefused)?;
-            let ((near, here), (there, far)) = (duplex(BYTES_PER_TICK), duplex(BYTES_PER_TICK));
-            let ((mut requests, mut to_caller), (mut answers, mut to_node)) =
-                (split(here), split(there));
-            tokio::spawn(async move { node.answer(far).await });
+
+            // A relay between the caller and the node forwards the bytes in both directions.
+            let (caller_end, relay_to_caller) = duplex(BYTES_PER_TICK);
+            let (relay_to_node, node_end) = duplex(BYTES_PER_TICK);
+            let (mut requests, mut to_caller) = split(relay_to_caller);
+            let (mut answers, mut to_node) = split(relay_to_node);
+
+            tokio::spawn(async move { node.answer(node_end).await });
             tokio::spawn(async move { tokio::io::copy(&mut answers, &mut to_caller).await });
             tokio::spawn(async move {
                 let mut bytes = vec![0; BYTES_PER_TICK];
@@ -42,7 +46,7 @@ impl Connector for Nodes {
                 }
                 to_node.shutdown().await
             });
-            Ok(Box::new(near) as Box<dyn Connection>)
+            Ok(Box::new(caller_end) as Box<dyn Connection>)
         })
     }
 }
@@ -61,14 +65,17 @@ async fn leader_and_empty_node(config: Config) -> Result<[RaftNode; 2], Failed> 
         lock(&nodes.0).insert(id.to_string(), node.clone());
         Ok::<_, RaftError>(node)
     };
-    let (leader, empty) = (start(1).await?, start(2).await?);
+    let leader = start(1).await?;
+    let empty = start(2).await?;
     leader.initialize(vec![info(1)]).await?;
     sleep(Duration::from_millis(500)).await;
     Ok([leader, empty])
 }
 
+/// Writes a one-digit key and a value, which together are `bytes` long.
 async fn write(node: &RaftNode, key: u8, bytes: usize) -> Result<Response, RaftError> {
-    let (key, value) = (key.to_string(), vec![b'x'; bytes - 1]);
+    let key = key.to_string();
+    let value = vec![b'x'; bytes - 1];
     node.client_write(Request::Set { key, value }).await
 }
 
@@ -115,7 +122,8 @@ pub fn large_snapshot() -> Result<(), Failed> {
         };
         let [leader, _] = leader_and_empty_node(config).await?;
         for key in 0..10 {
-            write(&leader, key, if key < 3 { MAX_REQUEST_BYTES } else { 10 }).await?;
+            let bytes = if key < 3 { MAX_REQUEST_BYTES } else { 10 };
+            write(&leader, key, bytes).await?;
         }
         // The snapshot is built and the log purged before the paused clock moves.
         sleep(TICK).await;

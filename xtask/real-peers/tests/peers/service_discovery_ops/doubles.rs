@@ -34,7 +34,8 @@ pub async fn lacking_calls_are_named() -> Result<(), Failed> {
         headers: HashMap::new(),
         body: Vec::new(),
     };
-    let (etcd, consul) = (Etcd::start(), std::sync::Arc::new(Consul::default()));
+    let etcd = Etcd::start();
+    let consul = std::sync::Arc::new(Consul::default());
     etcd.clone()
         .answer(request("POST", "/v3/lease/grant"))
         .await;

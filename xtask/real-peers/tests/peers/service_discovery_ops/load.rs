@@ -33,8 +33,17 @@ impl Load {
         Self { results, task }
     }
 
-    /// Waits for `count` further calls with this result.
-    pub async fn wait_for(&self, count: usize, success: bool) {
+    /// Waits until `count` more calls have succeeded.
+    pub async fn wait_for_successes(&self, count: usize) {
+        self.wait_for(count, true).await;
+    }
+
+    /// Waits until `count` more calls have failed.
+    pub async fn wait_for_failures(&self, count: usize) {
+        self.wait_for(count, false).await;
+    }
+
+    async fn wait_for(&self, count: usize, success: bool) {
         let counted = || {
             self.results
                 .lock()
@@ -52,7 +61,7 @@ impl Load {
     }
 
     /// Ends the load, and returns the numbers of the calls that have succeeded.
-    pub async fn confirmed(self) -> Vec<usize> {
+    pub async fn stop(self) -> Vec<usize> {
         self.task.abort();
         let ended = self.task.await;
         assert!(

@@ -54,6 +54,7 @@ pub async fn old_versions_of_etcd() -> Result<(), Failed> {
 
     let closed = gate.close().await;
     restart(&mut members[0])?;
+    // The key is `KEY` in Base64.
     let deletion = post(&members[0], "deleterange", json!({"key": "L3cva2V5"}))?;
     let compaction = json!({"revision": deletion["header"]["revision"], "physical": true});
     post(&members[0], "compaction", compaction)?;
@@ -79,8 +80,11 @@ pub async fn restore_that_has_caught_up() -> Result<(), Failed> {
     let mut members = etcd::<1>()?;
     let direct = client(&members).with_timeout(super::DEADLINE);
     let (mut unaware, first_gate) = connected_watch(&direct).await?;
-    let (mut told, second_gate) = connected_watch(&direct).await?;
-    let (first_closed, second_closed) = (first_gate.close().await, second_gate.close().await);
+    let (mut notified, second_gate) = connected_watch(&direct).await?;
+
+    // Replace the history with a longer one, while neither watch can reconnect.
+    let first_closed = first_gate.close().await;
+    let second_closed = second_gate.close().await;
     members[0].server.kill()?;
     std::fs::remove_dir_all(members[0].server.folder().join("data"))?;
     members[0].restart()?;
@@ -92,7 +96,7 @@ pub async fn restore_that_has_caught_up() -> Result<(), Failed> {
     drop(first_closed);
     let later = || (KEY.to_owned(), "later".to_owned());
     let event = loop {
-        // The put of the second watch is the last event before the restore.
+        // Skip the put that setting up the second watch made before the restore.
         match in_time("an event", unaware.next()).await? {
             WatchEvent::Put { value, .. } if value == "first" => {}
             event => break event,
@@ -104,7 +108,7 @@ pub async fn restore_that_has_caught_up() -> Result<(), Failed> {
     // Imitate a restore with `--bump-revision` and `--mark-compacted`.
     compact(&members[0])?;
     drop(second_closed);
-    let event = in_time("an event", told.next()).await?;
+    let event = in_time("an event", notified.next()).await?;
     assert_eq!(event, WatchEvent::Snapshot(vec![later()]));
     Ok(())
 }
@@ -144,6 +148,7 @@ pub async fn defaults_of_consul() -> Result<(), Failed> {
         found.is_ok_and(|instances| instances.len() == 40)
     })
     .await;
+
     let dns = DnsServiceDiscovery::new("service.consul").with_name_server(name_server);
     until("DNS has 40 instances, more than a datagram", async || {
         let found = dns.discover_srv("web").await;
@@ -155,31 +160,35 @@ pub async fn defaults_of_consul() -> Result<(), Failed> {
 
 /// A transport that answers immediately with status 200, a fixed header, and a body that depends on
 /// the request's number.
-struct Prepared {
+struct StubTransport {
     header: (&'static str, &'static str),
     body: fn(u16) -> String,
     requests: AtomicU16,
 }
 
-fn prepared(header: (&'static str, &'static str), body: fn(u16) -> String) -> Arc<Prepared> {
-    Arc::new(Prepared {
+fn stub_transport(
+    header: (&'static str, &'static str),
+    body: fn(u16) -> String,
+) -> Arc<StubTransport> {
+    Arc::new(StubTransport {
         header,
         body,
         requests: AtomicU16::new(0),
     })
 }
 
-impl Transport for Prepared {
+impl Transport for StubTransport {
     fn send(&self, _: HttpRequest) -> BoxFuture<'static, io::Result<HttpResponse>> {
         let body = (self.body)(self.requests.fetch_add(1, Ordering::Relaxed));
-        let headers = vec![(self.header.0.to_owned(), self.header.1.to_owned())];
+        let (name, value) = self.header;
+        let headers = vec![(name.to_owned(), value.to_owned())];
         let chunks = stream::iter([Ok(body.into_bytes())]).boxed();
         async { Ok(HttpResponse::new(200, headers, chunks)) }.boxed()
     }
 }
 
 pub async fn filtered_answers_are_refusals() -> Result<(), Failed> {
-    let filtered = prepared(("x-consul-results-filtered-by-acls", "true"), |_| {
+    let filtered = stub_transport(("x-consul-results-filtered-by-acls", "true"), |_| {
         "[]".into()
     });
     let client = ConsulClient::new("agent").with_transport(filtered);
@@ -196,7 +205,7 @@ pub async fn filtered_answers_are_refusals() -> Result<(), Failed> {
 }
 
 pub async fn foreign_json_is_an_error() -> Result<(), Failed> {
-    let other = prepared(("server", "other"), |_| r#"{"status":"ok"}"#.into());
+    let other = stub_transport(("server", "other"), |_| r#"{"status":"ok"}"#.into());
     let client = EtcdClient::new(vec!["member".into()]).with_transport(other);
     let errors = vec![
         client.get_prefix("/w/").await.err(),
@@ -208,12 +217,13 @@ pub async fn foreign_json_is_an_error() -> Result<(), Failed> {
 }
 
 pub async fn queries_have_a_rate_limit() -> Result<(), Failed> {
-    let changing = prepared(("x-consul-index", "1"), |port| {
+    let changing = stub_transport(("x-consul-index", "1"), |port| {
         let service = json!({"ID": "1", "Service": "web", "Port": port});
         json!([{"Node": {"Address": "10.0.0.1"}, "Service": service}]).to_string()
     });
     let client = ConsulClient::new("agent").with_transport(changing);
-    let (mut watch, started) = (client.watch_service("web"), Instant::now());
+    let mut watch = client.watch_service("web");
+    let started = Instant::now();
     for port in 0..3 {
         assert_eq!(watch.next().await?[0].port, port);
     }

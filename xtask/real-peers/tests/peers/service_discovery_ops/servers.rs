@@ -46,7 +46,7 @@ fn accepts(address: SocketAddr) -> bool {
     TcpStream::connect(address).is_ok()
 }
 
-fn answers(url: &str, text: &str) -> bool {
+fn response_contains(url: &str, text: &str) -> bool {
     let request = ureq::get(url)
         .config()
         .proxy(None)
@@ -59,7 +59,7 @@ fn answers(url: &str, text: &str) -> bool {
 }
 
 fn etcd_is_healthy(address: SocketAddr) -> bool {
-    answers(&format!("http://{address}/health"), "true")
+    response_contains(&format!("http://{address}/health"), "true")
 }
 
 /// Starts a cluster and waits for a leader. Each member keeps its data in the subfolder `data`.
@@ -101,9 +101,10 @@ pub fn consul() -> Result<(Backend, SocketAddr)> {
     consul_with_policy("allow")
 }
 
-/// As [`consul`], with the policy for requests without a token: `allow` or `deny`.
+/// Starts Consul with `policy`, either `allow` or `deny`, for requests without a token.
 pub fn consul_with_policy(policy: &str) -> Result<(Backend, SocketAddr)> {
-    let (address, dns) = (free_address()?, free_address()?);
+    let address = free_address()?;
+    let dns = free_address()?;
     let config = json!({
         "server": true,
         "bootstrap": true,
@@ -114,12 +115,17 @@ pub fn consul_with_policy(policy: &str) -> Result<(Backend, SocketAddr)> {
         "performance": {"raft_multiplier": 1},
         "acl": {"enabled": true, "default_policy": policy, "tokens": {"master": TOKEN}},
         "ports": {
-            "http": address.port(), "dns": dns.port(), "server": free_port()?, "serf_lan": free_port()?,
-            "serf_wan": -1, "grpc": -1,
+            "http": address.port(),
+            "dns": dns.port(),
+            "server": free_port()?,
+            "serf_lan": free_port()?,
+            "serf_wan": -1,
+            "grpc": -1,
         },
     });
+
     let knows_token = |address| {
-        answers(
+        response_contains(
             &format!("http://{address}/v1/catalog/nodes?token={TOKEN}"),
             "test",
         )

@@ -13,7 +13,8 @@ use super::servers::{consul, dnsmasq, etcd};
 use super::until;
 
 pub async fn killed_in_turn() -> Result<(), Failed> {
-    let (mut members, (mut agent, _)) = (etcd::<1>()?, consul()?);
+    let mut members = etcd::<1>()?;
+    let (mut agent, _) = consul()?;
     let mut name_server = dnsmasq(&[
         srv("web", "a", 80, 1),
         "--host-record=a.shop.test,fd00::3".into(),
@@ -24,12 +25,14 @@ pub async fn killed_in_turn() -> Result<(), Failed> {
     for (id, address) in [("a", "10.0.0.2"), ("b", "10.0.0.1")] {
         consul.register_service(instance(id, address)).await?;
     }
+
     let dns = DnsServiceDiscovery::new("shop.test").with_name_server(name_server.address);
     let discovery = UnifiedDiscovery::new()
         .with_etcd(vec![members[0].address.to_string()])
         .with_consul(&agent.address.to_string())
         .with_dns_client(dns.with_timeout(Duration::from_secs(1)));
-    let reports = async |addresses: &[&str], failed: [bool; 3]| {
+    // `failed` says whether to expect an error from etcd, Consul and DNS, in that order.
+    let wait_for_report = async |addresses: &[&str], failed: [bool; 3]| {
         let expected = format!("{addresses:?}, and errors of etcd, Consul and DNS: {failed:?}");
         let holds = async || {
             let report = discovery.report("web").await;
@@ -42,17 +45,18 @@ pub async fn killed_in_turn() -> Result<(), Failed> {
         };
         until(&expected, holds).await;
     };
-    reports(&["10.0.0.1:80", "10.0.0.2:80", "[fd00::3]:80"], [false; 3]).await;
+
+    wait_for_report(&["10.0.0.1:80", "10.0.0.2:80", "[fd00::3]:80"], [false; 3]).await;
     members[0].server.kill()?;
-    reports(
+    wait_for_report(
         &["10.0.0.2:80", "10.0.0.1:80", "[fd00::3]:80"],
         [true, false, false],
     )
     .await;
     agent.server.kill()?;
-    reports(&["[fd00::3]:80"], [true, true, false]).await;
+    wait_for_report(&["[fd00::3]:80"], [true, true, false]).await;
     name_server.server.kill()?;
     members[0].restart()?;
-    reports(&["10.0.0.1:80"], [false, true, true]).await;
+    wait_for_report(&["10.0.0.1:80"], [false, true, true]).await;
     Ok(())
 }

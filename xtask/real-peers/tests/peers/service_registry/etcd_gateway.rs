@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use serde_json::{Value, json};
 use service_registry::{Compare, CompareResult, CompareTarget, SortOrder, TxnOp};
 
-use super::registry_calls::{Call, text};
+use super::registry_calls::{Call, format_entry};
 
 pub struct Etcd {
     port: u16,
@@ -32,8 +32,8 @@ impl Etcd {
             start: 0,
             leases: Vec::new(),
         };
-        let gone = etcd.post("kv/deleterange", &range("", true))?;
-        etcd.start = number(&gone["header"]["revision"]);
+        let deletion = etcd.post("kv/deleterange", &range("", true))?;
+        etcd.start = number(&deletion["header"]["revision"]);
         Ok(etcd)
     }
 
@@ -72,6 +72,7 @@ impl Etcd {
                 self.post("lease/revoke", &json!({"ID": self.leases[*grant]}))?
             }
         };
+
         let text = match call {
             _ if answer["error"].is_string() => "refused".to_owned(),
             Call::Run(_) | Call::Txn { .. } => {
@@ -82,6 +83,7 @@ impl Etcd {
             }
             _ => "done".to_owned(),
         };
+
         let current = self.post("kv/range", &range("", false))?;
         let revision = number(&current["header"]["revision"]) - self.start;
         Ok(format!("{text}, revision {revision}"))
@@ -150,8 +152,10 @@ impl Etcd {
                 options,
             } => {
                 let lease = options.lease.map_or(0, |grant| self.leases[grant as usize]);
-                let (key, value) = (BASE64.encode(key), BASE64.encode(value));
-                json!({"request_put": {"key": key, "value": value, "lease": lease, "prev_kv": true}})
+                let key = BASE64.encode(key);
+                let value = BASE64.encode(value);
+                let request = json!({"key": key, "value": value, "lease": lease, "prev_kv": true});
+                json!({"request_put": request})
             }
             TxnOp::Delete { key, prefix } => {
                 let mut request = range(key, *prefix);
@@ -165,28 +169,28 @@ impl Etcd {
         if let Some(found) = response.get("response_range") {
             format!(
                 "{} of {}",
-                self.list(&found["kvs"]),
+                self.format_entries(&found["kvs"]),
                 number(&found["count"])
             )
         } else if let Some(put) = response.get("response_put") {
             let before = put.get("prev_kv").map(|kv| json!([kv])).unwrap_or_default();
-            format!("put over {}", self.list(&before))
+            format!("put over {}", self.format_entries(&before))
         } else {
-            let gone = &response["response_delete_range"];
+            let deletion = &response["response_delete_range"];
             format!(
                 "{} deleted {}",
-                number(&gone["deleted"]),
-                self.list(&gone["prev_kvs"])
+                number(&deletion["deleted"]),
+                self.format_entries(&deletion["prev_kvs"])
             )
         }
     }
 
-    fn list(&self, kvs: &Value) -> String {
+    fn format_entries(&self, kvs: &Value) -> String {
         let kvs = kvs.as_array().into_iter().flatten().map(|kv| {
-            let [created, modified] =
-                ["create_revision", "mod_revision"].map(|name| number(&kv[name]) - self.start);
+            let created = number(&kv["create_revision"]) - self.start;
+            let modified = number(&kv["mod_revision"]) - self.start;
             let lease = number(&kv["lease"]);
-            text(
+            format_entry(
                 &String::from_utf8_lossy(&bytes(&kv["key"])),
                 &bytes(&kv["value"]),
                 [created, modified, number(&kv["version"])],
@@ -199,11 +203,13 @@ impl Etcd {
     /// Returns all events, starting at revision `from`.
     pub fn events(&self, from: u64) -> Result<Vec<String>> {
         // Write a marker, so that we know when to stop reading the watch.
-        let last = json!({"key": BASE64.encode("last")});
-        let last = number(&self.post("kv/put", &last)?["header"]["revision"]);
+        let marker = json!({"key": BASE64.encode("last")});
+        let marker_revision = number(&self.post("kv/put", &marker)?["header"]["revision"]);
+
         let mut request = range("", true);
         request["start_revision"] = json!(self.start + from);
         let answer = self.send("watch", &json!({"create_request": request}))?;
+
         let mut events = Vec::new();
         for line in BufReader::new(answer.into_reader()).lines() {
             let response: Value = serde_json::from_str(&line?)?;
@@ -213,17 +219,17 @@ impl Etcd {
                 .flatten()
             {
                 let revision = number(&event["kv"]["mod_revision"]);
-                if revision == last {
+                if revision == marker_revision {
                     return Ok(events);
                 }
                 let revision = revision - self.start;
-                events.push(match event["type"] == "DELETE" {
-                    true => {
-                        let key = bytes(&event["kv"]["key"]);
-                        format!("{revision}: {} deleted", String::from_utf8_lossy(&key))
-                    }
-                    false => format!("{revision}: {}", self.list(&json!([event["kv"]]))),
-                });
+                let change = if event["type"] == "DELETE" {
+                    let key = bytes(&event["kv"]["key"]);
+                    format!("{} deleted", String::from_utf8_lossy(&key))
+                } else {
+                    self.format_entries(&json!([event["kv"]]))
+                };
+                events.push(format!("{revision}: {change}"));
             }
         }
         Err(Error::other("the watch has ended"))
@@ -239,9 +245,10 @@ fn range(key: &str, prefix: bool) -> Value {
         None => end.push(0xff),
     }
     let key = BASE64.encode(if key.is_empty() { "\0" } else { key });
-    match prefix {
-        true => json!({"key": key, "range_end": BASE64.encode(end)}),
-        false => json!({"key": key}),
+    if prefix {
+        json!({"key": key, "range_end": BASE64.encode(end)})
+    } else {
+        json!({"key": key})
     }
 }
 

@@ -22,8 +22,10 @@ pub enum Call {
     Revoke(usize),
 }
 
+/// A generator of random calls.
 pub struct Script {
     random: Random,
+    /// The number of leases granted so far.
     leases: usize,
     /// The compacted revision. A script compacts at most once.
     pub compacted: u64,
@@ -106,6 +108,7 @@ impl Script {
         }
     }
 
+    /// Generates the next call for a store whose revision is `current`.
     pub fn call(&mut self, current: u64) -> Call {
         match self.random.below(20) {
             0 if self.compacted == 0 && current > 0 => {
@@ -138,12 +141,13 @@ impl Script {
     }
 }
 
-pub struct Ours {
+/// The exercise's registry, with the ids of the leases that it has granted.
+pub struct LocalRegistry {
     registry: ServiceRegistry,
     leases: Vec<u64>,
 }
 
-impl Ours {
+impl LocalRegistry {
     pub fn new() -> Self {
         Self {
             registry: ServiceRegistry::new(RegistryConfig::default()),
@@ -203,22 +207,30 @@ impl Ours {
         };
         let done = self.registry.txn(txn).await?;
         let responses = done.responses.iter().map(|response| match response {
-            TxnOpResponse::Get(found) => format!("{} of {}", self.list(&found.kvs), found.count),
-            TxnOpResponse::Put(put) => format!("put over {}", self.list(put.prev_kv.as_slice())),
-            TxnOpResponse::Delete(gone) => {
-                format!("{} deleted {}", gone.deleted, self.list(&gone.prev_kvs))
+            TxnOpResponse::Get(found) => {
+                format!("{} of {}", self.format_entries(&found.kvs), found.count)
+            }
+            TxnOpResponse::Put(put) => {
+                format!("put over {}", self.format_entries(put.prev_kv.as_slice()))
+            }
+            TxnOpResponse::Delete(deletion) => {
+                format!(
+                    "{} deleted {}",
+                    deletion.deleted,
+                    self.format_entries(&deletion.prev_kvs)
+                )
             }
         });
         let responses: Vec<String> = responses.collect();
         Ok(format!("{}: {}", done.succeeded, responses.join("; ")))
     }
 
-    fn list(&self, kvs: &[KeyValue]) -> String {
+    fn format_entries(&self, kvs: &[KeyValue]) -> String {
         let kvs = kvs.iter().map(|kv| {
             let lease = kv
                 .lease
                 .and_then(|id| self.leases.iter().position(|lease| *lease == id));
-            text(
+            format_entry(
                 &kv.key,
                 &kv.value,
                 [kv.create_revision, kv.mod_revision, kv.version],
@@ -248,7 +260,7 @@ impl Ours {
                     format!(
                         "{}: {}",
                         response.revision,
-                        self.list(std::slice::from_ref(kv))
+                        self.format_entries(std::slice::from_ref(kv))
                     )
                 }
                 WatchEvent::Delete { key, .. } => format!("{}: {key} deleted", response.revision),
@@ -259,7 +271,7 @@ impl Ours {
 }
 
 /// Formats a key with its value, its revisions and version, and the index of its lease.
-pub fn text(key: &str, value: &[u8], numbers: [u64; 3], lease: Option<usize>) -> String {
+pub fn format_entry(key: &str, value: &[u8], numbers: [u64; 3], lease: Option<usize>) -> String {
     let value = String::from_utf8_lossy(value);
     format!("{key}={value} {numbers:?} {lease:?}")
 }

@@ -9,10 +9,10 @@ use real_peers::brokers::Broker;
 use crate::transcript::Transcript;
 
 pub async fn compare() -> Result<(), Failed> {
-    let (double, real) = (MockBroker::<Nats>::start(), Broker::nats()?);
-    run(&double.url())
-        .await?
-        .compare_with(run(&real.url()).await?)
+    let double = MockBroker::<Nats>::start();
+    let real = Broker::nats()?;
+    let transcript = run(&double.url()).await?;
+    transcript.compare_with(run(&real.url()).await?)
 }
 
 /// Sends a request that has no responders. Once its answer arrives, so has everything that the
@@ -22,7 +22,7 @@ async fn round_trip(client: &Client) -> String {
     format!("{:?}", answer.map(drop).map_err(|error| error.kind()))
 }
 
-/// The messages that have arrived, and "end" if the subscription has ended.
+/// Returns the messages that have arrived, followed by "end" if the subscription has ended.
 fn arrived(subscriber: &mut Subscriber) -> Vec<String> {
     let mut lines = Vec::new();
     while let Some(next) = subscriber.next().now_or_never() {
@@ -30,7 +30,8 @@ fn arrived(subscriber: &mut Subscriber) -> Vec<String> {
             lines.push("end".to_owned());
             break;
         };
-        let (subject, payload) = (message.subject, message.payload);
+        let subject = message.subject;
+        let payload = message.payload;
         lines.push(format!(
             "{subject} {payload:?} {:?} {:?} {:?}",
             message.reply, message.headers, message.status
@@ -41,10 +42,10 @@ fn arrived(subscriber: &mut Subscriber) -> Vec<String> {
 
 async fn run(url: &str) -> Result<Transcript, Failed> {
     let options = || ConnectOptions::new().request_timeout(None);
-    let (client, muted) = (
-        options().connect(url).await?,
-        options().no_echo().connect(url).await?,
-    );
+    let client = options().connect(url).await?;
+    let muted = options().no_echo().connect(url).await?;
+
+    // Create one subscription of each kind.
     let mut subscribers = Vec::new();
     for pattern in ["a", "a.b", "a.*", "a.>", "*.b", "*.*.c", "reply"] {
         subscribers.push((pattern, client.subscribe(pattern).await?));
@@ -67,6 +68,8 @@ async fn run(url: &str) -> Result<Transcript, Failed> {
     for client in [&client, &muted] {
         transcript.record("a request without responders", round_trip(client).await);
     }
+
+    // Publish, and wait until everything has been delivered.
     for subject in ["a", "a.b", "a.c", "a.b.c", "b.b", "A.B"] {
         client.publish(subject, "two\r\nlines".into()).await?;
     }
@@ -91,6 +94,7 @@ async fn run(url: &str) -> Result<Transcript, Failed> {
         .await?;
     round_trip(&muted).await;
     round_trip(&client).await;
+
     for (name, subscriber) in &mut subscribers {
         transcript.record(
             &format!("the messages of {name}"),

@@ -18,10 +18,11 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::transcript::{Transcript, steps};
 
 /// How long to wait for an effect that RabbitMQ does not confirm.
-const LIMIT: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 pub async fn compare() -> Result<(), Failed> {
-    let (double, mut real) = (MockBroker::<Rabbit>::start(), Broker::rabbitmq()?);
+    let double = MockBroker::<Rabbit>::start();
+    let mut real = Broker::rabbitmq()?;
     let crash_double = || {
         double.crash();
         double.restart();
@@ -74,12 +75,16 @@ impl Client {
         })
     }
 
+    /// Runs one step of the script, and returns its answer for the transcript.
     async fn call(&mut self, words: &[&str]) -> lapin::Result<String> {
-        let (channel, none) = (&self.channel, FieldTable::default);
+        let channel = &self.channel;
         let name = |index: usize| ShortString::from(words[index]);
         let number = |index: usize| words[index].parse::<u64>().expect("a number");
         let has = |flag| words.contains(&flag);
-        let (multiple, requeue, durable) = (has("multiple"), has("requeue"), !has("transient"));
+        let multiple = has("multiple");
+        let requeue = has("requeue");
+        let durable = !has("transient");
+
         match words[0] {
             "declare" => {
                 let options = QueueDeclareOptions {
@@ -89,7 +94,10 @@ impl Client {
                     auto_delete: has("auto_delete"),
                     nowait: has("nowait"),
                 };
-                let queue = channel.queue_declare(name(1), options, none()).await?;
+                let queue = channel
+                    .queue_declare(name(1), options, FieldTable::default())
+                    .await?;
+                // Omit the random suffix of a generated name.
                 return Ok(queue.name().as_str().split('-').take(1).collect());
             }
             "exchange" => {
@@ -100,7 +108,7 @@ impl Client {
                 };
                 let kind = ExchangeKind::Custom(words[2].into());
                 channel
-                    .exchange_declare(name(1), kind, options, none())
+                    .exchange_declare(name(1), kind, options, FieldTable::default())
                     .await?;
             }
             "delete_exchange" => {
@@ -112,19 +120,23 @@ impl Client {
             }
             "bind" => {
                 channel
-                    .queue_bind(name(1), name(2), name(3), Default::default(), none())
+                    .queue_bind(
+                        name(1),
+                        name(2),
+                        name(3),
+                        Default::default(),
+                        FieldTable::default(),
+                    )
                     .await?
             }
             "unbind" => {
                 channel
-                    .queue_unbind(name(1), name(2), name(3), none())
+                    .queue_unbind(name(1), name(2), name(3), FieldTable::default())
                     .await?
             }
             "purge" => {
-                return Ok(channel
-                    .queue_purge(name(1), Default::default())
-                    .await?
-                    .to_string());
+                let purged = channel.queue_purge(name(1), Default::default()).await?;
+                return Ok(purged.to_string());
             }
             "delete" => {
                 let options = QueueDeleteOptions {
@@ -136,17 +148,13 @@ impl Client {
             }
             "publish" => return self.publish(name(1), name(2), words[3], durable).await,
             "get" => {
-                let got = channel
-                    .basic_get(
-                        name(1),
-                        BasicGetOptions {
-                            no_ack: has("no_ack"),
-                        },
-                    )
-                    .await?;
-                return Ok(got.map_or("empty".to_owned(), |got| {
-                    format!("{}, {} left", show(&got), got.message_count)
-                }));
+                let options = BasicGetOptions {
+                    no_ack: has("no_ack"),
+                };
+                return Ok(match channel.basic_get(name(1), options).await? {
+                    Some(message) => format!("{}, {} left", show(&message), message.message_count),
+                    None => "empty".to_owned(),
+                });
             }
             "consume" => {
                 let options = BasicConsumeOptions {
@@ -155,18 +163,19 @@ impl Client {
                     ..Default::default()
                 };
                 let consumer = channel
-                    .basic_consume(name(1), name(2), options, none())
+                    .basic_consume(name(1), name(2), options, FieldTable::default())
                     .await?;
                 self.consumers.insert(words[2].to_owned(), consumer);
             }
             "next" => {
                 let consumer = self.consumers.get_mut(words[1]).expect("a consumer");
-                let next = timeout(LIMIT, consumer.next())
+                let next = timeout(TIMEOUT, consumer.next())
                     .await
                     .expect("a delivery, or the end");
-                return Ok(next
-                    .transpose()?
-                    .map_or("end".to_owned(), |next| show(&next)));
+                return Ok(match next {
+                    Some(delivery) => show(&delivery?),
+                    None => "end".to_owned(),
+                });
             }
             "cancel" => channel.basic_cancel(name(1), Default::default()).await?,
             "qos" => {
@@ -209,11 +218,12 @@ impl Client {
             "holds" => {
                 let passive = QueueDeclareOptions::default().passive();
                 wait_until(words, async || {
-                    let queue = channel.queue_declare(name(1), passive, none()).await?;
-                    Ok(
-                        [queue.message_count(), queue.consumer_count()].map(u64::from)
-                            == [number(2), number(3)],
-                    )
+                    let queue = channel
+                        .queue_declare(name(1), passive, FieldTable::default())
+                        .await?;
+                    let messages = u64::from(queue.message_count());
+                    let consumers = u64::from(queue.consumer_count());
+                    Ok(messages == number(2) && consumers == number(3))
                 })
                 .await?;
             }
@@ -233,7 +243,8 @@ impl Client {
             mandatory: true,
             immediate: false,
         };
-        let properties = BasicProperties::default().with_delivery_mode(1 + u8::from(persistent));
+        let delivery_mode = if persistent { 2 } else { 1 };
+        let properties = BasicProperties::default().with_delivery_mode(delivery_mode);
         let sent = self
             .channel
             .basic_publish(exchange, key, options, body.as_bytes(), properties);
@@ -251,8 +262,8 @@ async fn wait_until(
     let started = Instant::now();
     while !holds().await? {
         assert!(
-            started.elapsed() < LIMIT,
-            "expected within {LIMIT:?}: {step:?}"
+            started.elapsed() < TIMEOUT,
+            "expected within {TIMEOUT:?}: {step:?}"
         );
         sleep(Duration::from_millis(5)).await;
     }
@@ -269,6 +280,7 @@ fn show(delivery: &Delivery) -> String {
         ..
     } = delivery;
     format!(
-        "{body} from '{exchange}' with '{routing_key}', tag {delivery_tag}, redelivered: {redelivered}"
+        "{body} from '{exchange}' with '{routing_key}', tag {delivery_tag}, \
+         redelivered: {redelivered}"
     )
 }

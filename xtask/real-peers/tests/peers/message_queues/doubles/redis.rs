@@ -9,11 +9,23 @@ use redis::{AsyncConnectionConfig, Client, RedisResult, Value};
 use crate::transcript::{Transcript, steps};
 
 /// The fields of `XINFO` that the double has, and that do not depend on the time.
-const INFO_FIELDS: &str = "name length last-generated-id entries-added groups first-entry last-entry \
-                           consumers pending last-delivered-id lag";
+const INFO_FIELDS: &[&str] = &[
+    "name",
+    "length",
+    "last-generated-id",
+    "entries-added",
+    "groups",
+    "first-entry",
+    "last-entry",
+    "consumers",
+    "pending",
+    "last-delivered-id",
+    "lag",
+];
 
 pub async fn compare() -> Result<(), Failed> {
-    let (double, real) = (MockBroker::<Redis>::start(), Broker::redis()?);
+    let double = MockBroker::<Redis>::start();
+    let real = Broker::redis()?;
     let transcript = run(&double.url()).await?;
     assert_eq!(
         lacking_commands(),
@@ -33,7 +45,8 @@ pub async fn connect(url: &str) -> RedisResult<MultiplexedConnection> {
 }
 
 async fn run(url: &str) -> RedisResult<Transcript> {
-    let (mut first, mut second) = (connect(url).await?, connect(url).await?);
+    let mut first = connect(url).await?;
+    let mut second = connect(url).await?;
     let mut transcript = Transcript::default();
     for step in steps(include_str!("redis.txt")) {
         let (left, right) = step.split_once('&').unwrap_or((step, ""));
@@ -61,30 +74,34 @@ async fn send(connection: &mut MultiplexedConnection, line: &str) -> RedisResult
 
 /// Formats a reply for comparison, omitting idle times and reducing errors to their codes.
 fn show(reply: &Value) -> String {
-    let list = |items: &mut dyn Iterator<Item = &Value>| {
-        format!("[{}]", items.map(show).collect::<Vec<_>>().join(" "))
-    };
     match reply {
         Value::BulkString(bytes) => format!("'{}'", String::from_utf8_lossy(bytes)),
         Value::ServerError(error) => error.code().to_owned(),
         Value::Array(items) => match &items[..] {
+            // This is a pending entry, whose third item is its idle time.
             [id, other, Value::Int(_), count @ Value::Int(_)]
                 if matches!(id, Value::BulkString(_)) =>
             {
-                list(&mut [id, other, count].into_iter())
+                show_list([id, other, count])
             }
-            [first, ..] if is_info_field(first) => list(
-                &mut items
-                    .chunks(2)
-                    .filter(|field| is_info_field(&field[0]))
-                    .flatten(),
-            ),
-            _ => list(&mut items.iter()),
+            [first, ..] if is_info_field(first) => {
+                let fields = items.chunks(2).filter(|field| is_info_field(&field[0]));
+                show_list(fields.flatten())
+            }
+            _ => show_list(items),
         },
         other => format!("{other:?}"),
     }
 }
 
+fn show_list<'a>(items: impl IntoIterator<Item = &'a Value>) -> String {
+    let items: Vec<String> = items.into_iter().map(show).collect();
+    format!("[{}]", items.join(" "))
+}
+
 fn is_info_field(name: &Value) -> bool {
-    matches!(name, Value::BulkString(name) if INFO_FIELDS.split(' ').any(|field| field.as_bytes() == name))
+    let Value::BulkString(name) = name else {
+        return false;
+    };
+    INFO_FIELDS.iter().any(|field| field.as_bytes() == name)
 }

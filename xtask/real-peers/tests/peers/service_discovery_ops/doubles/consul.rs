@@ -27,33 +27,38 @@ pub async fn compare() -> Result<(), Failed> {
 }
 
 async fn run(address: &str, script: &str) -> Result<Transcript, Failed> {
-    let (client, mut transcript) = (http_client()?, Transcript::default());
-    let mut header = ("X-Consul-Token".to_owned(), TOKEN.to_owned());
+    let client = http_client()?;
+    let mut transcript = Transcript::default();
+    let mut header_name = "X-Consul-Token".to_owned();
+    let mut header_value = TOKEN.to_owned();
     for step in steps(script) {
         let line = step.replace("TOKEN", TOKEN);
-        let mut words = line.splitn(3, ' ').chain([""]);
-        let [verb, path, rest] = [(); 3].map(|()| words.next().unwrap_or_default());
+        let mut words = line.splitn(3, ' ');
+        let verb = words.next().unwrap_or_default();
+        let path = words.next().unwrap_or_default();
+        let rest = words.next().unwrap_or_default();
         if verb == "header" {
-            header = (path.to_owned(), rest.to_owned());
+            header_name = path.to_owned();
+            header_value = rest.to_owned();
             continue;
         }
+
         let send = async |method: &str, body: &str| -> Result<Value, Failed> {
             let request = client.request(method.parse()?, format!("http://{address}/v1/{path}"));
             let response = request
-                .header(&header.0, &header.1)
+                .header(&header_name, &header_value)
                 .body(body.to_owned())
                 .send()
                 .await?;
-            let (status, has_index) = (
-                response.status().as_u16(),
-                response.headers().contains_key("x-consul-index"),
-            );
+            let status = response.status().as_u16();
+            let has_index = response.headers().contains_key("x-consul-index");
             let body = response.text().await?;
             Ok(match status {
                 200 => json!({"has index": has_index, "body": essentials(&body)}),
                 _ => json!(status),
             })
         };
+
         if verb == "wait" {
             let has_length =
                 |answer: Value| answer["body"].as_array().map(Vec::len) == rest.parse().ok();

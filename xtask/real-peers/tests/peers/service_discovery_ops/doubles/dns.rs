@@ -29,9 +29,8 @@ pub async fn compare() -> Result<(), Failed> {
         double.add_srv(&format!("_{service}._tcp"), port, 10, port, target);
     }
     let real = dnsmasq(&records)?;
-    run(double.address)
-        .await?
-        .compare_with(run(real.address).await?)
+    let transcript = run(double.address).await?;
+    transcript.compare_with(run(real.address).await?)
 }
 
 async fn run(server: SocketAddr) -> Result<Transcript, Failed> {
@@ -57,15 +56,12 @@ async fn run(server: SocketAddr) -> Result<Transcript, Failed> {
                 kind,
             ));
             let query = query.to_vec()?;
+
             let step = format!("{kind} of {host}");
-            transcript.record(
-                &format!("{step} over UDP"),
-                show(&in_time(&step, over_udp(server, &query)).await?)?,
-            );
-            transcript.record(
-                &format!("{step} over TCP"),
-                show(&in_time(&step, over_tcp(server, &query)).await?)?,
-            );
+            let answer = in_time(&step, over_udp(server, &query)).await?;
+            transcript.record(&format!("{step} over UDP"), show(&answer)?);
+            let answer = in_time(&step, over_tcp(server, &query)).await?;
+            transcript.record(&format!("{step} over TCP"), show(&answer)?);
         }
     }
     Ok(transcript)
@@ -81,9 +77,8 @@ async fn over_udp(server: SocketAddr, query: &[u8]) -> std::io::Result<Vec<u8>> 
 
 async fn over_tcp(server: SocketAddr, query: &[u8]) -> std::io::Result<Vec<u8>> {
     let mut socket = TcpStream::connect(server).await?;
-    socket
-        .write_all(&[&(query.len() as u16).to_be_bytes(), query].concat())
-        .await?;
+    let length = (query.len() as u16).to_be_bytes();
+    socket.write_all(&[&length, query].concat()).await?;
     let mut answer = vec![0; socket.read_u16().await?.into()];
     socket.read_exact(&mut answer).await?;
     Ok(answer)

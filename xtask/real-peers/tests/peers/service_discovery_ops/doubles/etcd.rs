@@ -18,7 +18,8 @@ pub async fn compare() -> Result<(), Failed> {
 }
 
 async fn run(address: &str) -> Result<Transcript, Failed> {
-    let (client, mut transcript) = (http_client()?, Transcript::default());
+    let client = http_client()?;
+    let mut transcript = Transcript::default();
     for step in steps(include_str!("etcd.txt")) {
         let (path, body) = step.split_once(' ').expect("a path and a body");
         let (path, results) = path.split_once(':').unwrap_or((path, ""));
@@ -31,7 +32,8 @@ async fn run(address: &str) -> Result<Transcript, Failed> {
             (200, Err(_)) => without_noise(response.json().await?),
             // Error texts, and the status for a failed precondition, vary between etcd versions.
             (status, _) => {
-                json!({"is 404": status == 404, "class": status / 100, "code": response.json::<Value>().await?["code"]})
+                let error: Value = response.json().await?;
+                json!({"is 404": status == 404, "class": status / 100, "code": error["code"]})
             }
         };
         transcript.record(step, answer.to_string());
@@ -51,7 +53,8 @@ fn with_base64(body: &str) -> String {
 /// Reads the first `count` results of a watch. Each event counts separately, because the server may
 /// batch events in any way.
 async fn read_watch(mut response: reqwest::Response, count: usize) -> Result<Value, Failed> {
-    let (mut results, mut unread) = (Vec::new(), Vec::new());
+    let mut results = Vec::new();
+    let mut unread = Vec::new();
     while results.len() < count {
         let Some(end) = unread.iter().position(|&byte| byte == b'\n') else {
             unread.extend(response.chunk().await?.ok_or("the watch has ended")?);
