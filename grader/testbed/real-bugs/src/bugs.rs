@@ -191,8 +191,8 @@ fn shows_repeated_read(failure: &Failure) -> bool {
         })
 }
 
-/// Has the package in `folder` make the search. It shares this program's target folder, and
-/// measures its own time.
+/// Runs the search in the separate package in `folder`, which shares this program's target folder
+/// and measures its own time.
 fn search_in_package(folder: &str, plan: Plan) -> Outcome {
     let program = std::env::current_exe().expect("the program has a path");
     let output = Command::new(env!("CARGO"))

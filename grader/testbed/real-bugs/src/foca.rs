@@ -15,8 +15,8 @@ use super::foca_crate::{
     self as foca, BincodeCodec, Codec, Config, Foca, Header, NoCustomBroadcast,
 };
 
-/// No exchange of the protocol has more than a few messages, so one of this length is taken to be
-/// endless.
+/// The length at which a chain of replies counts as endless. The protocol's own exchanges have only
+/// a few messages.
 const MAX_EXCHANGE: u32 = 100;
 
 /// Describes the cluster and its guarantees. There are no clients.

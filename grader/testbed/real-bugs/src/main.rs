@@ -123,7 +123,7 @@ fn measure(bug: &Bug, options: &Options) -> Row {
             println!("{}", finding.report);
         }
         if options.runs_controls {
-            // The control makes all batches of the search in full, so its runs include the one that
+            // The control completes every batch that the search began, so it includes the run that
             // showed the bug.
             let control = (bug.control)(Plan {
                 max_time: Duration::MAX,

@@ -123,8 +123,8 @@ impl Server {
         }
     }
 
-    /// Sends the library's messages. The library takes its writes to be durable, so the messages
-    /// wait until they are.
+    /// Sends the library's messages. The library assumes that its writes are already durable, so
+    /// the messages wait for the sync.
     fn flush(&mut self, io: &mut Io<'_, Self>) {
         self.max_decided = self.max_decided.max(self.paxos.get_decided_idx());
         let mut messages = Vec::new();

@@ -75,7 +75,7 @@ pub struct Server {
     value: u64,
     /// The writes that have been applied, so that a repeated proposal has no effect.
     written: BTreeSet<RequestId>,
-    /// The reads that wait until this many entries are applied.
+    /// The pending reads, each with the index that must be applied before it is answered.
     reads: BTreeMap<RequestId, u64>,
     /// The contexts of the ReadIndex requests that other nodes have forwarded.
     forwarded_reads: BTreeSet<Vec<u8>>,

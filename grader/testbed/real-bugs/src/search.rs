@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use testbed::sim::{Failure, Search, Service, Sim, ms};
 use testbed::{Chaos, Network};
 
-/// A search looks at its limits after this many runs.
+/// The number of runs between two checks of a search's limits.
 pub const BATCH: u32 = 1_000;
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -50,7 +50,7 @@ impl FaultModel {
 
 #[derive(Default, Serialize, Deserialize)]
 pub struct Outcome {
-    /// The number of runs, without those that shrink a failure.
+    /// The number of runs, excluding those needed to shrink a failure.
     pub runs: u32,
     /// The number of batches that were begun.
     pub batches: u32,

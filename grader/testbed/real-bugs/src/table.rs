@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::search::{Finding, Outcome};
 
-/// etcd's stale read, which must be among the bugs that are found.
+/// The number of the one bug that must always be found, which is etcd's stale read.
 const REQUIRED_BUG: usize = 6;
 const MAX_FAULTS: usize = 6;
 

@@ -61,7 +61,7 @@ pub struct Acceptor {
 struct Round {
     promises: Vec<NodeId>,
     acceptances: Vec<NodeId>,
-    /// The latest proposal in the promises, and in the second phase the node's own.
+    /// The latest proposal that any promise has reported or, in the second phase, the node's own.
     proposal: Proposal,
 }
 
@@ -94,7 +94,8 @@ impl Node {
         self.mistake == Some(mistake)
     }
 
-    /// Saves the acceptor, and replies after the sync, unless the node makes the mistake `hasty`.
+    /// Saves the acceptor's state, and replies once it is synced. A node that makes the mistake
+    /// `hasty` replies immediately instead.
     fn save_and_reply(
         &mut self,
         to: NodeId,

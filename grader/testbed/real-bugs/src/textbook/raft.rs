@@ -84,7 +84,7 @@ pub struct Node {
     leader: Option<NodeId>,
     /// The votes for this node, while it is a candidate.
     votes: BTreeSet<NodeId>,
-    /// For each follower, the length of log after which the next `Append` starts.
+    /// For each follower, the number of log entries that precede the next `Append`.
     next: BTreeMap<NodeId, usize>,
     commit: usize,
     value: u64,
