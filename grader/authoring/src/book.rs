@@ -158,7 +158,7 @@ fn read(path: &Path) -> Result<String, BookError> {
 }
 
 fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T, BookError> {
-    rules::json::from_str(&read(path)?).map_err(|error| file_error(path)(error.into()))
+    rules::json::from_str(&read(path)?).map_err(file_error(path))
 }
 
 fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> BookError {

@@ -3,7 +3,9 @@
 //! `serde_json` says what it expected, which for a comment is just "expected value". This module
 //! looks at the text where the parser stopped, and says what is there instead.
 
-use serde::de::{DeserializeOwned, Error as _};
+use std::io;
+
+use serde::de::DeserializeOwned;
 
 const CURLY_DOUBLE_QUOTES: [char; 3] = ['“', '”', '„'];
 
@@ -11,11 +13,12 @@ const CURLY_DOUBLE_QUOTES: [char; 3] = ['“', '”', '„'];
 ///
 /// # Errors
 ///
-/// Fails if `text` is not JSON, or does not describe a `T`.
-pub fn from_str<T: DeserializeOwned>(text: &str) -> serde_json::Result<T> {
+/// Fails if `text` is not JSON, or does not describe a `T`. The error's kind is `UnexpectedEof` if
+/// the text ends too early, and `InvalidData` otherwise.
+pub fn from_str<T: DeserializeOwned>(text: &str) -> io::Result<T> {
     serde_json::from_str(text).map_err(|error| match explain(text, &error) {
-        Some(explanation) => serde_json::Error::custom(explanation),
-        None => error,
+        Some(explanation) => io::Error::new(io::Error::from(error).kind(), explanation),
+        None => error.into(),
     })
 }
 
@@ -150,6 +153,8 @@ impl<'a> LastString<'a> {
 
 #[cfg(test)]
 mod tests {
+    use std::io::ErrorKind;
+
     use serde_json::Value;
 
     use super::{Mistake, from_str};
@@ -196,6 +201,14 @@ mod tests {
     fn an_incomplete_file_is_reported() {
         assert_eq!(message("\n"), "the file is empty");
         assert!(message("{\"a\": [1").starts_with("the file ends too early"));
+    }
+
+    #[test]
+    fn an_explained_error_keeps_its_kind() {
+        let kind = |text| from_str::<Value>(text).unwrap_err().kind();
+        assert_eq!(kind(""), ErrorKind::UnexpectedEof);
+        assert_eq!(kind("[1"), ErrorKind::UnexpectedEof);
+        assert_eq!(kind("[1,]"), ErrorKind::InvalidData);
     }
 
     #[test]

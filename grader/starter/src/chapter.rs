@@ -33,7 +33,7 @@ pub fn title(text: &str) -> Option<&str> {
 pub fn quizzes(course: &Course) -> io::Result<Quizzes> {
     match rules::text::read(&course.root().join(QUIZZES)) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(Quizzes::new()),
-        text => Ok(rules::json::from_str(&text?)?),
+        text => rules::json::from_str(&text?),
     }
 }
 
