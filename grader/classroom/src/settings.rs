@@ -6,9 +6,9 @@ use grader::course::Course;
 use crate::message::truncate;
 
 /// The heading under which summaries list the [`ineffective_settings`].
-pub(crate) const HEADING: &str = "these settings in the rules have no effect";
+pub(crate) const HEADING: &str = "these settings in the rules look mistyped or have no effect";
 
-/// Describes each setting in `rules` that has no effect, and says what to do about it.
+/// Describes each setting in `rules` that looks mistyped or has no effect, and says what to do.
 ///
 /// # Errors
 ///
@@ -18,8 +18,17 @@ pub fn ineffective_settings(
     rules: &Rules,
     course: &Course,
 ) -> Result<Vec<String>, GradebookError> {
+    // Without a scheme that lists its exercises, a class may go on to any exercise of the course.
+    let weighting = rules.scheme().map(|scheme| scheme.resolve(course));
+    let mut planned = course.written();
+    if let Some(Ok(weighting)) = &weighting {
+        let is_listed = |name: &&str| weighting.items().any(|item| item.name == *name);
+        if planned.iter().any(is_listed) {
+            planned.retain(is_listed);
+        }
+    }
     let mut lines: Vec<String> = rules
-        .ineffective_settings()
+        .ineffective_settings(&planned, gradebook)?
         .iter()
         .map(ToString::to_string)
         .collect();
@@ -34,18 +43,14 @@ pub fn ineffective_settings(
     }
 
     // An invalid scheme or excuse is an error for `grade --final`, but `grade --class` carries on.
-    match rules.scheme().map(|scheme| scheme.resolve(course)) {
+    match weighting {
         None => {}
         Some(Err(error)) => lines.push(format!("[final]: {error}")),
         Some(Ok(weighting)) => {
-            lines.extend(
-                weighting
-                    .ineffective_settings()
-                    .iter()
-                    .map(ToString::to_string),
-            );
             let students = gradebook.students()?;
             let directory = Directory::new(&students);
+            let settings = weighting.ineffective_settings(&directory);
+            lines.extend(settings.iter().map(ToString::to_string));
             for excuse in &weighting.scheme.excused {
                 if let Err(error) = directory.find(&excuse.student) {
                     lines.push(format!("[[final.excused]]: {error}"));

@@ -179,6 +179,19 @@ impl Gradebook {
         self.select(sql, [], |row| row.get(0))
     }
 
+    /// Returns when the `student` or the `group` last submitted new code for an exercise.
+    pub(crate) fn last_submission_by(
+        &self,
+        exercise: &str,
+        student: Option<StudentKey>,
+        group: &str,
+    ) -> Result<Option<Timestamp>, GradebookError> {
+        let sql = "SELECT handed_in_at FROM attempt WHERE exercise = ? AND handed_in_at IS NOT \
+                   NULL AND (student = ? OR lower(handed_in_by) = lower(?))";
+        let times: Vec<String> = self.select(sql, (exercise, student, group), |row| row.get(0))?;
+        Ok(times.iter().filter_map(|time| time.parse().ok()).max())
+    }
+
     /// Returns whether any attempt had this name in its download.
     ///
     /// # Errors

@@ -5,7 +5,7 @@ use std::fmt;
 use jiff::Zoned;
 use platforms::note::excerpt;
 
-/// A setting that has no effect. It is displayed with the cause and with advice.
+/// A setting that looks mistyped or has no effect. It is displayed with the cause and with advice.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct Ineffective {
@@ -16,6 +16,12 @@ pub struct Ineffective {
 /// The part of the file that contains a setting.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Section {
+    /// The default for all exercises that has this key.
+    TopLevel(&'static str),
+    /// The `maximum` and `step` that apply to this exercise.
+    Scale(String),
+    /// The entry under `[choose]` for this submission.
+    Choice(String),
     LateDays,
     /// The late policy of one exercise, or of the whole class.
     Late {
@@ -41,8 +47,19 @@ pub(crate) enum Cause {
     },
     NothingToExtend,
     Superseded {
+        student: String,
         until: Zoned,
     },
+    YearTooEarly {
+        exercise: String,
+        due: Zoned,
+    },
+    YearTooLate {
+        due: Zoned,
+    },
+    AlwaysOverridden,
+    StepAboveMaximum,
+    ChoosesEverything,
     NoDeadline,
     NeedsPerDay {
         key: &'static str,
@@ -52,14 +69,18 @@ pub(crate) enum Cause {
     ClosesWithinGrace,
     ClosesBeforePenalty,
     NoPenaltyToWaive,
+    WaivesEveryPenalty,
     NoBonusGroup,
+    BonusNeedsMaximum,
     UnreachableLetter(String),
     OnlyOneItemCounts,
     AllItemsAreBest,
     MinimumIsZero,
     OnlyOneLetter,
+    MinimumBelowPass,
     BlanksInBonus,
     ExcusesNothing,
+    AlreadyExcused,
 }
 
 impl Section {
@@ -80,6 +101,9 @@ impl fmt::Display for Ineffective {
 impl fmt::Display for Section {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::TopLevel(key) => write!(f, "the top-level `{key}`"),
+            Self::Scale(exercise) => write!(f, "the scale of {exercise}"),
+            Self::Choice(submission) => write!(f, "`{}` in [choose]", excerpt(submission)),
             Self::LateDays => write!(f, "`late-days`"),
             Self::Late { exercise: None } => write!(f, "[late]"),
             Self::Late {
@@ -113,10 +137,27 @@ impl fmt::Display for Cause {
                 "there is no deadline to extend, so only this student has one; set `due` for \
                  the exercise"
             }
-            Self::Superseded { until } => &format!(
-                "the same student has another one until {}; check the dates, or remove one",
-                local_time(until)
+            Self::Superseded { student, until } => &format!(
+                "the same student has another one until {}, as `{}`; check both, or remove one",
+                local_time(until),
+                excerpt(student)
             ),
+            Self::YearTooEarly { exercise, due } => &format!(
+                "it does not cover the late submission of {exercise}, due {}; check the year, or \
+                 set `exercise`",
+                local_time(due)
+            ),
+            Self::YearTooLate { due } => &format!(
+                "that is long after the deadline, {}; check the year",
+                local_time(due)
+            ),
+            Self::AlwaysOverridden => {
+                "every exercise of the class overrides it; remove it, or the exercises' own values"
+            }
+            Self::StepAboveMaximum => {
+                "`step` is more than `maximum`, so every grade is 0; lower `step`"
+            }
+            Self::ChoosesEverything => "it chooses the whole submission; name a folder inside it",
             Self::NoDeadline => "it applies to no exercise that has a deadline; set `due`",
             Self::NeedsPerDay { key } => &format!("`{key}` needs `per-day` in the same table"),
             Self::CappedAtZero => {
@@ -136,6 +177,13 @@ impl fmt::Display for Cause {
             Self::NoPenaltyToWaive => {
                 "no exercise has a daily penalty to waive; set `due`, and `per-day` in [late]"
             }
+            Self::WaivesEveryPenalty => {
+                "submissions close before a student can run out of them, so `per-day` never \
+                 applies; check `late-days` and `closes-after`"
+            }
+            Self::BonusNeedsMaximum => {
+                "`bonus-needs` is the highest mark, so a bonus can add nothing; lower it"
+            }
             Self::NoBonusGroup => "`bonus-needs` applies only to groups with `bonus = true`",
             Self::UnreachableLetter(letter) => &format!(
                 "no rounded mark has the letter `{}`; check `letters` and `step`",
@@ -150,10 +198,16 @@ impl fmt::Display for Cause {
             Self::OnlyOneLetter => {
                 "`at-least` gives the lowest letter, but there is no other; add more `letters`"
             }
+            Self::MinimumBelowPass => {
+                "a student below `at-least` has the lowest letter anyway; raise or remove it"
+            }
             Self::BlanksInBonus => {
                 "a blank in a bonus group always counts as missing; remove `blank-is-missing`"
             }
             Self::ExcusesNothing => "`from` is empty; list the exercises, columns or groups",
+            Self::AlreadyExcused => {
+                "the same student's other excuses already cover it; check the id, or remove it"
+            }
         };
         f.write_str(text)
     }

@@ -148,18 +148,21 @@ impl Rules {
     /// Returns the exercises that the file mentions but that are not `known`.
     #[must_use]
     pub fn unknown_exercises<'a>(&'a self, known: &[&str]) -> Vec<&'a str> {
-        let named = self.exercises.keys().map(String::as_str);
-        let extended = self
-            .extensions
-            .iter()
-            .filter_map(|extension| extension.exercise.as_deref());
-        let mut names: Vec<&str> = named
-            .chain(extended)
+        let mut names: Vec<&str> = self
+            .named_exercises()
             .filter(|name| !known.contains(name))
             .collect();
         names.sort_unstable();
         names.dedup();
         names
+    }
+
+    fn named_exercises(&self) -> impl Iterator<Item = &str> {
+        let extended = self
+            .extensions
+            .iter()
+            .filter_map(|extension| extension.exercise.as_deref());
+        self.exercises.keys().map(String::as_str).chain(extended)
     }
 
     /// Returns the student id or group name of each extension.
@@ -179,12 +182,7 @@ impl Rules {
         let extensions = places
             .flatten()
             .map(|&index| &self.extensions[index])
-            .filter(|extension| {
-                extension
-                    .exercise
-                    .as_deref()
-                    .is_none_or(|name| name == exercise)
-            });
+            .filter(|extension| extension.covers(exercise));
         // The class's deadline may have been moved after an extension was given.
         let dues = extensions.map(|extension| extension.due).chain(due);
         Conditions {

@@ -405,7 +405,8 @@ fn the_example_in_the_manual_is_understood() {
     let (_, rest) = manual.split_once("```toml\n").unwrap();
     let (example, _) = rest.split_once("```").unwrap();
     let rules = parsed(example);
-    assert_eq!(rules.ineffective_settings(), []);
+    let gradebook = Gradebook::open(":memory:".as_ref()).unwrap();
+    assert_eq!(rules.ineffective_settings(&[], &gradebook).unwrap(), []);
     let due = |id| rules.conditions("raft-core", &[id]).due.unwrap();
     assert!(due("ada@example.org") > due("bob@example.org"));
     assert_eq!(rules.scale("vector-clock").maximum, 20.0);

@@ -4,6 +4,7 @@
 
 mod extensions;
 mod more_work;
+mod settings;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

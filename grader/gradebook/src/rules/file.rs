@@ -85,6 +85,12 @@ pub(super) struct Extension {
     _reason: String,
 }
 
+impl Extension {
+    pub(super) fn covers(&self, exercise: &str) -> bool {
+        self.exercise.as_deref().is_none_or(|name| name == exercise)
+    }
+}
+
 /// Deserializes a time span such as `10m`, `36h` or `7d`.
 fn duration<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SignedDuration, D::Error> {
     let text = String::deserialize(deserializer)?;

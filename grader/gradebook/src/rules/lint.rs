@@ -1,97 +1,143 @@
-//! Finds extensions and late policies that cannot have any effect.
+//! Finds settings outside `[final]` that cannot have any effect.
+//!
+//! A setting that merely spells out its default does what its author wants, so it is not reported.
 
-use jiff::Zoned;
+mod extensions;
 
-use super::file::{Extension, Late, Terms};
-use super::{Rules, end_of_minute};
+use std::collections::BTreeSet;
+use std::path::{Component, Path};
+
+use super::Rules;
+use super::file::{Late, Terms};
+use crate::error::GradebookError;
 use crate::ineffective::{Cause, Ineffective, Section};
+use crate::store::Gradebook;
 
 const SECONDS_PER_DAY: f64 = 24.0 * 60.0 * 60.0;
 
 impl Rules {
-    /// Returns the extensions and late settings that have no effect, whatever students submit.
+    /// Returns the settings outside `[final]` that have no effect. The class's exercises are those
+    /// that are `planned`, graded, or named in these rules.
+    ///
+    /// # Errors
+    ///
+    /// The gradebook cannot be read.
     #[doc(hidden)]
-    #[must_use]
-    pub fn ineffective_settings(&self) -> Vec<Ineffective> {
-        let mut found: Vec<_> = (0..self.extensions.len())
-            .filter_map(|index| self.check_extension(index))
-            .collect();
+    pub fn ineffective_settings(
+        &self,
+        planned: &[&str],
+        gradebook: &Gradebook,
+    ) -> Result<Vec<Ineffective>, GradebookError> {
+        let graded = gradebook.exercises()?;
+        let mut exercises: BTreeSet<&str> = self.named_exercises().collect();
+        exercises.extend(planned);
+        exercises.extend(graded.iter().map(String::as_str));
 
-        // An exercise's own late policy replaces that of the class as a whole.
-        let mut policies = Vec::new();
-        if let Some(late) = self.common.late {
-            let inherits = |terms: &Terms| terms.due.is_some() && terms.late.is_none();
-            let has_deadline = self.common.due.is_some() || self.exercises.values().any(inherits);
-            policies.push((None, late, has_deadline));
-        }
-        for (name, terms) in &self.exercises {
-            if let Some(late) = terms.late {
-                policies.push((Some(name.clone()), late, self.due(name).is_some()));
+        let mut found = extensions::check(self, &exercises, gradebook)?;
+        found.extend(self.check_defaults(&exercises));
+        found.extend(self.check_late_policies(&exercises));
+        found.extend(self.check_late_days(&exercises));
+        found.extend(self.check_step(&exercises));
+        for (submission, folder) in &self.choices {
+            if Path::new(folder)
+                .components()
+                .all(|part| part == Component::CurDir)
+            {
+                found.push(Section::Choice(submission.clone()).because(Cause::ChoosesEverything));
             }
         }
+        Ok(found)
+    }
 
-        let mut has_penalty = false;
+    fn check_defaults(&self, exercises: &BTreeSet<&str>) -> Vec<Ineffective> {
+        let mut found = Vec::new();
+        let mut check = |section: Section, is_set: fn(&Terms) -> bool| {
+            let overrides = |name: &&str| self.exercises.get(*name).is_some_and(is_set);
+            if is_set(&self.common) && exercises.iter().all(overrides) {
+                found.push(section.because(Cause::AlwaysOverridden));
+            }
+        };
+        check(Section::TopLevel("due"), |terms| terms.due.is_some());
+        check(Section::TopLevel("attempt"), |terms| {
+            terms.attempt.is_some()
+        });
+        check(Section::TopLevel("maximum"), |terms| {
+            terms.maximum.is_some()
+        });
+        check(Section::TopLevel("step"), |terms| terms.step.is_some());
+        check(Section::Late { exercise: None }, |terms| {
+            terms.late.is_some()
+        });
+        found
+    }
+
+    fn check_late_policies(&self, exercises: &BTreeSet<&str>) -> Vec<Ineffective> {
+        // An exercise's own late policy replaces that of the class as a whole.
+        let mut policies = Vec::new();
+        let mut inheriting = Vec::new();
+        for &name in exercises {
+            match self.exercises.get(name).and_then(|terms| terms.late) {
+                Some(late) => {
+                    policies.push((Some(name.to_owned()), late, self.due(name).is_some()))
+                }
+                None => inheriting.push(name),
+            }
+        }
+        if let Some(late) = self.common.late
+            && !inheriting.is_empty()
+        {
+            let has_deadline = inheriting.iter().any(|name| self.due(name).is_some());
+            policies.insert(0, (None, late, has_deadline));
+        }
+
+        let mut found = Vec::new();
         for (exercise, late, has_deadline) in policies {
-            has_penalty |= has_deadline && late.per_day > 0.0;
             let section = Section::Late { exercise };
             let causes = check_late(late, has_deadline);
             found.extend(causes.into_iter().map(|cause| section.because(cause)));
         }
-        if self.late_days > 0 && !has_penalty {
-            found.push(Section::LateDays.because(Cause::NoPenaltyToWaive));
-        }
         found
     }
 
-    fn check_extension(&self, index: usize) -> Option<Ineffective> {
-        let extension = &self.extensions[index];
-        let until = self.end_of_extension(extension)?;
-        let deadline = match &extension.exercise {
-            Some(exercise) => self.due(exercise),
-            None => self.earliest_deadline(),
+    fn check_late_days(&self, exercises: &BTreeSet<&str>) -> Option<Ineffective> {
+        if self.late_days == 0 {
+            return None;
+        }
+        let mut has_penalty = false;
+        let mut usable_days = 0.0;
+        for name in exercises {
+            let late = self.setting(name, |terms| terms.late).unwrap_or_default();
+            if late.per_day > 0.0 {
+                has_penalty |= self.due(name).is_some();
+                // An exercise without a deadline counts too, since it may get one later.
+                usable_days += max_days_late(late);
+            }
+        }
+
+        let cause = if !has_penalty {
+            Cause::NoPenaltyToWaive
+        } else if usable_days <= f64::from(self.late_days) {
+            Cause::WaivesEveryPenalty
+        } else {
+            return None;
         };
-        let cause = match deadline {
-            None => Cause::NothingToExtend,
-            Some(due) if until <= end_of_minute(&due) => Cause::NotAfterDeadline {
-                exercise: extension.exercise.clone(),
-                due,
-            },
-            Some(_) => Cause::Superseded {
-                until: self.superseded_until(index, &until)?,
-            },
-        };
-        let student = extension.student.clone();
-        Some(Section::Extension { student, until }.because(cause))
+        Some(Section::LateDays.because(cause))
     }
 
-    /// Returns the end of another extension that covers the one at `index`, which lasts `until`.
-    fn superseded_until(&self, index: usize, until: &Zoned) -> Option<Zoned> {
-        let extension = &self.extensions[index];
-        let same_student = &self.extensions_of[&extension.student.trim().to_lowercase()];
-        same_student.iter().find_map(|&other_index| {
-            let other = &self.extensions[other_index];
-            let end = self.end_of_extension(other)?;
-            let covers = if other.exercise == extension.exercise {
-                // Of two identical extensions, report only the first.
-                (&end, other_index) > (until, index)
-            } else {
-                other.exercise.is_none() && end >= *until
-            };
-            covers.then_some(end)
-        })
+    fn check_step(&self, exercises: &BTreeSet<&str>) -> Option<Ineffective> {
+        let &name = exercises.iter().find(|name| {
+            let scale = self.scale(name);
+            self.has_maximum(name) && scale.step > scale.maximum
+        })?;
+        Some(Section::Scale(name.to_owned()).because(Cause::StepAboveMaximum))
     }
+}
 
-    fn end_of_extension(&self, extension: &Extension) -> Option<Zoned> {
-        Some(end_of_minute(&self.resolve_time(&extension.due).ok()?))
-    }
-
-    fn earliest_deadline(&self) -> Option<Zoned> {
-        self.exercises
-            .values()
-            .chain([&self.common])
-            .filter_map(|terms| self.resolve_time(&terms.due?).ok())
-            .min()
-    }
+/// Returns by how many started days a submission can be late and still be accepted.
+fn max_days_late(late: Late) -> f64 {
+    late.closes_after.map_or(f64::INFINITY, |closing| {
+        (closing.as_secs_f64() / SECONDS_PER_DAY).ceil()
+    })
 }
 
 fn check_late(late: Late, has_deadline: bool) -> Vec<Cause> {
@@ -117,7 +163,8 @@ fn check_late(late: Late, has_deadline: bool) -> Vec<Cause> {
     } else if late.at_most == Some(0.0) {
         causes.push(Cause::CappedAtZero);
     } else if let Some(closing) = late.closes_after {
-        let max_penalty = (closing.as_secs_f64() / SECONDS_PER_DAY).ceil() * late.per_day;
+        // The epsilon keeps a floating-point error from putting the cap just out of reach.
+        let max_penalty = max_days_late(late) * late.per_day + 1e-9;
         if closing <= late.grace {
             causes.push(Cause::ClosesBeforePenalty);
         } else if late.at_most.is_some_and(|cap| cap > max_penalty) {
@@ -129,11 +176,16 @@ fn check_late(late: Late, has_deadline: bool) -> Vec<Cause> {
 
 #[cfg(test)]
 mod tests {
+    use crate::Gradebook;
     use crate::tests::parsed;
 
+    /// Checks the warnings for a class with the exercises `a` and `b`.
     #[track_caller]
     fn check(rules: &str, expected: &[&str]) {
-        let found = parsed(rules).ineffective_settings();
+        let gradebook = Gradebook::open(":memory:".as_ref()).unwrap();
+        let found = parsed(rules)
+            .ineffective_settings(&["a", "b"], &gradebook)
+            .unwrap();
         assert_eq!(found.len(), expected.len(), "{rules}\n{found:?}");
         for (setting, expected) in found.iter().zip(expected) {
             assert!(setting.to_string().contains(expected), "{rules}\n{setting}");
@@ -151,6 +203,14 @@ mod tests {
             (&["exercise = 'b', due = 2020-12-20"], &["b is not due"]),
             (&["exercise = 'c', due = 2021-01-08"], &["no deadline"]),
             (&["due = 2020-11-02"], &[]),
+            (&["due = 2021-09-30"], &[]),
+            (&["due = 2099-01-01"], &[]),
+            (&["due = 2021-11-02"], &["long after"]),
+            (&["exercise = 'b', due = 2022-01-08"], &["long after"]),
+            (
+                &["due = 2020-11-02", "exercise = 'a', due = 2020-11-03"],
+                &["one until 2020-11-03"],
+            ),
             (&["due = 2020-01-08"], &["not due until 2020-11-01"]),
             (&["due = 2021-01-08", "due = 2021-01-08"], &["another one"]),
             (
@@ -170,6 +230,50 @@ mod tests {
             );
             check(&rules, expected);
         }
+    }
+
+    #[test]
+    fn a_default_is_reported_only_if_every_exercise_overrides_it() {
+        for (setting, expected) in [
+            ("due = 2020-12-20", "`due`: every exercise"),
+            ("attempt = 'last'", "`attempt`: every exercise"),
+            ("maximum = 20", "`maximum`: every exercise"),
+            ("step = 1", "`step`: every exercise"),
+            ("late = {}", "[late]: every exercise"),
+        ] {
+            let rules = format!("{setting}\nexercises.a.{setting}");
+            check(&rules, &[]);
+            check(&format!("{rules}\nexercises.b.{setting}"), &[expected]);
+        }
+    }
+
+    #[test]
+    fn an_overridden_deadline_does_not_hide_a_wrong_year() {
+        let rules = "due = 2019-12-20\nexercises.a.due = 2020-11-01\nexercises.b.due = 2020-12-20\n\
+                     extensions = [{ student = 'ada', due = 2020-01-08 }]";
+        check(rules, &["not due until 2020-11-01", "top-level `due`"]);
+    }
+
+    #[test]
+    fn late_days_that_never_run_out_are_reported() {
+        let rules = "exercises.a.due = 2020-12-20\n\
+                     late = { per-day = 3.3, at-most = 9.9, closes-after = '3d' }";
+        check(&format!("{rules}\nlate-days = 5"), &[]);
+        check(&format!("{rules}\nlate-days = 6"), &["never applies"]);
+    }
+
+    #[test]
+    fn a_step_above_the_maximum_is_reported() {
+        check("step = 5\nexercises.b.maximum = 5", &[]);
+        check("step = 5\nexercises.b.maximum = 4", &["the scale of b"]);
+    }
+
+    #[test]
+    fn a_choice_of_the_whole_submission_is_reported() {
+        check(
+            "choose = { ada = '', bo = './', cy = './v2' }",
+            &["`ada`", "`bo`"],
+        );
     }
 
     #[test]

@@ -138,7 +138,7 @@ impl Weighting<'_> {
 }
 
 impl Scheme {
-    fn round(&self, mark: &Exact) -> Exact {
+    pub(super) fn round(&self, mark: &Exact) -> Exact {
         mark.rounded(&self.step, self.rounding)
     }
 
@@ -153,7 +153,7 @@ impl Scheme {
 
     /// Returns a mark that is 1% of the maximum below the second-lowest letter. The margin keeps a
     /// platform that hides decimals from showing it as a pass.
-    fn highest_failing_mark(&self) -> Exact {
+    pub(super) fn highest_failing_mark(&self) -> Exact {
         let thresholds = self
             .letters
             .values()

@@ -2,7 +2,7 @@ use std::path::Path;
 
 use super::resolve::Curriculum;
 use super::{Exact, Mark, Score, Weighting};
-use crate::Rules;
+use crate::{Directory, Rules};
 
 /// Resolves `text` in a course with the exercises `a` to `e`, whose plan has `a` for one week and
 /// `b` for two.
@@ -301,7 +301,7 @@ fn the_example_in_the_manual_holds_for_the_course_and_each_plan_has_weights() {
     let weights = |text: &str| -> Vec<String> {
         let rules = Rules::parse(text, Path::new("class.toml")).unwrap();
         let weighting = rules.scheme().unwrap().resolve(&course).unwrap();
-        assert_eq!(weighting.ineffective_settings(), []);
+        assert_eq!(weighting.ineffective_settings(&Directory::new(&[])), []);
         let heavy = weighting.items().filter(|item| item.weight != 1.into());
         heavy
             .map(|item| format!("{} {}", item.name, item.weight))
@@ -338,6 +338,16 @@ fn a_setting_that_affects_no_mark_is_reported() {
         ),
         ("", &["items = ['a'], weights.a = 60"], "`weights`"),
         ("", &["plan = 'short', best = 2"], "`best`"),
+        (
+            "bonus-needs = 100",
+            &[one, "items = ['b'], bonus = true, weight = 5"],
+            "can add nothing",
+        ),
+        (
+            "letters = { P = 50, F = 0 }",
+            &["items = ['a'], at-least = 40"],
+            "lowest letter anyway",
+        ),
         ("letters.F = 0", &["items = ['a'], at-least = 0"], "raise"),
         (
             "letters.F = 0",
@@ -357,7 +367,10 @@ fn a_setting_that_affects_no_mark_is_reported() {
     ];
     for (settings, groups, expected) in cases {
         let text = scheme(settings, groups);
-        let found = resolved(&text, |weighting| weighting.ineffective_settings()).unwrap();
+        let found = resolved(&text, |weighting| {
+            weighting.ineffective_settings(&Directory::new(&[]))
+        })
+        .unwrap();
         assert_eq!(found.len(), 1, "{text}\n{found:?}");
         assert!(found[0].to_string().contains(expected), "{found:?}");
     }

@@ -1,0 +1,78 @@
+//! Tests the warnings about settings that depend on who is in the class and what they submitted.
+//!
+//! In the stored term, Ada submitted `quorum` on 8 October 2020, and Cy on the 4th.
+
+use gradebook::Rules;
+
+use super::open;
+
+/// Checks the warnings about `rules`, after the SQL `edit`.
+#[track_caller]
+fn check(edit: &str, rules: &str, expected: &[&str]) {
+    let sql = include_str!("format-4/gradebook.sql");
+    let (gradebook, course, _folder) = open(&format!("{sql}{edit}"));
+    let text = format!("time-zone = 'UTC'\nexercises.quorum.due = 2020-10-05\n{rules}");
+    let rules = Rules::parse(&text, "class.toml".as_ref()).unwrap();
+    let lines = crate::ineffective_settings(&gradebook, &rules, &course).unwrap();
+    assert_eq!(lines.len(), expected.len(), "{lines:?}");
+    for (line, expected) in lines.iter().zip(expected) {
+        assert!(line.contains(expected), "expected `{expected}`: {line}");
+    }
+}
+
+#[test]
+fn an_extension_that_is_repeated_under_another_id_is_reported() {
+    let rules = |other: &str| {
+        format!(
+            "extensions = [{{ student = 'ada@example.org', due = 2020-10-09 }}, \
+             {{ student = '{other}', due = 2020-10-08 }}]"
+        )
+    };
+    check("", &rules("Ada"), &["as `ada@example.org`"]);
+    check("", &rules("Participant 1"), &["as `ada@example.org`"]);
+    check("", &rules("Bo"), &[]);
+    let team = "UPDATE attempt SET handed_in_by = 'Team 1';";
+    check(team, &rules("Team 1"), &[]);
+}
+
+#[test]
+fn an_excuse_that_is_repeated_under_another_id_is_reported() {
+    let rules = |other: &str, from: &str| {
+        format!(
+            "[final]\ncolumns.exam.maximum = 60\n\
+             groups = [{{ name = 'all', items = ['quorum', 'exam'] }}]\n\
+             excused = [{{ student = '{other}', from = ['{from}'] }}, \
+             {{ student = 'ada@example.org', from = ['quorum'] }}]"
+        )
+    };
+    check("", &rules("Ada", "quorum"), &["excuse for `Ada`"]);
+    check("", &rules("Ada", "all"), &["excuse for `ada@example.org`"]);
+    check("", &rules("Ada", "exam"), &[]);
+    check("", &rules("Bo", "quorum"), &[]);
+}
+
+#[test]
+fn a_default_that_a_graded_exercise_uses_is_not_reported() {
+    let rules = "due = 2020-10-01\nfinal.groups = [{ items = ['quorum'] }]";
+    check("", rules, &["the top-level `due`"]);
+    check("UPDATE attempt SET exercise = 'practice';", rules, &[]);
+}
+
+#[test]
+fn last_years_date_is_reported_even_if_it_is_after_the_first_deadline() {
+    let rules = |student: &str| {
+        format!(
+            "exercises.first.due = 2019-10-01\n\
+             extensions = [{{ student = '{student}', due = 2019-10-09 }}]"
+        )
+    };
+    let warning = "late submission of quorum, due 2020-10-05";
+    check("", &rules("Ada"), &[warning]);
+    check("", &rules("Cy"), &[]);
+    let team = "UPDATE attempt SET handed_in_by = 'Owls';";
+    check(team, &rules("owls"), &[warning]);
+
+    let ada_used_it = "UPDATE attempt SET student = 1, exercise = 'first', \
+                       handed_in_at = '2019-10-08T12:00:00Z' WHERE student = 3;";
+    check(ada_used_it, &rules("Ada"), &[]);
+}
