@@ -2,6 +2,7 @@
 
 mod earlier;
 mod stamp;
+mod unstamped;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -49,16 +49,19 @@ impl<'a> Opened<'a> {
 
     fn read(&mut self, class: &Class<'_>, exercises: &'a [Exercise], label: &str) {
         let known = class.course.entries();
-        let path = match class.rules.choice(label) {
+        let choice = class.rules.choice(label);
+        let path = match choice {
             Some(inner) => self.path.join(inner),
             None => self.path.clone(),
         };
         let listed = submission::HandIn::open(&path);
         if let Err(SubmissionError::NoSuchPath(_)) = &listed {
+            let mut folder = PathBuf::from(label);
+            folder.extend(choice);
             return self.questions.push(format!(
                 "the rules choose the folder `{}`, which this submission does not have; correct \
                  the entry under [choose]",
-                replace_path(&path.to_string_lossy(), &self.path, label)
+                folder.display()
             ));
         }
 

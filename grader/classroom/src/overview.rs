@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use gradebook::{Gradebook, GradebookError, StudentKey, Ungraded};
 use grader::report::html;
 use grader::score::{Outcome, Row, Status, Verdict};
-use jiff::Zoned;
+use jiff::{Timestamp, Zoned};
 use platforms::person::Person;
 
 use crate::page::{self, Overview, REPORT_HEADING};
@@ -123,7 +123,7 @@ pub(crate) fn exercise(
     let spec = &standings.exercise.spec;
     let mut hand_ins = Vec::new();
     let mut tally = Tally::default();
-    let mut last = None;
+    let mut last: Option<Timestamp> = None;
     for entry in entries {
         let (entry, report) = entry?;
         let verdict = &entry.standing.attempt.verdict;
@@ -131,7 +131,7 @@ pub(crate) fn exercise(
             tally.add(verdict);
         }
         let provenance = verdict.provenance.as_ref();
-        last = last.max(provenance.map(|provenance| provenance.graded_at.clone()));
+        last = last.max(provenance.and_then(|provenance| provenance.graded_at.parse().ok()));
         hand_ins.push(hand_in(standings, &entry, report));
     }
     hand_ins.extend(standings.absent.iter().filter_map(corrected));
@@ -143,7 +143,7 @@ pub(crate) fn exercise(
             maximum: standings.scale.maximum,
             passing: standings.scale.of(f64::from(spec.passing_score)),
         },
-        graded_at: last.map(|time| time.replace('T', " ").replace('Z', " UTC")),
+        graded_at: last.map(|time| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()),
         hand_ins,
         criteria: tally.criteria(),
         tests: tally.tests,

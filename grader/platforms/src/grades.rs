@@ -24,6 +24,8 @@ pub use error::FillError;
 pub use gradebook::Assignment;
 pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
+#[doc(hidden)]
+pub use update::canvas_user;
 pub use update::{Kept, Record, Records, Sent, Timing, Updated, note_scores, update, update_timed};
 
 pub use crate::note::Note;

@@ -12,6 +12,8 @@ const PADDING: usize = 3;
 /// An upper estimate of the mean width of ten characters.
 const TEN_CHARACTERS: usize = 53;
 const REACTION: &str = "Reaction: new values, and messages sent";
+/// What [`reaction`] returns for a step that changes and sends nothing.
+pub(super) const NO_REACTION: &str = "–";
 /// Hides an element from all but screen readers. The style is inline because a latecomer's sheet
 /// may join a file with an older style sheet.
 pub(super) const VISUALLY_HIDDEN: &str =
@@ -170,7 +172,7 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
         };
         let spoken = match text.as_str() {
             _ if asked == Some(index) => "for you to say",
-            "–" => "none",
+            NO_REACTION => "none",
             text => text,
         };
         canvas.rows.push(html! {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use grader::authoring::exam::{OpenQuestion, Pool, Scope};
+use grader::authoring::exam::{Pool, Scope};
 use platforms::person::Person;
 
 use super::deal::{self, Sheet};
@@ -140,15 +140,8 @@ impl Edition<'_> {
         drop(drawn);
 
         // The lesson's questions may have changed, so look for the one in the surviving half.
-        let half = entry
-            .sheet
-            .as_ref()
-            .or(entry.answers.as_ref())
-            .cloned()
-            .unwrap_or_default();
-        let is_asked = |open: &&OpenQuestion| pages::asks(&half, open);
-        sheet.open = pool.open_questions.iter().find(is_asked);
-        let is_gone = sheet.open.is_none() && pages::has_open_question(&half);
+        sheet.open = pool.open_questions.iter().find(|open| entry.asks(open));
+        let is_gone = sheet.open.is_none() && entry.has_open_question();
         if is_gone && entry.sheet.is_none() {
             return Err(ExamError::OtherExam);
         }
@@ -179,11 +172,12 @@ impl Edition<'_> {
         let entries = self.printed.entries.iter().enumerate();
         let left: Vec<_> = entries
             .filter(|(index, _)| !claimed.contains(index))
-            .map(|(_, entry)| entry.label.as_str())
+            .map(|(_, entry)| entry)
             .collect();
         let mut notes = Vec::new();
         if !left.is_empty() {
             let (named, others) = left.split_at(left.len().min(MAX_NAMES));
+            let named: Vec<_> = named.iter().map(|entry| entry.label.as_str()).collect();
             let others = match others.len() {
                 0 => String::new(),
                 count => format!(" and {count} more"),
@@ -195,10 +189,8 @@ impl Edition<'_> {
             ));
         }
         for student in latecomers {
-            let namesake = left
-                .iter()
-                .find(|label| label.starts_with(&format!("{} (", student.name)));
-            notes.extend(namesake.map(|label| {
+            let namesake = left.iter().find(|entry| entry.has_name(&student.name));
+            notes.extend(namesake.map(|Entry { label, .. }| {
                 format!(
                     "{} gets a new sheet; if this is {label} under another id, hand out only \
                          one of the two",

@@ -1,12 +1,12 @@
 //! Renders the sheets and the key as HTML. `printed` parses this markup, so keep the two in step.
 
-use grader::authoring::exam::{OpenQuestion, Place};
+use grader::authoring::exam::Place;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use platforms::person::Person;
 use spacetime::story::Narration;
 
 use super::deal::{Question, Sheet};
-use super::drawing::{VISUALLY_HIDDEN, event};
+use super::drawing::{NO_REACTION, VISUALLY_HIDDEN, event};
 use super::printed::{Entry, Frame};
 use crate::page::format::prose;
 
@@ -91,24 +91,13 @@ pub(super) fn sheet(exercise: &str, legend: &str, entry: &Entry, sheet: &Sheet<'
     format!("<section class=\"sheet\">{}", content.0)
 }
 
-pub(super) fn has_open_question(section: &str) -> bool {
-    section.contains("<p><b>3. </b>")
-}
-
-/// Returns whether a `section` of the sheets or the key asks exactly this question.
-pub(super) fn asks(section: &str, open: &OpenQuestion) -> bool {
-    let question = prose(&open.question).0;
-    section.contains(&format!("<b>3. </b>{question} Give your reasons."))
-        || section.contains(&format!("<b>3. </b><i>{question}</i>"))
-}
-
 fn rule(story: &Narration) -> Markup {
     html! { (prose(&story.rule)) " (Handout, " (story.sections.join(", ")) ".)" }
 }
 
 fn answer(number: u8, Question { topic, case, .. }: &Question<'_>) -> Markup {
     let spelled = |reaction: &str| {
-        if reaction == "–" {
+        if reaction == NO_REACTION {
             "none of the values shown changes, and nothing is sent".to_owned()
         } else {
             reaction.to_owned()

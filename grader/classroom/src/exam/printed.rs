@@ -11,8 +11,11 @@ use std::collections::{BTreeSet, HashMap};
 use std::io::ErrorKind;
 use std::path::Path;
 
+use grader::authoring::exam::OpenQuestion;
 use grader::text::{Undecodable, decode, read_at_most};
 use platforms::person::Person;
+
+use crate::page::format::prose;
 
 const END: &str = "</section>";
 /// Enough for the sheets of more than 10,000 students.
@@ -221,6 +224,31 @@ impl Printed {
 impl Entry {
     pub(super) fn is_complete(&self) -> bool {
         self.sheet.is_some() && self.answers.is_some()
+    }
+
+    pub(super) fn has_open_question(&self) -> bool {
+        self.section().contains("<p><b>3. </b>")
+    }
+
+    /// Returns whether the student was asked exactly this question.
+    pub(super) fn asks(&self, open: &OpenQuestion) -> bool {
+        let question = prose(&open.question).0;
+        let section = self.section();
+        section.contains(&format!("<b>3. </b>{question} Give your reasons."))
+            || section.contains(&format!("<b>3. </b><i>{question}</i>"))
+    }
+
+    /// Returns the markup of the sheet, or that of the answers if the sheet was lost.
+    fn section(&self) -> &str {
+        self.sheet
+            .as_deref()
+            .or(self.answers.as_deref())
+            .unwrap_or_default()
+    }
+
+    /// Returns whether the label shows this `name`, followed by an id.
+    pub(super) fn has_name(&self, name: &str) -> bool {
+        self.label.starts_with(&format!("{name} ("))
     }
 
     /// Returns the candidates for the [`main_id`] in the label, which is `name (id)` or just the

@@ -13,7 +13,7 @@ use platforms::note::Note;
 use platforms::person::{IdKind, Person};
 
 use super::stamp::{self, Audience, digest};
-use super::{MARKDOWN, PAGE, member_label, note_on};
+use super::{MARKDOWN, PAGE, member_label, note_on, unstamped};
 
 /// The first release's suffix for Moodle folders, which it named after students even in team
 /// assignments.
@@ -59,13 +59,13 @@ impl Earlier {
                 Some(stamp) => (stamp.tokens, stamp.is_unchanged),
                 None => {
                     let names = exercises.iter().map(|exercise| exercise.name.as_str());
-                    let names = names.filter(|name| is_report_on(name, &markdown));
+                    let names = names.filter(|name| unstamped::is_report_on(name, &markdown));
                     let names: Vec<&str> = names.collect();
                     if names.is_empty() {
                         continue;
                     }
                     let tokens = tokens_of_owners(&names, &owners(layout, &prefix));
-                    (tokens, looks_unchanged(&markdown, &page))
+                    (tokens, unstamped::looks_unchanged(&markdown, &page))
                 }
             };
             for token in tokens {
@@ -173,23 +173,6 @@ fn prefixes(folder: &Path, layout: Layout) -> Vec<String> {
         }
     });
     prefixes.collect()
-}
-
-/// Whether a Markdown file of version 0.1.0 is about this exercise. A correction without a
-/// submission names none.
-fn is_report_on(exercise: &str, markdown: &str) -> bool {
-    let origin = format!("{exercise} from ");
-    let mut lines = markdown.lines();
-    lines.any(|line| line.replace('\\', "").starts_with(&origin))
-}
-
-/// Whether files without a stamp begin and end as version 0.1.0 wrote them.
-fn looks_unchanged(markdown: &str, page: &str) -> bool {
-    let beginnings = ["**Your grade: ", "## Test results of your group"];
-    beginnings.iter().any(|start| markdown.starts_with(start))
-        && markdown.ends_with("</sub>\n")
-        && page.starts_with("<!DOCTYPE html>")
-        && page.ends_with("</main></body></html>")
 }
 
 fn tokens_of_owners(exercises: &[&str], owners: &[String]) -> Vec<String> {

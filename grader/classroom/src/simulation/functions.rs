@@ -10,7 +10,8 @@ use syn::visit::Visit;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Function {
     pub(super) file: String,
-    /// The name, qualified by its type for a method, as in `VectorClock::merge`.
+    /// The type that a method belongs to.
+    pub(super) owner: Option<String>,
     pub(super) name: String,
     /// The byte range of the whole item, including its documentation.
     pub(super) whole: Range<usize>,
@@ -18,6 +19,16 @@ pub(super) struct Function {
     pub(super) body: Range<usize>,
     /// Whether it is part of a trait implementation.
     pub(super) in_trait_impl: bool,
+}
+
+impl Function {
+    /// Returns the name, qualified by its type for a method, as in `VectorClock::merge`.
+    pub(super) fn path(&self) -> String {
+        match &self.owner {
+            Some(owner) => format!("{owner}::{}", self.name),
+            None => self.name.clone(),
+        }
+    }
 }
 
 /// Returns the functions in `tree` whose bodies can be replaced with `todo!()`.
@@ -51,13 +62,10 @@ impl Finder<'_> {
         if signature.constness.is_some() || output.contains("impl ") {
             return;
         }
-        let name = signature.ident.to_string();
         self.functions.push(Function {
             file: self.file.to_owned(),
-            name: match &self.owner {
-                Some(owner) => format!("{owner}::{name}"),
-                None => name,
-            },
+            owner: self.owner.clone(),
+            name: signature.ident.to_string(),
             whole,
             body,
             in_trait_impl: self.in_trait_impl,
@@ -117,7 +125,7 @@ pub(super) fn changed<'a>(
 mod tests {
     use grader::source::{Files, SourceTree};
 
-    use super::{changed, of};
+    use super::{Function, changed, of};
 
     const TEXT: &str = "fn a() -> u8 {\n    1\n}\n\nstruct S;\n\nimpl S {\n    /// Two.\n    fn \
                         b() -> u8 {\n        fn inner() {}\n        2\n    }\n    const fn c() \
@@ -127,17 +135,14 @@ mod tests {
     fn a_change_inside_one_body_is_found() {
         let files = Files::from([("src/lib.rs".to_owned(), TEXT.to_owned())]);
         let functions = of(&SourceTree::parse(&files).unwrap());
-        let names: Vec<&str> = functions
-            .iter()
-            .map(|function| function.name.as_str())
-            .collect();
+        let names: Vec<String> = functions.iter().map(Function::path).collect();
         assert_eq!(names, ["a", "S::b"]);
         let whole = &TEXT[functions[1].whole.clone()];
         assert!(whole.starts_with("/// Two.") && whole.ends_with("2\n    }"));
 
         let name_of = |from: &str, to: &str| {
             let after = TEXT.replace(from, to);
-            changed(&functions, "src/lib.rs", TEXT, &after).map(|function| function.name.clone())
+            changed(&functions, "src/lib.rs", TEXT, &after).map(Function::path)
         };
         assert_eq!(name_of("    1", "    10"), Some("a".to_owned()));
         assert_eq!(

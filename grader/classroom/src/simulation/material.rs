@@ -60,12 +60,12 @@ impl Material {
         let mutants = mutants(exercise, &reference, &tree);
         let promised: BTreeSet<String> = contract.paths().into_iter().collect();
         let tested = tested(&functions, &mutants, &sources);
-        let is_given = |(function, _): &&(Function, _)| promised.contains(&function.name);
+        let is_given = |(function, _): &&(Function, _)| promised.contains(&function.path());
         let given: Vec<_> = tested.iter().filter(is_given).cloned().collect();
         let is_promised = |function: &&Function| {
             !function.in_trait_impl
-                && function.name.contains("::")
-                && promised.contains(&function.name)
+                && function.owner.is_some()
+                && promised.contains(&function.path())
         };
         Ok(Self {
             spec: exercise.spec.clone(),
@@ -115,8 +115,7 @@ impl Material {
 
     /// How often the tests and the other functions mention `function`.
     pub(super) fn mentions(&self, function: &Function) -> usize {
-        let name = function.name.rsplit("::").next().unwrap_or_default();
-        let call = format!("{name}(");
+        let call = format!("{}(", function.name);
         let texts = self.hidden.values().chain(self.sources.values());
         texts.map(|text| text.matches(&call).count()).sum()
     }

@@ -216,14 +216,10 @@ impl<'a> Generator<'a> {
         let mut fails = BTreeSet::new();
         let mut edits = Vec::new();
         for (function, tests) in chosen {
-            let indent = if function.name.contains("::") {
-                "    "
-            } else {
-                ""
-            };
+            let indent = if function.owner.is_some() { "    " } else { "" };
             let text = format!("{{\n{indent}    {body}\n{indent}}}");
             edits.push((function, Edit::replace(function.body.clone(), text)));
-            names.push(function.name.as_str());
+            names.push(function.path());
             fails.extend(tests.iter().cloned());
         }
         Some(Work {
@@ -241,11 +237,10 @@ impl<'a> Generator<'a> {
         }
         let function = random.one_of(promised);
         let edit = Edit::replace(function.whole.clone(), "");
-        let name = function.name.rsplit("::").next().unwrap_or_default();
         Some(Work {
-            detail: Some(function.name.clone()),
+            detail: Some(function.path()),
             files: self.material.edited(vec![(function, edit)]),
-            answer: Answer::stops_at(Outcome::ContractBroken, &[name]),
+            answer: Answer::stops_at(Outcome::ContractBroken, &[&function.name]),
         })
     }
 

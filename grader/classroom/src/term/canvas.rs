@@ -6,7 +6,7 @@ use std::path::Path;
 use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::{Gradebook, Rules};
 use grader::score::Points;
-use platforms::grades::{Record, Records, Sent, note_scores};
+use platforms::grades::{Record, Records, Sent, canvas_user, note_scores};
 use platforms::table::Table;
 
 use super::{Term, TermError};
@@ -48,13 +48,11 @@ impl Penalty {
     }
 }
 
-/// Returns the records for Canvas with their user ids. Their stored keys have the form
-/// `Canvas/assignment/user`.
+/// Returns the records for Canvas with their user ids.
 pub(super) fn by_user(records: &Records) -> impl Iterator<Item = (&str, &Record)> {
-    records.iter().filter_map(|(key, record)| {
-        let (_, user) = key.strip_prefix("Canvas/")?.split_once('/')?;
-        Some((user, record))
-    })
+    records
+        .iter()
+        .filter_map(|(key, record)| Some((canvas_user(key)?, record)))
 }
 
 impl Term<'_> {

@@ -16,6 +16,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 
 use self::form::Form;
+pub use self::key::canvas_user;
 use self::messages::{describe, explain, repeated_download};
 pub use self::policy::Timing;
 use self::record::{Change, Plan, Remark, Wanted};
