@@ -73,6 +73,14 @@ impl Trouble {
     }
 }
 
+// These steps have a remedy of their own. They are not an enum, because `step` is a public string.
+#[cfg(target_os = "linux")]
+impl Trouble {
+    pub(super) const LANDLOCK_STEP: &str = "setting Landlock up";
+    pub(super) const SECCOMP_STEP: &str = "setting seccomp up";
+    pub(super) const SEALING_STEP: &str = "sealing memory";
+}
+
 impl fmt::Display for Trouble {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.step, self.cause)

@@ -72,11 +72,11 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
     let mut missing = Vec::new();
     let both = [Profile::Full, Profile::Contained];
     if landlock_abi == 0 {
-        let trouble = Trouble::new("setting Landlock up", "the kernel does not offer it");
+        let trouble = Trouble::new(Trouble::LANDLOCK_STEP, "the kernel does not offer it");
         missing.push(lacking("Landlock", &both, &trouble));
     }
     if !seccomp {
-        let trouble = Trouble::new("setting seccomp up", "the kernel does not offer it");
+        let trouble = Trouble::new(Trouble::SECCOMP_STEP, "the kernel does not offer it");
         missing.push(lacking("seccomp filters", &both, &trouble));
     }
     if let Some(trouble) = sealed_memory {

@@ -12,12 +12,12 @@ use super::profile::Profile;
 #[cfg(target_os = "linux")]
 pub(super) fn remedy(trouble: &Trouble) -> String {
     match trouble.step.as_str() {
-        "setting Landlock up" => {
+        Trouble::LANDLOCK_STEP => {
             "use Linux 5.13 or newer with Landlock enabled (`lsm=landlock,...` on the kernel's \
              command line)"
         }
-        "setting seccomp up" => "use a kernel with seccomp filters, on x86-64 or ARM64",
-        "sealing memory" => "allow executable memory files (`sysctl vm.memfd_noexec=0`)",
+        Trouble::SECCOMP_STEP => "use a kernel with seccomp filters, on x86-64 or ARM64",
+        Trouble::SEALING_STEP => "allow executable memory files (`sysctl vm.memfd_noexec=0`)",
         // Some systems let a user make a namespace and then refuse every use of it.
         _ => return allow_namespaces(&settings::refusing(), settings::in_container()),
     }
@@ -67,7 +67,7 @@ mod tests {
 
     #[test]
     fn only_processors_that_can_grade_are_recommended() {
-        let refused = Trouble::new("setting seccomp up", "not supported");
+        let refused = Trouble::new(Trouble::SECCOMP_STEP, "not supported");
         assert_eq!(
             remedy(&refused),
             "use a kernel with seccomp filters, on x86-64 or ARM64"

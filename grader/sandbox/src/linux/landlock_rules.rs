@@ -19,7 +19,7 @@ pub(crate) struct Landlock {
 }
 
 fn trouble(error: impl std::fmt::Display) -> Trouble {
-    Trouble::new("setting Landlock up", error)
+    Trouble::new(Trouble::LANDLOCK_STEP, error)
 }
 
 impl Landlock {

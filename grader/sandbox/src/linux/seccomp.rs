@@ -29,7 +29,7 @@ pub(crate) struct Filters {
 }
 
 fn trouble(error: impl std::fmt::Display) -> Trouble {
-    Trouble::new("setting seccomp up", error)
+    Trouble::new(Trouble::SECCOMP_STEP, error)
 }
 
 impl Filters {

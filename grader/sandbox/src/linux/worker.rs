@@ -14,7 +14,7 @@ use std::io::Cursor;
 use std::os::fd::{FromRawFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 
-use super::super::error::During;
+use super::super::error::{During, Trouble};
 use super::super::wire::{self, Job, Reply};
 use super::enclosure::{Shutdown, enclose, send_reply};
 use super::root::RootMounts;
@@ -42,7 +42,7 @@ fn serve(owner: &mut UnixStream) -> Result<(), Shutdown> {
 }
 
 fn probe(owner: &mut UnixStream) -> Result<(), Shutdown> {
-    let sealed_memory = child::seal(Cursor::new("any bytes")).during("sealing memory");
+    let sealed_memory = child::seal(Cursor::new("any bytes")).during(Trouble::SEALING_STEP);
     let _ = namespace::drop_superuser();
     let host = Reply::Host {
         landlock_abi: landlock_rules::abi(),
