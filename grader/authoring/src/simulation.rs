@@ -179,15 +179,24 @@ pub(crate) fn with_selector(fold: impl FnOnce(&str) -> Files) -> Files {
     sources
 }
 
-fn executable_of(cargo: &mut Command) -> Result<PathBuf, Box<dyn Error>> {
+#[derive(Debug, thiserror::Error)]
+enum BuildError {
+    #[error(transparent)]
+    Io(#[from] std::io::Error),
+    #[error("the simulation does not build:\n{diagnostics}")]
+    Rejected { diagnostics: String },
+}
+
+fn executable_of(cargo: &mut Command) -> Result<PathBuf, BuildError> {
     let output = cargo.output()?;
     let messages =
         serde_json::Deserializer::from_slice(&output.stdout).into_iter::<serde_json::Value>();
     let built = messages
         .map_while(Result::ok)
         .find_map(|message| Some(PathBuf::from(message["executable"].as_str()?)));
-    let errors = String::from_utf8_lossy(&output.stderr);
-    built.ok_or_else(|| format!("the simulation does not build:\n{errors}").into())
+    built.ok_or_else(|| BuildError::Rejected {
+        diagnostics: String::from_utf8_lossy(&output.stderr).into_owned(),
+    })
 }
 
 impl Version {

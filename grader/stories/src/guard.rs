@@ -1,7 +1,7 @@
 //! Runs code that may panic or never return.
 
 use std::cell::{Cell, RefCell};
-use std::panic::{self, AssertUnwindSafe};
+use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 use std::sync::Once;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
@@ -26,10 +26,7 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
         let usual = panic::take_hook();
         panic::set_hook(Box::new(move |info| {
             if IS_CATCHING.get() {
-                let text = info
-                    .to_string()
-                    .replacen("panicked ", "", 1)
-                    .replacen('\n', " ", 1);
+                let text = describe(info);
                 FIRST_PANIC.set(FIRST_PANIC.take().or(Some(words::shorten(text))));
                 // In WebAssembly a panic aborts, and the page shows what it has printed.
                 if rerun::is_shown() || cfg!(target_family = "wasm") {
@@ -46,6 +43,17 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     match FIRST_PANIC.take() {
         Some(text) => Err(text),
         None => result.map_err(|_| "on another thread".to_owned()),
+    }
+}
+
+/// Returns a panic's location and message, in words that complete "The code panics …".
+fn describe(info: &PanicHookInfo<'_>) -> String {
+    let location = info.location().map(ToString::to_string).unwrap_or_default();
+    let literal = info.payload().downcast_ref::<&str>().copied();
+    let formatted = info.payload().downcast_ref::<String>().map(String::as_str);
+    match literal.or(formatted) {
+        Some(message) => format!("at {location}: {message}"),
+        None => format!("at {location}"),
     }
 }
 

@@ -85,7 +85,7 @@ mod tests {
     use std::path::Path;
     use std::process::Command;
 
-    use super::fold;
+    use super::{fold, number_at_line};
     use crate::fixtures::{folder_with, library, run};
     use crate::mutant::{Fit, Mutant, fit};
     use rules::source::SourceTree;
@@ -110,6 +110,9 @@ mod tests {
             "/// Doc.\npub fn f() -> u64 { match crate::m() {\n2 => {\n    2 // MUTANT\n}\n\
              3 => {\n    3 // MUTANT\n}\n_ => {\n    // why\n    1\n} } }\n"
         );
+
+        let owners = [2, 4, 7, 11].map(|line| number_at_line(&folded["src/lib.rs"], line));
+        assert_eq!(owners, [None, Some(2), Some(3), None]);
     }
 
     #[test]

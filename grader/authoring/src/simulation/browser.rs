@@ -54,8 +54,10 @@ impl Workspace<'_> {
         match super::executable_of(&mut cargo) {
             Ok(module) => Ok(std::fs::read(module)?),
             // The code of "can't find crate for `core`".
-            Err(error) if error.to_string().contains("E0463") => Err(MissingTarget.into()),
-            Err(error) => Err(error),
+            Err(super::BuildError::Rejected { diagnostics }) if diagnostics.contains("E0463") => {
+                Err(MissingTarget.into())
+            }
+            Err(error) => Err(error.into()),
         }
     }
 }

@@ -58,14 +58,14 @@ pub(super) fn render(
                     Tag::TableRow => cell = "td",
                     _ => {}
                 }
-                let element = element(&tag, cell, resolve);
-                html += &format!("<{element}>");
-                open_elements.push(element);
+                let (name, attributes) = element(&tag, cell, resolve);
+                html += &format!("<{name}{attributes}>");
+                open_elements.push(name);
             }
             Event::End(TagEnd::HtmlBlock) => {}
             Event::End(_) => {
-                let element = open_elements.pop().unwrap_or_default();
-                html += &format!("</{}>", element.split(' ').next().unwrap_or_default());
+                let name = open_elements.pop().unwrap_or_default();
+                html += &format!("</{name}>");
             }
             Event::Text(text) => html += &escape_html(&text),
             Event::Code(text) => html += &format!("<code>{}</code>", escape_html(&text)),
@@ -77,13 +77,20 @@ pub(super) fn render(
     Ok(html)
 }
 
-/// Returns the name and the attributes of the HTML element for `tag`.
-fn element(tag: &Tag<'_>, cell: &str, resolve: &Resolve<'_>) -> String {
+/// Returns the name of the HTML element for `tag`, and its attributes with a leading space.
+fn element(tag: &Tag<'_>, cell: &str, resolve: &Resolve<'_>) -> (String, String) {
+    let mut attributes = String::new();
     let name = match tag {
-        Tag::Heading { level, .. } => return level.to_string(),
-        Tag::List(Some(start)) => return format!("ol start=\"{start}\""),
+        Tag::Heading { level, .. } => return (level.to_string(), attributes),
+        Tag::List(Some(start)) => {
+            attributes = format!(" start=\"{start}\"");
+            "ol"
+        }
         Tag::Link { dest_url, .. } => match resolve(dest_url) {
-            Some(address) => return format!("a href=\"{}\"", escape_html(&address)),
+            Some(address) => {
+                attributes = format!(" href=\"{}\"", escape_html(&address));
+                "a"
+            }
             None => "span",
         },
         Tag::List(None) => "ul",
@@ -97,5 +104,5 @@ fn element(tag: &Tag<'_>, cell: &str, resolve: &Resolve<'_>) -> String {
         Tag::Strong => "strong",
         _ => "p",
     };
-    name.to_owned()
+    (name.to_owned(), attributes)
 }
