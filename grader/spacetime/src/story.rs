@@ -1,5 +1,6 @@
 //! Recorded stories, which `why`, the lessons and the book can show without running any code.
 
+mod finding_text;
 mod svg;
 mod text;
 mod trace;

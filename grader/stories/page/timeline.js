@@ -43,7 +43,7 @@ function timelineRow({ event: { delivered, lost, local, waited }, changes, broke
     html("b", {}, subject),
     message?.[2] ?? local?.[1] ?? `the clock moves by ${duration(waited)}`,
     effects.length > 0 && html("span", { class: "effects" }, `${owner} ${effects.join(", ")}`),
-    broken && html("span", { class: "broken" }, "✗ ", ...prose(broken.split(". Here,")[0])),
+    broken && html("span", { class: "broken" }, "✗ ", ...prose(broken)),
   );
 }
 

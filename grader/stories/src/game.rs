@@ -7,7 +7,6 @@ use spacetime::story::{Event, Finding, Frame, Node};
 use testbed::Check;
 
 use crate::command::{Command, Condition, Link, Move, Parser, Selection, link};
-use crate::finding_text::finding_of;
 use crate::guard::{catch_panic, forget_panics};
 use crate::last_pictures::LastPictures;
 use crate::links::Links;
@@ -514,11 +513,10 @@ impl Game {
 
     fn after_step(&mut self, step: Check, delivered: Option<usize>) {
         if let Err(broken) = step {
-            let finding = finding_of(&broken);
             if let Some(entry) = self.timeline.last_mut() {
-                entry.broken = Some(finding.to_string());
+                entry.broken = Some(format!("Broken guarantee: {}", broken.rule()));
             }
-            self.frame.findings.push(finding);
+            self.frame.findings.push(words::finding_of(&broken));
             self.world.continue_unchecked();
         }
 

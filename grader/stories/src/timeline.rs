@@ -13,7 +13,7 @@ pub(crate) struct Entry {
     /// at boot.
     pub(crate) sent_in: Option<usize>,
     pub(crate) changes: Vec<Change>,
-    /// The finding of the guarantee that this event has broken.
+    /// A label that names the guarantee which this event has broken.
     pub(crate) broken: Option<String>,
     /// What the event means. Only a game for the web page has captions.
     #[serde(skip)]

@@ -1,4 +1,8 @@
-//! The words that a protocol understands, and suggestions for mistyped ones.
+//! The words that a protocol understands, suggestions for mistyped ones, and the wording of its
+//! findings.
+
+use spacetime::story::Finding;
+use testbed::Broken;
 
 /// Words with more bytes than this get no suggestion, because comparing them takes quadratic time.
 const MAX_COMPARED_LEN: usize = 100;
@@ -31,6 +35,21 @@ impl Vocabulary {
         names.dedup();
         names
     }
+
+    /// Returns a finding as the page shows it. For a broken guarantee, the harm comes first.
+    pub(crate) fn verdict(&self, finding: &Finding) -> String {
+        if let Some((guarantee, details)) = finding.guarantee_and_details()
+            && let Some((_, harm)) = self.harms.iter().find(|(name, _)| *name == guarantee)
+        {
+            format!("{harm} In this run, {details}. This breaks the guarantee that {guarantee}.")
+        } else {
+            finding.to_string()
+        }
+    }
+}
+
+pub(crate) fn finding_of(broken: &Broken) -> Finding {
+    Finding::broken(broken.rule(), &shorten(broken.message().to_owned()))
 }
 
 pub(crate) fn first_word(text: &str) -> &str {

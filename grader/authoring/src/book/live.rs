@@ -131,7 +131,9 @@ impl Cluster {
                 story: story.clone(),
                 label: narration.rule.clone(),
                 nodes: with_rule.first().map(names),
-                guarantee: broken_guarantee(without_rule),
+                guarantee: main_finding(without_rule)
+                    .and_then(Finding::guarantee)
+                    .map(str::to_owned),
             });
             let section = unit
                 .lesson
@@ -145,16 +147,6 @@ impl Cluster {
             self.readings.insert(story.clone(), reading);
         }
     }
-}
-
-/// Returns the name of the guarantee that a recorded run breaks. A recording stores it together
-/// with the details, as "NAME. Here, DETAILS".
-fn broken_guarantee(frames: &[Frame]) -> Option<String> {
-    let Finding::Broken(text) = main_finding(frames)? else {
-        return None;
-    };
-    let (name, _details) = text.split_once(". Here, ")?;
-    Some(name.to_owned())
 }
 
 /// Returns the anchor and the heading of the section that shows a story, or else of the first

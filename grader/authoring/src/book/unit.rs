@@ -100,8 +100,7 @@ impl Unit {
                 let anchor = self.anchors.get(section_number(section));
                 sections.extend(anchor.map(|anchor| (section, format!("{page}#{anchor}"))));
             }
-            if let Some(Finding::Broken(text)) = main_finding(&story.without_rule)
-                && let Some((guarantee, _)) = text.split_once(". Here, ")
+            if let Some(guarantee) = main_finding(&story.without_rule).and_then(Finding::guarantee)
             {
                 let protecting = guarantees.entry(guarantee).or_default();
                 protecting.extend(story.narration.sections.first().map(String::as_str));

@@ -113,7 +113,14 @@ fn the_timeline_has_the_sender_of_each_message_and_the_event_that_breaks_a_guara
     );
     assert_eq!(
         column(&wrong["timeline"], "broken"),
-        json!([null, null, null, TWICE, null, null])
+        json!([
+            null,
+            null,
+            null,
+            "Broken guarantee: an item is charged once",
+            null,
+            null
+        ])
     );
     assert_eq!(
         wrong["timeline"][3]["changes"],

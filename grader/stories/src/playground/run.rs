@@ -62,7 +62,7 @@ impl Failure {
 
 impl From<Broken> for Failure {
     fn from(broken: Broken) -> Self {
-        let finding = crate::finding_text::finding_of(&broken);
+        let finding = crate::words::finding_of(&broken);
         Self {
             guarantee: Some(broken.rule().to_owned()),
             text: finding.to_string(),
