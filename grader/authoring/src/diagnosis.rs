@@ -7,7 +7,6 @@
 
 mod matching;
 mod runs;
-mod stored_text;
 mod wording;
 
 use std::collections::BTreeMap;
@@ -22,7 +21,7 @@ use verdict::grade::Options;
 use verdict::report::sanitize;
 use verdict::score::{Finding, Verdict};
 
-pub use stored_text::story_command;
+pub use wording::story_command;
 #[cfg(feature = "authors")]
 pub use wording::story_figure;
 

@@ -5,6 +5,8 @@
 mod debugger;
 mod output;
 mod process;
+#[doc(hidden)]
+pub mod replay_command;
 mod search;
 
 use std::io;

@@ -6,6 +6,8 @@ mod encoding;
 
 use std::fmt;
 
+use crate::phrase;
+
 pub use encoding::{SECRET_VARIABLE, details_follow};
 
 /// Longer values are shortened, because the whole message must fit into 16 KiB.
@@ -42,10 +44,10 @@ impl Kind {
     #[must_use]
     pub fn label(self) -> &'static str {
         match self {
-            Self::BrokenGuarantee => "broken: ",
-            Self::Setup => "while the test was being set up: ",
-            Self::Stall | Self::Unreached => "no progress: ",
-            Self::Panic => "the submission panics: ",
+            Self::BrokenGuarantee => phrase::BROKEN,
+            Self::Setup => phrase::IN_SETUP,
+            Self::Stall | Self::Unreached => phrase::NO_PROGRESS,
+            Self::Panic => phrase::PANICS,
             Self::WrongValue | Self::Hang | Self::Other => "",
         }
     }

@@ -23,3 +23,19 @@ pub const PANICS: &str = "the submission panics: ";
 
 /// Ends the message of a comparison that tolerates occasional panics, but met too many.
 pub const PANICS_TOO_OFTEN: &str = "\nIt panics so often that this rule could not be checked.";
+
+const AFTER_SEED: &str = "brings this run back";
+
+/// Returns the line that gives the seed of a failed run. Students' workspaces read the seed from it.
+#[doc(hidden)]
+#[must_use]
+pub fn seed_line(seed: impl std::fmt::Display) -> String {
+    format!("seed {seed} {AFTER_SEED}")
+}
+
+/// Whether a failure's `message` contains a [`seed_line`].
+#[doc(hidden)]
+#[must_use]
+pub fn names_a_seed(message: &str) -> bool {
+    message.contains(AFTER_SEED)
+}

@@ -1,7 +1,7 @@
 //! Extracts values from reports that other programs write for people.
 //!
 //! A workspace may be older than the course that grades it, so the phrases that are matched here
-//! must not change.
+//! must not change. `tests/commands/course.rs` reads the story and the seed from real reports.
 
 /// A simulation's suggestion to look at a failed story.
 pub struct FailedStory {
@@ -32,7 +32,8 @@ pub fn seed(report: &str) -> Option<&str> {
 
 /// Returns the hidden test that the grader's `remedy` for a finding suggests replaying.
 pub fn test_to_replay<'a>(remedy: &'a str, package: &str) -> Option<&'a str> {
-    remedy.strip_prefix(&format!("cargo xtask replay {package} "))
+    let (exercise, test) = rules::rerun::replay_command::parse(remedy)?;
+    (exercise == package).then_some(test)
 }
 
 /// Returns a simulation's error message, which follows anything that the student's code printed.

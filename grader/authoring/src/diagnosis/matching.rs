@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use spacetime::phrase::names_a_seed;
 
-use super::stored_text::names_a_seed;
 use verdict::score::TestResult;
 
 /// The [`symptom`] of each failed test, by the test's name.

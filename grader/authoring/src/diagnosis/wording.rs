@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use super::stored_text;
 use crate::mutant::{Mutant, story_mutants};
 use verdict::score::{Finding, Verdict};
 
@@ -24,16 +23,24 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
         remedy += &format!(" and the lesson, crates/{exercise}/LESSON.md");
     }
     remedy.push('.');
-    let stories = story_mutants(folder);
-    if let Some((story, _)) = stories.iter().find(|(_, name)| *name == mutant.name) {
-        remedy += &stored_text::story_advice(exercise, story);
-    }
 
     let explanation = format!(
         "What is wrong: {}\nWhy people write it: {}",
         mutant.wrong, mutant.reason
     );
-    Finding::of_known_mistake(&mutant.title, &explanation, &remedy)
+    let mut finding = Finding::of_known_mistake(&mutant.title, &explanation, &remedy);
+    let stories = story_mutants(folder);
+    if let Some((story, _)) = stories.iter().find(|(_, name)| *name == mutant.name) {
+        finding.suggest_story(exercise, story);
+    }
+    finding
+}
+
+/// Returns the command that tells the story of a diagnosed mistake. In a stored verdict it may name
+/// a section of the handout.
+#[must_use]
+pub fn story_command(finding: &Finding) -> Option<&str> {
+    finding.story_command()
 }
 
 /// Draws the story of a diagnosed mistake as text, if the exercise in `folder` has one.
@@ -42,7 +49,7 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
 pub fn story_figure(finding: &Finding, folder: &Path) -> Option<String> {
     use spacetime::story::{FOLDER, RECORDED, Recording};
 
-    let story = stored_text::story_name(finding)?;
+    let story = finding.story_name()?;
     let json = rules::text::read(&folder.join(format!("{FOLDER}/{RECORDED}/{story}.json"))).ok()?;
     Some(serde_json::from_str::<Recording>(&json).ok()?.figure())
 }

@@ -196,6 +196,17 @@ impl Record {
         (record, plain)
     }
 
+    /// Splits a message without marks, such as a stored one, into the text before the line that
+    /// states the rule, that line, and the text after it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn split_at_rule(message: &str) -> Option<(&str, &str, &str)> {
+        let start = message.find("\n  why: ")?;
+        let rest = &message[start + 1..];
+        let (rule, after) = rest.split_once('\n').unwrap_or((rest, ""));
+        Some((&message[..start], rule, after))
+    }
+
     /// Sends the record to the grader, if there is one, as a line on standard error. Use it when
     /// the test may be killed before it can fail. A record of any kind but [`Kind::Hang`] and
     /// [`Kind::Stall`] withdraws the previous one.
@@ -237,6 +248,19 @@ impl Record {
 #[cfg(test)]
 mod tests {
     use super::{Kind, Record};
+
+    #[test]
+    fn the_rule_is_found_in_the_text_of_a_record() {
+        let mut record = Record::new(Kind::WrongValue, "the term");
+        assert_eq!(Record::split_at_rule(&record.to_string()), None);
+
+        record.rule = Some("terms only grow".to_owned());
+        record.note = "\nat node 1".to_owned();
+        assert_eq!(
+            Record::split_at_rule(&record.to_string()),
+            Some(("the term", "  why:      terms only grow", "at node 1"))
+        );
+    }
 
     #[test]
     fn only_marks_with_the_secret_count_and_none_among_the_details() {

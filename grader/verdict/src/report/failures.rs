@@ -185,8 +185,7 @@ impl<'a> ShownFailures<'a> {
 }
 
 fn is_example(finding: &Finding, test: &TestResult) -> bool {
-    let name = format!("\"{}\":\n", sentence(&test.name));
-    finding.message.contains(&name)
+    finding.has_example(&sentence(&test.name))
 }
 
 fn failed_alike(one: &TestResult, other: &TestResult) -> bool {

@@ -82,7 +82,7 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
 /// cut would reach that line, the text before and after it is shortened instead.
 pub(super) fn lines_keeping_rule(raw: &str, limit: Limit) -> Vec<String> {
     let shown = lines(raw, limit);
-    let Some((before, rule, after)) = crate::run::split_at_rule(raw) else {
+    let Some((before, rule, after)) = spacetime::failure::Record::split_at_rule(raw) else {
         return shown;
     };
     let rule = long_line(rule.trim_end());

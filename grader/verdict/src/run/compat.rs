@@ -4,6 +4,7 @@
 use spacetime::failure::{Kind, Record};
 use spacetime::phrase::{BROKEN, IN_SETUP, NO_PROGRESS, NOT_RETURNED, PANICS};
 
+use super::deadlines::TIME_IS_UP;
 use super::explain::STACK_OVERFLOWED;
 use super::result::TestResult;
 use super::status::Status;
@@ -31,4 +32,11 @@ fn infer_kind(result: &TestResult, message: &str) -> Kind {
         Status::Failed | Status::Swallowed => Kind::WrongValue,
         _ => Kind::Other,
     }
+}
+
+/// Returns whether a test's message says that the time for the whole submission ran out. New code
+/// should read [`TestResult::shortened`] instead.
+#[must_use]
+pub fn ended_with_all(message: &str) -> bool {
+    message.contains(&format!("because {TIME_IS_UP}"))
 }

@@ -129,15 +129,15 @@ impl<'a> TestDeadlines<'a> {
     }
 }
 
+/// Explains [`ShortenedBecause::TimeIsUp`]. Stored messages are recognised by these words.
+pub(super) const TIME_IS_UP: &str = "the time for the whole submission was used up";
+
 impl Deadline {
     /// Explains why the deadline was shortened, if it was.
     pub(super) fn reason(&self) -> Option<String> {
         let (own, why) = self.in_place_of?;
         let why = match why {
-            // `grader::ended_with_all` looks for these exact words.
-            ShortenedBecause::TimeIsUp => {
-                "the time for the whole submission was used up".to_owned()
-            }
+            ShortenedBecause::TimeIsUp => TIME_IS_UP.to_owned(),
             ShortenedBecause::OthersHung => format!(
                 "{MAX_HUNG_TESTS} earlier tests had hung, so this one got {REFERENCE_TIME_FACTOR} \
                  times as long as the reference needs, and at least {} s",

@@ -87,15 +87,6 @@ impl Failure {
     }
 }
 
-/// Splits a failure's message into the text before the line that states the rule, that line, and
-/// the text after it.
-pub(crate) fn split_at_rule(message: &str) -> Option<(&str, &str, &str)> {
-    let start = message.find("\n  why: ")?;
-    let rest = &message[start + 1..];
-    let (rule, after) = rest.split_once('\n').unwrap_or((rest, ""));
-    Some((&message[..start], rule, after))
-}
-
 /// Returns the location of a panic if it is in the submission. Locations in the hidden tests are
 /// never reported.
 fn place(panic: &PanicReport) -> Option<Place> {

@@ -3,10 +3,10 @@
 //! Other programs construct [`Finding`], so it cannot get more fields. Gradebooks store these
 //! phrases and older workspaces look for them, so the wording must not change either.
 
+use rules::rerun::replay_command;
+
 use super::finding_kind::FindingKind;
 use super::verdict::Finding;
-
-const REPLAY_COMMAND: &str = "cargo xtask replay ";
 
 impl Finding {
     /// The text that introduces the command for a story in the remedy of a known mistake. It is
@@ -26,6 +26,28 @@ impl Finding {
         self.subject.strip_prefix(FindingKind::KnownMistake.title())
     }
 
+    /// Ends the remedy with a suggestion to run `story`.
+    #[doc(hidden)]
+    pub fn suggest_story(&mut self, exercise: &str, story: &str) {
+        let advice = format!("{}cargo xtask why {exercise} {story}`", Self::BEFORE_STORY);
+        self.remedy.get_or_insert_default().push_str(&advice);
+    }
+
+    /// Returns the command for the story that the remedy suggests.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn story_command(&self) -> Option<&str> {
+        let (_, command) = self.remedy.as_ref()?.split_once(Self::BEFORE_STORY)?;
+        command.strip_suffix('`')
+    }
+
+    /// Returns the name of the story that the remedy suggests.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn story_name(&self) -> Option<&str> {
+        self.story_command()?.rsplit(' ').next()
+    }
+
     /// Removes the suggestion to run a story from the remedy, if it has one.
     #[doc(hidden)]
     pub fn remove_story_advice(&mut self) {
@@ -38,13 +60,14 @@ impl Finding {
 
     /// Sets the remedy to the command that replays `test` in a learner's workspace.
     pub(crate) fn suggest_replay(&mut self, exercise: &str, test: &str) {
-        self.remedy = Some(format!("{REPLAY_COMMAND}{exercise} {test}"));
+        self.remedy = Some(replay_command::format(exercise, test));
     }
 
     pub(crate) fn suggests_replay(&self) -> bool {
         self.remedy
-            .as_ref()
-            .is_some_and(|remedy| remedy.starts_with(REPLAY_COMMAND))
+            .as_deref()
+            .and_then(replay_command::parse)
+            .is_some()
     }
 
     /// Creates a finding about `count` failed tests, with the `details` of one `example`.
@@ -61,10 +84,49 @@ impl Finding {
         Self::new(kind.title(), message, None)
     }
 
+    /// Whether this finding shows the details of the failed test called `example`.
+    pub(crate) fn has_example(&self, example: &str) -> bool {
+        self.message.contains(&format!("\"{example}\":\n"))
+    }
+
     /// Returns the phrase that says which tests failed, if this finding is about failed tests.
     pub(crate) fn failed_tests(&self) -> Option<&str> {
         let first_line = self.message.lines().next().unwrap_or_default();
         self.is_about_failed_tests()
             .then(|| first_line.trim_end_matches(':'))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Finding, FindingKind};
+
+    #[test]
+    fn a_known_mistake_and_its_story_are_read_back() {
+        let mut finding = Finding::of_known_mistake("Two votes", "It forgets.", "Read 1.5.");
+        finding.suggest_story("raft", "twice");
+        assert_eq!(
+            finding.remedy.as_deref(),
+            Some("Read 1.5. To see why the rule is needed, run `cargo xtask why raft twice`")
+        );
+        assert_eq!(finding.known_mistake(), Some("Two votes"));
+        assert_eq!(finding.story_command(), Some("cargo xtask why raft twice"));
+        assert_eq!(finding.story_name(), Some("twice"));
+
+        finding.remove_story_advice();
+        assert_eq!(finding.remedy.as_deref(), Some("Read 1.5."));
+    }
+
+    #[test]
+    fn the_failed_tests_are_read_back() {
+        for (count, phrase) in [
+            (1, "In the test \"one vote\""),
+            (3, "In 3 tests, such as \"one vote\""),
+        ] {
+            let finding = Finding::of_failed_tests(FindingKind::Panic, count, "one vote", "oops");
+            assert_eq!(finding.failed_tests(), Some(phrase));
+            assert!(finding.has_example("one vote"));
+            assert!(!finding.has_example("vote"));
+        }
     }
 }

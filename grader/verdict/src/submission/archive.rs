@@ -16,10 +16,7 @@ pub(super) use reader::list;
 
 #[cfg(not(feature = "archives"))]
 pub(super) fn list(path: &Path) -> Result<Listing, SubmissionError> {
-    Err(SubmissionError::Unreadable {
-        path: path.to_owned(),
-        fault: super::error::LACKS_ARCHIVES.to_owned(),
-    })
+    Err(SubmissionError::lack_of_archives(path))
 }
 
 /// Lists an archive that was found inside a folder, unless it is too large to be a submission.

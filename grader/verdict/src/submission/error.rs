@@ -35,8 +35,7 @@ pub enum SubmissionError {
 
 /// The error message of a build that lacks the feature `archives`. It takes the place of a
 /// variant, because other programs match exhaustively on [`SubmissionError`].
-pub(super) const LACKS_ARCHIVES: &str =
-    "the package `verdict` was built without its feature `archives`";
+const LACKS_ARCHIVES: &str = "the package `verdict` was built without its feature `archives`";
 
 fn remedy(message: &str) -> &'static str {
     if message == LACKS_ARCHIVES {
@@ -47,6 +46,14 @@ fn remedy(message: &str) -> &'static str {
 }
 
 impl SubmissionError {
+    #[cfg_attr(feature = "archives", allow(dead_code))]
+    pub(super) fn lack_of_archives(path: &Path) -> Self {
+        Self::Unreadable {
+            path: path.to_owned(),
+            fault: LACKS_ARCHIVES.to_owned(),
+        }
+    }
+
     pub(super) fn is_lack_of_archives(&self) -> bool {
         matches!(self, Self::Unreadable { fault, .. } if fault == LACKS_ARCHIVES)
     }
