@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use testbed::{Cause, Failure, What};
 
-use super::layout::Layout;
 use super::network::Sent;
 use super::plan::{Fate, Fault, FaultKind, MAX_DELAY, Plan, Target};
 use super::report::Failed;
@@ -22,22 +21,19 @@ pub(crate) fn name_faults(failed: &mut Failed, failure: &Failure) {
             testbed::FaultKind::Crash(node) => FaultKind::Crash(*node),
             testbed::FaultKind::Pause(node) => FaultKind::Pause(*node),
             testbed::FaultKind::Partition(side) => FaultKind::Partition(side.clone()),
-            _ => {
-                let text = with_names(&planned.to_string(), layout);
+            testbed::FaultKind::Messages(fault) => {
+                let text = fault.describe(planned.begins, planned.ends, |id| layout.name(id));
                 failed.notes.push((planned.begins, text));
+                continue;
+            }
+            _ => {
+                failed.notes.push((planned.begins, planned.to_string()));
                 continue;
             }
         };
         let (at, lasting) = (planned.begins, planned.ends - planned.begins);
         faults.push(Fault { at, lasting, kind });
     }
-}
-
-/// Rewrites a sentence such as "the messages from 2 to 5 that are sent from 10 ms to 20 ms are lost" with the nodes' names.
-fn with_names(sentence: &str, layout: &Layout) -> String {
-    let (subject, rest) = sentence.split_at(sentence.find(" that ").unwrap_or(0));
-    let name = |word: &str| word.parse().map_or(word.to_owned(), |id| layout.name(id));
-    Vec::from_iter(subject.split(' ').map(name)).join(" ") + rest
 }
 
 /// Returns the plan of the run, with one more fault for each message that testbed has lost, delayed or repeated.

@@ -109,16 +109,7 @@ impl Playable for Node {
     }
 
     fn sample_inputs(unique: usize, _: &[String]) -> Vec<String> {
-        let key = unique * 5 % SHARDS;
-        let other = (key + 1) % SHARDS;
-        vec![
-            format!("write {key}"),
-            format!("write {key} {other}"),
-            format!("read {key} {other}"),
-            format!("move {key} g{}", GROUPS[unique / 2 % GROUPS.len()]),
-            "depose ben".to_owned(),
-            "dismiss".to_owned(),
-        ]
+        inputs_for_turn(unique, Some(GROUPS[unique / 2 % GROUPS.len()]))
     }
 
     fn playground() -> Playground {
@@ -126,14 +117,12 @@ impl Playable for Node {
         playground.clients_every(ms(45)).turns(80)
     }
 
-    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
         let Role::Client(caller) = &self.role else {
             return Vec::new();
         };
         if turn % 3 != 1 {
-            let mut inputs = Self::sample_inputs(turn, names);
-            inputs.retain(|input| !input.starts_with("move"));
-            return inputs;
+            return inputs_for_turn(turn, None);
         }
         // The operator takes the shards in turn, and moves each on to the next group.
         let moves = caller.requests.len();
@@ -172,7 +161,7 @@ impl Playable for Node {
             "ana" => "Ana".to_owned(),
             "ben" => "Ben".to_owned(),
             "ops" => "the operator".to_owned(),
-            group => group.replace('g', "group "),
+            name => group_named(name).map_or(name.to_owned(), |id| format!("group {id}")),
         }
     }
 
@@ -218,13 +207,29 @@ impl Playable for Node {
     }
 }
 
+/// Returns an input of each kind. It includes a move only if there is a group to move to.
+fn inputs_for_turn(turn: usize, move_to: Option<GroupId>) -> Vec<String> {
+    let key = turn * 5 % SHARDS;
+    let other = (key + 1) % SHARDS;
+    let mut inputs = vec![
+        format!("write {key}"),
+        format!("write {key} {other}"),
+        format!("read {key} {other}"),
+    ];
+    inputs.extend(move_to.map(|group| format!("move {key} g{group}")));
+    inputs.extend(["depose ben".to_owned(), "dismiss".to_owned()]);
+    inputs
+}
+
+fn group_named(name: &str) -> Option<GroupId> {
+    GROUPS.into_iter().find(|id| format!("g{id}") == name)
+}
+
 fn request(caller: &Caller, words: &[&str]) -> Result<Request, String> {
     let is_operator = caller.id == OPERATOR;
     match words {
         ["move", shard, group] if is_operator => {
-            let mut groups = GROUPS.into_iter();
-            let group = groups.find(|id| format!("g{id}") == *group);
-            let group = group.ok_or("the groups are g1, g2 and g3")?;
+            let group = group_named(group).ok_or("the groups are g1, g2 and g3")?;
             Ok(Request::Move([(number(shard)?, group)].into()))
         }
         _ if is_operator => Err("ops only moves shards, as in `do ops move 0 g2`".to_owned()),

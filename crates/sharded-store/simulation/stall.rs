@@ -8,6 +8,7 @@ use testbed::{Event, What, ms};
 
 use super::history::{Operation, label};
 use super::layout::Layout;
+use super::node::describe_entry;
 use super::plan::MAX_DELAY;
 
 /// A step counts as an endless retry if a step like it happens within this time before the end of the run.
@@ -15,7 +16,8 @@ const RETRY_WINDOW: Duration = ms(5_000);
 
 /// Describes the run without its ticks, and without the log entries that only repeat a received message.
 pub(crate) fn describe(layout: &Layout, schedule: &[Event], operations: &[Operation]) -> String {
-    let mut received = BTreeSet::new();
+    // Messages and commands are the student's own types, so only their texts can be compared.
+    let mut redundant_entries = BTreeSet::new();
     let mut steps = Vec::new();
     for event in schedule {
         let (at, node) = (event.at, event.node);
@@ -24,11 +26,9 @@ pub(crate) fn describe(layout: &Layout, schedule: &[Event], operations: &[Operat
             sent_at, message, ..
         } = &event.what
         {
-            let entry = message
-                .strip_prefix("log ")
-                .filter(|_| at <= *sent_at + MAX_DELAY);
-            is_repeated = entry.is_some_and(|entry| received.contains(&(node, entry)));
-            received.insert((node, message.as_str()));
+            let is_on_time = at <= *sent_at + MAX_DELAY;
+            is_repeated = is_on_time && redundant_entries.contains(&(node, message.clone()));
+            redundant_entries.insert((node, describe_entry(message)));
         }
         if !is_repeated {
             steps.extend(Step::of_message(event, |id| layout.name(id), MAX_DELAY));

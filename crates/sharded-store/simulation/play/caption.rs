@@ -53,7 +53,7 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
         }
         return;
     };
-    if step.changed("state") != Some("idle") {
+    if caller.is_busy() || step.changed("state").is_none() {
         return;
     }
     match (caller.requests.last(), caller.replies.last()) {
