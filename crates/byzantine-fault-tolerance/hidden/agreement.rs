@@ -309,11 +309,10 @@ fn no_storm_executes_two_requests() {
         if let Err(mut failure) = explored {
             failure.rule = "correct replicas execute the same requests".to_owned();
             // The storm makes the faults, so the simulator's list of them says nothing.
-            let text = failure.to_string();
-            panic!(
-                "{}",
-                text.split("no fault is needed").next().unwrap_or(&text)
-            );
+            if failure.repeatable && failure.faults.is_empty() {
+                panic!("{}", failure.without_faults());
+            }
+            panic!("{failure}");
         }
     }
     testbed::check(

@@ -62,7 +62,10 @@ impl Node {
     }
 
     fn send(&mut self, message: &PbftMessage, fx: &mut Effects<Self>) {
-        fx.note(|| name(message).replace('(', " ").replace(')', ""));
+        fx.note(|| match kind_and_details(message) {
+            Some((kind, details)) => format!("{kind} {details}"),
+            None => name(message),
+        });
         self.audience
             .iter()
             .for_each(|&to| fx.send(to, Wire(message.clone())));
@@ -119,17 +122,25 @@ pub(super) fn described(request: &PbftMessage) -> String {
 }
 
 fn name(message: &PbftMessage) -> String {
-    match message {
-        PbftMessage::ViewChange { new_view, .. } => format!("ViewChange(to {new_view})"),
-        PbftMessage::NewView { view, .. } => format!("NewView({view})"),
+    match kind_and_details(message) {
+        Some((kind, details)) => format!("{kind}({details})"),
+        None => format!("{message:?}"),
+    }
+}
+
+/// Summarises a message between replicas. Returns `None` for a request or a reply.
+fn kind_and_details(message: &PbftMessage) -> Option<(&'static str, String)> {
+    Some(match message {
+        PbftMessage::ViewChange { new_view, .. } => ("ViewChange", format!("to {new_view}")),
+        PbftMessage::NewView { view, .. } => ("NewView", view.to_string()),
         PbftMessage::PrePrepare {
             view, seq, request, ..
         } => {
             let request = client_of(PbftMessage::from_request_bytes(request).as_ref());
-            format!("PrePrepare({seq}: {request}, view {view})")
+            ("PrePrepare", format!("{seq}: {request}, view {view}"))
         }
-        PbftMessage::Prepare { view, seq, .. } => format!("Prepare({seq} in view {view})"),
-        PbftMessage::Commit { view, seq, .. } => format!("Commit({seq} in view {view})"),
-        other => format!("{other:?}"),
-    }
+        PbftMessage::Prepare { view, seq, .. } => ("Prepare", format!("{seq} in view {view}")),
+        PbftMessage::Commit { view, seq, .. } => ("Commit", format!("{seq} in view {view}")),
+        _ => return None,
+    })
 }

@@ -10,24 +10,23 @@ const PROOF: &str = "A `ViewChange` counts only if it has a valid signature and 
 /// Chooses the rule for one kind of answer. The flag says whether the reference has given such an answer.
 type Rule = fn(&Situation<'_>, bool) -> &'static str;
 
-/// The kinds of answers, in the order in which they cause each other: how their texts begin, what a report calls them,
-/// and their rules.
-const KINDS: [(&str, &str, Rule); 6] = [
+/// The kinds of answers, in the order in which they cause each other, with their names in a report and their rules.
+const KINDS: [(Kind, &str, Rule); 6] = [
     (
-        "ViewChange(",
+        Kind::ViewChange,
         "the replica's `ViewChange`",
         view_change_rule,
     ),
-    ("NewView(", "the replica's `NewView`", new_view_rule),
+    (Kind::NewView, "the replica's `NewView`", new_view_rule),
     (
-        "PrePrepare(",
+        Kind::PrePrepare,
         "the replica's `PrePrepare`",
         pre_prepare_rule,
     ),
-    ("Prepare(", "the replica's prepares", prepare_rule),
-    ("Commit(", "the replica's commits", commit_rule),
+    (Kind::Prepare, "the replica's prepares", prepare_rule),
+    (Kind::Commit, "the replica's commits", commit_rule),
     (
-        "true from on_commit",
+        Kind::Committed,
         "the `true` results of `on_commit`",
         committed_rule,
     ),

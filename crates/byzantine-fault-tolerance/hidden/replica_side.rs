@@ -7,6 +7,38 @@ use testbed::{Side, View};
 
 use super::{Call, Defect, Prepared, Request, Wrong, prepared_request};
 
+/// Something that a replica has sent or returned, with the text that a report shows for it.
+type Answer = (Kind, String);
+
+#[derive(Clone, Copy, PartialEq)]
+enum Kind {
+    ViewChange,
+    NewView,
+    PrePrepare,
+    Prepare,
+    Commit,
+    /// `on_commit` has returned `true`.
+    Committed,
+    Other,
+}
+
+impl Kind {
+    fn of(message: &PbftMessage) -> Self {
+        match message {
+            PbftMessage::ViewChange { .. } => Self::ViewChange,
+            PbftMessage::NewView { .. } => Self::NewView,
+            PbftMessage::PrePrepare { .. } => Self::PrePrepare,
+            PbftMessage::Prepare { .. } => Self::Prepare,
+            PbftMessage::Commit { .. } => Self::Commit,
+            _ => Self::Other,
+        }
+    }
+}
+
+fn texts_of(answers: impl IntoIterator<Item = Answer>) -> Vec<String> {
+    answers.into_iter().map(|(_, text)| text).collect()
+}
+
 pub(in super::super) struct OneReplica {
     id: u64,
     total_nodes: u32,
@@ -101,7 +133,7 @@ impl OneReplica {
         from: &[u64],
         defect: Defect,
         is_commit: bool,
-    ) -> Vec<String> {
+    ) -> Vec<Answer> {
         let view = self.replica.view();
         let mut answers = Vec::new();
         if self.primary_of(view) == self.id && !self.proposed.contains(&(view, seq)) {
@@ -130,7 +162,7 @@ impl OneReplica {
         answers
     }
 
-    fn on_commit(&mut self, commit: &PbftMessage) -> Option<String> {
+    fn on_commit(&mut self, commit: &PbftMessage) -> Option<Answer> {
         let PbftMessage::Commit {
             seq, replica_id, ..
         } = *commit
@@ -140,7 +172,9 @@ impl OneReplica {
         let is_committed = self.replica.on_commit(commit);
         self.committed.extend(is_committed.then_some(seq));
         is_committed.then(|| {
-            format!("true from on_commit for sequence number {seq} of replica {replica_id}")
+            let text =
+                format!("true from on_commit for sequence number {seq} of replica {replica_id}");
+            (Kind::Committed, text)
         })
     }
 
@@ -165,11 +199,11 @@ impl OneReplica {
         }
     }
 
-    /// The texts of what the replica sends: its messages, and what follows when it gets them itself.
-    fn send(&mut self, messages: impl IntoIterator<Item = PbftMessage>) -> Vec<String> {
-        let mut texts = Vec::new();
+    /// Returns what the replica sends: its messages, and what follows when it gets them itself.
+    fn send(&mut self, messages: impl IntoIterator<Item = PbftMessage>) -> Vec<Answer> {
+        let mut answers = Vec::new();
         for message in messages {
-            texts.push(text(&message, self.total_nodes));
+            answers.push((Kind::of(&message), text(&message, self.total_nodes)));
             let proposals = match &message {
                 PbftMessage::PrePrepare { .. } => std::slice::from_ref(&message),
                 PbftMessage::NewView { pre_prepares, .. } => pre_prepares,
@@ -190,14 +224,14 @@ impl OneReplica {
                 PbftMessage::NewView { .. } => self.on_new_view(&message),
                 PbftMessage::Commit { .. } => {
                     self.note_prepared(&message);
-                    texts.extend(self.on_commit(&message));
+                    answers.extend(self.on_commit(&message));
                     Vec::new()
                 }
                 _ => Vec::new(),
             };
-            texts.extend(self.send(next));
+            answers.extend(self.send(next));
         }
-        texts
+        answers
     }
 
     /// A view-change with the proof of what it reports. Only earlier views can be reported.
@@ -328,6 +362,10 @@ impl OneReplica {
 
     /// Makes a call, and returns what the replica answers.
     pub(in super::super) fn answers(&mut self, call: &Call) -> Vec<String> {
+        texts_of(self.call(call))
+    }
+
+    fn call(&mut self, call: &Call) -> Vec<Answer> {
         let view = self.replica.view();
         match *call {
             _ if self.is_over => Vec::new(),
@@ -366,7 +404,7 @@ impl OneReplica {
             } => self.votes((seq, request), from, defect, true),
             Call::Commit { seq, request } => {
                 let (ballot, all) = ((seq, request), Vec::from_iter(0..self.total_nodes.into()));
-                let mut answers = self.answers(&Call::PrePrepare {
+                let mut answers = self.call(&Call::PrePrepare {
                     seq,
                     request,
                     defect: Defect::None,
@@ -379,13 +417,17 @@ impl OneReplica {
                 let executed = self.replica.execute();
                 self.returned = executed.last().map_or(self.returned, |last| last.0);
                 self.has_skipped = self.committed.contains(&self.returned.saturating_add(1));
-                let text = |(seq, request): (u64, PbftMessage)| {
+                let answer = |(seq, request): (u64, PbftMessage)| {
                     let request = request.request_bytes().unwrap_or_default();
-                    format!("{} at sequence number {seq}", name(&request))
+                    let text = format!("{} at sequence number {seq}", name(&request));
+                    (Kind::Other, text)
                 };
-                executed.into_iter().map(text).collect()
+                executed.into_iter().map(answer).collect()
             }
-            Call::Checkpoint { ref from, is_same } => self.checkpoint(from, is_same),
+            Call::Checkpoint { ref from, is_same } => {
+                let texts = self.checkpoint(from, is_same);
+                texts.into_iter().map(|text| (Kind::Other, text)).collect()
+            }
             Call::StartViewChange(later) => {
                 let answer = self.replica.start_view_change(view + later);
                 self.send(answer)
@@ -442,14 +484,14 @@ impl OneReplica {
 impl Side<Call> for OneReplica {
     fn apply(&mut self, call: &Call, view: &mut View) {
         let situation = Situation::new(self, call);
-        let mut answers = self.answers(call);
+        let mut answers = self.call(call);
         let rule = view_rule(&situation, self.replica.view());
         // A backup's prepares follow from entering the view, and a primary enters the view after its `NewView`.
         if matches!(call, Call::NewView { .. }) {
             view.equal("view()", self.replica.view(), rule);
         }
-        for (start, name, rule) in KINDS {
-            let of_kind = Vec::from_iter(answers.extract_if(.., |it| it.starts_with(start)));
+        for (kind, name, rule) in KINDS {
+            let of_kind = texts_of(answers.extract_if(.., |(other, _)| *other == kind));
             view.text(name, list(&of_kind), rule(&situation, !of_kind.is_empty()));
         }
         let (name, other_rule) = match call {
@@ -464,7 +506,7 @@ impl Side<Call> for OneReplica {
                 "A replica never returns a `Request` or a `Reply`. (1.4)",
             ),
         };
-        view.text(name, list(&answers), other_rule);
+        view.text(name, list(&texts_of(answers)), other_rule);
         view.equal("view()", self.replica.view(), rule);
         view.equal(
             "is_primary()",

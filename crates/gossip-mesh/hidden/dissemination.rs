@@ -23,27 +23,24 @@ fn contacts(actions: &[GossipAction]) -> Vec<u16> {
 }
 
 /// Whether the update is this news. A `Dead` may be sent as `Suspect`.
-fn is_news(update: &MemberUpdate, news: &str) -> bool {
-    [news, &news.replace("Dead", "Suspect")].contains(&show(update).as_str())
+fn is_news(update: &MemberUpdate, news: &MemberUpdate) -> bool {
+    let has_state = update.state == news.state || (news.state, update.state) == (Dead, Suspect);
+    update.id.0 == news.id.0 && update.incarnation == news.incarnation && has_state
 }
 
 #[test]
 fn what_is_heard_is_passed_on() {
-    for (state, word) in [
-        (Suspect, "Suspect@1"),
-        (Dead, "Dead@1"),
-        (Left, "Left@1"),
-        (Alive, "Alive@1"),
-    ] {
+    for state in [Suspect, Dead, Left, Alive] {
         let mut node = member(12);
         let mut actions = hears(&mut node, 3, state, 1);
         actions.extend(hears(&mut node, 4, state, 1));
         actions.extend(ticks_answered(&mut node, 8));
         for n in [3, 4] {
-            let news = format!("m{n} {word}");
+            let expected = claim(n, state, 1);
+            let news = show(&expected);
             let mut heard: Vec<u16> = gossips(&actions)
                 .into_iter()
-                .filter(|(_, updates)| updates.iter().any(|update| is_news(update, &news)))
+                .filter(|(_, updates)| updates.iter().any(|update| is_news(update, &expected)))
                 .map(|(to, _)| to)
                 .collect();
             heard.sort();
@@ -87,17 +84,18 @@ fn what_is_heard_is_passed_on() {
     );
 
     let mut node = member(6);
-    for news in ["m3 Suspect@0", "m3 Dead@0", "m3 Alive@1", "m9 Alive@0"] {
-        let mut actions = match news {
-            "m3 Suspect@0" => fail_probe(&mut node, 3),
-            "m3 Dead@0" => node.handle_timer("suspicion_m3"),
-            "m3 Alive@1" => hears(&mut node, 3, Alive, 1),
-            _ => hears(&mut node, 9, Alive, 0),
+    for (n, state, incarnation) in [(3, Suspect, 0), (3, Dead, 0), (3, Alive, 1), (9, Alive, 0)] {
+        let expected = claim(n, state, incarnation);
+        let news = show(&expected);
+        let mut actions = match state {
+            Suspect => fail_probe(&mut node, n),
+            Dead => node.handle_timer(&format!("suspicion_m{n}")),
+            _ => hears(&mut node, n, state, incarnation),
         };
         actions.extend(ticks_answered(&mut node, 25));
-        let is_sent = gossips(&actions)
-            .iter()
-            .any(|(to, updates)| *to != 3 && updates.iter().any(|update| is_news(update, news)));
+        let is_sent = gossips(&actions).iter().any(|(to, updates)| {
+            *to != 3 && updates.iter().any(|update| is_news(update, &expected))
+        });
         check_eq(
             &format!(
                 "Whether m1 sends `{news}` to other members, in a run where m3 fails a probe, dies and returns, \
@@ -386,14 +384,15 @@ fn a_suspect_hears_of_its_suspicion() {
             };
             node.handle_message(address(3), ping)
         };
-        let news = format!("m3 {}@0", super::word(state));
+        let expected = claim(3, state, 0);
+        let news = show(&expected);
         let to_m3 = gossips(&actions).into_iter().filter(|&(to, _)| to == 3);
         let mut told = to_m3.flat_map(|(_, updates)| updates);
         check_eq(
             &format!(
                 "Whether m1 sends `{news}` to m3 along with its Ping or Ack, 60 ticks after that claim was news"
             ),
-            told.any(|update| is_news(update, &news)),
+            told.any(|update| is_news(update, &expected)),
             true,
             "A member can refute only a claim that it has heard. So as long as m1 does not list m3 as `Alive`, \
              m1 must send that claim with every `Ping` and `Ack` to m3. (1.9)",

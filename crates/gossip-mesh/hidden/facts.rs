@@ -311,7 +311,8 @@ impl Step<'_> {
             found == expected,
             "m1 sends {found}, expected {expected}. {rule}"
         );
-        Ok(found != "no Ack")
+        let mut sent = self.outputs.sent.iter();
+        Ok(sent.any(|(_, message)| matches!(message, Message::Ack { .. })))
     }
 
     fn indirect_probes(&self) -> Outcome {
@@ -422,7 +423,8 @@ impl Step<'_> {
                  does not. (1.6)"
             }
         );
-        Ok(found != "no timer")
+        let mut set = self.outputs.timers.keys();
+        Ok(set.any(|name| name.starts_with("suspicion_") || name.starts_with("reap_")))
     }
 
     fn refutation(&self) -> Outcome {

@@ -4,7 +4,7 @@ use super::calls::Topic;
 use super::members::agree;
 use super::{
     LARGE, acks, address, belief, changes, check_eq, hears, id, member, member_of, pings,
-    tick_until_ping_of, ticks_answered, timers,
+    tick_until_ping_of, ticks_answered, timer_names,
 };
 use crate::{GossipConfig, GossipMessage, GossipProtocol, MemberState};
 
@@ -222,9 +222,7 @@ fn a_timer_of_an_earlier_probe_is_ignored() {
     let actions = node.handle_timer("probe_timeout_m7");
     check_eq(
         "Whether m1 sets indirect_timeout_m7 when it asks helpers about m7",
-        timers(&actions)
-            .iter()
-            .any(|timer| timer.starts_with("indirect_timeout_m7 ")),
+        timer_names(&actions).any(|name| name == "indirect_timeout_m7"),
         true,
         "A member that asks helpers must set `indirect_timeout_<id>`, which ends the probe if no answer comes. (1.5, 1.13)",
     );

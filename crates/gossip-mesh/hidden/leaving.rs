@@ -2,7 +2,7 @@
 
 use super::calls::Topic;
 use super::members::agree;
-use super::{alone, changes, check_eq, hears, member, ticks_answered, told};
+use super::{alone, changes, check_eq, gossips, hears, member, ticks_answered, told};
 use crate::{GossipAction, GossipConfig, MemberState};
 
 #[test]
@@ -24,7 +24,10 @@ fn a_member_that_is_alone_keeps_its_news() {
 fn a_member_that_leaves_says_so() {
     let mut node = member(8);
     let actions = node.leave();
-    let left = |actions: &[GossipAction]| told(actions).iter().any(|it| it.starts_with("m1 Left@"));
+    let left = |actions: &[GossipAction]| {
+        let mut updates = gossips(actions).into_iter().flat_map(|(_, sent)| sent);
+        updates.any(|update| update.id.0 == "m1" && update.state == MemberState::Left)
+    };
     check_eq(
         "The changes that leave reports",
         changes(&actions),

@@ -572,9 +572,17 @@ impl World {
 impl fmt::Display for World {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let settings = &self.past.settings;
-        let config = format!("{settings:?}");
-        let config = config.split_once(", ").map_or("", |(_, rest)| rest);
-        write!(out, "m1 has GossipConfig {{ {config}, and starts with ")?;
+        out.write_str("m1 has ")?;
+        out.debug_struct("GossipConfig")
+            .field("probe_interval", &settings.probe_interval)
+            .field("probe_timeout", &settings.probe_timeout)
+            .field("indirect_probes", &settings.indirect_probes)
+            .field("suspicion_multiplier", &settings.suspicion_multiplier)
+            .field("fanout", &settings.fanout)
+            .field("max_piggyback", &settings.max_piggyback)
+            .field("dead_retention", &settings.dead_retention)
+            .finish()?;
+        out.write_str(", and starts with ")?;
         match settings.size {
             1 => out.write_str("the seeds at the ports 2 and 3")?,
             size => write!(

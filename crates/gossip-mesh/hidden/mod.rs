@@ -87,12 +87,21 @@ fn hears(
 
 /// What `node` believes of member `n`, as `Alive@0`.
 fn belief(node: &GossipProtocol, n: u16) -> String {
-    match node
-        .all_members()
-        .into_iter()
-        .find(|member| member.id.0 == id(n).0)
-    {
-        Some(member) => format!("{}@{}", word(member.state), member.incarnation),
+    show_status(status(node, n))
+}
+
+/// A member's state and incarnation, or `None` if it is not in the list.
+type Status = Option<(MemberState, u64)>;
+
+fn status(node: &GossipProtocol, n: u16) -> Status {
+    let members = node.all_members();
+    let member = members.iter().find(|member| member.id.0 == id(n).0)?;
+    Some((member.state, member.incarnation))
+}
+
+fn show_status(status: Status) -> String {
+    match status {
+        Some((state, incarnation)) => format!("{}@{incarnation}", word(state)),
         None => "not in the list".to_string(),
     }
 }
@@ -166,6 +175,13 @@ fn told(actions: &[GossipAction]) -> Vec<String> {
 /// How often `what` is among the updates that are gossiped.
 fn times_told(actions: &[GossipAction], what: &str) -> usize {
     told(actions).iter().filter(|said| *said == what).count()
+}
+
+fn timer_names(actions: &[GossipAction]) -> impl Iterator<Item = &str> {
+    actions.iter().filter_map(|action| match action {
+        GossipAction::ScheduleTimer { name, .. } => Some(name.as_str()),
+        _ => None,
+    })
 }
 
 /// Each timer as `name after N ms`.

@@ -4,8 +4,8 @@ use super::calls::Topic;
 use super::history::History;
 use super::members::agree;
 use super::{
-    Random, address, belief, changes, check_eq, claim, fail_probe, hears, member, record,
-    tick_until_ping_of, timers,
+    Random, address, belief, changes, check_eq, claim, fail_probe, hears, member, record, status,
+    tick_until_ping_of, timer_names, timers,
 };
 use crate::{GossipMessage, MemberState};
 
@@ -52,10 +52,10 @@ fn a_suspicion_that_runs_out_is_death() {
     ] {
         actions.extend(node.handle_message(address(2), message));
     }
-    for timer in timers(&actions) {
-        node.handle_timer(timer.split(' ').next().unwrap_or_default());
+    for timer in timer_names(&actions) {
+        node.handle_timer(timer);
     }
-    let left = (3..=301).find(|&n| belief(&node, n) == "Suspect@0");
+    let left = (3..=301).find(|&n| status(&node, n) == Some((MemberState::Suspect, 0)));
     check_eq(
         "The first of 299 suspects (from a Gossip and a list) that is still Suspect after all timers have fired",
         left,

@@ -11,7 +11,7 @@ use testbed::{Cluster, World, ms};
 use crate::simulation::names::id;
 use crate::simulation::node::{self, Node, Start, Wire};
 use crate::simulation::scenarios;
-use crate::{GossipConfig, Member, MemberState};
+use crate::{GossipConfig, GossipMessage, Member, MemberState};
 
 /// A cell of the table only counts its members if there are more than this.
 const MOST_LISTED: usize = 6;
@@ -66,9 +66,9 @@ impl Playable for Node {
     }
 
     fn kind(message: &Wire) -> &'static str {
-        match format!("{message:?}").split(' ').next() {
-            Some("Gossip") => "gossip",
-            Some("Sync" | "SyncRequest") => "sync",
+        match message.0 {
+            GossipMessage::Gossip { .. } => "gossip",
+            GossipMessage::Sync { .. } | GossipMessage::SyncRequest { .. } => "sync",
             _ => "ping",
         }
     }
@@ -109,7 +109,7 @@ impl Playable for Node {
     }
 
     fn caption(&self, step: &mut Step<'_, Self>) {
-        caption::of(step);
+        caption::of(self, step);
     }
 
     fn picture(&self, at: Viewpoint<'_>) -> Picture {
@@ -145,9 +145,9 @@ fn show_members(node: &Node, state: MemberState) -> String {
     if members.len() > MOST_LISTED {
         return format!("{} members", members.len());
     }
-    list(
-        members
-            .iter()
-            .map(|it| format!("{}@{}", it.id.0, it.incarnation)),
-    )
+    list(members.into_iter().map(show_member))
+}
+
+fn show_member(member: &Member) -> String {
+    format!("{}@{}", member.id.0, member.incarnation)
 }

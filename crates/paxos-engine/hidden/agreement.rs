@@ -63,11 +63,10 @@ fn no_storm_chooses_two_values() {
             failure.rule = "at most one value is chosen".to_owned();
             // `Storm` injects its own faults, so the simulator's claim that none is needed would
             // mislead.
-            let text = failure.to_string();
-            panic!(
-                "{}",
-                text.split("no fault is needed").next().unwrap_or(&text)
-            );
+            if failure.repeatable && failure.faults.is_empty() {
+                panic!("{}", failure.without_faults());
+            }
+            panic!("{failure}");
         }
     }
     check(

@@ -105,41 +105,34 @@ fn answer_accept(
     run: &mut Recording,
     (proposer, id): (u64, u64),
     (proposal, value): (ProposalNumber, &Value),
-    acceptance: Acceptance,
+    is_majority: bool,
 ) {
     run.receive(acceptor(id), proposer, accept_text(proposal, value));
-    let state = match acceptance {
-        Acceptance::Accepted => format!("accepts {}", text(value)),
-        Acceptance::CompletesMajority => format!("{} is chosen", text(value)),
+    let state = if is_majority {
+        format!("{} is chosen", text(value))
+    } else {
+        format!("accepts {}", text(value))
     };
     run.set_state(acceptor(id), state);
 }
 
-#[derive(Clone, Copy)]
-enum Acceptance {
-    Accepted,
-    CompletesMajority,
-}
-
-/// Highlights the acceptances that first made each value chosen. `chosen` must be in order of time.
-fn mark_chosen<'a>(
-    run: &mut Recording,
-    chosen: impl IntoIterator<Item = (ProposalNumber, &'a Value)>,
-) {
-    let mut values = Vec::new();
-    for (proposal, value) in chosen {
-        if !values.contains(&value) {
-            values.push(value);
-            let message = accept_text(proposal, value);
-            let mut is_chosen = false;
-            run.mark_where(|row| {
-                let state = row.state.as_deref().unwrap_or_default();
-                let counts = !is_chosen && row.cause == message && state != "refuses";
-                is_chosen |= counts && state.ends_with(" is chosen");
-                counts
-            });
+/// Returns each chosen value, with the proposal under which it was first chosen.
+fn first_choices(moves: &[Move]) -> Vec<(ProposalNumber, &Value)> {
+    let mut choices = Vec::new();
+    for next in moves {
+        if let Move::Deliver {
+            proposal, reaction, ..
+        } = next
+            && let Reaction::Accepts {
+                value,
+                is_majority: true,
+            } = reaction
+            && choices.iter().all(|(_, chosen)| *chosen != value)
+        {
+            choices.push((*proposal, value));
         }
     }
+    choices
 }
 
 /// Draws a path that the search found. The search treats acceptors in the same state as
@@ -147,7 +140,8 @@ fn mark_chosen<'a>(
 pub(super) fn of_moves(moves: &[Move]) -> Recording {
     let mut run = recording();
     let mut members = [FRESH; ACCEPTORS];
-    let mut chosen = Vec::new();
+    // The acceptances of these proposals are highlighted, up to the one that completes a majority.
+    let mut undecided = first_choices(moves);
     for next in moves {
         match next {
             Move::Prepare { proposer, proposal } => send_prepare(&mut run, *proposer, *proposal),
@@ -179,34 +173,26 @@ pub(super) fn of_moves(moves: &[Move]) -> Recording {
                 let id = place_of(&members, before);
                 members[id] = *after;
                 let link = (*proposer, id as u64);
+                let lane = acceptor(id as u64);
                 match reaction {
                     Reaction::Promises(promise) => {
                         answer_prepare(&mut run, link, *proposal, promise)
                     }
-                    Reaction::Accepts {
-                        value,
-                        is_majority: false,
-                    } => {
-                        answer_accept(&mut run, link, (*proposal, value), Acceptance::Accepted);
-                    }
-                    Reaction::Accepts {
-                        value,
-                        is_majority: true,
-                    } => {
-                        answer_accept(
-                            &mut run,
-                            link,
-                            (*proposal, value),
-                            Acceptance::CompletesMajority,
-                        );
-                        chosen.push((*proposal, value));
+                    Reaction::Accepts { value, is_majority } => {
+                        let accept = (*proposal, value);
+                        answer_accept(&mut run, link, accept, *is_majority);
+                        if undecided.contains(&accept) {
+                            run.mark(lane);
+                        }
+                        if *is_majority {
+                            undecided.retain(|other| *other != accept);
+                        }
                     }
                     Reaction::ChangesDisk {
                         value,
                         promised,
                         accepted,
                     } => {
-                        let lane = acceptor(id as u64);
                         let message = value.as_ref().map_or_else(
                             || prepare_text(*proposal),
                             |value| accept_text(*proposal, value),
@@ -217,12 +203,16 @@ pub(super) fn of_moves(moves: &[Move]) -> Recording {
                             .as_ref()
                             .map_or("none".to_owned(), |(of, value)| proposal_text(*of, value));
                         run.set_state(lane, format!("promise {promised}, value {accepted}"));
+                        if let Some(value) = value
+                            && undecided.contains(&(*proposal, value))
+                        {
+                            run.mark(lane);
+                        }
                     }
                 }
             }
         }
     }
-    mark_chosen(&mut run, chosen);
     run
 }
 

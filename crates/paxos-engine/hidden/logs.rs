@@ -309,12 +309,13 @@ fn act(log: &mut PaxosLog, leader: &mut u64, total: u64, n: usize, history: &mut
     history.record(|run| {
         for (slot, (before, now)) in before.iter().zip(slots(log)).enumerate() {
             if *before != now {
-                let now = now.map_or("open".to_owned(), |value| text(&value));
+                let now = match now {
+                    None => "open".to_owned(),
+                    Some(value) if value.0.is_empty() => "empty".to_owned(),
+                    Some(value) => text(&value),
+                };
                 run.step(READER, format!("chosen {slot}"));
-                run.set_state(
-                    READER,
-                    format!("slot {slot} is {}", now.replace("the empty value", "empty")),
-                );
+                run.set_state(READER, format!("slot {slot} is {now}"));
             }
         }
     });

@@ -2,10 +2,10 @@
 
 use api::{
     AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftConfig, RaftCore, RaftOutput,
-    RequestVoteRequest, RequestVoteResponse,
+    RaftState, RequestVoteRequest, RequestVoteResponse,
 };
 
-use super::super::observed::{Append, Appended, Ask, Input, Member, Outputs, State, Vote};
+use super::super::observed::{Append, Appended, Ask, Input, Member, Outputs, Role, State, Vote};
 
 /// A member whose commands are numbers.
 pub(super) type Core = RaftCore<u32>;
@@ -145,7 +145,11 @@ impl Member for Core {
     fn shows(&self) -> State {
         let log = self.log().iter();
         State {
-            role: format!("{:?}", self.state()),
+            role: match self.state() {
+                RaftState::Follower => Role::Follower,
+                RaftState::Candidate => Role::Candidate,
+                RaftState::Leader => Role::Leader,
+            },
             term: self.current_term(),
             leader: self.leader_id(),
             log: log

@@ -2,6 +2,9 @@
 
 use stories::Step;
 
+use super::{show_member, sorted_members};
+use crate::GossipMessage::{self, Ack, Ping, PingReq};
+use crate::MemberState::{Alive, Dead, Suspect};
 use crate::simulation::node::Node;
 
 pub(super) const BACKGROUND: &str = "Each member pings the others in turn, and passes on what it finds out. A member that \
@@ -23,45 +26,50 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     ),
 ];
 
-pub(super) fn of(step: &mut Step<'_, Node>) {
-    let receivers = |kind: &str| {
-        let sent = step
-            .sent
-            .iter()
-            .filter(|(_, it)| format!("{it:?}").split(' ').next() == Some(kind));
+pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
+    let receivers = |is_meant: fn(&GossipMessage) -> bool| {
+        let sent = step.sent.iter().filter(|(_, wire)| is_meant(&wire.0));
         step.titles(sent.map(|(to, _)| *to))
     };
     let sendings = [
-        ("pings", receivers("Ping")),
-        ("asks for an indirect ping through", receivers("PingReq")),
-        ("answers", receivers("Ack")),
+        ("pings", receivers(|it| matches!(it, Ping { .. }))),
+        (
+            "asks for an indirect ping through",
+            receivers(|it| matches!(it, PingReq { .. })),
+        ),
+        ("answers", receivers(|it| matches!(it, Ack { .. }))),
     ];
     for (verb, receivers) in sendings {
         if !receivers.is_empty() {
             step.say(format!("{verb} {receivers}"));
         }
     }
-    for state in ["alive", "suspect", "dead"] {
-        // The table writes a member as NAME@INCARNATION.
-        for (name, number) in step.added(state).iter().filter_map(|it| it.split_once('@')) {
-            let is_itself = name == format!("m{}", step.id);
+    let members = sorted_members(node);
+    for (state, fact) in [(Alive, "alive"), (Suspect, "suspect"), (Dead, "dead")] {
+        for added in step.added(fact) {
+            let Some(record) = members.iter().find(|it| show_member(it) == added) else {
+                continue;
+            };
+            let name = &record.id.0;
+            let number = record.incarnation;
+            let is_itself = *name == format!("m{}", step.id);
             let member = if is_itself {
                 "itself".to_owned()
             } else {
                 format!("member {name}")
             };
             match (state, step.received.is_some()) {
-                ("alive", _) if is_itself => {
+                (Alive, _) if is_itself => {
                     step.announce(format!("refutes the accusation with incarnation {number}"))
                 }
-                ("suspect", false) => {
+                (Suspect, false) => {
                     step.announce(format!("suspects {member} at incarnation {number}"))
                 }
-                ("dead", false) => {
+                (Dead, false) => {
                     step.announce(format!("declares {member} dead at incarnation {number}"))
                 }
                 _ => step.say(format!(
-                    "now lists {member} as {state} at incarnation {number}"
+                    "now lists {member} as {fact} at incarnation {number}"
                 )),
             }
         }

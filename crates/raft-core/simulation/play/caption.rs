@@ -142,7 +142,7 @@ fn count_votes(node: &Node, step: &mut Step<'_, Node>) {
     let mut voters = vec!["itself".to_owned()];
     voters.extend(granted.map(|(id, _)| step.title(*id)));
     let share = format!("{} of {} votes", voters.len(), step.node_count());
-    if step.changed("role") == Some("Leader") {
+    if node.raft.state() == RaftState::Leader && step.changed("role").is_some() {
         step.announce(format!(
             "wins the election for term {term} with {share}, from {}",
             and_list(voters)
