@@ -158,7 +158,7 @@ impl Playable for Phone {
     }
 
     fn caption(&self, step: &mut Step<'_, Self>) {
-        caption::of(step);
+        caption::of(self, step);
     }
 
     fn picture(&self, at: Viewpoint<'_>) -> Picture {

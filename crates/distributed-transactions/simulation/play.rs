@@ -136,7 +136,7 @@ impl Playable for Node {
     }
 
     fn caption(&self, step: &mut Step<'_, Self>) {
-        caption::of(step);
+        caption::of(self, step);
     }
 
     fn picture(&self, _: Viewpoint<'_>) -> Picture {

@@ -212,12 +212,22 @@ fn show_log(disk: &Disk) -> String {
     let snapshot = disk
         .snapshot
         .iter()
-        .map(|it| format!("[{}]", it.last_included_index));
+        .map(|it| show_snapshot(it.last_included_index));
     list(snapshot.chain(disk.entries.iter().map(|entry| entry.term.to_string())))
 }
 
+fn show_snapshot(index: u64) -> String {
+    format!("[{index}]")
+}
+
 fn show_members(members: &MembershipManager) -> String {
-    let digits = |set: &HashSet<u64>| list(BTreeSet::from_iter(set)).replace(' ', "");
+    let digits = |set: &HashSet<u64>| {
+        if set.is_empty() {
+            return "-".to_owned();
+        }
+        let sorted: BTreeSet<_> = set.iter().collect();
+        sorted.into_iter().map(u64::to_string).collect()
+    };
     match &members.pending_config {
         Some(pending) => format!("{}+{}", digits(&members.current_config), digits(pending)),
         None => digits(&members.current_config),

@@ -170,7 +170,7 @@ impl Playable for Server {
     }
 
     fn caption(&self, step: &mut Step<'_, Self>) {
-        caption::of(step);
+        caption::of(self, step);
     }
 
     fn picture(&self, at: Viewpoint<'_>) -> Picture {

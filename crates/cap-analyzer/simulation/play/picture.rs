@@ -3,7 +3,7 @@
 use cap_analyzer::{CapError, ConsistencyLevel};
 use stories::picture::{Item, Mark, Part, Picture, Shape};
 
-use super::action::Action;
+use super::action::{Action, Answer};
 
 /// The stories name their teas by colours, and a blue "green" would be hard to read.
 fn about(tea: &str, text: &str) -> Item {
@@ -19,7 +19,7 @@ fn about(tea: &str, text: &str) -> Item {
 pub(super) fn operation(
     node: u32,
     action: &Action,
-    answer: &Result<String, CapError>,
+    answer: &Result<Answer, CapError>,
 ) -> Option<Item> {
     match action {
         Action::Write(client, value) | Action::HalfWrite(client, value) => {
@@ -38,8 +38,8 @@ pub(super) fn operation(
                 _ => "eventual",
             };
             let read = match answer {
-                Ok(value) if value == "nothing" => Item::new(format!("{client} reads “empty”")),
-                Ok(value) => about(value, &format!("{client} reads {value}")),
+                Ok(Answer::Found(value)) => about(value, &format!("{client} reads {value}")),
+                Ok(_) => Item::new(format!("{client} reads “empty”")),
                 Err(_) => Item::new(format!("{client} cannot read")).mark(Mark::Refused),
             };
             Some(read.note(format!("at {node}, {level}")))

@@ -9,7 +9,7 @@ use cap_analyzer::{
 use stories::picture::{Item, Mark};
 use stories::{Links, Tasks, list};
 
-use super::action::Action;
+use super::action::{Action, Answer};
 
 const KEY: &str = "tea";
 const NODES: [u32; 3] = [1, 2, 3];
@@ -67,7 +67,7 @@ pub(super) struct Shop {
     clients: BTreeMap<String, Client>,
     register: Known,
     refused: BTreeSet<String>,
-    pub(super) answers: BTreeMap<u32, Result<String, CapError>>,
+    pub(super) answers: BTreeMap<u32, Result<Answer, CapError>>,
     /// For the picture.
     pub(super) operations: Vec<Item>,
     pub(super) used: BTreeSet<String>,
@@ -144,7 +144,7 @@ impl Shop {
             "up"
         };
         let answer = self.answers.get(&node).map(|answer| match answer {
-            Ok(value) => value.clone(),
+            Ok(answer) => answer.to_string(),
             Err(CapError::QuorumNotMet { .. }) => "QuorumNotMet".to_owned(),
             Err(CapError::PartitionUnavailable) => "PartitionUnavailable".to_owned(),
         });
@@ -196,7 +196,7 @@ impl Shop {
             .collect()
     }
 
-    fn write(&mut self, name: String, value: String) -> Result<String, CapError> {
+    fn write(&mut self, name: String, value: String) -> Result<Answer, CapError> {
         self.used.insert(value.clone());
         let client = self.clients.entry(name).or_default();
         let write = self
@@ -213,7 +213,7 @@ impl Shop {
             self.damage
                 .insert(REGISTER, format!("{value} loses to the earlier {known}"));
         }
-        Ok("Ok".into())
+        Ok(Answer::Written)
     }
 
     fn read(
@@ -221,7 +221,7 @@ impl Shop {
         name: &str,
         level: ConsistencyLevel,
         reached: &[u32],
-    ) -> Result<String, CapError> {
+    ) -> Result<Answer, CapError> {
         let is_strong = level == ConsistencyLevel::Linearizable;
         let is_eventual = level == ConsistencyLevel::Eventual;
         let client = self.clients.entry(name.into()).or_default();
@@ -241,8 +241,11 @@ impl Shop {
             }
         }
         let found = result?;
-        let value =
-            String::from_utf8_lossy(found.value.as_deref().unwrap_or(b"nothing")).into_owned();
+        let answer = match &found.value {
+            Some(bytes) => Answer::Found(String::from_utf8_lossy(bytes).into_owned()),
+            None => Answer::NotFound,
+        };
+        let value = answer.to_string();
         if found.value.is_some() && self.refused.contains(&value) {
             self.damage
                 .insert(REFUSAL, format!("{name} reads {value}, which was refused"));
@@ -263,6 +266,6 @@ impl Shop {
                 format!("{name} reads {value} after {known} took effect"),
             );
         }
-        Ok(value)
+        Ok(answer)
     }
 }

@@ -20,12 +20,12 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     ),
 ];
 
-pub(super) fn of(step: &mut Step<'_, Phone>) {
+pub(super) fn of(phone: &Phone, step: &mut Step<'_, Phone>) {
     let mut phrases = Vec::new();
-    match step.changed("likes") {
-        Some("1") => phrases.push("shows 1 like".to_owned()),
-        Some(likes) => phrases.push(format!("shows {likes} likes")),
-        None => {}
+    if let Some(likes) = step.changed("likes") {
+        let is_one = phone.state.likes.as_ref().is_some_and(|it| it.value() == 1);
+        let noun = if is_one { "like" } else { "likes" };
+        phrases.push(format!("shows {likes} {noun}"));
     }
     if step.changed("title").or(step.changed("stamp")).is_some() {
         let (title, stamp) = (step.after("title"), step.after("stamp"));

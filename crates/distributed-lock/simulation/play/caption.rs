@@ -24,12 +24,12 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
                 grant.token
             ),
             Message::Busy => "learns that the lock is taken".to_owned(),
-            _ if message.verb() == "refused" => "learns that the request was refused".to_owned(),
+            _ if message.is_refusal() => "learns that the request was refused".to_owned(),
             _ => "learns that the request has succeeded".to_owned(),
         });
     };
     let client = step.title(from);
-    let verb = if response.verb() == "refused" {
+    let verb = if response.is_refusal() {
         "refuses"
     } else {
         "accepts"

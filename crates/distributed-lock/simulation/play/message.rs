@@ -38,6 +38,13 @@ impl Message {
             Self::Renewed(_, None) | Self::Released(false) | Self::Written(false) => "refused",
         }
     }
+
+    pub(super) fn is_refusal(&self) -> bool {
+        matches!(
+            self,
+            Self::Renewed(_, None) | Self::Released(false) | Self::Written(false)
+        )
+    }
 }
 
 impl fmt::Debug for Message {

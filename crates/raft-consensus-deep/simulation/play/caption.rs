@@ -5,7 +5,8 @@ use std::collections::{BTreeSet, HashSet};
 use raft_consensus_deep::{Message, RaftState};
 use stories::{Step, and_list};
 
-use super::server::Server;
+use super::server::{Power, Server};
+use super::show_snapshot;
 use super::wire::Wire;
 
 pub(super) const BACKGROUND: &str = "Raft keeps the same list of commands, the log, on the disk of every member. Time is \
@@ -25,7 +26,7 @@ pub(super) const HARMS: &[(&str, &str)] = &[
 
 pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
     let term = server.member.current_term();
-    if step.before("role") == "Leader" && step.after("role") == "Follower" {
+    if step.before("role") == "Leader" && has_role(server, RaftState::Follower) {
         step.announce("steps down as leader");
     }
     election(server, step);
@@ -75,14 +76,18 @@ pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
     } else if !applied.is_empty() {
         step.say(format!("applies {applied} to its state machine"));
     }
-    if step.changed("role") == Some("no power") {
+    if matches!(server.power, Power::Off) && step.changed("role").is_some() {
         step.announce("loses power");
     }
 }
 
+fn has_role(server: &Server, role: RaftState) -> bool {
+    !matches!(server.power, Power::Off) && server.member.state() == role
+}
+
 fn election(server: &Server, step: &mut Step<'_, Server>) {
     let term = server.member.current_term();
-    if step.after("role") == "Candidate" && step.changed("term").is_some() {
+    if has_role(server, RaftState::Candidate) && step.changed("term").is_some() {
         let last = term.saturating_sub(1);
         let in_last_term = |state| {
             let nodes = step
@@ -103,7 +108,7 @@ fn election(server: &Server, step: &mut Step<'_, Server>) {
         }
         step.announce(format!("starts an election for term {term}"));
     }
-    if step.changed("role") == Some("Leader") {
+    if has_role(server, RaftState::Leader) && step.changed("role").is_some() {
         let granted = server.votes.iter().filter(|(_, latest)| **latest == term);
         let mut voters = vec!["itself".to_owned()];
         voters.extend(granted.map(|(id, _)| step.title(*id)));
@@ -115,9 +120,9 @@ fn election(server: &Server, step: &mut Step<'_, Server>) {
 }
 
 fn disk(server: &Server, step: &mut Step<'_, Server>) {
-    // The table writes a snapshot as [INDEX].
-    let snapshot = step.added("log").into_iter().find(|it| it.starts_with('['));
-    match snapshot.map(|it| it.trim_matches(['[', ']'])) {
+    let snapshot = server.disk.snapshot.as_ref();
+    let is_new = |index: &u64| step.added("log").contains(&show_snapshot(*index).as_str());
+    match snapshot.map(|it| it.last_included_index).filter(is_new) {
         Some(index) if step.received.is_some() => {
             step.announce(format!("installs a snapshot up to index {index}"))
         }

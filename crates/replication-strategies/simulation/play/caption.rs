@@ -16,9 +16,10 @@ pub(super) const HARMS: &[(&str, &str)] = &[
 ];
 
 pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
+    let shop = node.shop.borrow();
     let [added, removed] = [step.added("cart"), step.removed("cart")].map(and_list);
     match (added.as_str(), removed.as_str()) {
-        ("", "") if step.changed("seen") == Some("-") => {
+        ("", "") if step.changed("seen").is_some() && shop.record(node.id).seen.is_empty() => {
             step.say("forgets that the cart was deleted")
         }
         ("", "") => {}
@@ -34,7 +35,6 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
     for target in step.removed("hints") {
         step.announce(format!("drops its hint for node {target}"));
     }
-    let shop = node.shop.borrow();
     let Some(answer) = shop.answers.get(node.id) else {
         return;
     };

@@ -3,6 +3,7 @@
 use stories::Step;
 
 use super::address::format_stamp;
+use super::reading::Reading;
 use super::server::Server;
 
 pub(super) const HARMS: &[(&str, &str)] = &[
@@ -20,7 +21,7 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     ),
 ];
 
-pub(super) fn of(step: &mut Step<'_, Server>) {
+pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
     let (stamp, address) = (step.after("stamp"), step.after("address"));
     match (step.input, step.received) {
         (["write", text], _) => {
@@ -31,12 +32,14 @@ pub(super) fn of(step: &mut Step<'_, Server>) {
                 step.say(format!("keeps {address}, whose timestamp is not smaller"));
             }
         }
-        (["sync" | "read", ..], _) => step.announce(match step.after("bounds") {
-            "-" => "cannot tell the time".to_owned(),
-            bounds => format!(
-                "places the time at {bounds} ms, when it is really {} ms",
-                step.after("true")
+        (["sync" | "read", ..], _) => step.announce(match server.reading {
+            Some(Reading {
+                true_ms,
+                bounds_ms: Some((earliest, latest)),
+            }) => format!(
+                "places the time at {earliest} to {latest} ms, when it is really {true_ms} ms"
             ),
+            _ => "cannot tell the time".to_owned(),
         }),
         (_, Some((_, write))) if step.changed("stamp").is_none() => {
             step.announce(format!(

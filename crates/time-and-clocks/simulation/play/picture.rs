@@ -19,13 +19,14 @@ fn point(ms: i128, item: Item) -> Span {
 }
 
 fn offset(ms: i128) -> String {
-    match ms.abs() {
+    let sign = if ms < 0 { '−' } else { '+' };
+    let ms = ms.abs();
+    match ms {
         0 => "0 ms".to_owned(),
-        1..1_000 => format!("{ms:+} ms"),
-        1_000..120_000 => format!("{:+.1} s", ms as f64 / 1_000.0),
-        _ => format!("{:+.0} min", ms as f64 / 60_000.0),
+        1..1_000 => format!("{sign}{ms} ms"),
+        1_000..120_000 => format!("{sign}{:.1} s", ms as f64 / 1_000.0),
+        _ => format!("{sign}{:.0} min", ms as f64 / 60_000.0),
     }
-    .replace('-', "−")
 }
 
 fn bounds(reading: &Reading, at: Viewpoint<'_>) -> Option<Span> {

@@ -19,7 +19,7 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     ),
 ];
 
-pub(super) fn of(step: &mut Step<'_, Server>) {
+pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
     let (clock, title, time) = (step.after("clock"), step.after("title"), step.after("time"));
     match (step.input, step.received.map(|(_, message)| message)) {
         (["write", text], _) => {
@@ -33,7 +33,8 @@ pub(super) fn of(step: &mut Step<'_, Server>) {
         }
         (_, Some(Message::Note(version, _))) => {
             let (text, removed) = (&version.payload.text, and_list(step.removed("note")));
-            let versions = Vec::from_iter(step.after("note").split(' '));
+            let versions = server.note.iter().flat_map(|note| &note.versions);
+            let versions: Vec<_> = versions.map(|it| &it.payload.text).collect();
             if step.added("note").is_empty() {
                 step.say(format!("ignores {text} as an edit that it has seen"));
             } else if versions.len() > 1 {
