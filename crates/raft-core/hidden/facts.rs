@@ -3,7 +3,7 @@
 use std::fmt::{Debug, Display};
 use std::time::Duration;
 
-use super::observed::{Input, Role, Step, Topic};
+use super::observed::{Input, Step, Topic};
 use super::rules;
 
 /// The timeouts that every member is configured with.
@@ -45,11 +45,11 @@ impl Step<'_> {
         let follows = matches!(self.input, Input::AppendEntries(_));
         let counts_votes = matches!(self.input, Input::VoteOf(_, vote) if vote.term <= before.term);
         let role = |rule| {
-            let is_new = (now.role, now.term) != (before.role, before.term);
+            let is_new = (&now.role, now.term) != (&before.role, before.term);
             let leader = "`leader_id()` returns the leader of the current term, or `None` while the member does not know \
                  who that is. (1.3)";
             vec![
-                fact("state()", debug(now.role), rule, is_new),
+                fact("state()", &now.role, rule, is_new),
                 fact("current_term()", now.term, rule, false),
                 fact("leader_id()", debug(now.leader), leader, false),
             ]
@@ -148,7 +148,7 @@ impl Step<'_> {
                 .filter(|answer| answer.success)
                 .map(|answer| answer.index)
         };
-        let wins = |step: &Self| before.role != Role::Leader && step.state.role == Role::Leader;
+        let wins = |step: &Self| before.role != "Leader" && step.state.role == "Leader";
         let last = before.log.last().map_or((0, 0), |entry| (entry.1, entry.0));
         let is_behind =
             matches!(self.input, Input::RequestVote(ask) if (ask.last.1, ask.last.0) < last);
@@ -167,7 +167,7 @@ impl Step<'_> {
             entries.filter(|entry| before.commit < entry.0 && entry.0 <= now.commit),
         );
         let applied = &self.outputs.applied;
-        let has_acted = before.role == Role::Leader;
+        let has_acted = before.role == "Leader";
         let check = |name, is_broken, wrong: &str, right: &str, rule| {
             fact(name, if is_broken { wrong } else { right }, rule, has_acted)
         };
@@ -249,9 +249,8 @@ impl Step<'_> {
     }
 
     fn timers(&self, others: usize) -> Vec<Fact> {
-        let leads = self.state.role == Role::Leader;
-        let is_due =
-            self.before.role != Role::Leader || matches!(self.input, Input::HeartbeatTimeout);
+        let leads = self.state.role == "Leader";
+        let is_due = self.before.role != "Leader" || matches!(self.input, Input::HeartbeatTimeout);
         let mut targets: Vec<u64> = self.outputs.appends.iter().map(|sent| sent.0).collect();
         targets.dedup();
         // A leader that sends to all members ahead of time may count that as a heartbeat.
@@ -269,7 +268,7 @@ impl Step<'_> {
         // If a response brings a newer term to a member that was not the leader, its election timer
         // is already running, and restarting it is optional.
         let is_answer = matches!(self.input, Input::VoteOf(..) | Input::AnswerOf(..));
-        if !is_answer || self.before.role == Role::Leader || self.state.term == self.before.term {
+        if !is_answer || self.before.role == "Leader" || self.state.term == self.before.term {
             let election = self.outputs.election_timer;
             let is_right = election.is_some_and(|it| ELECTION_TIMEOUT_MS.contains(&it.as_millis()));
             let shown = match election {

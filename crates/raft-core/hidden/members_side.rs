@@ -2,10 +2,10 @@
 
 use api::{
     AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftConfig, RaftCore, RaftOutput,
-    RaftState, RequestVoteRequest, RequestVoteResponse,
+    RequestVoteRequest, RequestVoteResponse,
 };
 
-use super::super::observed::{Append, Appended, Ask, Input, Member, Outputs, Role, State, Vote};
+use super::super::observed::{Append, Appended, Ask, Input, Member, Outputs, State, Vote};
 
 /// A member whose commands are numbers.
 pub(super) type Core = RaftCore<u32>;
@@ -145,11 +145,7 @@ impl Member for Core {
     fn shows(&self) -> State {
         let log = self.log().iter();
         State {
-            role: match self.state() {
-                RaftState::Follower => Role::Follower,
-                RaftState::Candidate => Role::Candidate,
-                RaftState::Leader => Role::Leader,
-            },
+            role: format!("{:?}", self.state()),
             term: self.current_term(),
             leader: self.leader_id(),
             log: log

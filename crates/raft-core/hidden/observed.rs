@@ -62,17 +62,10 @@ pub(super) struct Outputs {
     pub(super) heartbeat_timer: Option<Duration>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
-    Follower,
-    Candidate,
-    Leader,
-}
-
 /// The state of a member, as its getters report it.
 #[derive(Debug, PartialEq)]
 pub(super) struct State {
-    pub(super) role: Role,
+    pub(super) role: String,
     pub(super) term: u64,
     pub(super) leader: Option<u64>,
     /// Index, term and command of each entry.
@@ -244,7 +237,7 @@ impl Display for Input {
 impl Display for State {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let terms: Vec<u64> = self.log.iter().map(|entry| entry.1).collect();
-        write!(f, "a {:?} in term {}", self.role, self.term)?;
+        write!(f, "a {} in term {}", self.role, self.term)?;
         if !terms.is_empty() {
             write!(f, " with entries of the terms {terms:?}")?;
         }

@@ -1,7 +1,7 @@
 //! The rule that a report quotes when a member differs from the reference. It is chosen from the
 //! reference's step, so that it covers only the case at hand.
 
-use super::observed::{Appended, Input, Role, Step};
+use super::observed::{Appended, Input, Step};
 
 const OLD_TERM: &str = "A message from an older term must not change the member's state. (1.3)";
 
@@ -26,15 +26,13 @@ fn has_accepted(step: &Step<'_>) -> bool {
 }
 
 pub(super) fn role(step: &Step<'_>) -> &'static str {
-    let was = step.before.role;
+    let was = step.before.role.as_str();
     match step.input {
         _ if is_outdated(step) => OLD_TERM,
         _ if message_term(step) > Some(step.before.term) => {
             "A member that receives a message with a newer term adopts that term and becomes a follower. (1.3)"
         }
-        Input::ElectionTimeout if was == Role::Leader => {
-            "A leader ignores an election timeout. (1.6)"
-        }
+        Input::ElectionTimeout if was == "Leader" => "A leader ignores an election timeout. (1.6)",
         Input::ElectionTimeout => {
             "On an election timeout, a follower or candidate becomes a candidate in the next term. (1.4)"
         }
@@ -42,7 +40,7 @@ pub(super) fn role(step: &Step<'_>) -> &'static str {
             "An AppendEntries of the current term shows that its sender has won this term. The receiver follows that \
              leader, even if it was a candidate. (1.3)"
         }
-        Input::VoteOf(..) if was == Role::Candidate => {
+        Input::VoteOf(..) if was == "Candidate" => {
             "A candidate becomes leader when a majority of the whole cluster has voted for it in its current term. \
              Each voter counts once. (1.4)"
         }
@@ -94,7 +92,7 @@ pub(super) fn log(step: &Step<'_>) -> &'static str {
             "If a follower's entry has a different term than the leader's entry at the same index, the follower \
              replaces it and all later entries with the leader's. (1.7)"
         }
-        Input::Propose(_) if step.before.role == Role::Leader => {
+        Input::Propose(_) if step.before.role == "Leader" => {
             "On the leader, `propose` appends one entry of the current term. (1.8)"
         }
         Input::Propose(_) => {
@@ -156,7 +154,7 @@ pub(super) fn commit_index(step: &Step<'_>) -> &'static str {
             "A follower that accepts a request raises its commit index to `leader_commit`, but not beyond the end of \
              the request. (1.7)"
         }
-        _ if step.state.role != Role::Leader => {
+        _ if step.state.role != "Leader" => {
             "On a follower or candidate, only an accepted AppendEntries changes the commit index. (1.7, 1.9)"
         }
         _ if step.state.commit > step.before.commit => {
@@ -169,7 +167,7 @@ pub(super) fn commit_index(step: &Step<'_>) -> &'static str {
 
 /// The rule that a member breaks by committing more than the reference does.
 pub(super) fn commit_limit(step: &Step<'_>) -> &'static str {
-    if step.before.role == Role::Leader && !matches!(step.input, Input::AppendEntries(_)) {
+    if step.before.role == "Leader" && !matches!(step.input, Input::AppendEntries(_)) {
         "A leader may commit only up to an entry of its own term that a majority has confirmed in this term. (1.9)"
     } else {
         "A follower may commit only when it accepts a request, and only up to `leader_commit` or the end of that \
@@ -179,8 +177,8 @@ pub(super) fn commit_limit(step: &Step<'_>) -> &'static str {
 
 pub(super) fn heartbeat_timer(step: &Step<'_>) -> &'static str {
     match step.input {
-        _ if step.state.role != Role::Leader => "Only a leader arms the heartbeat timer. (1.15)",
-        _ if step.before.role != Role::Leader => {
+        _ if step.state.role != "Leader" => "Only a leader arms the heartbeat timer. (1.15)",
+        _ if step.before.role != "Leader" => {
             "A member that becomes leader must arm the heartbeat timer with `heartbeat_interval`. (1.15)"
         }
         Input::HeartbeatTimeout => {
@@ -195,8 +193,8 @@ pub(super) fn heartbeat_timer(step: &Step<'_>) -> &'static str {
 pub(super) fn election_timer(step: &Step<'_>) -> &'static str {
     let is_due = step.outputs.election_timer.is_some();
     match step.input {
-        _ if step.state.role == Role::Leader => "A leader does not arm the election timer. (1.6)",
-        _ if step.before.role == Role::Leader => {
+        _ if step.state.role == "Leader" => "A leader does not arm the election timer. (1.6)",
+        _ if step.before.role == "Leader" => {
             "A leader that steps down must arm its election timer, or it would never start an election again. (1.6)"
         }
         _ if is_outdated(step) => {

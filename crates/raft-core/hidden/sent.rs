@@ -4,7 +4,7 @@
 
 use testbed::BrokenRule;
 
-use super::observed::{Append, Appended, Ask, Input, Known, Role, Step, Topic};
+use super::observed::{Append, Appended, Ask, Input, Known, Step, Topic};
 
 /// Checks the requests to member `to` that are relevant to the step's topic.
 pub(super) fn check(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
@@ -24,9 +24,9 @@ fn check_asks(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
     };
     let sent = step.outputs.asks.iter().filter(|ask| ask.0 == to);
     let sent: Vec<&Ask> = sent.map(|ask| &ask.1).collect();
-    let is_due = state.role == Role::Candidate && state.term > step.before.term;
+    let is_due = state.role == "Candidate" && state.term > step.before.term;
     let (found, expected) = match sent.iter().find(|ask| ***ask != right) {
-        _ if state.role == Role::Follower && !sent.is_empty() => {
+        _ if state.role == "Follower" && !sent.is_empty() => {
             (sent[0].to_string(), "none from a follower".to_owned())
         }
         Some(wrong) => (wrong.to_string(), right.to_string()),
@@ -57,11 +57,11 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
         })
     };
     let state = step.state;
-    if state.role != Role::Leader {
+    if state.role != "Leader" {
         return match sent.is_empty() {
             true => Ok(()),
             false => broken(
-                format!("none from a {:?}", state.role),
+                format!("none from a {}", state.role),
                 "Only the leader may send an AppendEntries. (1.8)",
             ),
         };
