@@ -17,6 +17,7 @@ mod real_raft;
 #[path = "../simulation/mod.rs"]
 mod simulation;
 
+use spacetime::phrase::seed_line;
 use testbed::{Random, ms, seed_for};
 
 use crate::Request;
@@ -100,7 +101,7 @@ fn random_plans(test: &str, count: usize, stage: Stage, wanted: fn(&Plan) -> boo
 fn check_seeded(plans: &[Plan], judge: Judge<'_, Node>) {
     for plans in plans.chunks(RUNS_OF_A_SEARCH) {
         if let Err((report, seed)) = search(plans, judge) {
-            panic!("{report}\nseed {seed:#018x} brings this run back");
+            panic!("{report}\n{}", seed_line(format_args!("{seed:#018x}")));
         }
     }
 }

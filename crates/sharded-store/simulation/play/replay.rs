@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::process::ExitCode;
 
 use spacetime::measurement::HEADING;
+use spacetime::phrase::seed_line;
 use testbed::{ms, parse_seed, rerun, seed_for};
 
 use crate::simulation::node::Node;
@@ -49,7 +50,8 @@ fn run(name: &str, plans: &[Plan], judge: Judge<'_, Node>) -> Result<(), String>
 /// Like [`run`], for plans that can be drawn again from their seed.
 fn run_seeded(name: &str, plans: &[Plan], judge: Judge<'_, Node>) -> Result<(), String> {
     search(plans, judge).map_err(|(report, seed)| {
-        format!("── fails in {name} ──\n{report}\nseed {seed:#018x} brings this run back")
+        let seed = seed_line(format_args!("{seed:#018x}"));
+        format!("── fails in {name} ──\n{report}\n{seed}")
     })
 }
 
