@@ -30,9 +30,10 @@ fn check_distinct(what: &str, mut tags: Vec<String>, want: usize) {
 fn every_insertion_has_a_tag_of_its_own() {
     let all = merged(&set("a", &[7, 3, 9]), &set("b", &[8, 3]));
     check_distinct("of three insertions by a and two by b", tags(&all), 5);
-    let by_a = tags(&all)
-        .iter()
-        .filter(|tag| tag.ends_with(" of a"))
+    let by_a = all
+        .tagged()
+        .into_iter()
+        .filter(|tagged| tagged.tag.replica == "a")
         .count();
     check(
         "the number of tags with the name of a",

@@ -93,7 +93,7 @@ impl Scene {
         check(
             &in_setup("is_valid of a guard for 10,000 ms, 9,000 ms later"),
             valid(&service, guard.fencing_token()),
-            "true",
+            true,
             "A lease is valid until its `expires_at`, even if the guard's alarm is late. (1.3)",
         );
         Scene {
@@ -106,12 +106,12 @@ impl Scene {
 
 /// Runs `late` on a new thread. While that thread is held up reading the clock, advances the time
 /// by `passed`, runs `other`, and returns its result.
-fn overtake(
+fn overtake<T>(
     clock: &Delayed,
     passed: Duration,
     late: &mut (dyn FnMut() + Send),
-    other: &mut dyn FnMut() -> String,
-) -> String {
+    other: &mut dyn FnMut() -> T,
+) -> T {
     clock.armed.store(true, Ordering::SeqCst);
     thread::scope(|scope| {
         let late = scope.spawn(late);
@@ -129,9 +129,9 @@ fn overtake(
 const RULE: &str = "A lease that has ended must never become valid again. Lock the state before you read the clock, because \
      time may pass while a thread waits for the mutex. (1.3)";
 
-fn valid(service: &LockService, token: FencingToken) -> String {
+fn valid(service: &LockService, token: FencingToken) -> bool {
     let valid = service.is_valid(&"door".to_string(), token);
-    valid.is_ok_and(|valid| valid).to_string()
+    valid.is_ok_and(|valid| valid)
 }
 
 #[test]
@@ -142,14 +142,14 @@ fn a_delayed_alarm_does_not_bring_back_a_lease_that_was_seen_to_be_over() {
         let token = scene.guard.fencing_token();
         let mut ring = || clock.clock.pass(Duration::ZERO);
         let seen = overtake(clock, ms(1_000), &mut ring, &mut || valid(service, token));
-        let story = [seen, valid(service, token)].join(", then ");
+        let later = valid(service, token);
         check(
             &format!(
                 "whether an ended lease became valid again (a guard's alarm read the clock at 9,000 ms and was \
-                 delayed; the lease ended at 10,000 ms; is_valid was {story} after the alarm finished)"
+                 delayed; the lease ended at 10,000 ms; is_valid was {seen}, then {later} after the alarm finished)"
             ),
-            (story == "false, then true").to_string(),
-            "false",
+            !seen && later,
+            false,
             RULE,
         );
     }
@@ -164,16 +164,16 @@ fn a_delayed_renewal_does_not_bring_back_a_lease_that_was_seen_to_be_over() {
             let (door, alice) = ("door".to_string(), "alice".to_string());
             let _ = service.renew(&door, &alice, guard.fencing_token(), Some(ms(10_000)));
         };
-        let left = || format!("{} ms", guard.time_remaining().as_millis());
+        let left = || guard.time_remaining().as_millis();
         let seen = overtake(clock, ms(1_000), &mut renew, &mut || left());
         let later = left();
         check(
             &format!(
                 "whether an ended lease became valid again (renew read the clock at 9,000 ms and was delayed; \
-                 the lease ended at 10,000 ms; time_remaining was {seen} then, and {later} after renew finished)"
+                 the lease ended at 10,000 ms; time_remaining was {seen} ms then, and {later} ms after renew finished)"
             ),
-            (seen == "0 ms" && later != "0 ms").to_string(),
-            "false",
+            seen == 0 && later != 0,
+            false,
             RULE,
         );
     }
@@ -198,7 +198,6 @@ fn a_guard_waits_for_a_busy_service() {
                 } else {
                     clock.clock.pass(Duration::ZERO);
                 }
-                String::new()
             },
         );
         clock.clock.pass(ms(if is_dropped { 0 } else { 2_000 }));

@@ -37,8 +37,8 @@ fn a_held_lock_is_refused_to_everybody() {
             "A request that is refused must not change any lease. (1.6)",
         );
     }
-    let promised = desk.renew("gate", "bob", gate, Some(60_000));
-    if promised == "until 69000 ms" {
+    let promised = desk.try_renew("gate", "bob", gate, Some(60_000));
+    if matches!(promised, Ok(69_000)) {
         desk.renew("gate", "bob", gate, Some(1_000));
         desk.pass(30_000);
         check(
@@ -65,10 +65,7 @@ fn a_held_lock_is_refused_to_everybody() {
     let mut desk = Desk::open();
     let door = desk.acquire("door", "alice", 10_000);
     for round in 1..MANY {
-        if !desk
-            .renew("door", "alice", door, Some(10_000))
-            .starts_with("until")
-        {
+        if desk.try_renew("door", "alice", door, Some(10_000)).is_err() {
             break;
         }
         desk.pass(1_000);
@@ -128,19 +125,20 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
 fn a_lease_that_has_ended_is_never_renewed() {
     let rule = "A lease that has expired or was released must never become valid again, and renewing it must not affect \
          the next holder. (1.3)";
-    for (ended, late) in [("expired", 0), ("expired", 60_000), ("released", 0)] {
+    for (is_released, late) in [(false, 0), (false, 60_000), (true, 0)] {
+        let ended = if is_released { "released" } else { "expired" };
         let mut desk = Desk::open();
         let token = desk.acquire("door", "alice", 10_000);
-        if ended == "released" {
+        if is_released {
             desk.release("door", "alice", token);
         } else {
             desk.pass(10_000 + late);
         }
         let done = format!("alice's lease {ended} {late} ms ago, and she renews it");
-        let renewed = desk.renew("door", "alice", token, Some(50_000));
+        let renewed = desk.try_renew("door", "alice", token, Some(50_000));
         check(
             &format!("whether it is renewed when {done}"),
-            renewed.starts_with("until"),
+            renewed.is_ok(),
             false,
             rule,
         );

@@ -141,12 +141,24 @@ impl Desk {
 
     /// Renews a lease, and returns its new end as "until N ms", or the name of the error.
     fn renew(&mut self, lock: &str, client: &str, token: u64, by: Option<u64>) -> String {
-        let (lock, client) = (lock.to_string(), client.to_string());
-        let token = FencingToken(token);
-        match self.service.renew(&lock, &client, token, by.map(ms)) {
-            Ok(expires_at) => format!("until {} ms", self.at(expires_at)),
+        match self.try_renew(lock, client, token, by) {
+            Ok(end) => format!("until {end} ms"),
             Err(error) => name(&error).to_string(),
         }
+    }
+
+    /// Renews a lease, and returns its new end in milliseconds since the desk was opened.
+    fn try_renew(
+        &mut self,
+        lock: &str,
+        client: &str,
+        token: u64,
+        by: Option<u64>,
+    ) -> Result<u128, LockError> {
+        let (lock, client) = (lock.to_string(), client.to_string());
+        let token = FencingToken(token);
+        let expires_at = self.service.renew(&lock, &client, token, by.map(ms))?;
+        Ok(self.at(expires_at))
     }
 
     /// Whether the token is valid. Errors count as false, since an unknown lock may give either.

@@ -54,7 +54,9 @@ impl Side<Call> for Clocks {
             }
             Call::Clone { clock, of } => self.clocks[*clock] = self.clocks[*of].clone(),
             Call::Read { clock, json } => {
-                let result = match VectorClock::from_bytes(json.as_bytes()) {
+                let decoded = VectorClock::from_bytes(json.as_bytes());
+                let is_accepted = decoded.is_ok();
+                let result = match decoded {
                     Ok(read) => {
                         self.clocks[*clock] = read;
                         "Ok"
@@ -68,7 +70,7 @@ impl Side<Call> for Clocks {
                 view.equal("from_bytes()", format_args!("{result}"), rule);
                 // The handout says what `from_bytes` must reject, but not what `Deserialize` must,
                 // so try the latter only on valid input.
-                if result == "Ok" {
+                if is_accepted {
                     let by_serde = serde_json::from_str::<VectorClock>(json).is_ok();
                     let is_same = serde_json::from_reader::<_, VectorClock>(json.as_bytes())
                         .is_ok_and(|read| self.counts(&read) == self.counts(&self.clocks[*clock]));
