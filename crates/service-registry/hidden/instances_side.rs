@@ -200,7 +200,9 @@ impl Caller {
     }
 
     async fn show(&mut self, call: &Call, view: &mut View) {
-        let result = self.call(call).await.unwrap_or_else(|error| match error {
+        let result = self.call(call).await;
+        let is_unknown = matches!(result, Err(RegistryError::ServiceNotFound(_)));
+        let result = result.unwrap_or_else(|error| match error {
             RegistryError::ServiceNotFound(_) => "ServiceNotFound".to_owned(),
             RegistryError::LeaseNotFound(_) => "LeaseNotFound".to_owned(),
             RegistryError::LeaseExpired(_) => "LeaseExpired".to_owned(),
@@ -218,7 +220,7 @@ impl Caller {
             Call::Heartbeat(_) => {
                 "A service's lease can be renewed until it expires, or until the service is replaced or deregistered. (1.7, 1.8)"
             }
-            _ if result == "ServiceNotFound" => {
+            _ if is_unknown => {
                 "`deregister_service` fails with `ServiceNotFound` if the namespace has no service with this id. (1.8)"
             }
             _ => {
@@ -229,15 +231,20 @@ impl Caller {
         let now = self.start.elapsed().as_secs();
         for (name, namespace) in [("web", "a"), ("web2", "a"), ("api", "a"), ("web", "ab")] {
             let found = self.registry.discover(name, namespace).await;
+            let is_empty = found.as_ref().is_ok_and(Vec::is_empty);
+            let has_critical = found
+                .iter()
+                .flatten()
+                .any(|instance| matches!(instance.status, ServiceStatus::Critical));
             let found = found.map_or_else(|error| format!("{error:?}"), list);
             let done = format!("{now} s after the start, `discover` of {name} in {namespace}");
-            let rule = if found == "[]" {
+            let rule = if is_empty {
                 "A service is found only under its own name and namespace, and only until it is replaced or \
                  deregistered, or its lease ends. (1.8)"
             } else if !self.has_checks {
                 "`discover` returns each registered instance with this name and namespace, with the fields of its \
                  latest registration. (1.8)"
-            } else if found.contains("Critical") {
+            } else if has_critical {
                 "An instance is `Critical` once a check has failed twice in a row. If all instances are `Critical`, \
                  `discover` returns them all. (1.9)"
             } else {

@@ -99,12 +99,15 @@ impl Observer {
                 Some(true)
             }
             Call::Deregister => Some(caller.registry.deregister_service("1", "a").await.is_ok()),
-            _ => caller
-                .call(call)
-                .await
-                .ok()
-                .filter(|text| text != "left out")
-                .map(|text| !text.starts_with("succeeded false")),
+            Call::Txn {
+                compare,
+                success,
+                failure,
+            } => {
+                let done = caller.transact(compare, success, failure).await;
+                done.ok().flatten().map(|done| done.succeeded)
+            }
+            _ => caller.call(call).await.is_ok().then_some(true),
         };
         let all = GetOptions {
             prefix: true,

@@ -177,14 +177,15 @@ async fn the_end_of_a_lease_is_an_event() {
         );
     }
     // From here on, nothing calls the registry.
-    let mut got = events(next(&mut watch).await.as_ref());
-    if got != "nothing" && !got.contains(", ") {
+    let first = next(&mut watch).await;
+    let mut got = events(first.as_ref());
+    if first.as_ref().is_some_and(|first| first.events.len() < 2) {
         got = format!("{got}, {}", events(next(&mut watch).await.as_ref()));
     }
     let is_both = ["a deleted, b deleted", "b deleted, a deleted"].contains(&got.as_str());
     let done = "what a watcher gets in the minute after the last keep-alive of the lease of `a` and `b`, TTL 10 s";
     check(
-        got != "nothing",
+        first.is_some(),
         &testbed::no_progress(done),
         &got,
         "both deletions (1.7)",

@@ -9,8 +9,8 @@ use super::super::reasons;
 use super::Topic;
 use api::{
     Compare, CompareResult, CompareTarget, GetOptions, KeyValue, PutOptions, RegistryConfig,
-    RegistryError, ServiceRegistry, SortOrder, Transaction, TxnOp, TxnOpResponse, WatchEvent,
-    WatchFilter, WatchHandle, WatchOptions,
+    RegistryError, ServiceRegistry, SortOrder, Transaction, TxnOp, TxnOpResponse, TxnResponse,
+    WatchEvent, WatchFilter, WatchHandle, WatchOptions,
 };
 
 /// A registry on paused time.
@@ -156,7 +156,12 @@ impl Caller {
                 }
                 TxnOp::Delete { key, prefix } => {
                     // What it does without keys belongs to 1.3.
-                    if self.topic != Topic::Keys && self.all_keys(&key, prefix).await == "[]" {
+                    if self.topic != Topic::Keys
+                        && self
+                            .find(&key, prefix)
+                            .await
+                            .is_ok_and(|kvs| kvs.is_empty())
+                    {
                         return Ok("no key to delete".into());
                     }
                     let gone = self.registry.delete(&key, prefix).await?;
@@ -172,38 +177,8 @@ impl Caller {
                 success,
                 failure,
             } => {
-                // Whether its own revision exists while it runs is left open.
-                let own = Some(self.registry.current_revision().await + 1);
-                let reads_own =
-                    |op: &Op| matches!(op, Op::Get { revision, .. } if *revision == own);
-                if success.iter().chain(failure).any(reads_own) {
-                    return Ok("left out".into());
-                }
-                let txn = Transaction {
-                    compare: compare
-                        .iter()
-                        .map(|compare| self.comparison(compare))
-                        .collect(),
-                    success: success.iter().map(|op| self.operation(op)).collect(),
-                    failure: failure.iter().map(|op| self.operation(op)).collect(),
-                };
-                let done = self.registry.txn(txn).await?;
-                let responses = done.responses.iter().map(|response| match response {
-                    TxnOpResponse::Get(found) => {
-                        format!("{} with count {}", self.list(&found.kvs), found.count)
-                    }
-                    TxnOpResponse::Put(put) => {
-                        format!("Put with prev_kv {}", self.list(put.prev_kv.as_slice()))
-                    }
-                    TxnOpResponse::Delete(gone) => {
-                        format!("{} deleted: {}", gone.deleted, self.list(&gone.prev_kvs))
-                    }
-                });
-                let responses = responses.collect::<Vec<_>>().join("; ");
-                Ok(format!(
-                    "succeeded {}, revision {}, responses [{responses}]",
-                    done.succeeded, done.revision
-                ))
+                let done = self.transact(compare, success, failure).await?;
+                Ok(self.describe_txn(done.as_ref()))
             }
             Call::Compact(revision) => {
                 self.registry.compact(*revision).await?;
@@ -258,6 +233,52 @@ impl Caller {
                 Ok("Ok".into())
             }
         }
+    }
+
+    /// Runs a transaction. Skips it and returns `None` if the handout leaves its result open.
+    pub(crate) async fn transact(
+        &self,
+        compare: &[(&str, Target, Relation)],
+        success: &[Op],
+        failure: &[Op],
+    ) -> Result<Option<TxnResponse>, RegistryError> {
+        // Whether its own revision exists while it runs is left open.
+        let own = Some(self.registry.current_revision().await + 1);
+        let reads_own = |op: &Op| matches!(op, Op::Get { revision, .. } if *revision == own);
+        if success.iter().chain(failure).any(reads_own) {
+            return Ok(None);
+        }
+        let txn = Transaction {
+            compare: compare
+                .iter()
+                .map(|compare| self.comparison(compare))
+                .collect(),
+            success: success.iter().map(|op| self.operation(op)).collect(),
+            failure: failure.iter().map(|op| self.operation(op)).collect(),
+        };
+        self.registry.txn(txn).await.map(Some)
+    }
+
+    fn describe_txn(&self, done: Option<&TxnResponse>) -> String {
+        let Some(done) = done else {
+            return "left out".to_owned();
+        };
+        let responses = done.responses.iter().map(|response| match response {
+            TxnOpResponse::Get(found) => {
+                format!("{} with count {}", self.list(&found.kvs), found.count)
+            }
+            TxnOpResponse::Put(put) => {
+                format!("Put with prev_kv {}", self.list(put.prev_kv.as_slice()))
+            }
+            TxnOpResponse::Delete(gone) => {
+                format!("{} deleted: {}", gone.deleted, self.list(&gone.prev_kvs))
+            }
+        });
+        let responses = responses.collect::<Vec<_>>().join("; ");
+        format!(
+            "succeeded {}, revision {}, responses [{responses}]",
+            done.succeeded, done.revision
+        )
     }
 
     fn list(&self, kvs: &[KeyValue]) -> String {
@@ -326,7 +347,19 @@ impl Caller {
     }
 
     async fn show(&mut self, call: &Call, view: &mut View) {
-        let result = self.call(call).await.unwrap_or_else(|error| match error {
+        let mut succeeded = None;
+        let result = match call {
+            Call::Txn {
+                compare,
+                success,
+                failure,
+            } => self.transact(compare, success, failure).await.map(|done| {
+                succeeded = done.as_ref().map(|done| done.succeeded);
+                self.describe_txn(done.as_ref())
+            }),
+            _ => self.call(call).await,
+        };
+        let result = result.unwrap_or_else(|error| match error {
             // More than one error may apply.
             _ if self.topic == Topic::Transactions => "refused".to_owned(),
             RegistryError::KeyNotFound(_) => "KeyNotFound".to_owned(),
@@ -347,9 +380,12 @@ impl Caller {
         };
         if is_compared {
             if let Call::Txn { .. } = call {
-                let outcome = result.split(',').next().unwrap_or_default();
-                let rule = reasons::for_outcome(outcome);
-                view.text("the outcome of the transaction", outcome.to_owned(), rule);
+                let outcome = match succeeded {
+                    Some(succeeded) => format!("succeeded {succeeded}"),
+                    None => result.clone(),
+                };
+                let rule = reasons::for_outcome(&outcome);
+                view.text("the outcome of the transaction", outcome, rule);
             }
             let rule = reasons::for_result(call, &result);
             view.text("the result", result, rule);
@@ -416,14 +452,21 @@ impl Caller {
 
     /// The key, or all that begin with it.
     async fn all_keys(&self, key: &str, prefix: bool) -> String {
+        match self.find(key, prefix).await {
+            Ok(kvs) => self.list(&kvs),
+            Err(error) => format!("{error:?}"),
+        }
+    }
+
+    async fn find(&self, key: &str, prefix: bool) -> Result<Vec<KeyValue>, RegistryError> {
         let options = GetOptions {
             prefix,
             ..GetOptions::default()
         };
         match self.registry.get(key, options).await {
-            Ok(found) => self.list(&found.kvs),
-            Err(RegistryError::KeyNotFound(_)) => "[]".to_owned(),
-            Err(error) => format!("{error:?}"),
+            Ok(found) => Ok(found.kvs),
+            Err(RegistryError::KeyNotFound(_)) => Ok(Vec::new()),
+            Err(error) => Err(error),
         }
     }
 }
