@@ -5,7 +5,6 @@ mod hostile;
 mod readers;
 mod stored;
 
-use serde_json::Value;
 use spacetime::failure::Record;
 
 use hostile::nasty;
@@ -353,37 +352,6 @@ fn a_junit_message_has_both_values_and_the_rule_but_not_the_calls() {
     );
     let long = message_of(&"call ".repeat(500), &"7".repeat(1_000));
     assert!(long.ends_with(end) && long.len() < 600, "{long}");
-}
-
-#[test]
-fn json_fits_its_schema() {
-    let schema = include_str!("../../../../spec/report.schema.json");
-    let schema: Value = serde_json::from_str(schema).unwrap();
-    let mut compiler = boon::Compiler::new();
-    let mut schemas = boon::Schemas::new();
-    compiler.add_resource("report.json", schema).unwrap();
-    let schema = compiler.compile("report.json", &mut schemas).unwrap();
-    for verdicts in [
-        samples::all(),
-        samples::all().iter().map(nasty).collect(),
-        Vec::new(),
-    ] {
-        let text = render(&verdicts, Format::Json, &Style::default());
-        let report: Value = serde_json::from_str(&text).unwrap();
-        if let Err(errors) = schemas.validate(&report, schema) {
-            panic!("{errors:#}");
-        }
-    }
-    let later = serde_json::from_str(&report_of_a_later_release().1).unwrap();
-    assert!(
-        schemas.validate(&later, schema).is_ok(),
-        "the schema should allow fields that a later release adds"
-    );
-    let wrong = serde_json::json!({ "schema_version": 2, "verdicts": [] });
-    assert!(
-        schemas.validate(&wrong, schema).is_err(),
-        "the schema is not one that takes everything"
-    );
 }
 
 #[test]

@@ -1,12 +1,13 @@
-//! Reports as programs read them that are not ours. Needs `xmllint`, Python, Chromium and axe-core:
-//! `cargo test -p grader --lib readers -- --ignored`
+//! Checks that other programs can read our reports. `.ci/install tests` installs those programs,
+//! and `cargo test -p verdict --lib readers -- --ignored` runs the tests.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 use super::super::{Format, Style, junit, render, samples};
-use super::nasty;
+use super::hostile::nasty;
+use super::report_of_a_later_release;
 use crate::score::Verdict;
 
 /// Every kind of verdict, as it is and full of what a hostile student would write.
@@ -20,8 +21,41 @@ fn reads(program: &str, arguments: &[&str], file: &Path) -> String {
     let output = Command::new(program).args(arguments).arg(file).output();
     let output = output.unwrap_or_else(|error| panic!("{program} does not start: {error}"));
     let errors = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{program} says: {errors}");
-    String::from_utf8(output.stdout).expect("it prints text")
+    let printed = String::from_utf8(output.stdout).expect("it prints text");
+    assert!(output.status.success(), "{program} says: {errors}{printed}");
+    printed
+}
+
+#[test]
+#[ignore = "needs check-jsonschema"]
+fn json_fits_its_schema() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("report.json");
+    let schema = concat!(env!("CARGO_MANIFEST_DIR"), "/../../spec/report.schema.json");
+    let arguments = ["--schemafile", schema];
+
+    for verdicts in classes().into_iter().chain([Vec::new()]) {
+        fs::write(&file, render(&verdicts, Format::Json, &Style::default())).unwrap();
+        reads("check-jsonschema", &arguments, &file);
+    }
+
+    // The schema allows the fields that a later release may add.
+    let (_, with_more_fields) = report_of_a_later_release();
+    fs::write(&file, with_more_fields).unwrap();
+    reads("check-jsonschema", &arguments, &file);
+
+    // It does not allow another version.
+    fs::write(&file, r#"{ "schema_version": 2, "verdicts": [] }"#).unwrap();
+    let rejected = Command::new("check-jsonschema")
+        .args(arguments)
+        .arg(&file)
+        .output()
+        .unwrap();
+    let errors = String::from_utf8_lossy(&rejected.stdout);
+    assert!(
+        errors.contains("$.schema_version"),
+        "expected an error about the version, but got: {errors}"
+    );
 }
 
 #[test]
