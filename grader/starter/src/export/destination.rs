@@ -1,6 +1,7 @@
 //! Checks, reads and writes the folder that holds a workspace.
 
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
+use std::{fs, io};
 
 use super::error::ExportError;
 use rules::exported::{LARGEST_FILE, Record, read_at_most};
@@ -9,56 +10,68 @@ use rules::source::Files;
 /// What a folder may hold and still count as empty.
 const IGNORED: [&str; 2] = [".git", ".DS_Store"];
 
-/// Checks that `to` is new or empty, and outside the checkout at `root`.
+const UNREADABLE: &str = "is not a folder that can be read";
+
+/// Checks that `to` is new or empty, and outside the checkout at `root` or in its `target` folder.
 pub(super) fn check(root: &Path, to: &Path) -> Result<(), ExportError> {
-    let refuse = |trouble: &str| {
-        Err(ExportError::Destination {
-            to: to.to_owned(),
-            trouble: trouble.to_owned(),
-        })
-    };
-    let exists = to.symlink_metadata().is_ok();
-    match contents(to).map(|paths| !paths.is_empty()) {
-        Err(_) if exists => refuse("is not a folder that can be read"),
-        Ok(true) => refuse("is not empty"),
-        _ if is_part_of_course(root, to) => refuse(
+    // `missing/../work` does not exist now, but is `work` once writing has created `missing`.
+    let folder = resolve(to).ok_or_else(|| refusal(to, UNREADABLE))?;
+    if folder.symlink_metadata().is_ok() {
+        check_empty(&folder).map_err(|trouble| refusal(to, trouble))?;
+    }
+    if let Ok(root) = root.canonicalize()
+        && folder.starts_with(&root)
+        && !folder.starts_with(root.join("target"))
+    {
+        return Err(refusal(
+            to,
             "is inside the checkout, where cargo and git would treat it as part of the course",
-        ),
-        _ => Ok(()),
+        ));
+    }
+    Ok(())
+}
+
+fn check_empty(folder: &Path) -> Result<(), &'static str> {
+    for entry in fs::read_dir(folder).map_err(|_| UNREADABLE)? {
+        let name = entry.map_err(|_| UNREADABLE)?.file_name();
+        if !IGNORED.iter().any(|ignored| name == *ignored) {
+            return Err("is not empty");
+        }
+    }
+    Ok(())
+}
+
+fn refusal(to: &Path, trouble: &str) -> ExportError {
+    ExportError::Destination {
+        to: to.to_owned(),
+        trouble: trouble.to_owned(),
     }
 }
 
-fn contents(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let mut paths = Vec::new();
-    for entry in std::fs::read_dir(folder)? {
-        paths.push(entry?.path());
-    }
-    paths.retain(|path| !IGNORED.iter().any(|name| path.ends_with(name)));
-    Ok(paths)
-}
-
-/// Whether `to` is inside the checkout, but not in its `target` folder.
-fn is_part_of_course(root: &Path, to: &Path) -> bool {
-    let (Ok(root), Some(to)) = (root.canonicalize(), resolved(to)) else {
-        return false;
-    };
-    to.starts_with(&root) && !to.starts_with(root.join("target"))
-}
-
-/// Like [`Path::canonicalize`], but the last components need not exist.
-fn resolved(path: &Path) -> Option<PathBuf> {
+/// Returns what [`Path::canonicalize`] will return once the missing folders of `path` exist.
+fn resolve(path: &Path) -> Option<PathBuf> {
     let path = std::path::absolute(path).ok()?;
     let existing = path.ancestors().find(|folder| folder.exists())?;
-    let rest = path.strip_prefix(existing).ok()?;
-    Some(existing.canonicalize().ok()?.join(rest))
+    // Some drives on Windows, such as RAM disks, have no canonical paths.
+    let canonical = |path: PathBuf| path.canonicalize().unwrap_or(path);
+    let mut resolved = canonical(existing.to_owned());
+    for part in path.strip_prefix(existing).ok()?.components() {
+        if part == Component::ParentDir {
+            resolved.pop();
+        } else {
+            // After a `..`, the path may lead through symbolic links again.
+            resolved = canonical(resolved.join(part));
+        }
+    }
+    Some(resolved)
 }
 
 /// Returns the path of `target` relative to the workspace, with `/` as its separator. The path is
 /// absolute if `target` is on another drive.
 pub(super) fn relative_path(workspace: &Path, target: &Path) -> Option<String> {
-    let real = resolved(target)?;
+    let real = resolve(target)?;
     let mut path = PathBuf::new();
-    for folder in resolved(workspace)?.ancestors() {
+    for folder in resolve(workspace)?.ancestors() {
         if let Ok(rest) = real.strip_prefix(folder) {
             return Some(
                 path.join(rest)
@@ -73,31 +86,48 @@ pub(super) fn relative_path(workspace: &Path, target: &Path) -> Option<String> {
 
 /// Writes `files` into the empty folder `to`, and removes them again on failure.
 pub(super) fn write(to: &Path, files: &Files) -> Result<(), ExportError> {
-    let was_there = to.exists();
-    let mut files: Vec<_> = files.iter().collect();
+    let is_new = resolve(to).is_some_and(|folder| !folder.exists());
+    fs::create_dir_all(to).map_err(|error| ExportError::Write {
+        path: to.to_owned(),
+        error,
+    })?;
+    // Files may have appeared since `check`, while the workspace was being assembled.
+    check_empty(to).map_err(|trouble| refusal(to, trouble))?;
+
     // Write the record first, so that another export can resume after an interruption.
-    files.sort_by_key(|(path, _)| *path != Record::PATH);
-    let written = files.into_iter().try_for_each(|(path, text)| {
+    let mut in_order: Vec<_> = files.iter().collect();
+    in_order.sort_by_key(|(path, _)| *path != Record::PATH);
+    for (path, text) in in_order {
         let path = to.join(path);
-        replace(&path, text).map_err(|error| ExportError::Write { path, error })
-    });
-    written.inspect_err(|_| {
-        // Ignore errors while cleaning up, so that the original error is the one reported.
-        for path in contents(to).unwrap_or_default() {
-            drop(std::fs::remove_dir_all(&path).or_else(|_| std::fs::remove_file(&path)));
+        if let Err(error) = replace(&path, text) {
+            remove_written(to, files);
+            if is_new {
+                let _ = fs::remove_dir(to);
+            }
+            return Err(ExportError::Write { path, error });
         }
-        if !was_there {
-            drop(std::fs::remove_dir(to));
+    }
+    Ok(())
+}
+
+/// Removes `files` from `to`, along with the subfolders that become empty. Errors are ignored,
+/// since some of the files were never written.
+fn remove_written(to: &Path, files: &Files) {
+    for path in files.keys() {
+        let path = to.join(path);
+        let _ = fs::remove_file(&path);
+        for folder in path.ancestors().skip(1).take_while(|folder| *folder != to) {
+            let _ = fs::remove_dir(folder);
         }
-    })
+    }
 }
 
 /// Writes a file atomically, creating its folder if necessary.
-pub(super) fn replace(path: &Path, text: &str) -> std::io::Result<()> {
-    std::fs::create_dir_all(path.parent().expect("it is in the workspace's folder"))?;
+pub(super) fn replace(path: &Path, text: &str) -> io::Result<()> {
+    fs::create_dir_all(path.parent().expect("it is in the workspace's folder"))?;
     let temporary = path.with_extension("export.tmp");
-    let written = std::fs::write(&temporary, text).and_then(|()| std::fs::rename(&temporary, path));
-    written.inspect_err(|_| drop(std::fs::remove_file(&temporary)))
+    let written = fs::write(&temporary, text).and_then(|()| fs::rename(&temporary, path));
+    written.inspect_err(|_| drop(fs::remove_file(&temporary)))
 }
 
 /// Reads a file of the workspace. Returns `None` if it is missing, too large or not text.

@@ -374,10 +374,40 @@ fn only_a_new_or_empty_folder_outside_of_the_checkout_is_written_to() {
 }
 
 #[test]
+fn a_path_through_a_missing_folder_is_checked_where_it_leads() {
+    let (_folder, course) = course();
+    let elsewhere = folder_with(&[("work/README.md", "mine")]);
+    let to = |path: &str| elsewhere.path().join(path);
+    for path in ["missing/../work", "a/b/../../work", "work/missing/.."] {
+        check_destination(&course, &to(path), Err("is not empty"));
+    }
+    check_destination(&course, &to("missing/../new"), Ok(()));
+    check_destination(&course, Path::new(""), Err("is not a folder"));
+    let inside = course.root().join("target/../crates/students");
+    check_destination(&course, &inside, Err("is inside the checkout"));
+    #[cfg(unix)]
+    {
+        std::os::unix::fs::symlink(course.root(), to("link")).unwrap();
+        let linked = to("missing/../link/students");
+        check_destination(&course, &linked, Err("is inside the checkout"));
+    }
+}
+
+#[test]
+fn a_write_neither_replaces_nor_removes_existing_files() {
+    let elsewhere = folder_with(&[("work/a", "mine")]);
+    let to = |path: &str| elsewhere.path().join(path);
+    let files = crate::fixtures::files(&[("a", "1"), ("a/b", "2")]);
+    let error = destination::write(&to("missing/../work"), &files).unwrap_err();
+    assert!(matches!(error, ExportError::Destination { .. }), "{error}");
+    assert_eq!(std::fs::read_to_string(to("work/a")).unwrap(), "mine");
+}
+
+#[test]
 fn a_write_that_fails_leaves_the_folder_as_it_was() {
     let elsewhere = tempfile::tempdir().unwrap();
-    // The second write fails, because its folder is a file.
-    let files: Files = [("a", "1"), ("a/b", "2")]
+    // The last write fails, because its folder is a file.
+    let files: Files = [("a/b/c", "1"), ("a/d", "2"), ("a/d/e", "3")]
         .map(|(p, t)| (p.to_owned(), t.to_owned()))
         .into();
     for (name, there) in [("new", false), ("empty", true)] {
