@@ -8,6 +8,7 @@ use authoring::book::{self, Edition, Live, LiveError};
 
 use crate::args::BookArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::file_roles::without_detours;
 use crate::host::Host;
 use crate::output;
 use crate::session::Session;
@@ -22,8 +23,8 @@ pub fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
     } else {
         (Edition::Students, "target/book")
     };
-    let folder = match &arguments.to {
-        Some(to) if book::may_replace(to) => to.clone(),
+    let folder = match arguments.to.as_deref().map(without_detours) {
+        Some(to) if book::may_replace(&to) => to,
         Some(to) => {
             return Err(Failure::usage(format!(
                 "{} is neither an empty folder nor an earlier book; name a new folder with --to",

@@ -1,7 +1,7 @@
 //! Keeps a command from overwriting one of its own inputs or outputs.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use crate::exit::Failure;
 
@@ -45,9 +45,29 @@ impl FileRoles {
     }
 }
 
+/// Shortens `missing/../work` to `work` if the folder `missing` does not exist. A check of the long
+/// path would find nothing there, but a command that creates its folders would write to `work`.
+#[must_use]
+pub fn without_detours(path: &Path) -> PathBuf {
+    let mut direct = PathBuf::new();
+    for part in path.components() {
+        if part == Component::ParentDir && direct.file_name().is_some() && !direct.exists() {
+            direct.pop();
+        } else {
+            direct.push(part);
+        }
+    }
+    if direct.as_os_str().is_empty() {
+        PathBuf::from(".")
+    } else {
+        direct
+    }
+}
+
 /// Returns the same path for every spelling of a file, even one that does not exist yet. Folders
 /// and devices such as `/dev/stdout` give `None`, because writing does not replace them.
 fn identity(path: &Path) -> Option<PathBuf> {
+    let path = &without_detours(path);
     let is_stream = ["/dev/stdout", "/dev/stderr", "/dev/fd"]
         .iter()
         .any(|it| path.starts_with(it));
@@ -70,7 +90,22 @@ fn identity(path: &Path) -> Option<PathBuf> {
 
 #[cfg(all(test, unix))]
 mod tests {
-    use super::FileRoles;
+    use std::path::Path;
+
+    use super::{FileRoles, without_detours};
+
+    #[test]
+    fn only_a_detour_through_a_missing_folder_is_removed() {
+        for (path, expected) in [
+            ("missing/../work", "work"),
+            ("missing/deeper/../../../work", "../work"),
+            ("missing/..", "."),
+            ("missing/work", "missing/work"),
+            ("src/../work", "src/../work"),
+        ] {
+            assert_eq!(without_detours(Path::new(path)), Path::new(expected));
+        }
+    }
 
     #[test]
     fn two_spellings_of_one_file_clash_but_devices_and_folders_do_not() {
@@ -80,6 +115,7 @@ mod tests {
         std::os::unix::fs::symlink("new.csv", path("link.csv")).unwrap();
         for (first, second, clashes) in [
             ("new.csv", "sub/../new.csv", true),
+            ("new.csv", "missing/../new.csv", true),
             ("new.csv", "link.csv", true),
             ("new.csv", "sub/new.csv", false),
             ("sub", "sub", false),

@@ -3,6 +3,7 @@
 use classroom::{Class, similar};
 use commands::args::SimilarArgs;
 use commands::exit::{Failure, SUCCESS};
+use commands::file_roles::without_detours;
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
@@ -19,10 +20,10 @@ pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {
         rules: &rules(arguments.rules.as_deref(), &arguments.class)?,
         prefix: arguments.prefix.as_deref(),
     };
-    let to = arguments
-        .to
-        .clone()
-        .unwrap_or_else(|| beside(class.path, "similarity"));
+    let to = match &arguments.to {
+        Some(to) => without_detours(to),
+        None => beside(class.path, "similarity"),
+    };
     let mut others = similar::OtherWork::default();
     others.earlier_terms.clone_from(&arguments.earlier);
     others.reference = arguments.reference;

@@ -114,6 +114,14 @@ fn no_output_may_replace_an_input_or_another_output() {
 }
 
 #[test]
+fn a_book_is_not_written_into_a_full_folder_by_way_of_a_missing_one() {
+    let school = School::new();
+    school.write("work/src/notes.txt", "mine");
+    let output = school.run(Allowed, "book --to missing/../work");
+    check(&output, 2, "neither an empty folder nor an earlier book");
+}
+
+#[test]
 fn a_file_above_its_limit_is_refused_by_name() {
     let school = School::new();
     school.write("hw/ada/notes.txt", "");
