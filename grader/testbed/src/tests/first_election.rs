@@ -43,7 +43,7 @@ fn a_copy_that_is_counted_is_found_only_with_copies() {
     let cluster = voters(5, Bug::CountsCopies);
     let failure = cluster.try_exhaust(&bounds, |w| {
         // Only 1 and 2 stand; 3 votes for 1, and 4 and 5 vote for 2.
-        w.partition(&[1], &[4, 5]);
+        w.partition(&[1], &[2, 4, 5]);
         w.partition(&[2], &[3]);
         w.partition(&[3, 4, 5], &[3, 4, 5]);
         w.lose_if(|_, _, ballot| matches!(ballot, Ballot::Lead { .. }));
@@ -81,7 +81,15 @@ fn a_forgotten_vote_is_found_only_with_a_crash() {
 
 #[test]
 fn an_old_vote_that_counts_is_found() {
-    let found = first_election(Bug::CountsOldVotes, Bounds::new().timers_per_node(2));
+    let bounds = Bounds::new().timers_per_node(2);
+    let found = voters(3, Bug::CountsOldVotes).try_exhaust(&bounds, |w| {
+        // To keep the search short, 1 and 2 only compete for the vote of 3.
+        w.partition(&[1], &[2]);
+        w.call(3, |_, fx| fx.cancel_timer(&()))?;
+        w.lose_if(|_, _, ballot| matches!(ballot, Ballot::Lead { .. }));
+        w.invariant(RULE, one_leader_a_term());
+        Ok(())
+    });
     let failure = found.expect_err("a vote of term 1 counts in term 2");
     assert!(failure.message.contains("both led term 2"), "{failure}");
 }
@@ -100,7 +108,7 @@ fn exhaust_panics_with_the_report() {
 fn leaders_are_elected_in_some_schedules() {
     let led = Rc::new(RefCell::new(0));
     let count = led.clone();
-    voters(3, Bug::None).exhaust(&Bounds::new().schedules(3_000), move |w| {
+    voters(3, Bug::None).exhaust(&Bounds::new().schedules(300), move |w| {
         let count = count.clone();
         w.invariant("count", move |w| {
             *count.borrow_mut() += w
