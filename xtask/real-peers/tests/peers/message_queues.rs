@@ -27,7 +27,7 @@ use load::{PAUSE, Received, consume, distinct, duplicates, number, publish_throu
 
 /// The time limit for a test, which allows for starting RabbitMQ twice on a busy machine.
 const TEST_TIMEOUT: Duration = Duration::from_secs(420);
-/// How long subscribers may take to receive the next missing message once publishing has ended.
+/// How long subscribers may take to receive their next message once publishing has ended.
 const CATCH_UP: Duration = Duration::from_secs(45);
 
 pub fn tests() -> Vec<Trial> {
@@ -159,15 +159,16 @@ async fn nothing_confirmed_is_lost(
 
         let missing = |group: &[_]| confirmed.difference(&distinct(group)).count();
         let all_missing = || missing(&[&a, &b]) + missing(&[&audit]);
-        // On Kafka each `ack` waits for a commit, so catching up can take minutes on a busy
-        // machine. Fail only if progress stops.
+        let deliveries = || a.borrow().len() + b.borrow().len() + audit.borrow().len();
+        // On Kafka each `ack` waits for a commit, and a rebalance repeats all uncommitted messages,
+        // so catching up can take minutes on a busy machine. Fail only if deliveries stop.
         while all_missing() > 0 {
-            let before = all_missing();
-            let progress = timeout(CATCH_UP, until(|| all_missing() < before)).await;
+            let before = deliveries();
+            let progress = timeout(CATCH_UP, until(|| deliveries() > before)).await;
             assert!(
                 progress.is_ok(),
                 "expected no loss; of {} messages the workers lack {}, the listener {}, \
-                 and none of these came in {CATCH_UP:?}",
+                 and nothing was delivered for {CATCH_UP:?}",
                 confirmed.len(),
                 missing(&[&a, &b]),
                 missing(&[&audit])
