@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use platforms::participant;
 use platforms::person::IdKind;
 
 use crate::error::GradebookError;
@@ -14,6 +15,7 @@ enum Lookup {
     Id,
     FormerId,
     Name,
+    /// Moodle's identifier, such as `Participant 53`.
     Participant,
 }
 
@@ -54,17 +56,12 @@ impl<'a> Directory<'a> {
     /// No student has the id, or several do.
     pub fn find(&self, id: &str) -> Result<&'a Student, GradebookError> {
         let wanted = id.trim().to_lowercase();
-        // Moodle's worksheet says `Participant 53`, with the first word translated.
-        let number = wanted.rsplit(' ').next().unwrap_or_default();
-        let lookups =
-            [Lookup::Id, Lookup::FormerId, Lookup::Name].map(|lookup| (lookup, wanted.clone()));
-        let mut lookups = lookups
-            .into_iter()
-            .chain([(Lookup::Participant, number.to_owned())]);
-        match lookups
-            .find_map(|lookup| self.0.get(&lookup))
-            .map(Vec::as_slice)
-        {
+        let get = |lookup, text: &str| self.0.get(&(lookup, text.to_owned()));
+        let matches = get(Lookup::Id, &wanted)
+            .or_else(|| get(Lookup::FormerId, &wanted))
+            .or_else(|| get(Lookup::Name, &wanted))
+            .or_else(|| get(Lookup::Participant, participant::parse_number(&wanted)?));
+        match matches.map(Vec::as_slice) {
             None => Err(GradebookError::Unknown(id.to_owned())),
             Some([student]) => Ok(student),
             Some(several) => {
@@ -86,5 +83,43 @@ impl Gradebook {
     /// No student has the id, or several do.
     pub fn student(&self, id: &str) -> Result<Student, GradebookError> {
         Directory::new(&self.students()?).find(id).cloned()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use platforms::person::{Id, IdKind, Person};
+
+    use super::{Directory, Student};
+
+    #[test]
+    fn only_a_word_for_participant_introduces_a_participant_number() {
+        let student = |key: i64, name: &str| Student {
+            key,
+            person: Person {
+                name: name.to_owned(),
+                ids: vec![Id::new(IdKind::MoodleParticipant, &key.to_string())],
+            },
+            former: Vec::new(),
+            is_listed: true,
+        };
+        let students = [student(7, "Ada"), student(8, "Candidate 8")];
+        let directory = Directory::new(&students);
+        for (name, expected) in [
+            ("7", Some(7)),
+            ("Participant 7", Some(7)),
+            ("participante 7", Some(7)),
+            ("Teilnehmer/in 7", Some(7)),
+            ("Teilnehmer/in7", Some(7)),
+            ("参加者 7", Some(7)),
+            // An anonymous student is found by name, whichever word Moodle uses.
+            ("Candidate 8", Some(8)),
+            ("Team 7", None),
+            ("Teilnehmergruppe 7", None),
+            ("Team 8", None),
+        ] {
+            let found = directory.find(name).ok().map(|student| student.key);
+            assert_eq!(found, expected, "{name}");
+        }
     }
 }
