@@ -90,12 +90,6 @@ pub(super) fn is_rounded(text: &str) -> bool {
     })
 }
 
-/// Returns the digits at the end of `text`, if any.
-pub(super) fn number_at_end(text: &str) -> &str {
-    let before = text.trim_end_matches(|letter: char| letter.is_ascii_digit());
-    &text[before.len()..]
-}
-
 /// Parses a cell that says whether a submission was late, or by how much.
 pub(super) fn says_late(text: &str) -> Option<bool> {
     match &*text.to_lowercase() {

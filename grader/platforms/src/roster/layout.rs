@@ -3,12 +3,13 @@
 use std::collections::HashSet;
 
 use super::cells::{
-    clean, is_email, is_formula_error, is_placeholder, is_rounded, number_at_end,
-    strip_zero_fraction,
+    clean, is_email, is_formula_error, is_placeholder, is_rounded, strip_zero_fraction,
 };
 use super::columns::{self, Column, find, simplify};
 use super::error::RosterError;
 use super::no_student::{is_canvas_test_student, is_preview_user, is_summary};
+use super::worksheet;
+use crate::participant::{Identifier, number_at_end};
 use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
 
@@ -26,7 +27,11 @@ impl Layout {
     pub(super) fn detect(table: &Table) -> Result<Self, RosterError> {
         let headers = table.headers();
         let is_canvas = columns::is_canvas(headers);
-        let participant = if is_canvas { None } else { participants(table) };
+        let participant = if is_canvas {
+            None
+        } else {
+            find_participants(table)
+        };
 
         // Start with the columns whose headers name a kind of id.
         let mut ids: Vec<(IdKind, usize)> = [
@@ -99,7 +104,7 @@ impl Layout {
     ) -> Result<Option<Person>, RosterError> {
         let name = self.name_in(row);
         let has_number = |&(kind, at): &(IdKind, usize)| {
-            kind == IdKind::MoodleParticipant && word_before_number(&row[at]).is_some()
+            kind == IdKind::MoodleParticipant && parse_identifier(&row[at]).is_some()
         };
         let ids = if !self.ids.iter().any(has_number) && is_summary(table, row, &name) {
             Vec::new()
@@ -166,40 +171,55 @@ impl Layout {
     }
 }
 
-/// Finds Moodle's column of participants, and the word before their numbers. Its header depends on
-/// the language, so we look for a column in which most cells resemble `Participant 4711` or the
-/// German `Teilnehmer/in4711`.
-fn participants(table: &Table) -> Option<(usize, String)> {
+/// Finds Moodle's column of participants, and the word before their numbers.
+///
+/// The header depends on the language, so we look for a column in which most cells resemble
+/// `Participant 4711`. Logins such as `Student1` do so too, and therefore a word that we do not
+/// know counts only if the table is laid out like a worksheet.
+fn find_participants(table: &Table) -> Option<(usize, String)> {
     let headers = table.headers();
-    let others = [
+    let taken = [
         Column::Group,
         Column::Name,
         Column::Id(IdKind::Username),
+        Column::Id(IdKind::GitLogin),
         Column::Id(IdKind::Folder),
-    ];
-    let others = others.map(|kind| find(headers, kind));
-    let is_section = |at: usize| simplify(&headers[at]).starts_with("section");
-    let free = (0..headers.len()).filter(|&at| !others.contains(&Some(at)) && !is_section(at));
-    free.into_iter().find_map(|at| {
+    ]
+    .map(|kind| find(headers, kind));
+
+    for (at, header) in headers.iter().enumerate() {
+        if taken.contains(&Some(at)) || simplify(header).starts_with("section") {
+            continue;
+        }
         let cells = table.rows().map(|row| table.cell(row.position(), at));
-        let word = cells.clone().find_map(word_before_number)?;
+        let Some(first) = cells.clone().find_map(parse_identifier) else {
+            continue;
+        };
+        let is_from_moodle =
+            first.has_known_word() || at == 0 && worksheet::has_modification_times(table);
         // Count distinct values, to rule out a column that repeats a text such as `Autumn 2026`.
-        let different: HashSet<&str> = cells
-            .filter(|cell| word_before_number(cell) == Some(word))
+        let distinct: HashSet<&str> = cells
+            .filter(|cell| parse_identifier(cell).is_some_and(|other| other.word == first.word))
             .collect();
-        (different.len() * 2 > table.rows().len()).then(|| (at, word.to_owned()))
-    })
+        if is_from_moodle && distinct.len() * 2 > table.rows().len() {
+            return Some((at, first.word.to_owned()));
+        }
+    }
+    None
 }
 
-/// Returns the word in `Participant 4711`, but `None` for ids such as `student4711` and `ST4711`.
-fn word_before_number(text: &str) -> Option<&str> {
-    let text = text.trim();
-    let number = number_at_end(text);
-    let word = text[..text.len() - number.len()].trim_end();
-    let initial = word.chars().next()?;
-    let letters = word.chars().filter(|letter| letter.is_alphabetic());
-    let is_long = letters.count() > 4 || !word.is_ascii();
-    (!number.is_empty() && is_long && !initial.is_lowercase()).then_some(word)
+/// Parses `Participant 4711`, but returns `None` for ids such as `student4711` and `ST4711`.
+fn parse_identifier(text: &str) -> Option<Identifier<'_>> {
+    /// Up to this many ASCII letters are an abbreviation. In other scripts they can be a word.
+    const MAX_ABBREVIATION_LEN: usize = 4;
+    let identifier = Identifier::parse(text)?;
+    let word = identifier.word;
+    let letters = word.chars().filter(|letter| letter.is_alphabetic()).count();
+    let is_abbreviation = word.is_ascii() && letters <= MAX_ABBREVIATION_LEN;
+    if is_abbreviation || word.starts_with(char::is_lowercase) {
+        return None;
+    }
+    Some(identifier)
 }
 
 /// Infers the kind of id in a column from the majority of its cells.

@@ -27,6 +27,30 @@ pub(crate) fn submission(table: &Table, row: usize) -> Submission<'_> {
     }
 }
 
+/// Checks for a time in any language, or the dash that means "never".
+pub(crate) fn resembles_time(cell: &str) -> bool {
+    /// The year has four digits, and the day and the time of day have at least one each.
+    const MIN_DIGITS: usize = 6;
+    let digits = cell.chars().filter(|char| char.is_numeric()).count();
+    let has_year = cell
+        .split(|char: char| !char.is_numeric())
+        .any(|number| number.chars().count() == 4);
+    cell.trim() == "-" || digits >= MIN_DIGITS && has_year && cell.contains(' ')
+}
+
+/// Checks for the two columns in which a worksheet says when the submission and the grade last
+/// changed. This recognises a worksheet without understanding a word of it.
+pub(super) fn has_modification_times(table: &Table) -> bool {
+    /// The identifier, the status, the grade and "Grade can be changed" always come before them.
+    const EARLIEST_COLUMN: usize = 4;
+    let time_columns = (EARLIEST_COLUMN..table.headers().len()).filter(|&column| {
+        // A majority is enough, because the instructor may have added a row of totals.
+        let times = table.rows().filter(|row| resembles_time(&row[column]));
+        times.count() * 2 > table.rows().len()
+    });
+    time_columns.count() >= 2
+}
+
 /// Parses a cell as a local time.
 pub(crate) fn wall_clock(text: &str) -> Option<DateTime> {
     let time = time::read(text, &TimeZone::UTC, None).ok()??;

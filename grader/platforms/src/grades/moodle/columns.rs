@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use super::super::{FillError, parse_number};
 use crate::number::Number;
+use crate::participant::{Identifier, number_at_end};
 use crate::person::{Id, IdKind, Person};
 use crate::roster::worksheet;
 use crate::table::Table;
@@ -77,11 +78,8 @@ pub(in crate::grades) fn select_header(table: Table) -> Table {
 fn names_participants(table: &Table) -> bool {
     let mut words = table
         .rows()
-        .map(|row| split_number(&row[0]).map(|(word, _)| word.to_owned()));
-    let first = words
-        .next()
-        .flatten()
-        .filter(|word| word.contains(char::is_alphabetic));
+        .map(|row| Some(Identifier::parse(table.cell(row.position(), 0))?.word));
+    let first = words.next().flatten();
     first.is_some() && words.all(|word| word == first)
 }
 
@@ -95,13 +93,6 @@ pub(super) fn identifier(table: &Table) -> Option<usize> {
 /// Checks whether a cell lists a grading scale, separated by line breaks or by three spaces.
 fn is_scale(cell: &str) -> bool {
     cell.contains('\n') || cell.trim().contains("   ")
-}
-
-/// Splits an identifier such as `Participant 4711` into its word and its number.
-fn split_number(identifier: &str) -> Option<(&str, &str)> {
-    let identifier = identifier.trim();
-    let prefix = identifier.trim_end_matches(|char: char| char.is_ascii_digit());
-    (prefix.len() < identifier.len()).then(|| identifier.split_at(prefix.len()))
 }
 
 impl Columns {
@@ -118,7 +109,7 @@ impl Columns {
         let modified = match table.column(&[MODIFIED]) {
             Some(column) => column,
             None => (1..table.headers().len())
-                .rfind(|&column| all_cells(table, column, is_time))
+                .rfind(|&column| all_cells(table, column, worksheet::resembles_time))
                 .ok_or_else(|| lacks("it has no column that says when a grade was last changed"))?,
         };
         // Columns with English headers may come in any order.
@@ -199,7 +190,7 @@ impl Columns {
     /// Returns the student in each row.
     pub(in crate::grades) fn people(&self, table: &Table) -> Vec<Person> {
         let person = |row: crate::table::Row<'_>| {
-            let number = split_number(&row[self.identifier]).map_or("", |(_, number)| number);
+            let number = number_at_end(row[self.identifier].trim());
             let id_columns = self
                 .id_columns
                 .iter()
@@ -318,15 +309,6 @@ fn is_constant(table: &Table, column: usize, predicate: impl Fn(&str) -> bool) -
         .map(|row| table.cell(row.position(), column))
         .collect();
     values.len() == 1 && values.into_iter().all(predicate)
-}
-
-/// Checks for a time in any language, or the dash that means "never".
-fn is_time(cell: &str) -> bool {
-    let digits = cell.chars().filter(|char| char.is_numeric()).count();
-    let year = cell
-        .split(|char: char| !char.is_numeric())
-        .any(|number| number.chars().count() == 4);
-    cell.trim() == "-" || digits >= 6 && year && cell.contains(' ')
 }
 
 fn is_one_of(text: &str, words: &[&str]) -> bool {

@@ -464,6 +464,30 @@ fn a_section_is_not_mistaken_for_a_participant_number() {
 }
 
 #[test]
+fn numbered_logins_do_not_make_a_roster_a_worksheet() {
+    for (header, kind) in [("ID", "Username"), ("GitHub", "GitLogin")] {
+        let roster = |time: &str| {
+            format!("{header},Name,Submitted\nStudent1,Ada,{time}\nStudent2,Bo,{time}\n")
+        };
+        check(
+            &roster("2026-10-05 14:03"),
+            &[
+                &format!("Ada {kind}:student1"),
+                &format!("Bo {kind}:student2"),
+            ],
+        );
+        let error = read(&roster("week 41")).unwrap_err().to_string();
+        assert!(error.contains("week 41"), "{error}");
+    }
+}
+
+#[test]
+fn a_worksheet_with_an_unknown_word_for_participant_is_recognised() {
+    let renamed = read(&WORKSHEET.replace("Participant", "Candidate")).unwrap();
+    assert_eq!(renamed.people, read(WORKSHEET).unwrap().people);
+}
+
+#[test]
 fn a_due_date_after_the_assignments_own_is_an_extension() {
     for header in [
         "Identifier,Full name,Status,Allow submissions from,Due date,Cut-off date,Grade",
