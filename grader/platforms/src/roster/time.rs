@@ -124,9 +124,15 @@ fn with_month_name(text: &str) -> Option<DateTime> {
 fn month_of(word: &str) -> Option<i16> {
     let begins = |names: &&[&str]| names.iter().any(|name| word.starts_with(name));
     let at = MONTHS.iter().position(begins)?;
-    // `martes` and `mardi` mean Tuesday, not March.
-    let is_day = ["mart", "mard"].iter().any(|day| word.starts_with(day)) && word != "març";
-    (!is_day).then(|| i16::try_from(at + 1).ok()).flatten()
+    // These only begin like March: `martes` and `mardi` mean Tuesday, the Dutch `maandag` means
+    // Monday, and the Finnish `marraskuu` means November.
+    if ["mart", "mard", "maan", "marr"]
+        .iter()
+        .any(|prefix| word.starts_with(prefix))
+    {
+        return None;
+    }
+    i16::try_from(at + 1).ok()
 }
 
 /// Reads times such as `05.10.2026 14:03`, `10/5/2026 2:03 PM` and `2026/10/05 14:03`.
@@ -211,6 +217,7 @@ mod tests {
             "Monday, 5 October 2026, 2:03 PM",
             "October 5, 2026 2:03\u{202f}PM",
             "Montag, 5. Oktober 2026, 14:03",
+            "maandag, 5 oktober 2026, 14:03",
             "lundi 5 octobre 2026, 14:03",
             "lunes, 5 de octubre de 2026, 14:03",
             "46300.5854166667",
@@ -223,6 +230,7 @@ mod tests {
         );
         check("13/10/2026 12:15 AM", Ok("2026-10-12T22:15:00Z"));
         check("05/10/2026 14:03", Err(ParseTimeError::Ambiguous));
+        check("5. marraskuuta 2026", Err(ParseTimeError::Invalid));
         check("yesterday", Err(ParseTimeError::Invalid));
         check("46300", Err(ParseTimeError::Invalid));
         check("2026-13-05 14:03", Err(ParseTimeError::Invalid));
