@@ -32,6 +32,7 @@ pub use differences::differences;
 pub(crate) use model::DERIVED_ONLY;
 pub use model::{Contract, Data, Function, Implementation, Item, Methods};
 pub use probe::{Probe, Probes, probes};
+pub(crate) use resolve::PRIMITIVES;
 pub use shadowing::{hide_shadowing_methods, shadows_trait_methods};
 
 // The former name, kept for compatibility.
@@ -71,10 +72,10 @@ impl Contract {
     ///
     /// Fails if the text is not a valid contract.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ContractError> {
-        parse::contract(text).map_err(|(line, message)| ContractError {
+        parse::parse_contract(text).map_err(|error| ContractError {
             path: path.to_owned(),
-            line,
-            fault: message,
+            line: error.line,
+            fault: error.message,
         })
     }
 }

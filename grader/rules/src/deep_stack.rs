@@ -38,7 +38,8 @@ pub fn on_a_deep_stack<T: Send>(work: impl FnOnce() -> T + Send) -> Result<T, De
     Ok(result.expect("the work has returned"))
 }
 
-/// This is not generic, so that the threading code is compiled once instead of for each caller.
+/// Runs `work` in a new thread and waits for it. This is not generic, so that the threading code is
+/// compiled once instead of for each caller.
 fn spawn_and_join(work: Box<dyn FnOnce() + Send + '_>) -> Result<(), DeepStackError> {
     thread::scope(|scope| {
         let worker = thread::Builder::new()

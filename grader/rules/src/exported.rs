@@ -61,8 +61,8 @@ impl Record {
     /// Replaces the list of files.
     pub fn set_files(&mut self, files: &Files) {
         self.manifest = files.get("Cargo.toml").cloned();
-        let sums = files.iter();
-        self.files = sums
+        self.files = files
+            .iter()
             .map(|(path, text)| (path.clone(), checksum(text.as_bytes())))
             .collect();
     }
@@ -70,9 +70,10 @@ impl Record {
     /// Returns a combined checksum of an exercise's public tests, stories and prototype.
     #[must_use]
     pub fn tests_of(&self, exercise: &str) -> String {
-        let files = self.files.iter();
-        let tests = files.filter(|(path, _)| Self::is_test_of(exercise, path));
-        let lines: String = tests
+        let lines: String = self
+            .files
+            .iter()
+            .filter(|(path, _)| Self::is_test_of(exercise, path))
             .flat_map(|(path, sum)| [path, " ", sum, "\n"])
             .collect();
         checksum(lines.as_bytes())

@@ -85,7 +85,7 @@ impl Mistake {
     /// Identifies the mistake from the text that the parser accepted and the character that it
     /// refused.
     fn identify(accepted: &str, refused: char) -> Option<Self> {
-        let string = LastString::of(accepted);
+        let string = LastString::find(accepted);
         // A curly quote does not close a string, so the parser notices it only further on.
         let has_unpaired_curly_quote = string.text.matches(CURLY_DOUBLE_QUOTES).count() % 2 == 1;
         if string.is_open {
@@ -99,11 +99,11 @@ impl Mistake {
         }
 
         let previous = accepted.trim_end().chars().next_back();
-        let follows_value = previous.is_some_and(|it| it.is_alphanumeric() || "\"]}".contains(it));
+        let follows_value = previous.is_some_and(|c| c.is_alphanumeric() || "\"]}".contains(c));
         let touches_string = accepted.ends_with('"') && refused.is_alphanumeric();
         let follows_digit_and_comma = accepted
             .strip_suffix(',')
-            .is_some_and(|text| text.ends_with(|it: char| it.is_ascii_digit()));
+            .is_some_and(|text| text.ends_with(|c: char| c.is_ascii_digit()));
         Some(match refused {
             '\u{feff}' if accepted.is_empty() => Self::ByteOrderMark,
             '\u{feff}' | '\u{a0}' | '\u{2000}'..='\u{200f}' | '\u{202f}' | '\u{3000}' => {
@@ -133,7 +133,7 @@ struct LastString<'a> {
 }
 
 impl<'a> LastString<'a> {
-    fn of(json: &'a str) -> Self {
+    fn find(json: &'a str) -> Self {
         let mut last = Self::default();
         let mut characters = json.char_indices();
         while let Some((offset, character)) = characters.next() {

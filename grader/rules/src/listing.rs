@@ -7,7 +7,7 @@ use crate::outline::Outline;
 #[must_use]
 pub fn is_same_number(id: &str, typed: &str) -> bool {
     let split = |text: &str| {
-        let (letters, digits) = text.split_at(text.find(|it: char| it.is_ascii_digit())?);
+        let (letters, digits) = text.split_at(text.find(|c: char| c.is_ascii_digit())?);
         Some((letters.to_ascii_lowercase(), digits.parse::<u32>().ok()?))
     };
     id.eq_ignore_ascii_case(typed) || split(id).is_some_and(|id| Some(id) == split(typed))
@@ -25,12 +25,12 @@ pub fn table(exercises: &[[&str; 3]], outline: &Outline) -> String {
     let mut current_part = None;
     for [id, package, title] in exercises {
         let placement = outline.placement(package);
-        let part = placement.and_then(|it| it.part.as_deref());
+        let part = placement.and_then(|placement| placement.part.as_deref());
         if part != current_part {
             text += &format!("\n{}\n", part.unwrap_or("Other exercises"));
             current_part = part;
         }
-        let kind = if placement.is_some_and(|it| it.core) {
+        let kind = if placement.is_some_and(|placement| placement.core) {
             "core"
         } else {
             ""

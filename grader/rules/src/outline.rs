@@ -154,7 +154,7 @@ pub struct Week {
 /// The estimated working time of an exercise, with its unit.
 #[must_use]
 pub fn working_time(spec: &Spec, placement: Option<&Placement>) -> String {
-    match placement.and_then(|it| it.hours) {
+    match placement.and_then(|placement| placement.hours) {
         Some(hours) => hours.to_string(),
         None => format!("{} min", spec.duration_minutes),
     }
@@ -176,7 +176,9 @@ impl Outline {
     /// Looks up an exercise by its package name.
     #[must_use]
     pub fn placement(&self, package: &str) -> Option<&Placement> {
-        self.exercises.iter().find(|it| it.package == package)
+        self.exercises
+            .iter()
+            .find(|exercise| exercise.package == package)
     }
 
     /// Returns all exercises in course order, grouped by part. Exercises without a part are grouped
@@ -185,24 +187,31 @@ impl Outline {
         let groups = self.exercises.chunk_by(|a, b| a.part == b.part);
         groups.map(|group| {
             let title = group[0].part.as_ref();
-            (self.parts.iter().find(|it| Some(&it.title) == title), group)
+            (
+                self.parts.iter().find(|part| Some(&part.title) == title),
+                group,
+            )
         })
     }
 
     /// The chapter with this name.
     #[must_use]
     pub fn chapter(&self, name: &str) -> Option<&Chapter> {
-        self.chapters.iter().find(|it| it.name == name)
+        self.chapters.iter().find(|chapter| chapter.name == name)
     }
 
     /// The chapters that are read directly before the exercise with this package.
     pub fn chapters_before(&self, package: &str) -> impl Iterator<Item = &Chapter> {
-        (self.chapters.iter()).filter(move |it| it.before.as_deref() == Some(package))
+        self.chapters
+            .iter()
+            .filter(move |chapter| chapter.before.as_deref() == Some(package))
     }
 
     /// The chapters that are read directly after the exercise with this package.
     pub fn chapters_after(&self, package: &str) -> impl Iterator<Item = &Chapter> {
-        (self.chapters.iter()).filter(move |it| it.after.as_deref() == Some(package))
+        self.chapters
+            .iter()
+            .filter(move |chapter| chapter.after.as_deref() == Some(package))
     }
 
     /// Returns the `exercises` in order, with each chapter inserted at its position.
@@ -217,7 +226,11 @@ impl Outline {
     /// Lists the plan names that [`Self::exercises_of`] accepts.
     #[must_use]
     pub fn plan_names(&self) -> Vec<&str> {
-        let core = self.exercises.iter().any(|it| it.core).then_some(CORE);
+        let core = self
+            .exercises
+            .iter()
+            .any(|exercise| exercise.core)
+            .then_some(CORE);
         let names = self.plans.iter().map(|plan| plan.name.as_str());
         names.chain(core).collect()
     }
@@ -227,15 +240,15 @@ impl Outline {
     #[must_use]
     pub fn exercises_of(&self, plan: &str) -> Option<Vec<&str>> {
         let mut packages = Vec::new();
-        if let Some(plan) = self.plans.iter().find(|it| it.name == plan) {
+        if let Some(plan) = self.plans.iter().find(|candidate| candidate.name == plan) {
             for package in plan.weeks.iter().flat_map(|week| &week.exercises) {
                 if !packages.contains(&package.as_str()) {
                     packages.push(package.as_str());
                 }
             }
         } else if plan == CORE {
-            let core = self.exercises.iter().filter(|it| it.core);
-            packages.extend(core.map(|it| it.package.as_str()));
+            let core = self.exercises.iter().filter(|exercise| exercise.core);
+            packages.extend(core.map(|exercise| exercise.package.as_str()));
         }
         (!packages.is_empty()).then_some(packages)
     }

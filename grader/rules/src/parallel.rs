@@ -37,7 +37,7 @@ pub fn run<T: Send, W, R: Send>(
     worker: impl Fn() -> W + Sync,
     work: impl Fn(&mut W, T, &Queue<T>) -> R + Sync,
 ) -> Vec<R> {
-    on_threads(threads, None, tasks, worker, work).expect("the system starts threads")
+    run_pool(threads, None, tasks, worker, work).expect("the system starts threads")
 }
 
 /// Like [`run`], for tasks that need neither per-thread state nor the queue.
@@ -65,10 +65,10 @@ pub fn run_on_stacks_of<T: Send, W, R: Send>(
     worker: impl Fn() -> W + Sync,
     work: impl Fn(&mut W, T, &Queue<T>) -> R + Sync,
 ) -> io::Result<Vec<R>> {
-    on_threads(threads, Some(stack_bytes), tasks, worker, work)
+    run_pool(threads, Some(stack_bytes), tasks, worker, work)
 }
 
-fn on_threads<T: Send, W, R: Send>(
+fn run_pool<T: Send, W, R: Send>(
     threads: usize,
     stack_bytes: Option<usize>,
     tasks: impl IntoIterator<Item = T>,
@@ -86,7 +86,7 @@ fn on_threads<T: Send, W, R: Send>(
     };
     // The results, indexed by sequence number. A task that `stop` dropped leaves a `None`.
     let done = Mutex::new(Vec::new());
-    let on_one_thread = || {
+    let work_until_done = || {
         let mut worker = worker();
         while let Some((number, task)) = queue.take() {
             let _running = Running(&queue);
@@ -98,12 +98,13 @@ fn on_threads<T: Send, W, R: Send>(
             done[number] = Some(result);
         }
     };
-    spawn_and_join(threads, stack_bytes, &on_one_thread)?;
+    spawn_and_join(threads, stack_bytes, &work_until_done)?;
     let done = done.into_inner().unwrap_or_else(PoisonError::into_inner);
     Ok(done.into_iter().flatten().collect())
 }
 
-/// This is not generic, so that the threading code is compiled once instead of for each caller.
+/// Runs `work` once on each of up to `threads` threads, and waits for them. This is not generic, so
+/// that the threading code is compiled once instead of for each caller.
 fn spawn_and_join(
     threads: usize,
     stack_bytes: Option<usize>,

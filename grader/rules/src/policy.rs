@@ -92,37 +92,40 @@ pub fn inspect(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
 /// Like [`inspect`], but also applies the rules that the spec's `tags` turn on.
 #[must_use]
 pub fn inspect_with_tags(tree: &SourceTree, rules: &Rules, tags: &[String]) -> Vec<Refusal> {
-    let read: Vec<(TokenList, Vec<Path>)> = tree
+    let scanned_files: Vec<(TokenList, Vec<Path>)> = tree
         .files()
         .map(|file| {
-            let leaves = TokenList::of(&file.text);
-            let paths = paths::all(&leaves);
-            (leaves, paths)
+            let tokens = TokenList::from_text(&file.text);
+            let paths = paths::parse_paths(&tokens);
+            (tokens, paths)
         })
         .collect();
-    let paths = read.iter().flat_map(|(_, paths)| paths);
+    let paths = scanned_files.iter().flat_map(|(_, paths)| paths);
     let imported = paths.filter(|path| path.imported);
     // Report a refused import only once, and not again at each use.
     let accepted = imported
         .clone()
-        .filter(|path| reach::refused(path, rules).is_none());
-    let mut imports = Imports::of(accepted);
+        .filter(|path| reach::rule_against(path, rules).is_none());
+    let mut imports = Imports::new(accepted);
     imports.add(reach::brought_by_globs(imported.clone(), &imports));
-    let types = PlainTypes::of(tree, imported, &imports, rules);
-    let macros = macros::defined_in(&read);
+    let types = PlainTypes::new(tree, imported, &imports, rules);
+    let own_macros = macros::defined_in(&scanned_files);
 
     let mut refusals = Vec::new();
-    for (file, (leaves, paths)) in tree.files().zip(&read) {
-        let mut findings = reach::inspect(leaves, paths, &imports, rules);
-        let harmless = signatures::harmless(&file.ast, &types);
-        let keywords = keywords::inspect(leaves, rules).into_iter();
-        findings.extend(keywords.filter(|it| !harmless.contains(&(it.place, it.rule.id))));
-        findings.extend(macros::inspect(leaves, &macros, rules));
-        findings.extend(attributes::inspect(leaves, &imports, rules));
-        findings.extend(names::inspect(file, leaves, paths, rules));
+    for (file, (tokens, paths)) in tree.files().zip(&scanned_files) {
+        let mut findings = reach::inspect(tokens, paths, &imports, rules);
+        let exemptions = signatures::exemptions(&file.ast, &types);
+        for finding in keywords::inspect(tokens, rules) {
+            if !exemptions.contains(&(finding.place, finding.rule.id)) {
+                findings.push(finding);
+            }
+        }
+        findings.extend(macros::inspect(tokens, &own_macros, rules));
+        findings.extend(attributes::inspect(tokens, &imports, rules));
+        findings.extend(names::inspect(file, tokens, paths, rules));
         findings.extend(modules::inspect(file, tree));
         if tags.iter().any(|tag| tag == SHARED_NOTHING) {
-            findings.extend(shared_memory::inspect(leaves));
+            findings.extend(shared_memory::inspect(tokens));
         }
         refusals.extend(findings.into_iter().map(|finding| Refusal {
             path: file.path.clone(),

@@ -92,7 +92,7 @@ impl Program {
         let mut program = self.with("RUST_BACKTRACE", "full");
         program.memory_mib += 512;
         let finished = program.execute(&|| false)?;
-        Ok(Rerun::of(program, finished))
+        Ok(Rerun::new(program, finished))
     }
 
     /// Runs a test that does not search for a failing run, and makes it print each call. The file
@@ -167,24 +167,29 @@ impl Program {
             names_a_run(&text) && !text.ends_with(END_MARK) && since.elapsed() > RUN_LIMIT
         };
         let finder = self.with(FIND_VARIABLE, journal.display());
-        let mut found = Rerun::of(self.clone(), finder.execute(&run_hangs)?);
+        let mut found = Rerun::new(self.clone(), finder.execute(&run_hangs)?);
         let (_, since) = *last_change.lock().expect("no holder panics");
+        // The search was still making progress if the journal changed shortly before the time ran
+        // out. Under a short time limit, that means within its last quarter.
         found.is_slow =
             !found.finished.has_ended && since.elapsed() < RUN_LIMIT.min(self.limit / 4);
         Ok(found)
     }
 }
 
+/// Returns the text of the journal. If it cannot be read, the text is empty and so names no run.
 fn read_journal(journal: &Path) -> String {
     std::fs::read_to_string(journal).unwrap_or_default()
 }
 
+/// Whether the test was inside a run when it last wrote the journal. The journal then holds
+/// `SEARCH:RUN`, and otherwise at most the number of a search.
 fn names_a_run(journal: &str) -> bool {
     journal.contains(':')
 }
 
 impl Rerun {
-    fn of(program: Program, finished: Finished) -> Self {
+    fn new(program: Program, finished: Finished) -> Self {
         let transcript = Transcript::read(&finished.output, &program.crates);
         Self {
             result: transcript.result(),

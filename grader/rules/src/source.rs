@@ -58,8 +58,11 @@ impl SourceTree {
         let mut parsed = BTreeMap::new();
         let mut errors = Vec::new();
         for (path, text) in files {
-            let known = self.file(path).filter(|file| file.text == *text).cloned();
-            match known.map_or_else(|| SourceFile::parse(path, text), Ok) {
+            let result = match self.file(path) {
+                Some(file) if file.text == *text => Ok(file.clone()),
+                _ => SourceFile::parse(path, text),
+            };
+            match result {
                 Ok(file) => drop(parsed.insert(path.clone(), file)),
                 Err(error) => errors.push(error),
             }
@@ -86,11 +89,7 @@ impl SourceTree {
     /// `#[cfg(test)]`.
     #[must_use]
     pub fn without_test_functions(&self) -> Self {
-        let files = self.files.iter();
-        let files = files.map(|(path, file)| (path.clone(), test_functions::blanked(file)));
-        Self {
-            files: files.collect(),
-        }
+        self.map_files(test_functions::without_test_functions)
     }
 
     /// Returns the text of every file, by path.
@@ -106,11 +105,16 @@ impl SourceTree {
     /// keeps its line and column.
     #[must_use]
     pub fn without_tests(&self) -> Self {
-        let files = self.files.iter();
-        let files = files.map(|(path, file)| (path.clone(), test_items::without_tests(file)));
-        Self {
-            files: files.collect(),
-        }
+        self.map_files(test_items::without_tests)
+    }
+
+    fn map_files(&self, rewrite: fn(&SourceFile) -> SourceFile) -> Self {
+        let files = self
+            .files
+            .iter()
+            .map(|(path, file)| (path.clone(), rewrite(file)))
+            .collect();
+        Self { files }
     }
 }
 

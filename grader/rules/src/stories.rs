@@ -30,7 +30,7 @@ pub fn sections(folder: &Path) -> Option<Vec<String>> {
             let text = crate::text::decode(&read_bounded(&entry.path())).unwrap_or_default();
             let lists = text
                 .split(['\n', '\r'])
-                .filter_map(|it| it.trim().strip_prefix("sections:"));
+                .filter_map(|line| line.trim().strip_prefix("sections:"));
             let numbers = lists.flat_map(str::split_whitespace).map(str::to_owned);
             sections.get_or_insert_default().extend(numbers);
         }
@@ -48,7 +48,7 @@ pub fn why_command<'a>(
     let sections = sections(folder)?;
     let mut numbers = headings.into_iter().map(section_number);
     Some(
-        match numbers.find(|number| sections.iter().any(|it| it == number)) {
+        match numbers.find(|number| sections.iter().any(|section| section == number)) {
             Some(number) => format!("cargo xtask why {exercise} {number}"),
             None => format!("cargo xtask why {exercise}"),
         },

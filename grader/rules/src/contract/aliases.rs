@@ -4,6 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use syn::{Generics, Type};
 
+/// The maximum length of a chain of aliases that is followed. It also ends a cycle.
+pub(super) const MAX_ALIAS_DEPTH: usize = 8;
+
 /// A type alias's generic parameters and target type.
 #[derive(Debug, Clone)]
 pub(super) struct Alias {

@@ -7,7 +7,7 @@
 use crate::source::SourceTree;
 
 use super::model::{Contract, Item};
-use super::resolve::own_name;
+use super::resolve::exported_name;
 
 mod breach;
 mod checker;
@@ -31,28 +31,28 @@ pub fn check(tree: &SourceTree, contract: &Contract) -> Vec<Breach> {
         .iter()
         .partition(|item| matches!(item, Item::Alias(_)));
     for item in aliases.into_iter().chain(others) {
-        checker.item(item);
+        checker.check_item(item);
     }
     checker.breaches
 }
 
 impl Checker {
-    fn item(&mut self, item: &Item) {
-        if let Some(name) = own_name(item)
-            && !self.root_offers(&name, item)
+    fn check_item(&mut self, item: &Item) {
+        if let Some(name) = exported_name(item)
+            && !self.check_exported(&name, item)
         {
-            self.settled.insert(name.clone());
+            self.reported.insert(name.clone());
             self.missing.insert(name);
             return;
         }
         match item {
-            Item::Data(item) => self.data(item),
-            Item::Alias(item) => self.alias(item),
-            Item::Const(item) => self.constant(item),
-            Item::Function(item) => self.free_function(item),
-            Item::Methods(item) => self.methods(item),
-            Item::Trait(item) => self.trait_(item),
-            Item::Implementation(item) => self.implementation(item),
+            Item::Data(item) => self.check_data(item),
+            Item::Alias(item) => self.check_alias(item),
+            Item::Const(item) => self.check_constant(item),
+            Item::Function(item) => self.check_free_function(item),
+            Item::Methods(item) => self.check_methods(item),
+            Item::Trait(item) => self.check_trait(item),
+            Item::Implementation(item) => self.check_implementation(item),
         }
     }
 }

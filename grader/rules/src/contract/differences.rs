@@ -26,8 +26,8 @@ struct Entry {
 /// type's internals unless a test uses them.
 #[must_use]
 pub fn differences(syllabus: &Contract, contract: &Contract) -> Vec<String> {
-    let before = listing(syllabus);
-    let after = listing(contract);
+    let before = list_items(syllabus);
+    let after = list_items(contract);
     let keys: BTreeSet<&Key> = before.keys().chain(after.keys()).collect();
     let differ = keys
         .into_iter()
@@ -43,7 +43,7 @@ impl Contract {
     /// Lists the paths of all items and their members, in the form that errata use.
     #[must_use]
     pub fn paths(&self) -> Vec<String> {
-        let paths = listing(self).into_keys().map(|(path, _)| path);
+        let paths = list_items(self).into_keys().map(|(path, _)| path);
         let sorted: BTreeSet<String> = paths.collect();
         sorted.into_iter().collect()
     }
@@ -51,7 +51,7 @@ impl Contract {
     /// Whether the contract names an item called `path` (`Type`, `Type::method`, `Type::field`).
     #[must_use]
     pub fn names(&self, path: &str) -> bool {
-        listing(self).keys().any(|(listed, _)| listed == path)
+        list_items(self).keys().any(|(listed, _)| listed == path)
     }
 }
 
@@ -65,16 +65,16 @@ enum Kind {
 }
 
 /// All items of `contract` by their paths.
-fn listing(contract: &Contract) -> BTreeMap<Key, Entry> {
+fn list_items(contract: &Contract) -> BTreeMap<Key, Entry> {
     let mut list = Listing::default();
-    let mut imports: Vec<String> = contract.imports.iter().flat_map(imported).collect();
+    let mut imports: Vec<String> = contract.imports.iter().flat_map(import_texts).collect();
     imports.sort();
     if !imports.is_empty() {
         list.add("use".to_owned(), imports.join(", "), true);
     }
     for item in &contract.items {
         match item {
-            Item::Data(data) => list.data(data),
+            Item::Data(data) => list.add_data(data),
             Item::Alias(alias) => {
                 let text = format!("{} = {}", text(&alias.generics), text(&alias.ty));
                 list.add(alias.ident.to_string(), text, true);
@@ -83,10 +83,10 @@ fn listing(contract: &Contract) -> BTreeMap<Key, Entry> {
                 let text = format!("{} = {}", text(&constant.ty), text(&constant.expr));
                 list.add(constant.ident.to_string(), text, true);
             }
-            Item::Function(function) => list.function("", function, is_public(&function.vis)),
-            Item::Trait(item) => list.trait_(item),
-            Item::Methods(methods) => list.methods(methods),
-            Item::Implementation(block) => list.implementation(block),
+            Item::Function(function) => list.add_function(function.sig.ident.to_string(), function),
+            Item::Trait(item) => list.add_trait(item),
+            Item::Methods(methods) => list.add_methods(methods),
+            Item::Implementation(block) => list.add_implementation(block),
         }
     }
     list.entries
@@ -102,6 +102,7 @@ impl Listing {
         self.add_as(Kind::Other, path, text, public);
     }
 
+    /// Appends `text` to the entry for `path`. An entry is public if any of its parts is.
     fn add_as(&mut self, kind: Kind, path: String, text: String, public: bool) {
         let entry = self.entries.entry((path, kind)).or_insert(Entry {
             text: String::new(),
@@ -112,7 +113,7 @@ impl Listing {
         entry.public |= public;
     }
 
-    fn data(&mut self, data: &Data) {
+    fn add_data(&mut self, data: &Data) {
         let name = data.ast.ident.to_string();
         let mut traits: Vec<String> = derives(&data.ast.attrs).iter().map(text).collect();
         traits.sort();
@@ -128,7 +129,7 @@ impl Listing {
             text(&data.ast.generics),
             text(&data.ast.generics.where_clause),
             traits.join(" "),
-            attributes(&data.ast.attrs),
+            attributes_text(&data.ast.attrs),
         );
         self.add(name.clone(), head, true);
         for (index, field) in data.fields().into_iter().enumerate() {
@@ -137,7 +138,7 @@ impl Listing {
                 "{} {} {}",
                 text(&field.vis),
                 text(&field.ty),
-                attributes(&field.attrs)
+                attributes_text(&field.attrs)
             );
             self.add_as(Kind::Field, path, text, is_public(&field.vis));
         }
@@ -147,27 +148,22 @@ impl Listing {
             bare.fields
                 .iter_mut()
                 .for_each(|field| field.attrs.retain(|attr| !attr.path().is_ident("doc")));
-            let text = format!("{} {}", text(&bare), attributes(&variant.attrs));
+            let text = format!("{} {}", text(&bare), attributes_text(&variant.attrs));
             self.add(format!("{name}::{}", variant.ident), text, true);
         }
     }
 
-    fn function(&mut self, owner: &str, function: &Function, public: bool) {
-        let path = if owner.is_empty() {
-            function.sig.ident.to_string()
-        } else {
-            format!("{owner}::{}", function.sig.ident)
-        };
+    fn add_function(&mut self, path: String, function: &Function) {
         let text = format!(
             "{} {} {}",
             text(&function.vis),
             text(&function.sig),
-            attributes(&function.attrs)
+            attributes_text(&function.attrs)
         );
-        self.add(path, text, public);
+        self.add(path, text, is_public(&function.vis));
     }
 
-    fn trait_(&mut self, item: &syn::ItemTrait) {
+    fn add_trait(&mut self, item: &syn::ItemTrait) {
         let name = item.ident.to_string();
         let head = format!(
             "{} trait {} {} {} {}",
@@ -175,7 +171,7 @@ impl Listing {
             text(&item.generics),
             text(&item.generics.where_clause),
             text(&item.supertraits),
-            attributes(&item.attrs),
+            attributes_text(&item.attrs),
         );
         self.add(name.clone(), head, true);
         for inner in &item.items {
@@ -189,7 +185,7 @@ impl Listing {
                     let text = format!(
                         "{default} {} {}",
                         text(&inner.sig),
-                        attributes(&inner.attrs)
+                        attributes_text(&inner.attrs)
                     );
                     self.add(format!("{name}::{}", inner.sig.ident), text, true);
                 }
@@ -208,7 +204,7 @@ impl Listing {
         }
     }
 
-    fn methods(&mut self, methods: &Methods) {
+    fn add_methods(&mut self, methods: &Methods) {
         let owner = type_name(&methods.self_ty).unwrap_or_else(|| text(&methods.self_ty));
         // The block's generic parameters count as part of each method's signature.
         let block = format!(
@@ -218,8 +214,8 @@ impl Listing {
             text(&methods.generics.where_clause),
         );
         for function in &methods.functions {
-            self.function(&owner, function, is_public(&function.vis));
             let path = format!("{owner}::{}", function.sig.ident);
+            self.add_function(path.clone(), function);
             self.add(path, block.clone(), false);
         }
         for constant in &methods.consts {
@@ -232,7 +228,7 @@ impl Listing {
         }
     }
 
-    fn implementation(&mut self, block: &Implementation) {
+    fn add_implementation(&mut self, block: &Implementation) {
         let mut lines = vec![format!(
             "impl {} {} for {} {}",
             text(&block.generics),
@@ -254,7 +250,7 @@ impl Listing {
 }
 
 /// Formats the attributes other than documentation and derives.
-fn attributes(attrs: &[syn::Attribute]) -> String {
+fn attributes_text(attrs: &[syn::Attribute]) -> String {
     let kept = attrs.iter().filter(|attribute| {
         !attribute.path().is_ident("doc") && !attribute.path().is_ident("derive")
     });
@@ -268,8 +264,8 @@ fn is_public(vis: &syn::Visibility) -> bool {
 }
 
 /// Lists each import in a `use` declaration as `path as name`.
-fn imported(import: &syn::ItemUse) -> Vec<String> {
-    super::resolve::flattened(import)
+fn import_texts(import: &syn::ItemUse) -> Vec<String> {
+    super::resolve::imported_names(import)
         .into_iter()
         .map(|(name, path)| format!("{} as {name}", path.join("::")))
         .collect()

@@ -5,13 +5,22 @@ use syn::spanned::Spanned;
 
 use super::model::{Contract, Data, Function, Implementation, Item, Methods};
 
-/// The line number and the message of an error.
-type ParseError = (usize, String);
+/// An error in a contract, before the file's path is added to it.
+pub(super) struct ParseError {
+    pub(super) line: usize,
+    pub(super) message: String,
+}
+
+impl ParseError {
+    fn new(line: usize, message: String) -> Self {
+        Self { line, message }
+    }
+}
 
 /// Parses a contract's text.
-pub(super) fn contract(text: &str) -> Result<Contract, ParseError> {
+pub(super) fn parse_contract(text: &str) -> Result<Contract, ParseError> {
     let file = crate::source::parse_file(text).map_err(|error| {
-        (
+        ParseError::new(
             error.span().start().line,
             format!("{error}; a contract must be valid Rust, except that its functions end in `;`"),
         )
@@ -23,13 +32,13 @@ pub(super) fn contract(text: &str) -> Result<Contract, ParseError> {
     for item in file.items {
         match item {
             syn::Item::Use(import) => contract.imports.push(import),
-            item => contract.items.push(self::item(item, text)?),
+            item => contract.items.push(parse_item(item, text)?),
         }
     }
     Ok(contract)
 }
 
-fn item(item: syn::Item, text: &str) -> Result<Item, ParseError> {
+fn parse_item(item: syn::Item, text: &str) -> Result<Item, ParseError> {
     let line = item.span().start().line;
     match item {
         syn::Item::Struct(item) => {
@@ -58,9 +67,9 @@ fn item(item: syn::Item, text: &str) -> Result<Item, ParseError> {
         })),
         syn::Item::Verbatim(tokens) => syn::parse2::<Bodiless>(tokens)
             .map(|function| Item::Function(function.0))
-            .map_err(|error| (line, format!("{error}; write it as ordinary Rust"))),
-        syn::Item::Impl(item) => implementation(item),
-        _ => Err((
+            .map_err(|error| ParseError::new(line, format!("{error}; write it as ordinary Rust"))),
+        syn::Item::Impl(item) => parse_impl(item),
+        _ => Err(ParseError::new(
             line,
             "a contract may contain only types, aliases, constants, functions, traits and impls; \
              remove this item"
@@ -76,7 +85,7 @@ fn has_private_marker(text: &str, braces: std::ops::Range<usize>) -> bool {
         .is_some_and(|inside| inside.contains("/* private"))
 }
 
-fn implementation(item: syn::ItemImpl) -> Result<Item, ParseError> {
+fn parse_impl(item: syn::ItemImpl) -> Result<Item, ParseError> {
     let mut functions = Vec::new();
     let mut consts = Vec::new();
     let mut types = Vec::new();
@@ -90,14 +99,15 @@ fn implementation(item: syn::ItemImpl) -> Result<Item, ParseError> {
                 body: Some(inner.block),
             }),
             syn::ImplItem::Verbatim(tokens) => {
-                let function = syn::parse2::<Bodiless>(tokens)
-                    .map_err(|error| (line, format!("{error}; write `fn name(…) -> …;`")))?;
+                let function = syn::parse2::<Bodiless>(tokens).map_err(|error| {
+                    ParseError::new(line, format!("{error}; write `fn name(…) -> …;`"))
+                })?;
                 functions.push(function.0);
             }
             syn::ImplItem::Const(inner) => consts.push(inner),
             syn::ImplItem::Type(inner) => types.push(inner),
             _ => {
-                return Err((
+                return Err(ParseError::new(
                     line,
                     "an impl in a contract may contain only functions, constants and types; \
                      remove this item"

@@ -10,7 +10,7 @@ use quote::{format_ident, quote};
 
 use super::instance::DUMMY;
 use super::model::{Contract, Item};
-use super::resolve::{Names, own_name};
+use super::resolve::{Names, exported_name};
 
 mod claims;
 mod data;
@@ -26,25 +26,25 @@ pub use claims::{Probe, Probes};
 /// are left to the tests.
 #[must_use]
 pub fn probes(contract: &Contract) -> Probes {
-    let names = traits::probed(contract, Names::of(contract));
+    let names = traits::record_dummy_traits(contract, Names::new(contract));
     let mut out = Probes {
         code: String::new(),
         items: Vec::new(),
     };
-    for name in contract.items.iter().filter_map(own_name) {
+    for name in contract.items.iter().filter_map(exported_name) {
         let ident = format_ident!("{name}");
         let claim = format!("`{name}` is public and reachable as `crate::{name}`");
         out.add(name, claim, &quote!(pub use crate::#ident;));
     }
     for item in &contract.items {
         match item {
-            Item::Data(item) => data::data(item, &names, &mut out),
-            Item::Alias(item) => data::alias(item, &names, &mut out),
-            Item::Const(item) => data::constant(item, &names, &mut out),
-            Item::Function(item) => function::free(item, &names, &mut out),
-            Item::Methods(item) => function::methods(item, &names, &mut out),
-            Item::Trait(item) => traits::definition(item, &names, &mut out),
-            Item::Implementation(item) => traits::implementation(item, &names, &mut out),
+            Item::Data(item) => data::probe_data(item, &names, &mut out),
+            Item::Alias(item) => data::probe_alias(item, &names, &mut out),
+            Item::Const(item) => data::probe_constant(item, &names, &mut out),
+            Item::Function(item) => function::probe_free_function(item, &names, &mut out),
+            Item::Methods(item) => function::probe_methods(item, &names, &mut out),
+            Item::Trait(item) => traits::probe_definition(item, &names, &mut out),
+            Item::Implementation(item) => traits::probe_implementation(item, &names, &mut out),
         }
     }
     out.code.push_str(&helpers().to_string());

@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::model::{Contract, Item};
 use crate::source::imports;
 
-const PRIMITIVES: [&str; 17] = [
+/// The names of Rust's primitive types.
+pub(crate) const PRIMITIVES: [&str; 17] = [
     "bool", "char", "f32", "f64", "i8", "i16", "i32", "i64", "i128", "isize", "str", "u8", "u16",
     "u32", "u64", "u128", "usize",
 ];
@@ -60,29 +61,29 @@ const PRELUDE: &[(&str, &[&str])] = &[
 pub(super) struct Names {
     own: BTreeSet<String>,
     imported: BTreeMap<String, Vec<String>>,
-    probed: BTreeSet<String>,
+    dummy_traits: BTreeSet<String>,
 }
 
 impl Names {
-    pub(super) fn of(contract: &Contract) -> Self {
-        let own = contract.items.iter().filter_map(own_name).collect();
-        let imported = contract.imports.iter().flat_map(flattened).collect();
+    pub(super) fn new(contract: &Contract) -> Self {
+        let own = contract.items.iter().filter_map(exported_name).collect();
+        let imported = contract.imports.iter().flat_map(imported_names).collect();
         Self {
             own,
             imported,
-            probed: BTreeSet::new(),
+            dummy_traits: BTreeSet::new(),
         }
     }
 
     /// Records which of the contract's traits the dummy type implements.
-    pub(super) fn with_probed(mut self, traits: BTreeSet<String>) -> Self {
-        self.probed = traits;
+    pub(super) fn with_dummy_traits(mut self, traits: BTreeSet<String>) -> Self {
+        self.dummy_traits = traits;
         self
     }
 
     /// Whether the dummy type implements the contract's trait `name`.
-    pub(super) fn has_dummy(&self, name: &str) -> bool {
-        self.probed.contains(name)
+    pub(super) fn dummy_implements(&self, name: &str) -> bool {
+        self.dummy_traits.contains(name)
     }
 
     /// Whether the contract itself has an item called `name`.
@@ -90,20 +91,19 @@ impl Names {
         self.own.contains(name)
     }
 
-    /// Resolves the `first` segment of a path, such as `Vec` to `["std", "vec", "Vec"]`. `more`
-    /// says whether other segments follow. Returns `None` for the contract's own items and for
-    /// unknown names.
-    pub(super) fn full(&self, first: &str, more: bool) -> Option<Vec<String>> {
+    /// Resolves the `first` segment of a path, such as `Vec` to `["std", "vec", "Vec"]`. Returns
+    /// `None` for the contract's own items and for unknown names.
+    pub(super) fn resolve(&self, first: &str, has_more_segments: bool) -> Option<Vec<String>> {
         if self.is_own(first) {
             return None;
         }
         if let Some(path) = self.imported.get(first) {
             return Some(path.clone());
         }
-        if more {
-            let a_crate = !matches!(first, "crate" | "self" | "super" | "Self")
+        if has_more_segments {
+            let is_crate = !matches!(first, "crate" | "self" | "super" | "Self")
                 && first.starts_with(|letter: char| letter.is_lowercase());
-            return a_crate.then(|| vec![first.to_owned()]);
+            return is_crate.then(|| vec![first.to_owned()]);
         }
         if PRIMITIVES.contains(&first) {
             return Some(["core", "primitive", first].map(str::to_owned).to_vec());
@@ -119,7 +119,7 @@ impl Names {
     }
 
     /// Returns the full path of a trait or type as text, such as `core::cmp::PartialEq`.
-    pub(super) fn full_text(&self, path: &syn::Path) -> Option<String> {
+    pub(super) fn full_path(&self, path: &syn::Path) -> Option<String> {
         let mut segments = path
             .segments
             .iter()
@@ -128,7 +128,7 @@ impl Names {
         let mut full = if path.leading_colon.is_some() {
             vec![first]
         } else {
-            self.full(&first, path.segments.len() > 1)?
+            self.resolve(&first, path.segments.len() > 1)?
         };
         full.extend(segments);
         Some(full.join("::"))
@@ -136,7 +136,7 @@ impl Names {
 }
 
 /// Returns the name under which the crate's root exports an item. An `impl` block has none.
-pub(super) fn own_name(item: &Item) -> Option<String> {
+pub(super) fn exported_name(item: &Item) -> Option<String> {
     match item {
         Item::Data(data) => Some(data.ast.ident.to_string()),
         Item::Alias(item) => Some(item.ident.to_string()),
@@ -148,9 +148,9 @@ pub(super) fn own_name(item: &Item) -> Option<String> {
 }
 
 /// Lists the names that a `use` declaration binds, each with its path. Globs are skipped.
-pub(super) fn flattened(import: &syn::ItemUse) -> Vec<(String, Vec<String>)> {
-    let named = imports(&import.tree).into_iter();
-    named
+pub(super) fn imported_names(import: &syn::ItemUse) -> Vec<(String, Vec<String>)> {
+    imports(&import.tree)
+        .into_iter()
         .filter_map(|import| Some((import.name.as_ref()?.to_string(), import.segments())))
         .collect()
 }

@@ -11,7 +11,7 @@ use std::str::FromStr;
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use super::model::{Contract, Item, derives, type_name};
-use super::resolve::own_name;
+use super::resolve::exported_name;
 use super::survey::{Found, Method, Survey};
 use crate::source::{Edit, Files, ROOT_FILE, SourceTree, apply};
 
@@ -36,20 +36,23 @@ const STANDARD_METHODS: &[(&str, &[&str])] = &[
 /// name as a method of one of its traits.
 #[must_use]
 pub fn shadows_trait_methods(tree: &SourceTree, contract: &Contract) -> bool {
-    !shadowing_methods(&Survey::of(tree), contract).is_empty()
+    !shadowing_methods(&Survey::new(tree), contract).is_empty()
 }
 
 /// Rewrites the crate so that tests see only its `pub` items, and none of the methods that
 /// [`shadows_trait_methods`] looks for. Line numbers do not change.
 #[must_use]
 pub fn hide_shadowing_methods(tree: &SourceTree, contract: &Contract) -> Files {
-    let survey = Survey::of(tree);
+    let survey = Survey::new(tree);
     let methods = shadowing_methods(&survey, contract);
     let rewritten = tree.files().map(|file| {
         let mut edits = Vec::new();
         let tokens = TokenStream::from_str(&file.text).expect("the file was parsed before");
         redirect_paths(tokens, &file.text, false, &mut edits);
-        for method in methods.iter().filter(|it| it.place.0 == file.path) {
+        for method in methods
+            .iter()
+            .filter(|method| method.place.file == file.path)
+        {
             if let syn::Visibility::Public(keyword) = &method.ast.function.vis {
                 let end = keyword.span.byte_range().end;
                 edits.push(Edit::insert(end, format!("(in crate::{MODULE})")));
@@ -73,12 +76,12 @@ fn shadowing_methods<'a>(survey: &'a Survey, contract: &Contract) -> Vec<&'a Fou
     let types = contract
         .items
         .iter()
-        .filter(|it| matches!(it, Item::Data(_)));
-    for owner in types.filter_map(own_name) {
-        let of_traits = trait_methods(survey, contract, &owner);
+        .filter(|item| matches!(item, Item::Data(_)));
+    for owner in types.filter_map(exported_name) {
+        let trait_method_names = trait_methods(survey, contract, &owner);
         for method in survey.methods_of(&owner) {
             let name = method.ast.function.sig.ident.to_string();
-            if of_traits.contains(&name)
+            if trait_method_names.contains(&name)
                 && !lists_method(contract, &owner, &name)
                 && !found.iter().any(|other| std::ptr::eq(*other, method))
             {
@@ -100,7 +103,9 @@ fn lists_method(contract: &Contract, owner: &str, name: &str) -> bool {
 fn trait_methods(survey: &Survey, contract: &Contract, owner: &str) -> BTreeSet<String> {
     let target = survey.defined_as(owner);
     let definitions = survey.types.get(&target).into_iter().flatten();
-    let mut traits: Vec<syn::Path> = definitions.flat_map(|it| derives(&it.ast.attrs)).collect();
+    let mut traits: Vec<syn::Path> = definitions
+        .flat_map(|found| derives(&found.ast.attrs))
+        .collect();
     let mut names = BTreeSet::new();
     for block in survey.implementations.iter().map(|found| &found.ast) {
         if type_name(&block.self_ty).is_some_and(|name| survey.defined_as(&name) == target) {
@@ -144,7 +149,7 @@ fn redirect_paths(tokens: TokenStream, text: &str, in_attribute: bool, edits: &m
             }
             (_, TokenTree::Group(group)) => {
                 let is_attribute = group.delimiter() == Delimiter::Bracket
-                    && matches!(&previous, Some(TokenTree::Punct(it)) if it.as_char() == '#');
+                    && matches!(&previous, Some(TokenTree::Punct(punct)) if punct.as_char() == '#');
                 redirect_paths(group.stream(), text, in_attribute || is_attribute, edits);
             }
             (_, TokenTree::Ident(ident)) if ident == "crate" => {

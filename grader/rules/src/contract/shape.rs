@@ -5,17 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use syn::{GenericArgument, PathArguments, Type};
 
-use super::aliases::Aliases;
-
-/// The maximum length of a chain of aliases that is followed.
-const MAX_DEPTH: usize = 8;
+use super::aliases::{Aliases, MAX_ALIAS_DEPTH};
 
 /// The maximum number of parts that are expanded in one type. With nested aliases, a few lines can
 /// define a type with millions of parts. Anything beyond the limit is left to the compiler.
 pub(super) const MAX_PARTS: usize = 2_000;
 
 /// Type names that are assumed to have their usual meaning, wherever they are imported from.
-const KNOWN: [&str; 45] = [
+const STANDARD_TYPES: [&str; 45] = [
     "Arc",
     "BTreeMap",
     "BTreeSet",
@@ -66,10 +63,10 @@ const KNOWN: [&str; 45] = [
 /// A type without lifetimes, aliases and paths.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Shape {
-    /// A named type. `sure` is true if the name cannot refer to another type.
+    /// A named type. `is_certain` is true if the name cannot refer to another type.
     Named {
         name: String,
-        sure: bool,
+        is_certain: bool,
         arguments: Vec<Shape>,
     },
     /// A type parameter. Students may rename parameters, so only the compiler can tell two apart.
@@ -93,9 +90,9 @@ pub(super) enum Shape {
 pub(super) struct Scope<'a> {
     pub(super) aliases: &'a Aliases,
     /// The names of the items that the contract defines.
-    pub(super) own: &'a BTreeSet<String>,
+    pub(super) contract_names: &'a BTreeSet<String>,
     /// The names that are not expanded as aliases, because they were already reported as wrong.
-    pub(super) settled: &'a BTreeSet<String>,
+    pub(super) reported: &'a BTreeSet<String>,
     pub(super) self_ty: Option<Shape>,
     pub(super) parameters: BTreeSet<String>,
     /// How many more parts of the current type may be expanded.
@@ -103,20 +100,27 @@ pub(super) struct Scope<'a> {
 }
 
 impl Scope<'_> {
-    /// The shape of `ty`.
+    /// Simplifies `ty` to its shape, expanding at most [`MAX_PARTS`] parts.
     pub(super) fn shape(&self, ty: &Type) -> Shape {
         self.parts_left.set(MAX_PARTS);
         self.shape_within(ty, &BTreeMap::new(), 0)
     }
 
-    fn shape_within(&self, ty: &Type, given: &BTreeMap<String, Shape>, depth: usize) -> Shape {
+    /// Returns the shape of a type that was reached by expanding `depth` aliases. `alias_arguments`
+    /// has the shape of each type parameter of the innermost one.
+    fn shape_within(
+        &self,
+        ty: &Type,
+        alias_arguments: &BTreeMap<String, Shape>,
+        depth: usize,
+    ) -> Shape {
         let Some(left) = self.parts_left.get().checked_sub(1) else {
             return Shape::Unknown;
         };
         self.parts_left.set(left);
-        let inner = |ty: &Type| self.shape_within(ty, given, depth);
+        let inner = |ty: &Type| self.shape_within(ty, alias_arguments, depth);
         match ty {
-            _ if depth > MAX_DEPTH => Shape::Unknown,
+            _ if depth > MAX_ALIAS_DEPTH => Shape::Unknown,
             Type::Paren(ty) => inner(&ty.elem),
             Type::Group(ty) => inner(&ty.elem),
             Type::Reference(ty) => Shape::Reference {
@@ -128,19 +132,26 @@ impl Scope<'_> {
             Type::Array(ty) => Shape::Array(Box::new(inner(&ty.elem))),
             Type::TraitObject(_) => Shape::Dyn,
             Type::ImplTrait(_) => Shape::Opaque,
-            Type::Path(path) if path.qself.is_none() => self.path(&path.path, given, depth),
+            Type::Path(path) if path.qself.is_none() => {
+                self.path_shape(&path.path, alias_arguments, depth)
+            }
             _ => Shape::Unknown,
         }
     }
 
-    fn path(&self, path: &syn::Path, given: &BTreeMap<String, Shape>, depth: usize) -> Shape {
+    fn path_shape(
+        &self,
+        path: &syn::Path,
+        alias_arguments: &BTreeMap<String, Shape>,
+        depth: usize,
+    ) -> Shape {
         let Some(last) = path.segments.last() else {
             return Shape::Unknown;
         };
         let name = last.ident.to_string();
-        let alone = path.segments.len() == 1;
-        if alone && last.arguments.is_none() {
-            if let Some(shape) = given.get(&name) {
+        let is_single_segment = path.segments.len() == 1;
+        if is_single_segment && last.arguments.is_none() {
+            if let Some(shape) = alias_arguments.get(&name) {
                 return shape.clone();
             }
             if name == "Self" {
@@ -151,16 +162,17 @@ impl Scope<'_> {
             }
         }
         let first = &path.segments[0].ident;
-        if !alone && (first == "Self" || self.parameters.contains(&first.to_string())) {
+        if !is_single_segment && (first == "Self" || self.parameters.contains(&first.to_string())) {
             return Shape::Unknown;
         }
-        let Some(arguments) = self.arguments(&last.arguments, given, depth) else {
+        let Some(arguments) = self.argument_shapes(&last.arguments, alias_arguments, depth) else {
             return Shape::Unknown;
         };
-        let elsewhere = !alone && !matches!(first.to_string().as_str(), "crate" | "self" | "super");
-        if !elsewhere
-            && !self.settled.contains(&name)
-            && let Some(shape) = self.aliased(&name, &arguments, depth)
+        let is_external =
+            !is_single_segment && !matches!(first.to_string().as_str(), "crate" | "self" | "super");
+        if !is_external
+            && !self.reported.contains(&name)
+            && let Some(shape) = self.expand_alias(&name, &arguments, depth)
         {
             return shape;
         }
@@ -169,48 +181,51 @@ impl Scope<'_> {
         if name == "Result" && arguments.len() != 2 {
             return Shape::Unknown;
         }
-        self.named(&name, arguments)
+        self.named_shape(&name, arguments)
     }
 
-    fn named(&self, name: &str, arguments: Vec<Shape>) -> Shape {
+    fn named_shape(&self, name: &str, arguments: Vec<Shape>) -> Shape {
         Shape::Named {
             name: name.to_owned(),
-            sure: KNOWN.contains(&name) || self.own.contains(name),
+            is_certain: STANDARD_TYPES.contains(&name) || self.contract_names.contains(name),
             arguments,
         }
     }
 
     /// Expands an alias or a renamed import. Returns `None` if `name` is neither.
-    fn aliased(&self, name: &str, arguments: &[Shape], depth: usize) -> Option<Shape> {
+    fn expand_alias(&self, name: &str, arguments: &[Shape], depth: usize) -> Option<Shape> {
         // An alias such as `type Duration = u64` applies only in its own module, so we cannot tell
         // which type the name means here.
         let is_bound = self.aliases.alias(name).is_some() || self.aliases.original(name).is_some();
-        let is_shadowed = is_bound && name != "Result" && KNOWN.contains(&name);
+        let is_shadowed = is_bound && name != "Result" && STANDARD_TYPES.contains(&name);
         if is_shadowed || self.aliases.is_ambiguous(name) {
             return Some(Shape::Unknown);
         }
         if let Some(alias) = self.aliases.alias(name) {
-            let parameters = alias.generics.type_params().map(|it| it.ident.to_string());
+            let parameters = alias
+                .generics
+                .type_params()
+                .map(|param| param.ident.to_string());
             if alias.generics.type_params().count() != arguments.len() {
                 return Some(Shape::Unknown);
             }
-            let given = parameters.zip(arguments.iter().cloned()).collect();
-            return Some(self.shape_within(&alias.ty, &given, depth + 1));
+            let alias_arguments = parameters.zip(arguments.iter().cloned()).collect();
+            return Some(self.shape_within(&alias.ty, &alias_arguments, depth + 1));
         }
         let original = self.aliases.original(name)?;
-        if depth >= MAX_DEPTH {
+        if depth >= MAX_ALIAS_DEPTH {
             return Some(Shape::Unknown);
         }
-        let shape = self.aliased(original, arguments, depth + 1);
-        shape.or_else(|| Some(self.named(original, arguments.to_vec())))
+        let shape = self.expand_alias(original, arguments, depth + 1);
+        shape.or_else(|| Some(self.named_shape(original, arguments.to_vec())))
     }
 
     /// Returns the shapes of the type arguments, or `None` if an argument is neither a type nor a
     /// lifetime.
-    fn arguments(
+    fn argument_shapes(
         &self,
         arguments: &PathArguments,
-        given: &BTreeMap<String, Shape>,
+        alias_arguments: &BTreeMap<String, Shape>,
         depth: usize,
     ) -> Option<Vec<Shape>> {
         match arguments {
@@ -222,7 +237,7 @@ impl Scope<'_> {
                     match argument {
                         GenericArgument::Lifetime(_) => {}
                         GenericArgument::Type(ty) => {
-                            shapes.push(self.shape_within(ty, given, depth));
+                            shapes.push(self.shape_within(ty, alias_arguments, depth));
                         }
                         _ => return None,
                     }
@@ -234,10 +249,10 @@ impl Scope<'_> {
 }
 
 /// Whether the two types certainly differ. Doubtful cases are left to the conformance probes.
-pub(super) fn differ(contract: &Shape, yours: &Shape) -> bool {
+pub(super) fn differ(contract: &Shape, submitted: &Shape) -> bool {
     use Shape::{Array, Dyn, Named, Opaque, Parameter, Reference, Slice, Tuple, Unknown};
     let any_differs = |x: &[Shape], y: &[Shape]| x.iter().zip(y).any(|(x, y)| differ(x, y));
-    match (contract, yours) {
+    match (contract, submitted) {
         (Unknown, _) | (_, Unknown) => false,
         (Opaque, Opaque) | (Parameter, Parameter) | (Dyn, Dyn) => false,
         (
@@ -253,7 +268,18 @@ pub(super) fn differ(contract: &Shape, yours: &Shape) -> bool {
             },
         ) if a == b => x.len() == y.len() && any_differs(x, y),
         // An unknown name could be an alias for any type.
-        (Named { sure: false, .. }, _) | (_, Named { sure: false, .. }) => false,
+        (
+            Named {
+                is_certain: false, ..
+            },
+            _,
+        )
+        | (
+            _,
+            Named {
+                is_certain: false, ..
+            },
+        ) => false,
         (Reference { mutable: a, to: x }, Reference { mutable: b, to: y }) => {
             a != b || differ(x, y)
         }

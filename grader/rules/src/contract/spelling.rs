@@ -9,7 +9,7 @@ use super::resolve::Names;
 
 /// The concrete arguments for an item's generic parameters.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Meaning {
+pub(super) struct Substitutions {
     pub(super) types: BTreeMap<String, Type>,
     pub(super) consts: BTreeMap<String, syn::Expr>,
     /// Lifetimes that become `'static`.
@@ -19,29 +19,29 @@ pub(super) struct Meaning {
 }
 
 /// A kind of syntax that [`spell`] can rewrite.
-pub(super) trait Spelt: Clone {
+pub(super) trait Spellable: Clone {
     fn accept(&mut self, speller: &mut Speller<'_>);
 }
 
-impl Spelt for Type {
+impl Spellable for Type {
     fn accept(&mut self, speller: &mut Speller<'_>) {
         speller.visit_type_mut(self);
     }
 }
 
-impl Spelt for syn::Path {
+impl Spellable for syn::Path {
     fn accept(&mut self, speller: &mut Speller<'_>) {
         speller.visit_path_mut(self);
     }
 }
 
-impl Spelt for TypeParamBound {
+impl Spellable for TypeParamBound {
     fn accept(&mut self, speller: &mut Speller<'_>) {
         speller.visit_type_param_bound_mut(self);
     }
 }
 
-impl Spelt for syn::Signature {
+impl Spellable for syn::Signature {
     fn accept(&mut self, speller: &mut Speller<'_>) {
         speller.visit_signature_mut(self);
     }
@@ -49,10 +49,14 @@ impl Spelt for syn::Signature {
 
 /// Returns `syntax` with its parameters replaced and its names fully qualified, or `None` if that
 /// is not possible.
-pub(super) fn spell<T: Spelt>(syntax: &T, meaning: &Meaning, names: &Names) -> Option<T> {
+pub(super) fn spell<T: Spellable>(
+    syntax: &T,
+    substitutions: &Substitutions,
+    names: &Names,
+) -> Option<T> {
     let mut syntax = syntax.clone();
     let mut speller = Speller {
-        meaning,
+        substitutions,
         names,
         failed: false,
     };
@@ -62,7 +66,7 @@ pub(super) fn spell<T: Spelt>(syntax: &T, meaning: &Meaning, names: &Names) -> O
 
 /// A visitor that replaces parameters and fully qualifies names.
 pub(super) struct Speller<'a> {
-    meaning: &'a Meaning,
+    substitutions: &'a Substitutions,
     names: &'a Names,
     failed: bool,
 }
@@ -75,8 +79,8 @@ impl VisitMut for Speller<'_> {
         {
             let name = first.ident.to_string();
             let stands_for = match name.as_str() {
-                "Self" => self.meaning.self_ty.as_ref(),
-                name => self.meaning.types.get(name),
+                "Self" => self.substitutions.self_ty.as_ref(),
+                name => self.substitutions.types.get(name),
             };
             if let Some(concrete) = stands_for {
                 // We cannot rewrite `T::Item`, because we do not know which trait `Item` belongs
@@ -92,7 +96,7 @@ impl VisitMut for Speller<'_> {
     fn visit_generic_argument_mut(&mut self, argument: &mut syn::GenericArgument) {
         if let syn::GenericArgument::Type(Type::Path(path)) = argument
             && let Some(name) = path.path.get_ident()
-            && let Some(value) = self.meaning.consts.get(&name.to_string())
+            && let Some(value) = self.substitutions.consts.get(&name.to_string())
         {
             *argument = syn::GenericArgument::Const(value.clone());
             return;
@@ -103,7 +107,7 @@ impl VisitMut for Speller<'_> {
     fn visit_expr_mut(&mut self, expr: &mut syn::Expr) {
         if let syn::Expr::Path(path) = expr
             && let Some(name) = path.path.get_ident()
-            && let Some(value) = self.meaning.consts.get(&name.to_string())
+            && let Some(value) = self.substitutions.consts.get(&name.to_string())
         {
             *expr = value.clone();
             return;
@@ -119,8 +123,11 @@ impl VisitMut for Speller<'_> {
         let Some(first) = path.segments.first() else {
             return;
         };
-        let more = path.segments.len() > 1;
-        let Some(full) = self.names.full(&first.ident.to_string(), more) else {
+        let has_more_segments = path.segments.len() > 1;
+        let Some(full) = self
+            .names
+            .resolve(&first.ident.to_string(), has_more_segments)
+        else {
             return;
         };
         let mut segments: Vec<syn::PathSegment> = full
@@ -136,7 +143,7 @@ impl VisitMut for Speller<'_> {
     }
 
     fn visit_lifetime_mut(&mut self, lifetime: &mut syn::Lifetime) {
-        if self.meaning.lifetimes.contains(&lifetime.to_string()) {
+        if self.substitutions.lifetimes.contains(&lifetime.to_string()) {
             *lifetime = parse_quote!('static);
         }
     }

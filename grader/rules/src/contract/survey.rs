@@ -6,12 +6,26 @@ use syn::spanned::Spanned;
 
 use crate::source::{SourceFile, SourceTree, imports};
 
-use super::aliases::Aliases;
+use super::aliases::{Aliases, MAX_ALIAS_DEPTH};
 use super::model::{is_called, type_name};
 use super::resolve;
 
-/// A file and a line.
-pub(super) type Place = (String, usize);
+/// A line in one of the submission's files.
+#[derive(Debug, Clone)]
+pub(super) struct Place {
+    pub(super) file: String,
+    pub(super) line: usize,
+}
+
+impl Place {
+    /// Returns another line of the same file.
+    pub(super) fn at_line(&self, line: usize) -> Self {
+        Self {
+            file: self.file.clone(),
+            line,
+        }
+    }
+}
 
 /// A definition in the submission, and where it is.
 #[derive(Debug, Clone)]
@@ -42,7 +56,7 @@ pub(super) struct Survey {
     pub(super) implementations: Vec<Found<syn::ItemImpl>>,
     pub(super) aliases: Aliases,
     /// The names that the root module defines or imports.
-    pub(super) in_root: BTreeSet<String>,
+    pub(super) root_names: BTreeSet<String>,
     /// Whether the root has a glob import, and so may export more names than we know of.
     pub(super) root_has_globs: bool,
     /// Whether a macro generates items, so that this index may be incomplete.
@@ -50,10 +64,10 @@ pub(super) struct Survey {
 }
 
 impl Survey {
-    pub(super) fn of(tree: &SourceTree) -> Self {
+    pub(super) fn new(tree: &SourceTree) -> Self {
         let mut survey = Self::default();
         for file in tree.files() {
-            survey.items(&file.ast.items, file, file.module.is_empty());
+            survey.add_items(&file.ast.items, file, file.module.is_empty());
         }
         survey
     }
@@ -61,7 +75,7 @@ impl Survey {
     /// Follows aliases and renamed imports from `name` to the name of the definition.
     pub(super) fn defined_as(&self, name: &str) -> String {
         let mut name = name.to_owned();
-        for _ in 0..8 {
+        for _ in 0..MAX_ALIAS_DEPTH {
             if self.types.contains_key(&name) || self.traits.contains_key(&name) {
                 break;
             }
@@ -76,7 +90,7 @@ impl Survey {
     }
 
     /// Finds the definition that the root exports as `name`, unless that is ambiguous.
-    pub(super) fn only<'a, T>(
+    pub(super) fn definition<'a, T>(
         &self,
         map: &'a BTreeMap<String, Vec<Found<T>>>,
         name: &str,
@@ -88,29 +102,32 @@ impl Survey {
         }
     }
 
-    fn items(&mut self, items: &[syn::Item], file: &SourceFile, in_root: bool) {
+    fn add_items(&mut self, items: &[syn::Item], file: &SourceFile, in_root: bool) {
         for item in items {
-            self.item(item, file, in_root);
+            self.add_item(item, file, in_root);
         }
     }
 
-    fn item(&mut self, item: &syn::Item, file: &SourceFile, in_root: bool) {
-        let place = (file.path.clone(), item_line(item));
+    fn add_item(&mut self, item: &syn::Item, file: &SourceFile, in_root: bool) {
+        let place = Place {
+            file: file.path.clone(),
+            line: item_line(item),
+        };
         if in_root {
-            self.in_root.extend(defined_name(item));
+            self.root_names.extend(defined_name(item));
         }
         match item {
-            syn::Item::Struct(item) => self.data(item.clone().into(), place, in_root),
-            syn::Item::Enum(item) => self.data(item.clone().into(), place, in_root),
+            syn::Item::Struct(item) => self.add_data(item.clone().into(), place, in_root),
+            syn::Item::Enum(item) => self.add_data(item.clone().into(), place, in_root),
             syn::Item::Type(item) => self.aliases.add(item),
             syn::Item::Trait(item) => add(&mut self.traits, &item.ident, item, place, in_root),
             syn::Item::Fn(item) => add(&mut self.functions, &item.sig.ident, item, place, in_root),
             syn::Item::Const(item) => add(&mut self.consts, &item.ident, item, place, in_root),
-            syn::Item::Use(item) => self.import(item, in_root),
-            syn::Item::Impl(item) => self.implementation(item, file, place, in_root),
+            syn::Item::Use(item) => self.add_import(item, in_root),
+            syn::Item::Impl(item) => self.add_impl(item, file, place, in_root),
             syn::Item::Mod(item) => {
                 if let Some((_, items)) = &item.content {
-                    self.items(items, file, false);
+                    self.add_items(items, file, false);
                 }
             }
             syn::Item::Macro(item) => {
@@ -121,18 +138,18 @@ impl Survey {
         }
     }
 
-    fn data(&mut self, ast: syn::DeriveInput, place: Place, in_root: bool) {
+    fn add_data(&mut self, ast: syn::DeriveInput, place: Place, in_root: bool) {
         let ident = ast.ident.clone();
         add(&mut self.types, &ident, &ast, place, in_root);
     }
 
-    fn import(&mut self, item: &syn::ItemUse, in_root: bool) {
-        for (name, path) in resolve::flattened(item) {
+    fn add_import(&mut self, item: &syn::ItemUse, in_root: bool) {
+        for (name, path) in resolve::imported_names(item) {
             if let Some(original) = path.last() {
                 self.aliases.rename(&name, original);
             }
             if in_root {
-                self.in_root.insert(name);
+                self.root_names.insert(name);
             }
         }
         self.root_has_globs |= in_root
@@ -141,13 +158,7 @@ impl Survey {
                 .any(|import| import.name.is_none());
     }
 
-    fn implementation(
-        &mut self,
-        item: &syn::ItemImpl,
-        file: &SourceFile,
-        place: Place,
-        in_root: bool,
-    ) {
+    fn add_impl(&mut self, item: &syn::ItemImpl, file: &SourceFile, place: Place, in_root: bool) {
         self.has_macros |= item
             .items
             .iter()
@@ -173,7 +184,10 @@ impl Survey {
                     function: function.clone(),
                 };
                 let line = function.sig.ident.span().start().line;
-                let place = (file.path.clone(), line);
+                let place = Place {
+                    file: file.path.clone(),
+                    line,
+                };
                 methods.push(Found {
                     ast: method,
                     place,
@@ -209,7 +223,9 @@ impl Survey {
             let Some(last) = path.segments.last() else {
                 return false;
             };
-            let blanket = type_name(&found.ast.self_ty).is_none_or(|owner| {
+            // A blanket implementation may apply to any type, and so may one for a type without a
+            // name.
+            let may_apply = type_name(&found.ast.self_ty).is_none_or(|owner| {
                 found
                     .ast
                     .generics
@@ -217,7 +233,7 @@ impl Survey {
                     .any(|param| param.ident == owner)
                     || self.defined_as(&owner) == target
             });
-            self.defined_as(&last.ident.to_string()) == wanted && blanket
+            self.defined_as(&last.ident.to_string()) == wanted && may_apply
         };
         self.implementations.iter().filter(fits).collect()
     }
@@ -230,7 +246,7 @@ fn add<T: Clone>(
     place: Place,
     in_root: bool,
 ) {
-    let place = (place.0, ident.span().start().line);
+    let place = place.at_line(ident.span().start().line);
     let found = Found {
         ast: ast.clone(),
         place,

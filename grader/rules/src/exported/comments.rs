@@ -10,32 +10,34 @@ const PRIVATE_FIELDS: &str = "/* private";
 /// Whether two Rust texts are the same apart from comments, doc comments and white space.
 #[must_use]
 pub fn is_same_code(one: &str, other: &str) -> bool {
-    code(one).is_some_and(|tokens| Some(tokens) == code(other))
+    code_tokens(one).is_some_and(|tokens| Some(tokens) == code_tokens(other))
 }
 
 /// Returns the tokens without doc comments, or `None` if the text cannot be tokenised.
-fn code(text: &str) -> Option<Vec<String>> {
+fn code_tokens(text: &str) -> Option<Vec<String>> {
     let text = text.replace(PRIVATE_FIELDS, "private_fields /*");
     let mut words: Vec<String> = Vec::new();
-    let mut open = vec![TokenStream::from_str(&text).ok()?.into_iter()];
-    while let Some(level) = open.last_mut() {
+    let mut open_groups = vec![TokenStream::from_str(&text).ok()?.into_iter()];
+    while let Some(level) = open_groups.last_mut() {
         match level.next() {
             Some(TokenTree::Group(group)) => {
-                let before = words.iter().rev().take(2).position(|word| word == "#");
-                match before {
+                // A doc comment arrives as `#[doc = …]` or `#![doc = …]`, so its `#` is one of the
+                // last two words.
+                let distance_to_hash = words.iter().rev().take(2).position(|word| word == "#");
+                match distance_to_hash {
                     Some(distance) if is_doc_attribute(group.stream()) => {
                         words.truncate(words.len() - distance - 1);
                     }
                     _ => {
                         words.push(format!("open {:?}", group.delimiter()));
-                        open.push(group.stream().into_iter());
+                        open_groups.push(group.stream().into_iter());
                     }
                 }
             }
             Some(token) => words.push(token.to_string()),
             None => {
                 words.push("close group".to_owned());
-                open.pop();
+                open_groups.pop();
             }
         }
     }

@@ -14,8 +14,10 @@ const ANCHOR: &str = "\"tools/student\",";
 /// no list of members.
 #[must_use]
 pub fn with_project(manifest: &str, name: &str) -> Option<String> {
-    let settings = settings(manifest);
-    let members = settings.iter().find(|it| it.key == "workspace.members")?;
+    let settings = parse_settings(manifest);
+    let members = settings
+        .iter()
+        .find(|setting| setting.key == "workspace.members")?;
     let list_start = members.offset + manifest[members.offset..].find('[')? + 1;
 
     let mut position = list_start;
@@ -44,10 +46,13 @@ pub fn with_project(manifest: &str, name: &str) -> Option<String> {
 /// the project. A level that the student has chosen stays as it is.
 #[must_use]
 pub fn with_optimised_tests(manifest: &str, package: &str) -> String {
-    let settings = settings(manifest);
+    let settings = parse_settings(manifest);
     let mut text = manifest.to_owned();
     for package in ["testbed", package] {
-        if !settings.iter().any(|it| it.decides_test_profile(package)) {
+        if !settings
+            .iter()
+            .any(|setting| setting.decides_test_profile(package))
+        {
             let table = format!("\n[profile.test.package.{package}]\nopt-level = 2\n");
             text += &table.replace('\n', line_ending(manifest));
         }
@@ -58,8 +63,10 @@ pub fn with_optimised_tests(manifest: &str, package: &str) -> String {
 /// Returns the name of the package that a project's `manifest` describes.
 #[must_use]
 pub fn package_name(manifest: &str) -> Option<&str> {
-    let settings = settings(manifest);
-    let name = settings.iter().find(|it| it.key == "package.name")?;
+    let settings = parse_settings(manifest);
+    let name = settings
+        .iter()
+        .find(|setting| setting.key == "package.name")?;
     Some(name.value.trim_matches(['"', '\'']))
 }
 
@@ -91,15 +98,15 @@ impl Setting<'_> {
     }
 }
 
-fn settings(manifest: &str) -> Vec<Setting<'_>> {
-    let plain = |key: &str| key.replace(['[', ']', '"', '\'', ' ', '\t'], "");
+fn parse_settings(manifest: &str) -> Vec<Setting<'_>> {
+    let normalise_key = |key: &str| key.replace(['[', ']', '"', '\'', ' ', '\t'], "");
     let mut settings = Vec::new();
     let mut table = String::new();
     let mut offset = 0;
     for line in manifest.split_inclusive('\n') {
         let code = without_comment(line.trim_start_matches('\u{feff}'));
         if code.starts_with('[') {
-            let key = plain(code);
+            let key = normalise_key(code);
             table = format!("{key}.");
             settings.push(Setting {
                 key,
@@ -107,7 +114,7 @@ fn settings(manifest: &str) -> Vec<Setting<'_>> {
                 offset,
             });
         } else if let Some((key, value)) = code.split_once('=') {
-            let key = format!("{table}{}", plain(key));
+            let key = format!("{table}{}", normalise_key(key));
             settings.push(Setting {
                 key,
                 value: value.trim(),

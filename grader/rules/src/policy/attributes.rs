@@ -99,27 +99,27 @@ const TEXT_KEYS: [&str; 10] = [
 
 /// Returns the rule that refuses `name` as a macro argument, if the macro could turn it into a
 /// refused attribute.
-pub(super) fn unmistakable(name: &str) -> Option<&'static Rule> {
-    UNMISTAKABLE
-        .contains(&name)
-        .then(|| of_name(name))
-        .flatten()
+pub(super) fn rule_against_macro_argument(name: &str) -> Option<&'static Rule> {
+    if !UNMISTAKABLE.contains(&name) {
+        return None;
+    }
+    rule_against(name)
 }
 
 /// Finds the refused attributes in a file, and any use of `cfg!(test)`.
-pub(super) fn inspect(leaves: &TokenList, imports: &Imports, rules: &Rules) -> Vec<Finding> {
+pub(super) fn inspect(tokens: &TokenList, imports: &Imports, rules: &Rules) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for index in 0..leaves.len() {
-        if let Some(attribute) = Attribute::at(leaves, index) {
-            findings.extend(attribute.refused(leaves));
-            findings.extend(attribute.code_in_strings(leaves, imports, rules));
-        } else if leaves.word(index) == Some("cfg")
-            && leaves.is_punct(index + 1, '!')
-            && let Some(close) = leaves.closing(index + 2)
-            && mentions_test(leaves, index + 3..close)
+    for index in 0..tokens.len() {
+        if let Some(attribute) = Attribute::parse_at(tokens, index) {
+            findings.extend(attribute.inspect(tokens));
+            findings.extend(attribute.inspect_strings(tokens, imports, rules));
+        } else if tokens.word(index) == Some("cfg")
+            && tokens.is_punct(index + 1, '!')
+            && let Some(close) = tokens.closing_index(index + 2)
+            && mentions_test(tokens, index + 3..close)
         {
             findings.push(Finding::new(
-                leaves.place(index),
+                tokens.place(index),
                 rule::CFG_TEST,
                 "cfg!(test)",
             ));
@@ -131,63 +131,70 @@ pub(super) fn inspect(leaves: &TokenList, imports: &Imports, rules: &Rules) -> V
 /// An attribute's position, name and arguments.
 struct Attribute {
     place: Place,
-    inner: bool,
+    is_inner: bool,
     name: String,
+    /// The indices of the tokens between the name and the closing `]`.
     arguments: Range<usize>,
 }
 
 impl Attribute {
-    fn at(leaves: &TokenList, index: usize) -> Option<Self> {
-        if !leaves.is_punct(index, '#') {
+    fn parse_at(tokens: &TokenList, index: usize) -> Option<Self> {
+        if !tokens.is_punct(index, '#') {
             return None;
         }
-        let inner = leaves.is_punct(index + 1, '!');
-        let open = if inner { index + 2 } else { index + 1 };
-        if !leaves.opens(open, Delimiter::Bracket) {
+        let is_inner = tokens.is_punct(index + 1, '!');
+        let open = if is_inner { index + 2 } else { index + 1 };
+        if !tokens.opens(open, Delimiter::Bracket) {
             return None;
         }
-        let close = leaves.closing(open)?;
-        let mut at = open + 1;
+        let close = tokens.closing_index(open)?;
+        let mut cursor = open + 1;
         // Skip the `unsafe(` in `#[unsafe(no_mangle)]`.
-        if leaves.word(at) == Some("unsafe") {
-            at += 2;
+        if tokens.word(cursor) == Some("unsafe") {
+            cursor += 2;
         }
         let mut name = String::new();
-        while at < close {
-            match leaves.get(at) {
+        while cursor < close {
+            match tokens.get(cursor) {
                 Some(Token::Word { text, .. }) => name.push_str(text),
                 Some(Token::Punct(':')) => name.push(':'),
                 _ => break,
             }
-            at += 1;
+            cursor += 1;
         }
         Some(Self {
-            place: leaves.place(index),
-            inner,
+            place: tokens.place(index),
+            is_inner,
             name,
-            arguments: at..close,
+            arguments: cursor..close,
         })
     }
 
-    fn refused(&self, leaves: &TokenList) -> Option<Finding> {
+    /// Returns a finding if the attribute itself is refused, whatever its strings contain.
+    fn inspect(&self, tokens: &TokenList) -> Option<Finding> {
         let name = self.name.as_str();
-        let mark = if self.inner { "#!" } else { "#" };
-        let rule = if name == "cfg" && !self.inner {
-            negates_test(leaves, self.arguments.clone()).then_some(rule::CFG_TEST)
-        } else if name == "cfg_attr" && has_harmless_attributes(leaves, self.arguments.start) {
-            None
+        let mark = if self.is_inner { "#!" } else { "#" };
+        let rule = if name == "cfg" && !self.is_inner {
+            if !negates_test(tokens, self.arguments.clone()) {
+                return None;
+            }
+            rule::CFG_TEST
+        } else if name == "cfg_attr" && has_harmless_attributes(tokens, self.arguments.start) {
+            return None;
+        } else if let Some(rule) = rule_against(name) {
+            rule
+        } else if self.is_inner && !is_harmless_inner_attribute(name) {
+            rule::CRATE_ATTRIBUTE
         } else {
-            of_name(name).or_else(|| {
-                (self.inner && !is_harmless_inner_attribute(name)).then_some(rule::CRATE_ATTRIBUTE)
-            })
+            return None;
         };
-        rule.map(|rule| Finding::new(self.place, rule, format!("{mark}[{name}]")))
+        Some(Finding::new(self.place, rule, format!("{mark}[{name}]")))
     }
 
     /// Applies the policy to the attribute's strings that a derive would treat as code.
-    fn code_in_strings(
+    fn inspect_strings(
         &self,
-        leaves: &TokenList,
+        tokens: &TokenList,
         imports: &Imports,
         rules: &Rules,
     ) -> Vec<Finding> {
@@ -197,29 +204,34 @@ impl Attribute {
         }
         let mut findings = Vec::new();
         for index in self.arguments.clone() {
-            let Some(key) = leaves.word(index) else {
+            let Some(key) = tokens.word(index) else {
                 continue;
             };
-            if !leaves.is_punct(index + 1, '=') {
+            if !tokens.is_punct(index + 1, '=') {
                 continue;
             }
             if key == "crate" {
                 let found = format!("#[{name}(crate = …)]");
                 findings.push(Finding::new(
-                    leaves.place(index),
+                    tokens.place(index),
                     rule::ATTRIBUTE_CRATE,
                     found,
                 ));
             }
-            let Some(Token::Literal(literal)) = leaves.get(index + 2) else {
+            let Some(Token::Literal(literal)) = tokens.get(index + 2) else {
                 continue;
             };
             if TEXT_KEYS.contains(&key) {
                 continue;
             }
             if let Ok(string) = syn::parse_str::<syn::LitStr>(literal) {
-                let code = TokenList::at(&string.value(), leaves.place(index + 2));
-                findings.extend(reach::inspect(&code, &paths::all(&code), imports, rules));
+                let code = TokenList::from_literal(&string.value(), tokens.place(index + 2));
+                findings.extend(reach::inspect(
+                    &code,
+                    &paths::parse_paths(&code),
+                    imports,
+                    rules,
+                ));
                 findings.extend(keywords::inspect(&code, rules));
                 findings.extend(calls::inspect(&code));
             }
@@ -228,7 +240,7 @@ impl Attribute {
     }
 }
 
-fn of_name(name: &str) -> Option<&'static Rule> {
+fn rule_against(name: &str) -> Option<&'static Rule> {
     match name {
         "path" => Some(rule::MODULE_PATH),
         "cfg_attr" => Some(rule::CFG_ATTR),
@@ -250,35 +262,35 @@ fn is_harmless_inner_attribute(name: &str) -> bool {
 
 /// Whether the `cfg_attr` whose parenthesis is at index `open` applies only attributes listed in
 /// [`CONDITIONAL`].
-fn has_harmless_attributes(leaves: &TokenList, open: usize) -> bool {
-    let Some(close) = leaves.closing(open) else {
+fn has_harmless_attributes(tokens: &TokenList, open: usize) -> bool {
+    let Some(close) = tokens.closing_index(open) else {
         return false;
     };
     let mut index = open + 1;
     while index < close {
-        let begins_attribute = leaves.is_punct(index, ',') && index + 1 < close;
-        let is_harmless = leaves
+        let begins_attribute = tokens.is_punct(index, ',') && index + 1 < close;
+        let is_harmless = tokens
             .word(index + 1)
             .is_some_and(|name| CONDITIONAL.contains(&name))
-            && !leaves.is_separator(index + 2);
-        if leaves.is_punct(index, '$') || begins_attribute && !is_harmless {
+            && !tokens.is_path_separator(index + 2);
+        if tokens.is_punct(index, '$') || begins_attribute && !is_harmless {
             return false;
         }
-        index = leaves.closing(index).unwrap_or(index) + 1;
+        index = tokens.closing_index(index).unwrap_or(index) + 1;
     }
     true
 }
 
 /// Whether a `cfg` predicate has `test` inside a `not(…)`.
-fn negates_test(leaves: &TokenList, predicate: Range<usize>) -> bool {
+fn negates_test(tokens: &TokenList, predicate: Range<usize>) -> bool {
     predicate.into_iter().any(|index| {
-        leaves.word(index) == Some("not")
-            && leaves
-                .closing(index + 1)
-                .is_some_and(|close| mentions_test(leaves, index + 2..close))
+        tokens.word(index) == Some("not")
+            && tokens
+                .closing_index(index + 1)
+                .is_some_and(|close| mentions_test(tokens, index + 2..close))
     })
 }
 
-fn mentions_test(leaves: &TokenList, mut range: Range<usize>) -> bool {
-    range.any(|index| leaves.word(index) == Some("test"))
+fn mentions_test(tokens: &TokenList, mut range: Range<usize>) -> bool {
+    range.any(|index| tokens.word(index) == Some("test"))
 }

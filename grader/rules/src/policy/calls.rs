@@ -5,7 +5,7 @@ use super::rule::{self, Rule};
 use super::tokens::TokenList;
 
 /// Macros that are refused only when called, because their names may also be ordinary identifiers.
-const CALLS: [(&str, &Rule); 5] = [
+const REFUSED_CALLS: [(&str, &Rule); 5] = [
     ("env", rule::ENVIRONMENT),
     ("include", rule::INCLUDE),
     ("asm", rule::ASSEMBLY),
@@ -15,7 +15,7 @@ const CALLS: [(&str, &Rule); 5] = [
 
 /// Macros that are refused wherever their name appears, because the name could be passed to one of
 /// the submission's macros, which then calls it.
-const NAMES: [(&str, &Rule); 4] = [
+const REFUSED_NAMES: [(&str, &Rule); 4] = [
     ("option_env", rule::ENVIRONMENT),
     ("include_str", rule::INCLUDE),
     ("include_bytes", rule::INCLUDE),
@@ -23,21 +23,25 @@ const NAMES: [(&str, &Rule); 4] = [
 ];
 
 /// Finds the uses of refused macros.
-pub(super) fn inspect(leaves: &TokenList) -> Vec<Finding> {
-    (0..leaves.len())
-        .filter_map(|index| call(leaves, index))
+pub(super) fn inspect(tokens: &TokenList) -> Vec<Finding> {
+    (0..tokens.len())
+        .filter_map(|index| inspect_token(tokens, index))
         .collect()
 }
 
-fn call(leaves: &TokenList, index: usize) -> Option<Finding> {
-    let name = leaves.word(index)?;
-    let called = leaves.is_punct(index + 1, '!') && leaves.closing(index + 2).is_some();
-    let rule = NAMES
+fn inspect_token(tokens: &TokenList, index: usize) -> Option<Finding> {
+    let name = tokens.word(index)?;
+    let called = tokens.is_punct(index + 1, '!') && tokens.closing_index(index + 2).is_some();
+    let rule = REFUSED_NAMES
         .iter()
         .find(|(refused, _)| *refused == name)
-        .or_else(|| CALLS.iter().find(|(refused, _)| called && *refused == name))?
+        .or_else(|| {
+            REFUSED_CALLS
+                .iter()
+                .find(|(refused, _)| called && *refused == name)
+        })?
         .1;
     // A `macro_rules!` definition with this name is reported by another rule.
-    let defined = index >= 2 && leaves.word(index - 2) == Some("macro_rules");
-    (!defined).then(|| Finding::new(leaves.place(index), rule, format!("{name}!")))
+    let defined = index >= 2 && tokens.word(index - 2) == Some("macro_rules");
+    (!defined).then(|| Finding::new(tokens.place(index), rule, format!("{name}!")))
 }

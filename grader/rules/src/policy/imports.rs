@@ -16,32 +16,34 @@ const MAX_DEPTH: usize = 4;
 const MAX_SEGMENTS: usize = 500_000;
 
 /// All possible meanings of a path, each as a list of segments.
-type Readings = Rc<[Vec<String>]>;
+type Expansions = Rc<[Vec<String>]>;
 
 /// Maps each name that is imported anywhere in the submission to the paths that it can refer to.
 #[derive(Debug)]
 pub(super) struct Imports {
-    bound: BTreeMap<String, BTreeSet<Vec<String>>>,
+    targets: BTreeMap<String, BTreeSet<Vec<String>>>,
     /// How many more segments may be expanded.
-    left: Cell<usize>,
+    segments_left: Cell<usize>,
     /// A cache of expanded paths, since most paths appear many times.
-    known: RefCell<BTreeMap<Vec<String>, Readings>>,
+    cache: RefCell<BTreeMap<Vec<String>, Expansions>>,
 }
 
 impl Imports {
     /// Collects the imports of all files together, because a re-export in one file can be used in
     /// another.
-    pub(super) fn of<'a>(paths: impl Iterator<Item = &'a Path>) -> Self {
+    pub(super) fn new<'a>(paths: impl Iterator<Item = &'a Path>) -> Self {
         let mut imports = Self {
-            bound: BTreeMap::new(),
-            left: Cell::new(MAX_SEGMENTS),
-            known: RefCell::default(),
+            targets: BTreeMap::new(),
+            segments_left: Cell::new(MAX_SEGMENTS),
+            cache: RefCell::default(),
         };
         for path in paths.filter(|path| path.imported) {
-            let Some(name) = path.binds() else { continue };
+            let Some(name) = path.bound_name() else {
+                continue;
+            };
             if name != "_" && path.segments.len() > 1 {
                 imports
-                    .bound
+                    .targets
                     .entry(name.to_owned())
                     .or_default()
                     .insert(path.segments.clone());
@@ -52,56 +54,61 @@ impl Imports {
 
     /// Adds items as if they were imported under their own names.
     pub(super) fn add(&mut self, items: BTreeSet<Vec<String>>) {
-        self.known.get_mut().clear();
+        self.cache.get_mut().clear();
         for item in items {
             if let Some(name) = item.last() {
-                self.bound.entry(name.clone()).or_default().insert(item);
+                self.targets.entry(name.clone()).or_default().insert(item);
             }
         }
     }
 
     /// Whether some import binds `name`.
-    pub(super) fn bind(&self, name: &str) -> bool {
-        self.bound.contains_key(name)
+    pub(super) fn binds(&self, name: &str) -> bool {
+        self.targets.contains_key(name)
     }
 
     /// Returns every possible meaning of `path`, starting with the path itself. Returns `None` if
     /// the limit on expansions is exceeded.
-    pub(super) fn readings(&self, path: &Path) -> Option<Readings> {
-        if let Some(known) = self.known.borrow().get(&path.segments) {
-            return Some(Rc::clone(known));
+    pub(super) fn expansions(&self, path: &Path) -> Option<Expansions> {
+        if let Some(cached) = self.cache.borrow().get(&path.segments) {
+            return Some(Rc::clone(cached));
         }
-        let readings: Readings = self.followed(&path.segments)?.into();
-        let mut known = self.known.borrow_mut();
-        known.insert(path.segments.clone(), Rc::clone(&readings));
-        Some(readings)
+        let expansions: Expansions = self.expand_repeatedly(&path.segments)?.into();
+        let mut cache = self.cache.borrow_mut();
+        cache.insert(path.segments.clone(), Rc::clone(&expansions));
+        Some(expansions)
     }
 
-    fn followed(&self, segments: &[String]) -> Option<Vec<Vec<String>>> {
-        let mut readings = vec![segments.to_vec()];
+    /// Expands a path breadth first, for [`MAX_DEPTH`] rounds.
+    fn expand_repeatedly(&self, segments: &[String]) -> Option<Vec<Vec<String>>> {
+        let mut expansions = vec![segments.to_vec()];
         let mut seen = BTreeSet::from([segments.to_vec()]);
-        let mut next = 0;
+        let mut round_start = 0;
         for _ in 0..MAX_DEPTH {
-            let until = readings.len();
-            for index in next..until {
-                for reading in self.expanded(&readings[index])? {
-                    if seen.insert(reading.clone()) {
-                        readings.push(reading);
+            let round_end = expansions.len();
+            for index in round_start..round_end {
+                for expansion in self.expand_once(&expansions[index])? {
+                    if seen.insert(expansion.clone()) {
+                        expansions.push(expansion);
                     }
                 }
             }
-            next = until;
+            round_start = round_end;
         }
-        Some(readings)
+        Some(expansions)
     }
 
-    fn expanded(&self, segments: &[String]) -> Option<Vec<Vec<String>>> {
+    /// Returns the paths that result from following one import. Any segment may be an imported
+    /// name, as `i` is in `crate::wire::i::stdin`, so the import's target replaces that segment and
+    /// all before it.
+    fn expand_once(&self, segments: &[String]) -> Option<Vec<Vec<String>>> {
         let mut expanded = Vec::new();
         for (index, segment) in segments.iter().enumerate() {
-            for target in self.bound.get(segment).into_iter().flatten() {
-                let reading = [target, &segments[index + 1..]].concat();
-                self.left.set(self.left.get().checked_sub(reading.len())?);
-                expanded.push(reading);
+            for target in self.targets.get(segment).into_iter().flatten() {
+                let expansion = [target, &segments[index + 1..]].concat();
+                self.segments_left
+                    .set(self.segments_left.get().checked_sub(expansion.len())?);
+                expanded.push(expansion);
             }
         }
         Some(expanded)

@@ -12,20 +12,22 @@ use super::tokens::{Token, TokenList};
 
 /// Finds `unsafe`, `extern`, function pointer types and `for<…>` binders. The module `signatures`
 /// then exempts the harmless pointer types and binders.
-pub(super) fn inspect(leaves: &TokenList, rules: &Rules) -> Vec<Finding> {
+pub(super) fn inspect(tokens: &TokenList, rules: &Rules) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for index in 0..leaves.len() {
-        let place = leaves.place(index);
-        if leaves.is_keyword(index, "unsafe") {
+    for index in 0..tokens.len() {
+        let place = tokens.place(index);
+        if tokens.is_keyword(index, "unsafe") {
             findings.push(Finding::new(place, rule::UNSAFE, "unsafe"));
-        } else if leaves.is_keyword(index, "extern") {
-            let what = leaves.word(index + 1).filter(|word| *word == "crate");
-            let found = what.map_or_else(|| "extern".to_owned(), |word| format!("extern {word}"));
+        } else if tokens.is_keyword(index, "extern") {
+            let found = match tokens.word(index + 1) {
+                Some("crate") => "extern crate",
+                _ => "extern",
+            };
             findings.push(Finding::new(place, rule::EXTERN, found));
-        } else if leaves.is_keyword(index, "fn") && !rules.permits(Permission::FnPointers) {
-            findings.extend(function_type(leaves, index));
-        } else if leaves.is_keyword(index, "for") && !rules.permits(Permission::ForLifetimes) {
-            findings.extend(binder(leaves, index));
+        } else if tokens.is_keyword(index, "fn") && !rules.permits(Permission::FnPointers) {
+            findings.extend(inspect_fn(tokens, index));
+        } else if tokens.is_keyword(index, "for") && !rules.permits(Permission::ForLifetimes) {
+            findings.extend(inspect_for(tokens, index));
         }
     }
     findings
@@ -33,15 +35,15 @@ pub(super) fn inspect(leaves: &TokenList, rules: &Rules) -> Vec<Finding> {
 
 /// Refuses a `fn` without a name after it. That is either a function pointer type, or a macro
 /// argument that could become one.
-fn function_type(leaves: &TokenList, index: usize) -> Option<Finding> {
-    let place = leaves.place(index);
-    match leaves.get(index + 1) {
+fn inspect_fn(tokens: &TokenList, index: usize) -> Option<Finding> {
+    let place = tokens.place(index);
+    match tokens.get(index + 1) {
         Some(Token::Word { .. }) => None,
         Some(Token::Punct('$')) => {
-            let named = leaves.word(index + 2).is_some()
-                && (leaves.opens(index + 3, Delimiter::Parenthesis)
-                    || leaves.is_punct(index + 3, '<')
-                    || leaves.is_punct(index + 3, ':'));
+            let named = tokens.word(index + 2).is_some()
+                && (tokens.opens(index + 3, Delimiter::Parenthesis)
+                    || tokens.is_punct(index + 3, '<')
+                    || tokens.is_punct(index + 3, ':'));
             (!named).then(|| Finding::new(place, rule::MACRO_INDIRECTION, "fn $…"))
         }
         _ => Some(Finding::new(place, rule::FN_POINTERS, "fn(…)")),
@@ -50,17 +52,17 @@ fn function_type(leaves: &TokenList, index: usize) -> Option<Finding> {
 
 /// Refuses a `for` that binds lifetimes, or that is passed to a macro that could use it to bind
 /// them.
-fn binder(leaves: &TokenList, index: usize) -> Option<Finding> {
-    let place = leaves.place(index);
-    let next = leaves.get(index + 1);
+fn inspect_for(tokens: &TokenList, index: usize) -> Option<Finding> {
+    let place = tokens.place(index);
+    let next = tokens.get(index + 1);
     if next == Some(&Token::Punct('<')) {
         // In `impl T for <A as B>::C`, the `<` starts a type and binds no lifetime.
-        let binds = matches!(
-            leaves.get(index + 2),
+        let binds_lifetimes = matches!(
+            tokens.get(index + 2),
             Some(Token::Lifetime | Token::Punct('>' | '$'))
         );
-        return binds.then(|| Finding::new(place, rule::FOR_LIFETIMES, "for<…>"));
+        return binds_lifetimes.then(|| Finding::new(place, rule::FOR_LIFETIMES, "for<…>"));
     }
-    let handed_on = matches!(next, None | Some(Token::Close | Token::Punct(',' | ';')));
-    handed_on.then(|| Finding::new(place, rule::MACRO_INDIRECTION, "for"))
+    let is_macro_argument = matches!(next, None | Some(Token::Close | Token::Punct(',' | ';')));
+    is_macro_argument.then(|| Finding::new(place, rule::MACRO_INDIRECTION, "for"))
 }

@@ -16,7 +16,7 @@ pub(super) const LEVELS: [&str; 5] = ["allow", "deny", "expect", "forbid", "warn
 pub fn neutralise(tree: &SourceTree) -> Files {
     tree.files()
         .map(|file| {
-            let mut finder = Finder {
+            let mut finder = LintFinder {
                 edits: Vec::new(),
                 text: &file.text,
             };
@@ -26,12 +26,12 @@ pub fn neutralise(tree: &SourceTree) -> Files {
         .collect()
 }
 
-struct Finder<'a> {
+struct LintFinder<'a> {
     edits: Vec<Edit>,
     text: &'a str,
 }
 
-impl<'ast> Visit<'ast> for Finder<'_> {
+impl<'ast> Visit<'ast> for LintFinder<'_> {
     fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
         if LEVELS.iter().any(|level| attribute.path().is_ident(level)) {
             let range = attribute.span().byte_range();

@@ -5,31 +5,33 @@ use syn::spanned::Spanned;
 use crate::source::{SourceFile, SourceTree, files_of_module};
 
 use super::finding::Finding;
+use super::names::unraw;
 use super::rule;
 use super::tokens::Place;
 
 /// Finds the `mod name;` declarations in `file` that have no matching file in `tree`.
 pub(super) fn inspect(file: &SourceFile, tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
-    collect(&file.ast.items, &file.module, tree, &mut findings);
+    inspect_items(&file.ast.items, &file.module, tree, &mut findings);
     findings
 }
 
-fn collect(items: &[syn::Item], module: &[String], tree: &SourceTree, findings: &mut Vec<Finding>) {
+fn inspect_items(
+    items: &[syn::Item],
+    module: &[String],
+    tree: &SourceTree,
+    findings: &mut Vec<Finding>,
+) {
     for item in items {
         let syn::Item::Mod(declaration) = item else {
             continue;
         };
-        let name = declaration
-            .ident
-            .to_string()
-            .trim_start_matches("r#")
-            .to_owned();
+        let name = unraw(&declaration.ident);
         let path = [module, std::slice::from_ref(&name)].concat();
         if let Some((_, items)) = &declaration.content {
-            collect(items, &path, tree, findings);
+            inspect_items(items, &path, tree, findings);
         } else {
-            let there = files_of_module(&path)
+            let has_file = files_of_module(&path)
                 .iter()
                 .any(|path| tree.file(path).is_some());
             // A module under `#[cfg(…)]` may not be compiled, so its file may be missing.
@@ -37,8 +39,8 @@ fn collect(items: &[syn::Item], module: &[String], tree: &SourceTree, findings: 
                 .attrs
                 .iter()
                 .any(|attr| attr.path().is_ident("cfg"));
-            if !there && !conditional {
-                let place = Place::of(declaration.mod_token.span());
+            if !has_file && !conditional {
+                let place = Place::start_of(declaration.mod_token.span());
                 findings.push(Finding::new(
                     place,
                     rule::MODULE_FILE,

@@ -6,19 +6,14 @@
 
 use syn::visit::Visit;
 
-use crate::contract::DERIVED_ONLY;
+use crate::contract::{DERIVED_ONLY, PRIMITIVES};
 use crate::source::{ROOT_FILE, SourceFile};
 
 use super::finding::Finding;
-use super::paths::Path;
+use super::paths::{Path, Rename};
 use super::permitted::Rules;
 use super::tokens::{Place, TokenList};
 use super::{macros, reach, rule};
-
-pub(super) const PRIMITIVES: [&str; 17] = [
-    "bool", "char", "f32", "f64", "i8", "i16", "i32", "i64", "i128", "isize", "str", "u8", "u16",
-    "u32", "u64", "u128", "usize",
-];
 
 const CRATES: [&str; 4] = ["std", "core", "alloc", "proc_macro"];
 
@@ -30,19 +25,19 @@ const ORDINARY: [&str; 9] = [
 /// Finds the items, generic parameters and imports in a file that use a protected name.
 pub(super) fn inspect(
     file: &SourceFile,
-    leaves: &TokenList,
+    tokens: &TokenList,
     paths: &[Path],
     rules: &Rules,
 ) -> Vec<Finding> {
-    let mut finder = Finder {
+    let mut finder = ProtectedNameFinder {
         rules,
         findings: Vec::new(),
     };
     finder.visit_file(&file.ast);
     let mut findings = finder.findings;
-    findings.extend(imports(leaves, paths, rules));
+    findings.extend(inspect_renames(tokens, paths, rules));
     if file.path == ROOT_FILE {
-        findings.extend(main(file, leaves, paths));
+        findings.extend(inspect_main(file, tokens, paths));
     }
     findings
 }
@@ -66,20 +61,21 @@ fn may_be_a_module(name: &str, rules: &Rules) -> bool {
         || rules.dependencies.contains(name) && !reach::ROOTS.contains(&name)
 }
 
-struct Finder<'a> {
+struct ProtectedNameFinder<'a> {
     rules: &'a Rules,
     findings: Vec<Finding>,
 }
 
-impl Finder<'_> {
-    fn item(&mut self, kind: &str, ident: &syn::Ident) {
-        let name = plain(ident);
+impl ProtectedNameFinder<'_> {
+    /// Records a finding if `ident` is protected. `keyword` is the word that declares it, which a
+    /// type parameter does not have.
+    fn inspect_name(&mut self, keyword: Option<&str>, ident: &syn::Ident) {
+        let name = unraw(ident);
         if is_protected(&name, self.rules) {
-            let place = Place::of(ident.span());
-            let found = if kind.is_empty() {
-                name
-            } else {
-                format!("{kind} {name}")
+            let place = Place::start_of(ident.span());
+            let found = match keyword {
+                Some(keyword) => format!("{keyword} {name}"),
+                None => name,
             };
             self.findings
                 .push(Finding::new(place, rule::PROTECTED_NAME, found));
@@ -87,19 +83,19 @@ impl Finder<'_> {
     }
 }
 
-impl<'ast> Visit<'ast> for Finder<'_> {
+impl<'ast> Visit<'ast> for ProtectedNameFinder<'_> {
     fn visit_item(&mut self, item: &'ast syn::Item) {
         match item {
-            syn::Item::Struct(item) => self.item("struct", &item.ident),
-            syn::Item::Enum(item) => self.item("enum", &item.ident),
-            syn::Item::Union(item) => self.item("union", &item.ident),
-            syn::Item::Trait(item) => self.item("trait", &item.ident),
-            syn::Item::TraitAlias(item) => self.item("trait", &item.ident),
-            syn::Item::Const(item) => self.item("const", &item.ident),
-            syn::Item::Static(item) => self.item("static", &item.ident),
-            syn::Item::Type(item) => self.item("type", &item.ident),
-            syn::Item::Mod(item) if !may_be_a_module(&plain(&item.ident), self.rules) => {
-                self.item("mod", &item.ident);
+            syn::Item::Struct(item) => self.inspect_name(Some("struct"), &item.ident),
+            syn::Item::Enum(item) => self.inspect_name(Some("enum"), &item.ident),
+            syn::Item::Union(item) => self.inspect_name(Some("union"), &item.ident),
+            syn::Item::Trait(item) => self.inspect_name(Some("trait"), &item.ident),
+            syn::Item::TraitAlias(item) => self.inspect_name(Some("trait"), &item.ident),
+            syn::Item::Const(item) => self.inspect_name(Some("const"), &item.ident),
+            syn::Item::Static(item) => self.inspect_name(Some("static"), &item.ident),
+            syn::Item::Type(item) => self.inspect_name(Some("type"), &item.ident),
+            syn::Item::Mod(item) if !may_be_a_module(&unraw(&item.ident), self.rules) => {
+                self.inspect_name(Some("mod"), &item.ident);
             }
             _ => {}
         }
@@ -107,19 +103,19 @@ impl<'ast> Visit<'ast> for Finder<'_> {
     }
 
     fn visit_type_param(&mut self, param: &'ast syn::TypeParam) {
-        self.item("", &param.ident);
+        self.inspect_name(None, &param.ident);
         syn::visit::visit_type_param(self, param);
     }
 
     fn visit_const_param(&mut self, param: &'ast syn::ConstParam) {
-        self.item("const", &param.ident);
+        self.inspect_name(Some("const"), &param.ident);
         syn::visit::visit_const_param(self, param);
     }
 
     fn visit_macro(&mut self, mac: &'ast syn::Macro) {
-        let leaves = TokenList::of_stream(mac.tokens.clone());
-        for index in 0..leaves.len() {
-            let (Some(kind), Some(name)) = (leaves.word(index), leaves.word(index + 1)) else {
+        let tokens = TokenList::from_stream(mac.tokens.clone());
+        for index in 0..tokens.len() {
+            let (Some(kind), Some(name)) = (tokens.word(index), tokens.word(index + 1)) else {
                 continue;
             };
             let taken = match kind {
@@ -130,7 +126,7 @@ impl<'ast> Visit<'ast> for Finder<'_> {
             };
             if taken {
                 let found = format!("{kind} {name}");
-                let place = leaves.place(index + 1);
+                let place = tokens.place(index + 1);
                 self.findings
                     .push(Finding::new(place, rule::PROTECTED_NAME, found));
             }
@@ -139,41 +135,48 @@ impl<'ast> Visit<'ast> for Finder<'_> {
 }
 
 /// Finds imports that rename an item to a protected name.
-fn imports(leaves: &TokenList, paths: &[Path], rules: &Rules) -> Vec<Finding> {
+fn inspect_renames(tokens: &TokenList, paths: &[Path], rules: &Rules) -> Vec<Finding> {
     let mut findings = Vec::new();
     for path in paths {
-        let Some((name, at)) = &path.renamed else {
+        let Some(Rename { name, index }) = &path.renamed else {
             continue;
         };
         let found = format!("{} as {name}", path.text());
         // Another derive imported as `PartialEq`, for example, could hide a hand-written comparison
         // from the contract check.
         if DERIVED_ONLY.contains(&name.as_str()) || is_protected(name, rules) {
-            findings.push(Finding::new(leaves.place(*at), rule::PROTECTED_NAME, found));
+            findings.push(Finding::new(
+                tokens.place(*index),
+                rule::PROTECTED_NAME,
+                found,
+            ));
         } else if macros::is_standard(name) && !ORDINARY.contains(&name.as_str()) {
-            findings.push(Finding::new(leaves.place(*at), rule::MACRO_NAME, found));
+            findings.push(Finding::new(tokens.place(*index), rule::MACRO_NAME, found));
         }
     }
     findings
 }
 
 /// Finds a `main` in the crate's root, which would clash with the `main` of the tests.
-fn main(file: &SourceFile, leaves: &TokenList, paths: &[Path]) -> Vec<Finding> {
+fn inspect_main(file: &SourceFile, tokens: &TokenList, paths: &[Path]) -> Vec<Finding> {
     let functions = file.ast.items.iter().filter_map(|item| match item {
-        syn::Item::Fn(item) if item.sig.ident == "main" => Some(Place::of(item.sig.ident.span())),
+        syn::Item::Fn(item) if item.sig.ident == "main" => {
+            Some(Place::start_of(item.sig.ident.span()))
+        }
         _ => None,
     });
     let imports = paths
         .iter()
-        .filter(|path| path.imported && path.binds() == Some("main"))
-        .map(|path| leaves.place(path.at));
+        .filter(|path| path.imported && path.bound_name() == Some("main"))
+        .map(|path| tokens.place(path.start_index));
     functions
         .chain(imports)
         .map(|place| Finding::new(place, rule::MAIN, "main"))
         .collect()
 }
 
-pub(super) fn plain(ident: &syn::Ident) -> String {
+/// Returns an identifier's name without the `r#` of a raw identifier.
+pub(super) fn unraw(ident: &syn::Ident) -> String {
     let name = ident.to_string();
     name.strip_prefix("r#").unwrap_or(&name).to_owned()
 }

@@ -21,14 +21,21 @@ pub(super) struct Path {
     /// The segments. There is at least one, unless the path starts with a macro variable.
     pub(super) segments: Vec<String>,
     /// The index of the path's first token, not counting a prefix shared in a `use` tree.
-    pub(super) at: usize,
+    pub(super) start_index: usize,
     pub(super) end: End,
     /// Whether the path is part of a `use` declaration.
     pub(super) imported: bool,
-    /// The name after `as` in a `use` declaration, and the index of its token.
-    pub(super) renamed: Option<(String, usize)>,
+    pub(super) renamed: Option<Rename>,
     /// The index of the first token after the path.
-    pub(super) after: usize,
+    pub(super) next_index: usize,
+}
+
+/// The `as name` that follows a path in a `use` declaration.
+#[derive(Debug, Clone)]
+pub(super) struct Rename {
+    pub(super) name: String,
+    /// The index of the name's token.
+    pub(super) index: usize,
 }
 
 impl Path {
@@ -43,24 +50,24 @@ impl Path {
     }
 
     /// The name that an import brings into scope.
-    pub(super) fn binds(&self) -> Option<&str> {
+    pub(super) fn bound_name(&self) -> Option<&str> {
         match (&self.renamed, self.end) {
-            (Some((name, _)), _) => Some(name),
+            (Some(rename), _) => Some(&rename.name),
             (None, End::Name) => self.segments.last().map(String::as_str),
             _ => None,
         }
     }
 }
 
-/// All paths in `leaves`, in order.
-pub(super) fn all(leaves: &TokenList) -> Vec<Path> {
+/// Returns all paths in `tokens`, in order. A single word counts as a path too.
+pub(super) fn parse_paths(tokens: &TokenList) -> Vec<Path> {
     let mut paths = Vec::new();
     let mut index = 0;
-    while index < leaves.len() {
-        if leaves.is_keyword(index, "use") && !leaves.is_punct(index + 1, '<') {
-            index = tree(leaves, index + 1, &[], true, &mut paths).max(index + 1);
-        } else if begins_path(leaves, index) {
-            index = tree(leaves, index, &[], false, &mut paths).max(index + 1);
+    while index < tokens.len() {
+        if tokens.is_keyword(index, "use") && !tokens.is_punct(index + 1, '<') {
+            index = parse_tree(tokens, index + 1, &[], true, &mut paths).max(index + 1);
+        } else if begins_path(tokens, index) {
+            index = parse_tree(tokens, index, &[], false, &mut paths).max(index + 1);
         } else {
             index += 1;
         }
@@ -69,93 +76,90 @@ pub(super) fn all(leaves: &TokenList) -> Vec<Path> {
 }
 
 /// Whether a path starts at `index`, which must hold a word that is not a field or method name.
-fn begins_path(leaves: &TokenList, index: usize) -> bool {
-    leaves.word(index).is_some()
-        && !matches!(leaves.before(index), Some(Token::Punct('.')) if !after_range(leaves, index))
+fn begins_path(tokens: &TokenList, index: usize) -> bool {
+    let follows_dot = tokens.before(index) == Some(&Token::Punct('.'));
+    tokens.word(index).is_some() && (!follows_dot || follows_range_operator(tokens, index))
 }
 
 /// Whether the dot before `index` is part of `..`, which can be followed by a path.
-fn after_range(leaves: &TokenList, index: usize) -> bool {
-    index >= 2 && leaves.is_punct(index - 2, '.')
+fn follows_range_operator(tokens: &TokenList, index: usize) -> bool {
+    index >= 2 && tokens.is_punct(index - 2, '.')
 }
 
 /// Reads the path or `use` tree at `index` into `paths`, prepending `prefix`. Returns the index of
 /// the first token after it.
-fn tree(
-    leaves: &TokenList,
+fn parse_tree(
+    tokens: &TokenList,
     mut index: usize,
     prefix: &[String],
     imported: bool,
     paths: &mut Vec<Path>,
 ) -> usize {
-    let mut segments = prefix.to_vec();
-    if index >= leaves.len() {
+    if index >= tokens.len() {
         return index;
     }
-    let mut at = index;
-    if leaves.is_separator(index) {
+    let mut partial = PartialPath {
+        segments: prefix.to_vec(),
+        start_index: index,
+        imported,
+    };
+    if tokens.is_path_separator(index) {
         index += 2;
     }
+
     loop {
-        if leaves.is_punct(index, '$') && leaves.word(index + 1) == Some("crate") {
+        if tokens.is_punct(index, '$') && tokens.word(index + 1) == Some("crate") {
             index += 1;
         }
-        if let Some(word) = leaves.word(index) {
-            if segments.len() == prefix.len() {
-                at = index;
-            }
-            segments.push(word.to_owned());
-            index += 1;
-            if continues_at(leaves, index) {
-                index += 2;
-                continue;
-            }
-            return name(
-                leaves,
-                index,
-                Read {
-                    segments,
-                    at,
-                    imported,
-                },
-                paths,
-            );
+        let Some(word) = tokens.word(index) else {
+            break;
+        };
+        if partial.segments.len() == prefix.len() {
+            partial.start_index = index;
         }
-        let read = Read {
-            segments,
-            at,
-            imported,
-        };
-        return if leaves.is_punct(index, '*') {
-            paths.push(read.path(End::Glob, index + 1));
-            index + 1
-        } else if leaves.is_punct(index, '$') {
-            paths.push(read.path(End::Variable, index + 1));
-            index + 1
-        } else if leaves.opens(index, Delimiter::Brace) {
-            group(leaves, index, &read, paths)
-        } else {
-            index
-        };
+        partial.segments.push(word.to_owned());
+        index += 1;
+        if !continues_at(tokens, index) {
+            let mut path = partial.finish(End::Name, index);
+            parse_rename(tokens, &mut path);
+            let next_index = path.next_index;
+            paths.push(path);
+            return next_index;
+        }
+        index += 2;
+    }
+
+    // The path ends in something other than a name.
+    if tokens.is_punct(index, '*') {
+        paths.push(partial.finish(End::Glob, index + 1));
+        index + 1
+    } else if tokens.is_punct(index, '$') {
+        paths.push(partial.finish(End::Variable, index + 1));
+        index + 1
+    } else if tokens.opens(index, Delimiter::Brace) {
+        parse_group(tokens, index, &partial, paths)
+    } else {
+        index
     }
 }
 
 /// Whether the path continues at `index`. A turbofish (`::<`) ends it.
-fn continues_at(leaves: &TokenList, index: usize) -> bool {
-    leaves.is_separator(index) && !leaves.is_punct(index + 2, '<')
+fn continues_at(tokens: &TokenList, index: usize) -> bool {
+    tokens.is_path_separator(index) && !tokens.is_punct(index + 2, '<')
 }
 
-struct Read {
+/// A [`Path`] whose end the parser has not reached yet.
+struct PartialPath {
     segments: Vec<String>,
-    at: usize,
+    start_index: usize,
     imported: bool,
 }
 
-impl Read {
-    fn path(self, end: End, after: usize) -> Path {
+impl PartialPath {
+    fn finish(self, end: End, next_index: usize) -> Path {
         let Self {
             mut segments,
-            at,
+            start_index,
             imported,
         } = self;
         // `use std::{self}` imports `std`.
@@ -164,38 +168,43 @@ impl Read {
         }
         Path {
             segments,
-            at,
+            start_index,
             end,
             imported,
             renamed: None,
-            after,
+            next_index,
         }
     }
 }
 
-fn name(leaves: &TokenList, index: usize, read: Read, paths: &mut Vec<Path>) -> usize {
-    let imported = read.imported;
-    let mut path = read.path(End::Name, index);
-    if imported && leaves.is_keyword(index, "as") {
-        if let Some(name) = leaves.word(index + 1) {
-            path.renamed = Some((name.to_owned(), index + 1));
-        }
-        path.after = index + 2;
+/// Extends an imported `path` with the `as name` that follows it, if there is one.
+fn parse_rename(tokens: &TokenList, path: &mut Path) {
+    if path.imported && tokens.is_keyword(path.next_index, "as") {
+        let index = path.next_index + 1;
+        path.renamed = tokens.word(index).map(|name| Rename {
+            name: name.to_owned(),
+            index,
+        });
+        path.next_index = index + 1;
     }
-    let after = path.after;
-    paths.push(path);
-    after
 }
 
-fn group(leaves: &TokenList, open: usize, read: &Read, paths: &mut Vec<Path>) -> usize {
-    let close = leaves.closing(open).unwrap_or(open);
+/// Reads each tree in the braces that start at index `open` into `paths`. Returns the index of the
+/// first token after the braces.
+fn parse_group(
+    tokens: &TokenList,
+    open: usize,
+    prefix: &PartialPath,
+    paths: &mut Vec<Path>,
+) -> usize {
+    let close = tokens.closing_index(open).unwrap_or(open);
     let mut index = open + 1;
     while index < close {
-        if leaves.is_punct(index, ',') {
+        if tokens.is_punct(index, ',') {
             index += 1;
             continue;
         }
-        index = tree(leaves, index, &read.segments, read.imported, paths).max(index + 1);
+        index = parse_tree(tokens, index, &prefix.segments, prefix.imported, paths).max(index + 1);
     }
     close + 1
 }

@@ -9,16 +9,17 @@ use std::collections::BTreeSet;
 use syn::visit::{self, Visit};
 use syn::{GenericArgument, PathArguments, Type, TypeParamBound};
 
+use crate::contract::PRIMITIVES;
 use crate::source::SourceTree;
 
 use super::imports::Imports;
-use super::names::{PRIMITIVES, is_a_crate, plain};
+use super::names::{is_a_crate, unraw};
 use super::paths::Path;
 use super::permitted::Rules;
 use super::tokens::TokenList;
 
 /// Standard types that have no lifetime parameter, and put no lifetime bound on their arguments.
-const STANDARD: [&str; 17] = [
+const PLAIN_STANDARD_TYPES: [&str; 17] = [
     "Arc",
     "BTreeMap",
     "BTreeSet",
@@ -39,7 +40,7 @@ const STANDARD: [&str; 17] = [
 ];
 
 /// Words that suggest that a macro declares a name, or assembles a declaration.
-const DECLARING: [&str; 8] = [
+const DECLARING_WORDS: [&str; 8] = [
     "enum", "mod", "struct", "trait", "tt", "type", "union", "use",
 ];
 
@@ -48,11 +49,11 @@ const MAX_ROUNDS: usize = 8;
 
 /// The context in which a type appears.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Position<'a> {
+pub(super) struct TypeContext<'a> {
     /// Whether the type may contain references with elided lifetimes.
-    pub(super) borrows: bool,
+    pub(super) may_borrow: bool,
     /// The names that count as plain types here: `Self`, or the parameters of an alias.
-    pub(super) given: &'a [String],
+    pub(super) plain_names: &'a [String],
 }
 
 /// What is known about the type names in a submission.
@@ -63,15 +64,15 @@ pub(super) struct PlainTypes<'ast> {
     /// Names that may refer to a type with a lifetime.
     suspect: BTreeSet<String>,
     /// Names that are imported from a library, including the names of the libraries themselves.
-    of_libraries: BTreeSet<String>,
+    from_libraries: BTreeSet<String>,
     aliases: Vec<&'ast syn::ItemType>,
     /// Whether a macro, `<T as Trait>::Type` or a glob import from a library could change the
     /// meaning of any name.
-    obscure: bool,
+    all_suspect: bool,
 }
 
 impl<'ast> PlainTypes<'ast> {
-    pub(super) fn of<'a>(
+    pub(super) fn new<'a>(
         tree: &'ast SourceTree,
         imported: impl Iterator<Item = &'a Path>,
         imports: &Imports,
@@ -81,29 +82,34 @@ impl<'ast> PlainTypes<'ast> {
         tree.files().for_each(|file| types.visit_file(&file.ast));
         types.own.retain(|name| !is_a_crate(name, rules));
         for path in imported {
-            let readings = imports.readings(path);
+            let expansions = imports.expansions(path);
             let names_a_crate = |segments: &Vec<String>| {
                 segments.first().is_none_or(|name| is_a_crate(name, rules))
             };
-            let of_a_library = readings.is_none_or(|all| all.iter().any(names_a_crate));
-            match path.binds() {
+            let is_from_library = expansions.is_none_or(|all| all.iter().any(names_a_crate));
+            match path.bound_name() {
                 Some(name) if path.renamed.is_some() => drop(types.suspect.insert(name.to_owned())),
-                Some(name) if of_a_library => drop(types.of_libraries.insert(name.to_owned())),
+                Some(name) if is_from_library => drop(types.from_libraries.insert(name.to_owned())),
                 Some(_) => {}
-                None => types.obscure |= of_a_library,
+                None => types.all_suspect |= is_from_library,
             }
         }
-        let settled = (0..MAX_ROUNDS).any(|_| !types.suspect_more_aliases());
-        types.obscure |= !settled;
+        // An alias of a suspect alias is suspect too, so repeat until nothing changes.
+        for _ in 0..MAX_ROUNDS {
+            if !types.suspect_more_aliases() {
+                return types;
+            }
+        }
+        types.all_suspect = true;
         types
     }
 
-    /// Whether `ty` has no lifetimes except those that `position` allows, and that of
+    /// Whether `ty` has no lifetimes except those that `context` allows, and that of
     /// `&'static str`.
-    pub(super) fn is_plain(&self, ty: &Type, position: Position<'_>) -> bool {
-        let inner = |ty| self.is_plain(ty, position);
+    pub(super) fn is_plain(&self, ty: &Type, context: TypeContext<'_>) -> bool {
+        let inner = |ty| self.is_plain(ty, context);
         match ty {
-            _ if self.obscure => false,
+            _ if self.all_suspect => false,
             Type::Never(_) => true,
             Type::Paren(ty) => inner(&ty.elem),
             Type::Array(ty) => inner(&ty.elem),
@@ -111,42 +117,48 @@ impl<'ast> PlainTypes<'ast> {
             Type::Tuple(ty) => ty.elems.iter().all(inner),
             ty if is_primitive(ty) => true,
             Type::Reference(ty) => match &ty.lifetime {
-                None => position.borrows && inner(&ty.elem) || is_primitive(&ty.elem),
+                None => context.may_borrow && inner(&ty.elem) || is_primitive(&ty.elem),
                 Some(lifetime) => lifetime.ident == "static" && is_primitive(&ty.elem),
             },
             Type::TraitObject(ty) => ty.bounds.iter().all(|bound| match bound {
-                TypeParamBound::Trait(bound) => {
-                    bound.path.segments.iter().all(|it| it.arguments.is_none())
-                }
+                TypeParamBound::Trait(bound) => bound
+                    .path
+                    .segments
+                    .iter()
+                    .all(|segment| segment.arguments.is_none()),
                 _ => false,
             }),
-            Type::Path(ty) => ty.qself.is_none() && self.is_plain_path(&ty.path, position),
+            Type::Path(ty) => ty.qself.is_none() && self.is_plain_path(&ty.path, context),
             _ => false,
         }
     }
 
     /// Whether `name` certainly refers to an item from a library.
-    pub(super) fn is_of_a_library(&self, name: &str) -> bool {
-        !self.obscure && !self.own.contains(name) && !self.suspect.contains(name)
+    pub(super) fn is_from_library(&self, name: &str) -> bool {
+        !self.all_suspect && !self.own.contains(name) && !self.suspect.contains(name)
     }
 
-    fn is_plain_path(&self, path: &syn::Path, position: Position<'_>) -> bool {
+    fn is_plain_path(&self, path: &syn::Path, context: TypeContext<'_>) -> bool {
         if let Some(name) = path.get_ident()
-            && position.given.contains(&plain(name))
+            && context.plain_names.contains(&unraw(name))
         {
             return true;
         }
-        let names: Vec<String> = path.segments.iter().map(|it| plain(&it.ident)).collect();
+        let names: Vec<String> = path
+            .segments
+            .iter()
+            .map(|segment| unraw(&segment.ident))
+            .collect();
         let is_own = |name: &String| {
             matches!(name.as_str(), "crate" | "self" | "super")
-                || self.own.contains(name) && !self.of_libraries.contains(name)
+                || self.own.contains(name) && !self.from_libraries.contains(name)
         };
         let is_standard = names
             .last()
-            .is_some_and(|last| STANDARD.contains(&last.as_str()));
+            .is_some_and(|last| PLAIN_STANDARD_TYPES.contains(&last.as_str()));
         let is_suspect = |name: &String| name == "Self" || self.suspect.contains(name);
         let is_plain_type = |argument: &GenericArgument| match argument {
-            GenericArgument::Type(ty) => self.is_plain(ty, position),
+            GenericArgument::Type(ty) => self.is_plain(ty, context),
             _ => false,
         };
         let has_plain_arguments = |segment: &syn::PathSegment| match &segment.arguments {
@@ -163,19 +175,19 @@ impl<'ast> PlainTypes<'ast> {
     fn suspect_more_aliases(&mut self) -> bool {
         let hides_a_lifetime = |alias: &&&syn::ItemType| {
             let parameters = || alias.generics.type_params();
-            let given: Vec<String> = parameters().map(|it| plain(&it.ident)).collect();
-            let position = Position {
-                borrows: false,
-                given: &given,
+            let plain_names: Vec<String> = parameters().map(|param| unraw(&param.ident)).collect();
+            let context = TypeContext {
+                may_borrow: false,
+                plain_names: &plain_names,
             };
-            let defaults = parameters().filter_map(|it| Some(&it.default.as_ref()?.1));
+            let defaults = parameters().filter_map(|param| Some(&param.default.as_ref()?.1));
             alias.generics.lifetimes().next().is_some()
                 || !defaults
                     .chain([&*alias.ty])
-                    .all(|ty| self.is_plain(ty, position))
+                    .all(|ty| self.is_plain(ty, context))
         };
         let found = self.aliases.iter().filter(hides_a_lifetime);
-        let found: Vec<String> = found.map(|alias| plain(&alias.ident)).collect();
+        let found: Vec<String> = found.map(|alias| unraw(&alias.ident)).collect();
         let before = self.suspect.len();
         self.suspect.extend(found);
         self.suspect.len() > before
@@ -185,9 +197,9 @@ impl<'ast> PlainTypes<'ast> {
     /// outlive `'static`.
     fn declare(&mut self, name: &syn::Ident, generics: &syn::Generics) {
         if generics.params.is_empty() {
-            self.own.insert(plain(name));
+            self.own.insert(unraw(name));
         } else {
-            self.suspect.insert(plain(name));
+            self.suspect.insert(unraw(name));
         }
     }
 }
@@ -199,9 +211,9 @@ impl<'ast> Visit<'ast> for PlainTypes<'ast> {
             syn::Item::Enum(item) => self.declare(&item.ident, &item.generics),
             syn::Item::Union(item) => self.declare(&item.ident, &item.generics),
             syn::Item::Trait(item) => self.declare(&item.ident, &item.generics),
-            syn::Item::Mod(item) => drop(self.own.insert(plain(&item.ident))),
+            syn::Item::Mod(item) => drop(self.own.insert(unraw(&item.ident))),
             syn::Item::Type(item) => {
-                self.own.insert(plain(&item.ident));
+                self.own.insert(unraw(&item.ident));
                 self.aliases.push(item);
             }
             _ => {}
@@ -210,27 +222,29 @@ impl<'ast> Visit<'ast> for PlainTypes<'ast> {
     }
 
     fn visit_type_param(&mut self, param: &'ast syn::TypeParam) {
-        self.suspect.insert(plain(&param.ident));
+        self.suspect.insert(unraw(&param.ident));
         visit::visit_type_param(self, param);
     }
 
     // A function may assume the bounds that `<T as Trait>::Type` implies, even though that type
     // disappears from the function's pointer type. The same is true of a generic associated type.
     fn visit_type_path(&mut self, ty: &'ast syn::TypePath) {
-        self.obscure |= ty.qself.is_some();
+        self.all_suspect |= ty.qself.is_some();
         visit::visit_type_path(self, ty);
     }
 
     fn visit_trait_item_type(&mut self, item: &'ast syn::TraitItemType) {
-        self.obscure |= !item.generics.params.is_empty();
+        self.all_suspect |= !item.generics.params.is_empty();
         visit::visit_trait_item_type(self, item);
     }
 
     fn visit_macro(&mut self, mac: &'ast syn::Macro) {
-        let leaves = TokenList::of_stream(mac.tokens.clone());
-        self.obscure |= (0..leaves.len()).any(|index| {
-            let declares = leaves.word(index).is_some_and(|it| DECLARING.contains(&it));
-            declares || leaves.is_punct(index, '>') && leaves.is_separator(index + 1)
+        let tokens = TokenList::from_stream(mac.tokens.clone());
+        self.all_suspect |= (0..tokens.len()).any(|index| {
+            let declares = tokens
+                .word(index)
+                .is_some_and(|word| DECLARING_WORDS.contains(&word));
+            declares || tokens.is_punct(index, '>') && tokens.is_path_separator(index + 1)
         });
     }
 }

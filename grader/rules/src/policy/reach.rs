@@ -9,7 +9,7 @@ use super::imports::Imports;
 use super::paths::{End, Path};
 use super::permitted::Rules;
 use super::rule::{self, Rule};
-use super::tokens::{Token, TokenList};
+use super::tokens::TokenList;
 
 /// The crates that can give access to the system.
 pub(super) const ROOTS: [&str; 5] = ["std", "core", "alloc", "tokio", "node_kit"];
@@ -61,7 +61,7 @@ const ADDRESSES: [&str; 7] = [
 ];
 
 /// Modules that may not be glob-imported, because they contain refused items.
-const MIXED: [&[&str]; 7] = [
+const REFUSED_GLOBS: [&[&str]; 7] = [
     &["std"],
     &["core"],
     &["alloc"],
@@ -78,8 +78,8 @@ pub(super) fn brought_by_globs<'a>(
     imports: &Imports,
 ) -> BTreeSet<Vec<String>> {
     let globs = imported.filter(|path| path.end == End::Glob);
-    let readings: Vec<_> = globs.filter_map(|path| imports.readings(path)).collect();
-    let modules = || readings.iter().flat_map(|all| all.iter());
+    let expansions: Vec<_> = globs.filter_map(|path| imports.expansions(path)).collect();
+    let modules = || expansions.iter().flat_map(|all| all.iter());
     let refused = REFUSED.iter().map(|(roots, item, _)| (*roots, *item));
     let mut items = BTreeSet::new();
     for (roots, item) in refused.chain([(&["std"][..], "thread::current")]) {
@@ -97,25 +97,25 @@ pub(super) fn brought_by_globs<'a>(
 
 /// Finds the refused paths in a file.
 pub(super) fn inspect(
-    leaves: &TokenList,
+    tokens: &TokenList,
     paths: &[Path],
     imports: &Imports,
     rules: &Rules,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
     for path in paths {
-        let word = path.segments.len() == 1 && path.end == End::Name && !path.imported;
-        if word && !imports.bind(&path.segments[0]) {
+        let is_single_word = path.segments.len() == 1 && path.end == End::Name && !path.imported;
+        if is_single_word && !imports.binds(&path.segments[0]) {
             continue;
         }
-        let Some(readings) = imports.readings(path) else {
-            let place = leaves.place(path.at);
+        let place = tokens.place(path.start_index);
+        let Some(expansions) = imports.expansions(path) else {
             findings.push(Finding::new(place, rule::IMPORT_MAZE, path.text()));
             // The limit is used up, so later paths would only repeat this finding.
             break;
         };
-        let refused = readings.iter().find_map(|segments| {
-            refused(
+        let refused = expansions.iter().find_map(|segments| {
+            rule_against(
                 &Path {
                     segments: segments.clone(),
                     ..path.clone()
@@ -124,31 +124,23 @@ pub(super) fn inspect(
             )
         });
         if let Some(rule) = refused {
-            findings.push(Finding::new(leaves.place(path.at), rule, path.text()));
-        } else if foreign(path, rules) {
-            findings.push(Finding::new(
-                leaves.place(path.at),
-                rule::FOREIGN_CRATE,
-                path.text(),
-            ));
-        } else if names_the_thread(leaves, path, &readings) {
+            findings.push(Finding::new(place, rule, path.text()));
+        } else if is_in_foreign_crate(path, rules) {
+            findings.push(Finding::new(place, rule::FOREIGN_CRATE, path.text()));
+        } else if reads_thread_name(tokens, path, &expansions) {
             let found = format!("{}().name", path.text());
-            findings.push(Finding::new(
-                leaves.place(path.at),
-                rule::THREAD_NAME,
-                found,
-            ));
+            findings.push(Finding::new(place, rule::THREAD_NAME, found));
         }
     }
     findings
 }
 
 /// Returns the rule that refuses `path` as written, without expanding imports.
-pub(super) fn refused(path: &Path, rules: &Rules) -> Option<&'static Rule> {
+pub(super) fn rule_against(path: &Path, rules: &Rules) -> Option<&'static Rule> {
     (0..path.segments.len())
         .filter(|&start| is_root(path, start))
-        .find_map(|start| below_root(path, start, rules))
-        .or_else(|| internals(path, rules))
+        .find_map(|start| rule_below_root(path, start, rules))
+        .or_else(|| rule_against_internals(path, rules))
 }
 
 /// Whether the segment at `start` is one of the [`ROOTS`]. Only `std` and `tokio` count in the
@@ -158,13 +150,19 @@ fn is_root(path: &Path, start: usize) -> bool {
     ROOTS.contains(&segment) && (start == 0 || segment == "std" || segment == "tokio")
 }
 
-fn below_root(path: &Path, start: usize, rules: &Rules) -> Option<&'static Rule> {
+/// Returns the rule that refuses `path`, given that its segment at `start` is one of the [`ROOTS`].
+fn rule_below_root(path: &Path, start: usize, rules: &Rules) -> Option<&'static Rule> {
     let segments: Vec<&str> = path.segments[start..].iter().map(String::as_str).collect();
     let (root, below) = segments.split_first()?;
     if below.is_empty() && path.imported && path.end == End::Name {
-        let harmless = path.renamed.as_ref().is_some_and(|(name, _)| name == "_");
-        return (!harmless && path.segments.len() == start + 1 && bare_import(path))
-            .then_some(rule::CRATE_RENAME);
+        let harmless = path
+            .renamed
+            .as_ref()
+            .is_some_and(|rename| rename.name == "_");
+        if harmless || !is_refused_crate_import(path) {
+            return None;
+        }
+        return Some(rule::CRATE_RENAME);
     }
     for (roots, item, rule) in REFUSED {
         let item: Vec<&str> = item.split("::").collect();
@@ -176,7 +174,10 @@ fn below_root(path: &Path, start: usize, rules: &Rules) -> Option<&'static Rule>
         }
     }
     match path.end {
-        End::Glob if MIXED.contains(&segments.as_slice()) && !network_glob(&segments, rules) => {
+        End::Glob
+            if REFUSED_GLOBS.contains(&segments.as_slice())
+                && !is_permitted_network_glob(&segments, rules) =>
+        {
             Some(rule::GLOB)
         }
         End::Variable => Some(rule::MACRO_INDIRECTION),
@@ -186,7 +187,7 @@ fn below_root(path: &Path, start: usize, rules: &Rules) -> Option<&'static Rule>
 
 /// Whether an import of a crate itself is refused, as `use std as s` and `pub use std` are. A plain
 /// `use tokio;` is refused too, since it is never needed.
-fn bare_import(path: &Path) -> bool {
+fn is_refused_crate_import(path: &Path) -> bool {
     path.renamed.is_some()
         || path
             .segments
@@ -206,19 +207,19 @@ fn is_exempt(rule: &Rule, root: &str, below: &[&str], path: &Path, rules: &Rules
     address || glob && root == "std" || rules.permits(Permission::Network)
 }
 
-fn network_glob(segments: &[&str], rules: &Rules) -> bool {
+fn is_permitted_network_glob(segments: &[&str], rules: &Rules) -> bool {
     segments.get(1) == Some(&"net") && rules.permits(Permission::Network)
 }
 
 /// Refuses a path into a dependency's hidden items, whose names start with `__`.
-fn internals(path: &Path, rules: &Rules) -> Option<&'static Rule> {
+fn rule_against_internals(path: &Path, rules: &Rules) -> Option<&'static Rule> {
     let (root, below) = path.segments.split_first()?;
     let of_a_crate = rules.dependencies.contains(root) || ROOTS.contains(&root.as_str());
     (of_a_crate && below.iter().any(|segment| segment.starts_with("__"))).then_some(rule::INTERNALS)
 }
 
 /// Whether `path` starts with a crate that only the tests may use.
-fn foreign(path: &Path, rules: &Rules) -> bool {
+fn is_in_foreign_crate(path: &Path, rules: &Rules) -> bool {
     let Some(root) = path.segments.first() else {
         return false;
     };
@@ -227,12 +228,12 @@ fn foreign(path: &Path, rules: &Rules) -> bool {
 }
 
 /// Whether `path` is `thread::current` in `thread::current().name()`.
-fn names_the_thread(leaves: &TokenList, path: &Path, readings: &[Vec<String>]) -> bool {
-    let current = readings
+fn reads_thread_name(tokens: &TokenList, path: &Path, expansions: &[Vec<String>]) -> bool {
+    let is_current_thread = expansions
         .iter()
         .any(|segments| segments.ends_with(&["thread".into(), "current".into()]));
-    let Some(close) = current.then(|| leaves.closing(path.after)).flatten() else {
+    let Some(close) = tokens.closing_index(path.next_index) else {
         return false;
     };
-    leaves.get(close + 1) == Some(&Token::Punct('.')) && leaves.word(close + 2) == Some("name")
+    is_current_thread && tokens.is_punct(close + 1, '.') && tokens.word(close + 2) == Some("name")
 }

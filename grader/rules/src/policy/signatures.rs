@@ -13,37 +13,43 @@ use quote::ToTokens;
 use syn::visit::{self, Visit};
 use syn::{PathArguments, ReturnType, Type};
 
-use super::plain_types::{PlainTypes, Position};
+use super::plain_types::{PlainTypes, TypeContext};
 use super::rule;
 use super::tokens::{Place, Token, TokenList};
 
 /// Returns the position of each `fn` or `for` keyword in `file` that starts a harmless type or
 /// bound, with the ID of the rule that it is exempt from.
-pub(super) fn harmless(
+pub(super) fn exemptions(
     file: &syn::File,
     types: &PlainTypes<'_>,
 ) -> BTreeSet<(Place, &'static str)> {
-    let mut finder = Finder {
+    let mut finder = ExemptionFinder {
         types,
-        given: Vec::new(),
-        places: BTreeSet::new(),
+        plain_names: Vec::new(),
+        exemptions: BTreeSet::new(),
     };
     finder.visit_file(file);
-    finder.places
+    finder.exemptions
 }
 
-struct Finder<'a> {
+struct ExemptionFinder<'a> {
     types: &'a PlainTypes<'a>,
     /// Contains `Self` inside an `impl` block for a plain type, and is empty otherwise.
-    given: Vec<String>,
-    places: BTreeSet<(Place, &'static str)>,
+    plain_names: Vec<String>,
+    exemptions: BTreeSet<(Place, &'static str)>,
 }
 
-impl Finder<'_> {
+impl ExemptionFinder<'_> {
     fn is_harmless_pointer(&self, pointer: &syn::TypeFnPtr) -> bool {
-        let is_plain = |ty, borrows| {
-            let given = &self.given;
-            self.types.is_plain(ty, Position { borrows, given })
+        let is_plain = |ty, may_borrow| {
+            let plain_names = &self.plain_names;
+            self.types.is_plain(
+                ty,
+                TypeContext {
+                    may_borrow,
+                    plain_names,
+                },
+            )
         };
         let has_plain_result = match &pointer.output {
             ReturnType::Default => true,
@@ -51,7 +57,7 @@ impl Finder<'_> {
         };
         // A function without parameters has no lifetime that a conversion could change.
         pointer.inputs.is_empty()
-            || has_plain_result && pointer.inputs.iter().all(|it| is_plain(&it.ty, true))
+            || has_plain_result && pointer.inputs.iter().all(|input| is_plain(&input.ty, true))
     }
 
     /// Whether `for<'a> bound` could also be written without a binder.
@@ -62,29 +68,29 @@ impl Finder<'_> {
         match &last.arguments {
             PathArguments::Parenthesized(signature) => can_be_elided(signature),
             // `for<'de> Deserialize<'de>` is the same as `DeserializeOwned`.
-            _ => last.ident == "Deserialize" && self.types.is_of_a_library("Deserialize"),
+            _ => last.ident == "Deserialize" && self.types.is_from_library("Deserialize"),
         }
     }
 }
 
-impl<'ast> Visit<'ast> for Finder<'_> {
+impl<'ast> Visit<'ast> for ExemptionFinder<'_> {
     fn visit_item(&mut self, item: &'ast syn::Item) {
         let has_plain_self = matches!(item, syn::Item::Impl(block)
-            if self.types.is_plain(&block.self_ty, Position::default()));
-        let given = if has_plain_self {
+            if self.types.is_plain(&block.self_ty, TypeContext::default()));
+        let plain_names = if has_plain_self {
             vec!["Self".to_owned()]
         } else {
             Vec::new()
         };
-        let outer = std::mem::replace(&mut self.given, given);
+        let outer = std::mem::replace(&mut self.plain_names, plain_names);
         visit::visit_item(self, item);
-        self.given = outer;
+        self.plain_names = outer;
     }
 
     fn visit_type_fn_ptr(&mut self, pointer: &'ast syn::TypeFnPtr) {
         if self.is_harmless_pointer(pointer) {
-            self.places
-                .insert((Place::of(pointer.fn_token.span), rule::FN_POINTERS.id));
+            self.exemptions
+                .insert((Place::start_of(pointer.fn_token.span), rule::FN_POINTERS.id));
         }
         visit::visit_type_fn_ptr(self, pointer);
     }
@@ -94,8 +100,10 @@ impl<'ast> Visit<'ast> for Finder<'_> {
             && binder.lifetimes.len() == 1
             && self.is_harmless_bound(&bound.path)
         {
-            self.places
-                .insert((Place::of(binder.for_token.span), rule::FOR_LIFETIMES.id));
+            self.exemptions.insert((
+                Place::start_of(binder.for_token.span),
+                rule::FOR_LIFETIMES.id,
+            ));
         }
         visit::visit_trait_bound(self, bound);
     }
@@ -104,9 +112,10 @@ impl<'ast> Visit<'ast> for Finder<'_> {
 /// Whether the lifetime could be elided, as `Fn(&'a T) -> R<'a>` can be written `Fn(&T) -> R<'_>`.
 fn can_be_elided(signature: &syn::ParenthesizedGenericArguments) -> bool {
     let count = |syntax: &dyn ToTokens, token: Token| {
-        let leaves = TokenList::of_stream(syntax.to_token_stream());
-        let places = 0..leaves.len();
-        places.filter(|at| leaves.get(*at) == Some(&token)).count()
+        let tokens = TokenList::from_stream(syntax.to_token_stream());
+        (0..tokens.len())
+            .filter(|index| tokens.get(*index) == Some(&token))
+            .count()
     };
     let inputs = &signature.inputs;
     let output = &signature.output;

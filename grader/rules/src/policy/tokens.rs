@@ -10,7 +10,7 @@ pub(super) struct Place {
 }
 
 impl Place {
-    pub(super) fn of(span: Span) -> Self {
+    pub(super) fn start_of(span: Span) -> Self {
         let start = span.start();
         Self {
             line: start.line,
@@ -46,22 +46,22 @@ pub(super) struct TokenList {
 
 impl TokenList {
     /// Tokenises `text`. The list is empty if that fails.
-    pub(super) fn of(text: &str) -> Self {
-        Self::of_stream(text.parse().unwrap_or_default())
+    pub(super) fn from_text(text: &str) -> Self {
+        Self::from_stream(text.parse().unwrap_or_default())
     }
 
     /// Flattens the tokens of a file or a macro call.
-    pub(super) fn of_stream(stream: TokenStream) -> Self {
-        let mut leaves = Self::default();
-        leaves.append(stream);
-        leaves
+    pub(super) fn from_stream(stream: TokenStream) -> Self {
+        let mut list = Self::default();
+        list.append(stream);
+        list
     }
 
     /// Tokenises the code in a string literal. Every token is reported at `place`.
-    pub(super) fn at(text: &str, place: Place) -> Self {
+    pub(super) fn from_literal(text: &str, place: Place) -> Self {
         Self {
             place: Some(place),
-            ..Self::of(text)
+            ..Self::from_text(text)
         }
     }
 
@@ -72,7 +72,7 @@ impl TokenList {
             let quoted = std::mem::take(&mut after_quote);
             let token = match tree {
                 TokenTree::Ident(_) if quoted => Token::Lifetime,
-                TokenTree::Ident(ident) => word(&ident.to_string()),
+                TokenTree::Ident(ident) => word_token(&ident.to_string()),
                 TokenTree::Punct(punct) if punct.as_char() == '\'' => {
                     after_quote = true;
                     continue;
@@ -112,7 +112,7 @@ impl TokenList {
 
     pub(super) fn place(&self, index: usize) -> Place {
         self.place
-            .unwrap_or_else(|| Place::of(self.tokens[index].1))
+            .unwrap_or_else(|| Place::start_of(self.tokens[index].1))
     }
 
     /// The identifier or keyword at `index`.
@@ -133,12 +133,12 @@ impl TokenList {
     }
 
     /// Whether a `::` begins at `index`.
-    pub(super) fn is_separator(&self, index: usize) -> bool {
+    pub(super) fn is_path_separator(&self, index: usize) -> bool {
         self.is_punct(index, ':') && self.is_punct(index + 1, ':')
     }
 
     /// Returns the index of the bracket that closes the one at `index`.
-    pub(super) fn closing(&self, index: usize) -> Option<usize> {
+    pub(super) fn closing_index(&self, index: usize) -> Option<usize> {
         match self.get(index) {
             Some(Token::Open(_, close)) => Some(*close),
             _ => None,
@@ -150,7 +150,7 @@ impl TokenList {
     }
 }
 
-fn word(text: &str) -> Token {
+fn word_token(text: &str) -> Token {
     match text.strip_prefix("r#") {
         Some(text) => Token::Word {
             text: text.to_owned(),

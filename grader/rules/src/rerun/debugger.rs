@@ -1,6 +1,7 @@
 //! Uses gdb to find where a run hangs or crashes, since a process cannot inspect its own stack at
 //! that point in safe Rust.
 
+use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
@@ -43,6 +44,21 @@ impl Rerun {
     /// Takes `count` stack samples, and returns the first that contains the student's code.
     fn sample(&self, count: usize) -> Option<Stack> {
         let program = &self.program;
+        let commands = self.gdb_commands(count);
+        let mut gdb = Command::new("gdb");
+        program.prepare(&mut gdb).env("SHELL", "/bin/sh");
+        // Ignore the user's gdb settings, and do not download debug information.
+        gdb.args(["--batch", "--nx"]).env_remove("DEBUGINFOD_URLS");
+        gdb.args(commands.iter().flat_map(|command| ["-ex", command]));
+        gdb.arg(&program.path);
+        let limit = program.limit.saturating_add(STARTUP_TIME);
+        let finished = process::watch(gdb, limit, &|| false).ok()?;
+        parse_stack(&finished.output, &program.crates)
+    }
+
+    /// Returns the commands that make gdb start the test and print `count` stack samples.
+    fn gdb_commands(&self, count: usize) -> Vec<String> {
+        let program = &self.program;
         let mut commands = vec![
             "set filename-display absolute".to_owned(),
             "set print frame-arguments none".to_owned(),
@@ -74,36 +90,35 @@ impl Rerun {
         }
         let sample = ["continue", "thread apply all backtrace 300"].map(str::to_owned);
         commands.extend(std::iter::repeat_n(sample, count).flatten());
-        let mut gdb = Command::new("gdb");
-        program.prepare(&mut gdb).env("SHELL", "/bin/sh");
-        // Ignore the user's gdb settings, and do not download debug information.
-        gdb.args(["--batch", "--nx"]).env_remove("DEBUGINFOD_URLS");
-        gdb.args(commands.iter().flat_map(|command| ["-ex", command]));
-        gdb.arg(&program.path);
-        let limit = program.limit.saturating_add(STARTUP_TIME);
-        let finished = process::watch(gdb, limit, &|| false).ok()?;
-        // Look for a stack frame, because gdb exits with 0 even if it may not trace the program.
-        finished
-            .output
-            .lines()
-            .find(|line| line.starts_with("#0 "))?;
-        let mut threads = finished.output.split("\nThread ").map(|thread| {
-            let lines = thread.lines().filter(|line| line.starts_with('#'));
-            // Stop at `main`, which the grader added to the student's `lib.rs`.
-            let lines = lines.take_while(|line| !line.contains("::main ("));
-            let frame = |line| own_frame(line, &program.crates);
-            let mut inner = lines.clone().take_while(|line| frame(line).is_none());
-            Stack {
-                is_blocked: inner.any(|line| line.contains("futex")),
-                frames: lines.filter_map(frame).collect(),
-            }
-        });
-        let mut stack = threads.find(|it| !it.frames.is_empty()).unwrap_or_default();
-        // Show the frames of a recursive function only once.
-        let mut seen = std::collections::BTreeSet::new();
-        stack.frames.retain(|frame| seen.insert(frame.clone()));
-        Some(stack)
+        commands
     }
+}
+
+/// Returns the first stack in gdb's `output` that contains the student's code, or an empty one.
+/// Returns `None` if gdb printed no stack at all.
+fn parse_stack(output: &str, crates: &Path) -> Option<Stack> {
+    // Look for a stack frame, because gdb exits with 0 even if it may not trace the program.
+    if !output.lines().any(|line| line.starts_with("#0 ")) {
+        return None;
+    }
+    let mut threads = output.split("\nThread ").map(|thread| {
+        let lines = thread.lines().filter(|line| line.starts_with('#'));
+        // Stop at `main`, which the grader added to the student's `lib.rs`.
+        let lines = lines.take_while(|line| !line.contains("::main ("));
+        let frame = |line| own_frame(line, crates);
+        let mut inner = lines.clone().take_while(|line| frame(line).is_none());
+        Stack {
+            is_blocked: inner.any(|line| line.contains("futex")),
+            frames: lines.filter_map(frame).collect(),
+        }
+    });
+    let mut stack = threads
+        .find(|stack| !stack.frames.is_empty())
+        .unwrap_or_default();
+    // Show the frames of a recursive function only once.
+    let mut seen = std::collections::BTreeSet::new();
+    stack.frames.retain(|frame| seen.insert(frame.clone()));
+    Some(stack)
 }
 
 fn quoted_arguments(program: &Program) -> String {

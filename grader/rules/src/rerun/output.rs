@@ -6,7 +6,7 @@ use std::path::Path;
 use super::END_MARK;
 use crate::source::Place;
 
-const CALL: &str = "▶ ";
+const CALL_MARK: &str = "▶ ";
 
 /// A line of a [`Transcript`].
 #[derive(Debug, PartialEq, Eq)]
@@ -66,8 +66,8 @@ pub struct Transcript {
 
 /// Which part of a panic's report the next line belongs to.
 #[derive(PartialEq)]
-enum Within {
-    Nothing,
+enum PanicSection {
+    Outside,
     Message,
     Backtrace,
     /// The frames from `main` onwards. The grader added that function to the student's `lib.rs`.
@@ -85,7 +85,7 @@ impl Transcript {
             .next()
             .unwrap_or_default();
         let mut transcript = Self::default();
-        let mut within = Within::Nothing;
+        let mut section = PanicSection::Outside;
         let mut lines = output.lines();
         while let Some(line) = lines.next() {
             if line == END_MARK {
@@ -95,7 +95,7 @@ impl Transcript {
             if line.ends_with(" --- FAILED") {
                 break;
             }
-            within = transcript.add(line, within, crates);
+            section = transcript.add_line(line, section, crates);
         }
         transcript.drop_empty_lines();
         for panic in &mut transcript.panics {
@@ -104,7 +104,8 @@ impl Transcript {
         transcript
     }
 
-    fn add(&mut self, line: &str, within: Within, crates: &Path) -> Within {
+    /// Records a line that appears in `section`, and returns the section of the next line.
+    fn add_line(&mut self, line: &str, section: PanicSection, crates: &Path) -> PanicSection {
         if let Some(place) = panic_place(line) {
             // The panic hook prints an empty line first.
             self.drop_empty_lines();
@@ -112,43 +113,44 @@ impl Transcript {
                 place,
                 ..Panic::default()
             });
-            return Within::Message;
+            return PanicSection::Message;
         }
         if line == "stack backtrace:" {
-            return Within::Backtrace;
+            return PanicSection::Backtrace;
         }
         if is_runtime_message(line) {
-            return Within::Nothing;
+            return PanicSection::Outside;
         }
         // A call can start in the middle of a line, after output from `print!`.
-        let announced = line.split_once(CALL);
+        let announced = line.split_once(CALL_MARK);
         let announced = announced.and_then(|(print, call)| Some((print, call.split_once(": ")?)));
-        match (within, self.panics.last_mut(), announced) {
-            (Within::Message, Some(panic), _) if !line.starts_with(CALL) => {
+        match (section, self.panics.last_mut(), announced) {
+            (PanicSection::Message, Some(panic), _) if !line.starts_with(CALL_MARK) => {
                 panic.message.extend([line, "\n"]);
-                return Within::Message;
+                return PanicSection::Message;
             }
-            (Within::RestOfBacktrace, _, None) if line.starts_with(' ') => {
-                return Within::RestOfBacktrace;
+            (PanicSection::RestOfBacktrace, _, None) if line.starts_with(' ') => {
+                return PanicSection::RestOfBacktrace;
             }
-            (Within::Backtrace, panic, None) if line.starts_with(' ') => {
+            (PanicSection::Backtrace, panic, None) if line.starts_with(' ') => {
                 if line.ends_with("::main") || line.contains("::main::h") {
-                    return Within::RestOfBacktrace;
+                    return PanicSection::RestOfBacktrace;
                 }
                 if let Some(panic) = panic {
                     panic.frames.extend(own_frame(line, crates));
                 }
-                return Within::Backtrace;
+                return PanicSection::Backtrace;
             }
             (_, _, Some((print, (node, call)))) => {
-                self.lines
-                    .extend((!print.is_empty()).then(|| Line::Print(print.to_owned())));
+                if !print.is_empty() {
+                    self.lines.push(Line::Print(print.to_owned()));
+                }
                 self.lines
                     .push(Line::Call(node.to_owned(), call.to_owned()));
             }
             _ => self.lines.push(Line::Print(line.to_owned())),
         }
-        Within::Nothing
+        PanicSection::Outside
     }
 
     fn drop_empty_lines(&mut self) {

@@ -19,7 +19,8 @@ pub const CAN_LIMIT_MEMORY: bool = cfg!(target_os = "linux");
 const KEPT_BYTES: usize = 4 << 20;
 /// At most this many bytes are kept of one line.
 const MAX_LINE_BYTES: usize = 256 << 10;
-const POLL: Duration = Duration::from_millis(50);
+const PANIC_EXIT_CODE: i32 = 101;
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// How long to wait for the remaining output after killing a process.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -49,7 +50,9 @@ impl Finished {
         // Rust's runtime aborts in both cases, so only its message tells them apart.
         if self.output.contains("has overflowed its stack") {
             Some(Crash::StackOverflow)
-        } else if self.output.contains("memory allocation of ") && self.status.code() != Some(101) {
+        } else if self.output.contains("memory allocation of ")
+            && self.status.code() != Some(PANIC_EXIT_CODE)
+        {
             Some(Crash::OutOfMemory)
         } else {
             None
@@ -126,6 +129,8 @@ impl Program {
     }
 }
 
+/// Runs `command` and collects its output. Kills it after `limit`, or as soon as `is_obsolete`
+/// returns true.
 pub(super) fn watch(
     mut command: Command,
     limit: Duration,
@@ -146,7 +151,7 @@ pub(super) fn watch(
     std::thread::spawn(move || sender.send(read_tail(reader)));
     let started = Instant::now();
     let (output, has_ended) = loop {
-        match receiver.recv_timeout(POLL) {
+        match receiver.recv_timeout(POLL_INTERVAL) {
             Ok(output) => break (output, true),
             Err(_) if started.elapsed() > limit || is_obsolete() => {
                 // Killing can fail if the process has just ended.

@@ -49,7 +49,9 @@ impl Program {
         let last_heartbeat = Mutex::new((None, Instant::now()));
         let step_hangs = || {
             on_wait();
-            let modified = fs::metadata(journal).and_then(|it| it.modified()).ok();
+            let modified = fs::metadata(journal)
+                .and_then(|metadata| metadata.modified())
+                .ok();
             let (last_modified, since) = &mut *last_heartbeat.lock().expect("no holder panics");
             if modified != *last_modified {
                 *last_modified = modified;
@@ -60,6 +62,6 @@ impl Program {
         let mut unlimited = self.with(HEARTBEAT_VARIABLE, journal.display());
         unlimited.limit = Duration::MAX;
         let finished = unlimited.execute(&step_hangs)?;
-        Ok(Rerun::of(self, finished))
+        Ok(Rerun::new(self, finished))
     }
 }

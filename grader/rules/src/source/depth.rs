@@ -33,18 +33,25 @@ const OPERATORS: [&str; 31] = [
 /// item.
 const CONTINUATIONS: [&str; 3] = ["as", "else", "in"];
 
-/// Tokenises `text`. The inner error is the first position that is nested deeper than [`DEEPEST`].
-pub(super) fn tokens(text: &str) -> Result<Result<TokenStream, Span>, LexError> {
-    let tokens = TokenStream::from_str(text)?;
-    Ok(match first_too_deep(&tokens) {
-        Some(place) => Err(place),
-        None => Ok(tokens),
-    })
+/// The reason why [`tokenise`] refused a text.
+#[derive(Debug)]
+pub(super) enum TokeniseError {
+    Invalid(LexError),
+    /// The nesting first exceeds [`DEEPEST`] at this position.
+    TooDeep(Span),
 }
 
-/// Finds the line and column of the first bracket nested deeper than [`DEEPEST`], for a text on
-/// which [`tokens`] fails. We cannot know where its strings and comments end, so their brackets
-/// count too.
+/// Tokenises `text`, and checks that the tokens are safe to parse.
+pub(super) fn tokenise(text: &str) -> Result<TokenStream, TokeniseError> {
+    let tokens = TokenStream::from_str(text).map_err(TokeniseError::Invalid)?;
+    match first_too_deep(&tokens) {
+        Some(place) => Err(TokeniseError::TooDeep(place)),
+        None => Ok(tokens),
+    }
+}
+
+/// Finds the line and column of the first bracket nested deeper than [`DEEPEST`], for a text with
+/// invalid tokens. We cannot know where its strings and comments end, so their brackets count too.
 pub(super) fn first_bracket_too_deep(text: &str) -> Option<(usize, usize)> {
     let mut depth = 0_usize;
     for (number, line) in (1..).zip(text.lines()) {
@@ -70,12 +77,12 @@ fn first_too_deep(tokens: &TokenStream) -> Option<Span> {
             open.pop();
             continue;
         };
-        let inside = level.take(&token);
-        if level.depth.max(inside) > DEEPEST {
+        let inner_depth = level.advance(&token);
+        if level.depth.max(inner_depth) > DEEPEST {
             return Some(token.span());
         }
         if let TokenTree::Group(group) = token {
-            open.push(Level::new(group.stream(), inside));
+            open.push(Level::new(group.stream(), inner_depth));
         }
     }
     None
@@ -83,7 +90,7 @@ fn first_too_deep(tokens: &TokenStream) -> Option<Span> {
 
 /// The kind of the previous token.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Before {
+enum Previous {
     /// A token that expects an operand, or no token at all.
     Operator,
     Operand,
@@ -95,18 +102,18 @@ enum Before {
 struct Level {
     tokens: IntoIter,
     /// The depth of the group itself.
-    bottom: usize,
+    base_depth: usize,
     /// The depth of the next operand.
     depth: usize,
     /// The depth to return to after a comma: first for the group itself, then for each open `<`.
     after_comma: Vec<usize>,
-    before: Before,
+    previous: Previous,
     /// The previous character, if it is joined to the next one, as the `=` in `=>` is.
     joined: Option<char>,
     /// Whether the previous token was the `#` of an attribute.
-    attribute: bool,
+    after_hash: bool,
     /// Whether we have seen `mod` but not yet its block.
-    module: bool,
+    after_mod: bool,
     /// The number of `::` in the current path. `after_separator` says whether the previous token
     /// was one.
     separators: usize,
@@ -114,122 +121,122 @@ struct Level {
 }
 
 impl Level {
-    fn new(tokens: TokenStream, bottom: usize) -> Self {
+    fn new(tokens: TokenStream, base_depth: usize) -> Self {
         Self {
             tokens: tokens.into_iter(),
-            bottom,
-            depth: bottom,
-            after_comma: vec![bottom],
-            before: Before::Operator,
+            base_depth,
+            depth: base_depth,
+            after_comma: vec![base_depth],
+            previous: Previous::Operator,
             joined: None,
-            attribute: false,
-            module: false,
+            after_hash: false,
+            after_mod: false,
             separators: 0,
             after_separator: false,
         }
     }
 
     /// Updates the depth for `token`. If the token is a group, the result is the depth inside it.
-    fn take(&mut self, token: &TokenTree) -> usize {
+    fn advance(&mut self, token: &TokenTree) -> usize {
         let joined = self.joined.take();
         let after_separator = std::mem::take(&mut self.after_separator);
         match token {
-            TokenTree::Ident(word) => self.word(&word.to_string(), joined == Some('\'')),
-            TokenTree::Literal(_) => self.before = Before::Operand,
+            TokenTree::Ident(word) => self.count_word(&word.to_string(), joined == Some('\'')),
+            TokenTree::Literal(_) => self.previous = Previous::Operand,
             TokenTree::Punct(punct) => {
-                self.punctuation(punct.as_char(), joined);
+                self.count_punctuation(punct.as_char(), joined);
                 self.joined = (punct.spacing() == Spacing::Joint).then_some(punct.as_char());
             }
-            TokenTree::Group(_) if std::mem::take(&mut self.attribute) => {}
+            TokenTree::Group(_) if std::mem::take(&mut self.after_hash) => {}
             TokenTree::Group(group) if group.delimiter() == Delimiter::Brace => {
                 let path = if after_separator { self.separators } else { 0 };
-                let branches = path + usize::from(std::mem::take(&mut self.module));
-                self.before = Before::Block;
+                let branches = path + usize::from(std::mem::take(&mut self.after_mod));
+                self.previous = Previous::Block;
                 return self.depth + 1 + branches * BRANCH_COST;
             }
             TokenTree::Group(_) => {
                 // After an operand, this group is a call or an index, which adds a level.
-                self.depth += usize::from(self.before != Before::Operator);
-                self.before = Before::Operand;
+                self.depth += usize::from(self.previous != Previous::Operator);
+                self.previous = Previous::Operand;
             }
         }
         self.depth + 1
     }
 
-    fn word(&mut self, word: &str, is_lifetime: bool) {
-        self.attribute = false;
-        if self.before == Before::Block && !CONTINUATIONS.contains(&word) {
+    fn count_word(&mut self, word: &str, is_lifetime: bool) {
+        self.after_hash = false;
+        if self.previous == Previous::Block && !CONTINUATIONS.contains(&word) {
             self.reset_depth();
         }
-        self.module |= word == "mod";
+        self.after_mod |= word == "mod";
         if OPERATORS.contains(&word) {
             self.depth += 1;
-            self.before = Before::Operator;
+            self.previous = Previous::Operator;
         } else if !is_lifetime {
-            self.before = Before::Operand;
+            self.previous = Previous::Operand;
         }
     }
 
-    fn punctuation(&mut self, character: char, joined: Option<char>) {
+    fn count_punctuation(&mut self, character: char, joined: Option<char>) {
         if character != ':' {
             self.separators = 0;
         }
         match (joined, character) {
             (_, ';') | (Some('='), '>') => self.reset_depth(),
             (_, ',') => {
-                self.depth = self.after_comma.last().copied().unwrap_or(self.bottom);
-                self.before = Before::Operator;
+                self.depth = self.after_comma.last().copied().unwrap_or(self.base_depth);
+                self.previous = Previous::Operator;
             }
-            (_, '#') => self.attribute = true,
+            (_, '#') => self.after_hash = true,
             // This is the `!` of an inner attribute.
-            (_, '!') if self.attribute => {}
+            (_, '!') if self.after_hash => {}
             (_, '\'') => {
-                if self.before == Before::Block {
+                if self.previous == Previous::Block {
                     self.reset_depth();
                 }
-                self.before = Before::Operator;
+                self.previous = Previous::Operator;
             }
             // This is the `->` before a return type.
-            (Some('-'), '>') => self.before = Before::Operator,
+            (Some('-'), '>') => self.previous = Previous::Operator,
             // A `::` adds a level, but a single colon does not.
             (Some(':'), ':') => {
                 self.separators += 1;
                 self.after_separator = true;
-                self.operator(':');
+                self.count_operator(':');
             }
-            (_, ':') => self.before = Before::Operator,
-            (_, '?') if self.before != Before::Operator => {
+            (_, ':') => self.previous = Previous::Operator,
+            (_, '?') if self.previous != Previous::Operator => {
                 self.depth += 1;
-                self.before = Before::Operand;
+                self.previous = Previous::Operand;
             }
-            (_, character) => self.operator(character),
+            (_, character) => self.count_operator(character),
         }
-        self.attribute &= matches!(character, '#' | '!');
+        self.after_hash &= matches!(character, '#' | '!');
     }
 
-    fn operator(&mut self, character: char) {
+    fn count_operator(&mut self, character: char) {
         self.depth += 1;
         match character {
             '<' => self.after_comma.push(self.depth),
             '>' if self.after_comma.len() > 1 => drop(self.after_comma.pop()),
             // This `|` starts a closure, and the commas between its parameters close no level.
-            '|' if self.before != Before::Operand => {
+            '|' if self.previous != Previous::Operand => {
                 if let Some(after_comma) = self.after_comma.last_mut() {
                     *after_comma = self.depth;
                 }
             }
             _ => {}
         }
-        self.before = Before::Operator;
+        self.previous = Previous::Operator;
     }
 
     /// Resets the depth at the start of a new statement, item or match arm body.
     fn reset_depth(&mut self) {
-        self.depth = self.bottom;
+        self.depth = self.base_depth;
         self.after_comma.truncate(1);
-        self.after_comma[0] = self.bottom;
-        self.before = Before::Operator;
-        self.module = false;
+        self.after_comma[0] = self.base_depth;
+        self.previous = Previous::Operator;
+        self.after_mod = false;
     }
 }
 

@@ -35,8 +35,10 @@ impl Enclosing {
     /// outside a function.
     #[must_use]
     pub fn in_function(&self) -> String {
-        let function = self.function.as_ref();
-        function.map_or(String::new(), |(name, _)| format!(", in `{name}`"))
+        match &self.function {
+            Some((name, _)) => format!(", in `{name}`"),
+            None => String::new(),
+        }
     }
 }
 
@@ -48,15 +50,15 @@ struct Finder<'a> {
 impl Finder<'_> {
     /// Returns the position of `keyword` if the line we look for is between it and the end of
     /// `body`.
-    fn around(&self, keyword: Span, body: &syn::Block) -> Option<Place> {
+    fn start_if_enclosing(&self, keyword: Span, body: &syn::Block) -> Option<Place> {
         let start = keyword.start();
         let end = body.brace_token.span.close().end();
         let is_around = (start.line..=end.line).contains(&(self.place.line as usize));
         is_around.then(|| Place::new(&self.place.file, start.line, start.column + 1))
     }
 
-    fn function(&mut self, signature: &syn::Signature, body: &syn::Block) {
-        if let Some(place) = self.around(signature.fn_token.span, body) {
+    fn enter_function(&mut self, signature: &syn::Signature, body: &syn::Block) {
+        if let Some(place) = self.start_if_enclosing(signature.fn_token.span, body) {
             self.found = Enclosing {
                 function: Some((signature.ident.to_string(), place)),
                 in_loop: None,
@@ -68,26 +70,28 @@ impl Finder<'_> {
 
 impl Visit<'_> for Finder<'_> {
     fn visit_item_fn(&mut self, item: &syn::ItemFn) {
-        self.function(&item.sig, &item.block);
+        self.enter_function(&item.sig, &item.block);
     }
 
     fn visit_impl_item_fn(&mut self, item: &syn::ImplItemFn) {
-        self.function(&item.sig, &item.block);
+        self.enter_function(&item.sig, &item.block);
     }
 
     fn visit_trait_item_fn(&mut self, item: &syn::TraitItemFn) {
         if let Some(body) = &item.default {
-            self.function(&item.sig, body);
+            self.enter_function(&item.sig, body);
         }
     }
 
     fn visit_expr(&mut self, expression: &syn::Expr) {
         let place = match expression {
-            syn::Expr::Loop(it) => self.around(it.loop_token.span, &it.body),
-            syn::Expr::While(it) => self.around(it.while_token.span, &it.body),
+            syn::Expr::Loop(expr) => self.start_if_enclosing(expr.loop_token.span, &expr.body),
+            syn::Expr::While(expr) => self.start_if_enclosing(expr.while_token.span, &expr.body),
             _ => None,
         };
-        self.found.in_loop = place.or(self.found.in_loop.take());
+        if place.is_some() {
+            self.found.in_loop = place;
+        }
         visit::visit_expr(self, expression);
     }
 }

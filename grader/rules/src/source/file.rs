@@ -4,7 +4,7 @@ use std::str::FromStr;
 
 use proc_macro2::{Span, TokenStream};
 
-use super::depth::{self, DEEPEST};
+use super::depth::{self, DEEPEST, TokeniseError};
 
 /// One parsed file. Spans of [`SourceFile::ast`] index into [`SourceFile::text`].
 #[derive(Debug, Clone)]
@@ -53,10 +53,10 @@ impl SourceFile {
     /// Parses `text`, the file at `path` inside the crate. Refuses code that is nested so deeply
     /// that the parser might overflow the stack.
     pub(super) fn parse(path: &str, text: &str) -> Result<Self, SyntaxError> {
-        match depth::tokens(text) {
-            Ok(Ok(tokens)) => Self::of_tokens(path, text, tokens),
-            Ok(Err(place)) => Err(too_deep(path, place)),
-            Err(error) => Err(SyntaxError::new(
+        match depth::tokenise(text) {
+            Ok(tokens) => Self::from_tokens(path, text, tokens),
+            Err(TokeniseError::TooDeep(place)) => Err(too_deep(path, place)),
+            Err(TokeniseError::Invalid(error)) => Err(SyntaxError::new(
                 path,
                 error.span(),
                 UNBALANCED_MESSAGE.to_owned(),
@@ -69,10 +69,10 @@ impl SourceFile {
     pub(super) fn parse_again(path: &str, text: &str) -> Result<Self, SyntaxError> {
         let tokens = TokenStream::from_str(text)
             .map_err(|error| SyntaxError::new(path, error.span(), error.to_string()))?;
-        Self::of_tokens(path, text, tokens)
+        Self::from_tokens(path, text, tokens)
     }
 
-    fn of_tokens(path: &str, text: &str, tokens: TokenStream) -> Result<Self, SyntaxError> {
+    fn from_tokens(path: &str, text: &str, tokens: TokenStream) -> Result<Self, SyntaxError> {
         // `syn::parse_file` would skip a byte order mark or a `#!` line, which would shift the
         // spans.
         let ast = syn::parse2::<syn::File>(tokens)
@@ -98,10 +98,10 @@ const UNBALANCED_MESSAGE: &str = "there is a syntax error here; the usual cause 
 ///
 /// Returns the position in the file at `path` where the nesting exceeds [`DEEPEST`].
 pub fn check_depth(path: &str, text: &str) -> Result<(), SyntaxError> {
-    match depth::tokens(text) {
-        Ok(Err(place)) => Err(too_deep(path, place)),
-        Ok(Ok(_)) => Ok(()),
-        Err(_) => match depth::first_bracket_too_deep(text) {
+    match depth::tokenise(text) {
+        Err(TokeniseError::TooDeep(place)) => Err(too_deep(path, place)),
+        Ok(_) => Ok(()),
+        Err(TokeniseError::Invalid(_)) => match depth::first_bracket_too_deep(text) {
             Some((line, column)) => Err(SyntaxError {
                 line,
                 column,
@@ -118,9 +118,12 @@ pub fn check_depth(path: &str, text: &str) -> Result<(), SyntaxError> {
 ///
 /// Fails if the text is not valid Rust, or is nested deeper than [`DEEPEST`].
 pub fn parse_file(text: &str) -> syn::Result<syn::File> {
-    match depth::tokens(text)? {
+    match depth::tokenise(text) {
         Ok(tokens) => syn::parse2(tokens),
-        Err(place) => Err(syn::Error::new(place, too_deep("", place).message)),
+        Err(TokeniseError::Invalid(error)) => Err(error.into()),
+        Err(TokeniseError::TooDeep(place)) => {
+            Err(syn::Error::new(place, too_deep("", place).message))
+        }
     }
 }
 

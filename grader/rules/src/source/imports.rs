@@ -13,8 +13,9 @@ impl Import {
     /// Returns the name under which the item is imported, or `*` for a glob.
     #[must_use]
     pub fn label(&self) -> String {
-        let name = self.name.as_ref();
-        name.map_or_else(|| "*".to_owned(), ToString::to_string)
+        self.name
+            .as_ref()
+            .map_or_else(|| "*".to_owned(), ToString::to_string)
     }
 
     /// Returns the segments of the path as strings.
@@ -32,30 +33,33 @@ pub fn imports(tree: &syn::UseTree) -> Vec<Import> {
     found
 }
 
-fn collect(tree: &syn::UseTree, before: &[syn::Ident], found: &mut Vec<Import>) {
-    let with = |ident: &syn::Ident| {
+fn collect(tree: &syn::UseTree, prefix: &[syn::Ident], found: &mut Vec<Import>) {
+    let path_to = |ident: &syn::Ident| {
+        let mut path = prefix.to_vec();
         // A trailing `self`, as in `a::{self}`, refers to the path before it.
-        let own = (ident != "self" || before.is_empty()).then_some(ident);
-        before.iter().chain(own).cloned().collect::<Vec<_>>()
+        if ident != "self" || prefix.is_empty() {
+            path.push(ident.clone());
+        }
+        path
     };
     match tree {
-        syn::UseTree::Path(part) => collect(&part.tree, &with(&part.ident), found),
+        syn::UseTree::Path(part) => collect(&part.tree, &path_to(&part.ident), found),
         syn::UseTree::Group(group) => {
             for tree in &group.items {
-                collect(tree, before, found);
+                collect(tree, prefix, found);
             }
         }
         syn::UseTree::Name(last) => {
-            let path = with(&last.ident);
+            let path = path_to(&last.ident);
             let name = path.last().cloned();
             found.push(Import { path, name });
         }
         syn::UseTree::Rename(last) => found.push(Import {
-            path: with(&last.ident),
+            path: path_to(&last.ident),
             name: Some(last.rename.clone()),
         }),
         syn::UseTree::Glob(_) => found.push(Import {
-            path: before.to_vec(),
+            path: prefix.to_vec(),
             name: None,
         }),
     }

@@ -53,7 +53,8 @@ pub fn declared_modules(path: &str, text: &str) -> Vec<DeclaredModule> {
     if !text.contains("mod") {
         return Vec::new();
     }
-    let without_tests = SourceFile::parse(path, text).map(|file| test_items::blanked(&file));
+    let without_tests =
+        SourceFile::parse(path, text).map(|file| test_items::text_without_tests(&file));
     let Ok(tokens) = without_tests
         .as_deref()
         .unwrap_or(text)
@@ -65,9 +66,9 @@ pub fn declared_modules(path: &str, text: &str) -> Vec<DeclaredModule> {
     // Use an explicit stack, so that deeply nested code cannot cause a stack overflow.
     let mut open = vec![Level::new(folder_of(path), tokens)];
     while let Some(level) = open.last_mut() {
-        match level.next() {
+        match level.next_step() {
             Some(Step::Declared(stem)) => found.push(DeclaredModule { stem }),
-            Some(Step::Into(folder, tokens)) => open.push(Level::new(folder, tokens)),
+            Some(Step::Enter(folder, tokens)) => open.push(Level::new(folder, tokens)),
             None => drop(open.pop()),
         }
     }
@@ -125,8 +126,10 @@ enum Declared {
 }
 
 enum Step {
+    /// A `mod name;`, with the path of its file without the extension.
     Declared(String),
-    Into(String, TokenStream),
+    /// A bracketed group, with the folder for the modules that it declares.
+    Enter(String, TokenStream),
 }
 
 impl Level {
@@ -138,7 +141,7 @@ impl Level {
         }
     }
 
-    fn next(&mut self) -> Option<Step> {
+    fn next_step(&mut self) -> Option<Step> {
         loop {
             let token = self.tokens.next()?;
             let before = std::mem::replace(&mut self.declared, Declared::Nothing);
@@ -154,10 +157,13 @@ impl Level {
                 (Declared::Name(name), TokenTree::Group(body))
                     if body.delimiter() == Delimiter::Brace =>
                 {
-                    return Some(Step::Into(format!("{}/{name}", self.folder), body.stream()));
+                    return Some(Step::Enter(
+                        format!("{}/{name}", self.folder),
+                        body.stream(),
+                    ));
                 }
                 (_, TokenTree::Group(group)) => {
-                    return Some(Step::Into(self.folder.clone(), group.stream()));
+                    return Some(Step::Enter(self.folder.clone(), group.stream()));
                 }
                 _ => {}
             }

@@ -8,8 +8,8 @@ use super::file::SourceFile;
 use super::test_items::makes_a_test;
 
 /// Returns the file with its `#[test]` functions replaced with spaces.
-pub(super) fn blanked(file: &SourceFile) -> SourceFile {
-    let mut finder = Finder {
+pub(super) fn without_test_functions(file: &SourceFile) -> SourceFile {
+    let mut finder = TestFunctionFinder {
         text: &file.text,
         edits: Vec::new(),
     };
@@ -21,12 +21,12 @@ pub(super) fn blanked(file: &SourceFile) -> SourceFile {
         .expect("a file stays Rust when whole items are blanked")
 }
 
-struct Finder<'a> {
+struct TestFunctionFinder<'a> {
     text: &'a str,
     edits: Vec<Edit>,
 }
 
-impl<'ast> Visit<'ast> for Finder<'_> {
+impl<'ast> Visit<'ast> for TestFunctionFinder<'_> {
     fn visit_item_fn(&mut self, function: &'ast syn::ItemFn) {
         if function.attrs.iter().any(makes_a_test) {
             let range = function.span().byte_range();

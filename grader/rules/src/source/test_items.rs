@@ -12,7 +12,7 @@ use super::file::SourceFile;
 
 /// Returns the file with its `#[cfg(test)]` items replaced with spaces.
 pub(super) fn without_tests(file: &SourceFile) -> SourceFile {
-    let text = blanked(file);
+    let text = text_without_tests(file);
     if text == file.text {
         return file.clone();
     }
@@ -21,8 +21,8 @@ pub(super) fn without_tests(file: &SourceFile) -> SourceFile {
 }
 
 /// Returns the file's text with its `#[cfg(test)]` items replaced with spaces.
-pub(super) fn blanked(file: &SourceFile) -> String {
-    let mut finder = Finder { ranges: Vec::new() };
+pub(super) fn text_without_tests(file: &SourceFile) -> String {
+    let mut finder = TestItemFinder { ranges: Vec::new() };
     finder.visit_file(&file.ast);
     let edits = finder
         .ranges
@@ -83,11 +83,11 @@ pub(super) fn makes_a_test(attribute: &syn::Attribute) -> bool {
     last.is_some_and(|segment| segment.ident == "test")
 }
 
-struct Finder {
+struct TestItemFinder {
     ranges: Vec<Range<usize>>,
 }
 
-impl<'ast> Visit<'ast> for Finder {
+impl<'ast> Visit<'ast> for TestItemFinder {
     fn visit_item(&mut self, item: &'ast syn::Item) {
         if is_for_tests(attributes_of(item)) {
             self.ranges.push(item.span().byte_range());

@@ -10,27 +10,31 @@ const TOTAL_POINTS: u32 = 100;
 /// Describes each rule that `spec` breaks. Each message completes a sentence that starts with the
 /// file's name.
 pub(super) fn problems(spec: &Spec) -> Vec<String> {
-    let mut problems = points(spec);
-    problems.extend(tests(spec));
-    problems.extend(criteria(spec));
-    problems.extend(essential_rules(spec));
-    problems.extend(quiz(spec));
-    problems.extend(fixed_values(spec));
+    let mut problems = check_points(spec);
+    problems.extend(check_tests(spec));
+    problems.extend(check_criteria(spec));
+    problems.extend(check_essential_rules(spec));
+    problems.extend(check_quiz(spec));
+    problems.extend(check_settings(spec));
     problems
 }
 
-fn points(spec: &Spec) -> Vec<String> {
+fn check_points(spec: &Spec) -> Vec<String> {
     let mut problems = Vec::new();
-    let sum: u32 = spec.criteria.iter().map(|row| row.points).sum();
+    let sum: u32 = spec.criteria.iter().map(|criterion| criterion.points).sum();
     if sum != TOTAL_POINTS {
         problems.push(format!(
             "gives {sum} points in total; the `points` of the criteria must sum to {TOTAL_POINTS}"
         ));
     }
-    for row in spec.criteria.iter().filter(|row| row.points == 0) {
+    for criterion in spec
+        .criteria
+        .iter()
+        .filter(|criterion| criterion.points == 0)
+    {
         problems.push(format!(
             "gives criterion `{}` no points; give it at least one, or remove it",
-            row.name
+            criterion.name
         ));
     }
     if let Some(percent) = spec
@@ -50,16 +54,16 @@ fn points(spec: &Spec) -> Vec<String> {
     problems
 }
 
-fn tests(spec: &Spec) -> Vec<String> {
+fn check_tests(spec: &Spec) -> Vec<String> {
     let mut problems = Vec::new();
     let mut owner = BTreeMap::new();
-    for row in &spec.criteria {
-        for test in &row.tests {
-            if let Some(other) = owner.insert(test, &row.name) {
+    for criterion in &spec.criteria {
+        for test in &criterion.tests {
+            if let Some(other) = owner.insert(test, &criterion.name) {
                 problems.push(format!(
                     "lists test `{test}` in `{other}` and in `{}`; a test may belong to only one \
                      criterion",
-                    row.name
+                    criterion.name
                 ));
             }
         }
@@ -67,39 +71,39 @@ fn tests(spec: &Spec) -> Vec<String> {
     problems
 }
 
-fn criteria(spec: &Spec) -> Vec<String> {
+fn check_criteria(spec: &Spec) -> Vec<String> {
     let mut problems = Vec::new();
     let mut names = BTreeSet::new();
-    for row in &spec.criteria {
-        if !names.insert(&row.name) {
+    for criterion in &spec.criteria {
+        if !names.insert(&criterion.name) {
             problems.push(format!(
                 "has two criteria called `{}`; rename one",
-                row.name
+                criterion.name
             ));
         }
         for (field, text) in [
-            ("given", &row.given),
-            ("expect", &row.expect),
-            ("passage", &row.passage),
+            ("given", &criterion.given),
+            ("expect", &criterion.expect),
+            ("passage", &criterion.passage),
         ] {
             if text.trim().is_empty() {
                 problems.push(format!(
                     "leaves `{field}` of criterion `{}` empty",
-                    row.name
+                    criterion.name
                 ));
             }
         }
-        if row.hints.iter().all(|hint| hint.trim().is_empty()) {
+        if criterion.hints.iter().all(|hint| hint.trim().is_empty()) {
             problems.push(format!(
                 "gives criterion `{}` no hint; write at least one",
-                row.name
+                criterion.name
             ));
         }
     }
     problems
 }
 
-fn essential_rules(spec: &Spec) -> Vec<String> {
+fn check_essential_rules(spec: &Spec) -> Vec<String> {
     let mut problems = Vec::new();
     for rule in &spec.essential_rules {
         if rule.rule.trim().is_empty() {
@@ -118,29 +122,26 @@ fn essential_rules(spec: &Spec) -> Vec<String> {
     problems
 }
 
-fn quiz(spec: &Spec) -> Vec<String> {
-    let wrong = spec
-        .quiz
-        .iter()
-        .filter(|question| question.answer >= question.choices.len());
-    let mut problems: Vec<String> = wrong
-        .map(|question| {
-            format!(
+fn check_quiz(spec: &Spec) -> Vec<String> {
+    let mut problems = Vec::new();
+    for question in &spec.quiz {
+        if question.answer >= question.choices.len() {
+            problems.push(format!(
                 "answers the quiz question {:?} with choice {}, but it has only {} choices, which \
                  are numbered from 0",
                 question.question,
                 question.answer,
                 question.choices.len()
-            )
-        })
-        .collect();
+            ));
+        }
+    }
     if spec.quiz.is_empty() {
         problems.push("has no `quiz`; ask at least one question".to_owned());
     }
     problems
 }
 
-fn fixed_values(spec: &Spec) -> Vec<String> {
+fn check_settings(spec: &Spec) -> Vec<String> {
     let mut problems = Vec::new();
     for (field, value, must) in [
         ("language", &spec.language, "rust"),

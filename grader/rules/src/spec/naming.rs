@@ -6,8 +6,8 @@ impl Criterion {
     /// Returns the name of the hidden test file that is named after this criterion.
     #[must_use]
     pub fn own_file(&self) -> String {
-        let letters = self.name.chars();
-        letters
+        self.name
+            .chars()
             .map(|letter| {
                 if letter.is_alphanumeric() {
                     letter.to_ascii_lowercase()
@@ -24,13 +24,16 @@ impl Spec {
     /// order.
     #[must_use]
     pub fn with_tests(mut self, hidden: &[String]) -> Self {
-        let rows = self.criteria.iter();
-        let listed: Vec<String> = rows.flat_map(|row| row.tests.clone()).collect();
-        for row in &mut self.criteria {
-            if row.tests.is_empty() {
-                row.tests.push(row.own_file());
+        let listed: Vec<String> = self
+            .criteria
+            .iter()
+            .flat_map(|criterion| criterion.tests.clone())
+            .collect();
+        for criterion in &mut self.criteria {
+            if criterion.tests.is_empty() {
+                criterion.tests.push(criterion.own_file());
             }
-            row.tests = expand_files(&row.tests, hidden, |test| !listed.contains(test));
+            criterion.tests = expand_files(&criterion.tests, hidden, |test| !listed.contains(test));
         }
         for rule in &mut self.essential_rules {
             rule.tests = expand_files(&rule.tests, hidden, |_| true);
@@ -39,11 +42,11 @@ impl Spec {
     }
 }
 
-/// Replaces each file name in `named` with the tests in that file for which `counts` is true.
+/// Replaces each file name in `named` with the tests in that file for which `include` is true.
 fn expand_files(
     named: &[String],
     hidden: &[String],
-    counts: impl Fn(&String) -> bool,
+    include: impl Fn(&String) -> bool,
 ) -> Vec<String> {
     let mut tests = Vec::new();
     for name in named {
@@ -53,7 +56,7 @@ fn expand_files(
         }
         let start = format!("{name}::");
         let in_file = hidden.iter().filter(|test| test.starts_with(&start));
-        tests.extend(in_file.filter(|test| counts(test)).cloned());
+        tests.extend(in_file.filter(|test| include(test)).cloned());
     }
     tests
 }

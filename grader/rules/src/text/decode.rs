@@ -25,9 +25,9 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
     }
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     let text = std::str::from_utf8(bytes).map_err(|error| {
-        let good = &bytes[..error.valid_up_to()];
+        let valid = &bytes[..error.valid_up_to()];
         Undecodable::NotUtf8 {
-            line: good.iter().filter(|byte| **byte == b'\n').count() + 1,
+            line: valid.iter().filter(|byte| **byte == b'\n').count() + 1,
             offset: error.valid_up_to(),
         }
     })?;
@@ -46,10 +46,12 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
 /// Whether the bytes start with a UTF-16 byte order mark, or every second byte at the start is
 /// zero.
 fn is_utf_16(bytes: &[u8]) -> bool {
-    let begin = &bytes[..bytes.len().min(64) & !1];
-    let zeros = |rest: usize| begin.iter().skip(rest).step_by(2).all(|byte| *byte == 0);
+    // Look at up to 64 bytes, rounded down to whole UTF-16 code units.
+    let start = &bytes[..bytes.len().min(64) & !1];
+    let every_second_is_zero =
+        |offset: usize| start.iter().skip(offset).step_by(2).all(|byte| *byte == 0);
     matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..])
-        || begin.len() >= 4 && (zeros(0) || zeros(1))
+        || start.len() >= 4 && (every_second_is_zero(0) || every_second_is_zero(1))
 }
 
 #[cfg(test)]

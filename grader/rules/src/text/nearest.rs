@@ -3,19 +3,20 @@
 /// Returns the name in `names` that is most similar to `wanted`, if any is similar enough.
 #[must_use]
 pub fn nearest<'a>(wanted: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let bare = |name: &str| name.replace(['_', '-'], "").to_lowercase();
-    let wanted_bare = bare(wanted);
+    let normalise = |name: &str| name.replace(['_', '-'], "").to_lowercase();
+    let normalised = normalise(wanted);
     names
         .into_iter()
         .filter(|name| *name != wanted)
-        .map(|name| (strsim::levenshtein(&wanted_bare, &bare(name)), name))
-        .filter(|(distance, name)| is_near(*distance, &wanted_bare, &bare(name)))
+        .map(|name| (strsim::levenshtein(&normalised, &normalise(name)), name))
+        .filter(|(distance, name)| is_near(*distance, &normalised, &normalise(name)))
         .min()
         .map(|(_, name)| name)
 }
 
-/// Whether two names are similar enough: they differ in only a few letters, or one is a prefix of
-/// the other.
+/// Whether two names at this edit `distance` are similar enough. We allow one typo, and one more
+/// for every four letters. A prefix counts too, unless it is so short that it could match by
+/// chance.
 fn is_near(distance: usize, a: &str, b: &str) -> bool {
     let shorter = a.len().min(b.len());
     distance <= 1 + shorter / 4 || shorter >= 4 && (a.starts_with(b) || b.starts_with(a))

@@ -7,63 +7,67 @@ use super::super::model::{DERIVED_ONLY, Data, derives, field_name, is_called, te
 use super::super::shape::differ;
 use super::super::survey::Place;
 use super::checker::Checker;
-use super::functions::visibility;
+use super::functions::{VisibilityProblem, visibility_problem};
 use crate::text::nearest;
 
 const AS_DECLARED: &str = "declare it as the contract does";
 
 fn field_names(fields: &Fields) -> Vec<String> {
-    let fields = fields.iter().enumerate();
     fields
+        .iter()
+        .enumerate()
         .map(|(index, field)| field_name(field, index))
         .collect()
 }
 
 impl Checker {
-    pub(super) fn data(&mut self, item: &Data) {
+    pub(super) fn check_data(&mut self, item: &Data) {
         let name = item.ast.ident.to_string();
-        let Some(found) = self.survey.only(&self.survey.types, &name) else {
+        let Some(found) = self.survey.definition(&self.survey.types, &name) else {
             return;
         };
-        let yours = found.ast.clone();
+        let submitted = found.ast.clone();
         let place = found.place.clone();
         let in_root = found.in_root;
-        let parameters = |ast: &syn::DeriveInput| ast.generics.type_params().count();
-        match (&item.ast.data, &yours.data) {
+        let parameter_count = |ast: &syn::DeriveInput| ast.generics.type_params().count();
+        match (&item.ast.data, &submitted.data) {
             (syn::Data::Struct(wanted), syn::Data::Struct(found)) => {
-                self.fields(
+                self.check_fields(
                     item,
                     &wanted.fields,
-                    &yours,
+                    &submitted,
                     &found.fields,
-                    (&place, in_root),
+                    &place,
+                    in_root,
                 );
             }
-            (syn::Data::Enum(_), syn::Data::Enum(_)) => self.variants(item, &yours, &place),
+            (syn::Data::Enum(_), syn::Data::Enum(_)) => {
+                self.check_variants(item, &submitted, &place)
+            }
             (wanted, found) => {
                 let message = format!(
                     "`{name}` is {}; the contract says {}",
-                    kind(found),
-                    kind(wanted)
+                    describe_kind(found),
+                    describe_kind(wanted)
                 );
-                self.breach(name, Some(&place), message, AS_DECLARED);
+                self.report(name, Some(&place), message, AS_DECLARED);
                 return;
             }
         }
-        if parameters(&item.ast) != parameters(&yours) {
+        if parameter_count(&item.ast) != parameter_count(&submitted) {
             let message = format!(
                 "`{name}` has {} type parameters; the contract says `{name}{}`",
-                parameters(&yours),
+                parameter_count(&submitted),
                 text(&item.ast.generics)
             );
-            self.breach(&name, Some(&place), message, AS_DECLARED);
+            self.report(&name, Some(&place), message, AS_DECLARED);
         }
-        self.derives(item, &yours, &place);
+        self.check_derives(item, &submitted, &place);
     }
 
-    fn derives(&mut self, item: &Data, yours: &syn::DeriveInput, place: &Place) {
+    fn check_derives(&mut self, item: &Data, submitted: &syn::DeriveInput, place: &Place) {
         let name = item.ast.ident.to_string();
-        let present = derives(&yours.attrs);
+        let present = derives(&submitted.attrs);
         for wanted in item.derives() {
             let Some(last) = wanted
                 .segments
@@ -80,8 +84,8 @@ impl Checker {
                     })
             });
             let by_hand = !self.survey.implementations_of(&last, &name).is_empty();
-            let strict = DERIVED_ONLY.contains(&last.as_str());
-            if derived || by_hand && !strict || self.survey.has_macros && !strict {
+            let must_derive = DERIVED_ONLY.contains(&last.as_str());
+            if derived || by_hand && !must_derive || self.survey.has_macros && !must_derive {
                 continue;
             }
             let message = if by_hand {
@@ -93,26 +97,27 @@ impl Checker {
                 format!("`{name}` does not derive {last}")
             };
             let remedy = format!("add it: `#[derive({})]`", text(&wanted));
-            self.breach(&name, Some(place), message, remedy);
+            self.report(&name, Some(place), message, remedy);
         }
     }
 
-    fn fields(
+    fn check_fields(
         &mut self,
         item: &Data,
         wanted: &Fields,
-        yours: &syn::DeriveInput,
+        submitted: &syn::DeriveInput,
         found: &Fields,
-        (place, in_root): (&Place, bool),
+        place: &Place,
+        in_root: bool,
     ) {
         let name = item.ast.ident.to_string();
-        if form(wanted) != form(found) && !(item.open && wanted.is_empty()) {
+        if describe_struct(wanted) != describe_struct(found) && !(item.open && wanted.is_empty()) {
             let message = format!(
                 "`{name}` is {}; the contract says {}",
-                form(found),
-                form(wanted)
+                describe_struct(found),
+                describe_struct(wanted)
             );
-            self.breach(&name, Some(place), message, AS_DECLARED);
+            self.report(&name, Some(place), message, AS_DECLARED);
             return;
         }
         let names = field_names(found);
@@ -128,31 +133,33 @@ impl Checker {
                     None => format!("add `{says}`"),
                 };
                 let message = format!("the field `{field_name}` of `{name}` is missing");
-                self.breach(path, Some(place), message, remedy);
+                self.report(path, Some(place), message, remedy);
                 continue;
             };
             let Some(found) = found.iter().nth(at) else {
                 continue;
             };
-            let place = (place.0.clone(), line_of(found));
+            let place = place.at_line(line_of(found));
             let public = matches!(field.vis, Visibility::Public(_));
             // A private field's type need not match exactly. Tests only read it, which also works
             // through an `Arc`.
-            if public && self.types_differ(item, field, yours, found) {
+            if public && self.types_differ(item, field, submitted, found) {
                 let message = format!(
                     "`{path}` is a `{}`; the contract says `{}`",
                     text(&found.ty),
                     text(&field.ty)
                 );
-                self.breach(path, Some(&place), message, format!("write `{says}`"));
-            } else if let Some((message, vis)) = visibility(&field.vis, &found.vis, in_root) {
+                self.report(path, Some(&place), message, format!("write `{says}`"));
+            } else if let Some(VisibilityProblem { message, required }) =
+                visibility_problem(&field.vis, &found.vis, in_root)
+            {
                 let message = format!("the field `{field_name}` of `{name}` {message}");
-                let remedy = format!("write `{vis} {field_name}: {}`", text(&found.ty));
-                self.breach(path, Some(&place), message, remedy);
+                let remedy = format!("write `{required} {field_name}: {}`", text(&found.ty));
+                self.report(path, Some(&place), message, remedy);
             }
         }
         if !item.open && !wanted.is_empty() {
-            self.extra_fields(&name, wanted, &names, place);
+            self.report_extra_fields(&name, wanted, &names, place);
         }
     }
 
@@ -160,28 +167,34 @@ impl Checker {
         &self,
         item: &Data,
         wanted: &syn::Field,
-        yours: &syn::DeriveInput,
+        submitted: &syn::DeriveInput,
         found: &syn::Field,
     ) -> bool {
         let contract = self.contract_scope(&[&item.ast.generics], None);
-        let scope = self.your_scope(&[&yours.generics], None);
+        let scope = self.submission_scope(&[&submitted.generics], None);
         differ(&contract.shape(&wanted.ty), &scope.shape(&found.ty))
     }
 
     /// Reports fields that the contract does not list. Tests build a struct without private fields
     /// from a literal, so extra fields would break them.
-    fn extra_fields(&mut self, name: &str, wanted: &Fields, yours: &[String], place: &Place) {
+    fn report_extra_fields(
+        &mut self,
+        name: &str,
+        wanted: &Fields,
+        submitted: &[String],
+        place: &Place,
+    ) {
         let wanted = field_names(wanted);
-        for extra in yours.iter().filter(|field| !wanted.contains(field)) {
+        for extra in submitted.iter().filter(|field| !wanted.contains(field)) {
             let message = format!("`{name}` has a field `{extra}`, which is not in the contract");
             let remedy = "remove the field, because the tests build the struct from the \
                           contract's fields alone";
-            self.breach(format!("{name}::{extra}"), Some(place), message, remedy);
+            self.report(format!("{name}::{extra}"), Some(place), message, remedy);
         }
     }
 
-    fn variants(&mut self, item: &Data, yours: &syn::DeriveInput, place: &Place) {
-        let syn::Data::Enum(found) = &yours.data else {
+    fn check_variants(&mut self, item: &Data, submitted: &syn::DeriveInput, place: &Place) {
+        let syn::Data::Enum(found) = &submitted.data else {
             return;
         };
         let name = item.ast.ident.to_string();
@@ -200,14 +213,14 @@ impl Checker {
                 let near = nearest(&wanted_name, extras());
                 let remedy = match near {
                     Some(near) => format!("did you mean your `{near}`? Rename it"),
-                    None => format!("add `{}`", bare(variant)),
+                    None => format!("add `{}`", variant_text(variant)),
                 };
                 let message = format!("the variant `{wanted_name}` of `{name}` is missing");
-                self.breach(path, Some(place), message, remedy);
+                self.report(path, Some(place), message, remedy);
                 continue;
             };
-            let place = (place.0.clone(), found.ident.span().start().line);
-            self.variant(&path, item, variant, yours, found, &place);
+            let place = place.at_line(found.ident.span().start().line);
+            self.check_variant(&path, item, variant, submitted, found, &place);
         }
         if item.may_have_more_variants() {
             return;
@@ -216,64 +229,65 @@ impl Checker {
             let message = format!("`{name}` has a variant `{extra}`, which is not in the contract");
             let remedy = "remove the variant, because the tests match on exactly the contract's \
                           variants";
-            self.breach(format!("{name}::{extra}"), Some(place), message, remedy);
+            self.report(format!("{name}::{extra}"), Some(place), message, remedy);
         }
     }
 
-    fn variant(
+    fn check_variant(
         &mut self,
         path: &str,
         item: &Data,
         wanted: &syn::Variant,
-        yours: &syn::DeriveInput,
+        submitted: &syn::DeriveInput,
         found: &syn::Variant,
         place: &Place,
     ) {
-        let mut theirs = field_names(&wanted.fields);
-        let mut mine = field_names(&found.fields);
-        theirs.sort();
-        mine.sort();
-        let differs = form(&wanted.fields) != form(&found.fields)
-            || theirs != mine
+        let mut wanted_names = field_names(&wanted.fields);
+        let mut found_names = field_names(&found.fields);
+        wanted_names.sort();
+        found_names.sort();
+        let differs = describe_struct(&wanted.fields) != describe_struct(&found.fields)
+            || wanted_names != found_names
             || wanted.fields.iter().enumerate().any(|(index, field)| {
                 let name = field_name(field, index);
-                let yours_field = found
+                let found_field = found
                     .fields
                     .iter()
                     .enumerate()
                     .find(|(index, field)| field_name(field, *index) == name);
-                yours_field.is_some_and(|(_, other)| self.types_differ(item, field, yours, other))
+                found_field
+                    .is_some_and(|(_, other)| self.types_differ(item, field, submitted, other))
             });
         if differs {
             let message = format!(
                 "`{path}` is `{}`; the contract says `{}`",
-                bare(found),
-                bare(wanted)
+                variant_text(found),
+                variant_text(wanted)
             );
-            self.breach(path, Some(place), message, AS_DECLARED);
+            self.report(path, Some(place), message, AS_DECLARED);
         }
-        if let (Some(wanted), Some(found)) = (message_of(wanted), message_of(found))
+        if let (Some(wanted), Some(found)) = (error_message(wanted), error_message(found))
             && wanted != found
         {
             let message =
                 format!("the message of `{path}` is {found:?}; the contract says {wanted:?}");
             let remedy = format!("write `#[error({wanted:?})]`");
-            self.breach(path, Some(place), message, remedy);
+            self.report(path, Some(place), message, remedy);
         }
     }
 }
 
 /// Returns the message in `#[error("…")]`, if the attribute holds nothing but a string.
-fn message_of(variant: &syn::Variant) -> Option<String> {
+fn error_message(variant: &syn::Variant) -> Option<String> {
     let attribute = variant
         .attrs
         .iter()
-        .find(|it| it.path().is_ident("error"))?;
+        .find(|attribute| attribute.path().is_ident("error"))?;
     Some(attribute.parse_args::<syn::LitStr>().ok()?.value())
 }
 
 /// Formats a variant without its attributes.
-fn bare(variant: &syn::Variant) -> String {
+fn variant_text(variant: &syn::Variant) -> String {
     let mut variant = variant.clone();
     variant.attrs.clear();
     variant
@@ -283,7 +297,7 @@ fn bare(variant: &syn::Variant) -> String {
     text(&variant)
 }
 
-fn form(fields: &Fields) -> &'static str {
+fn describe_struct(fields: &Fields) -> &'static str {
     match fields {
         Fields::Named(_) => "a struct with named fields",
         Fields::Unnamed(_) => "a tuple struct",
@@ -291,7 +305,7 @@ fn form(fields: &Fields) -> &'static str {
     }
 }
 
-fn kind(data: &syn::Data) -> &'static str {
+fn describe_kind(data: &syn::Data) -> &'static str {
     match data {
         syn::Data::Struct(_) => "a struct",
         syn::Data::Enum(_) => "an enum",

@@ -8,18 +8,18 @@ use super::checker::Checker;
 use crate::text::nearest;
 
 impl Checker {
-    pub(super) fn free_function(&mut self, item: &Function) {
+    pub(super) fn check_free_function(&mut self, item: &Function) {
         let name = item.sig.ident.to_string();
-        let Some(found) = self.survey.only(&self.survey.functions, &name) else {
+        let Some(found) = self.survey.definition(&self.survey.functions, &name) else {
             return;
         };
         let place = found.place.clone();
         let contract = self.contract_scope(&[&item.sig.generics], None);
-        let yours = self.your_scope(&[&found.ast.sig.generics], None);
-        let difference = difference(&item.sig, &contract, &found.ast.sig, &yours);
+        let submitted = self.submission_scope(&[&found.ast.sig.generics], None);
+        let difference = signature_difference(&item.sig, &contract, &found.ast.sig, &submitted);
         if let Some(difference) = difference {
             let remedy = format!("write `{}`", declaration(item));
-            self.breach(
+            self.report(
                 &name,
                 Some(&place),
                 format!("`{name}` {difference}"),
@@ -28,61 +28,65 @@ impl Checker {
         }
     }
 
-    pub(super) fn methods(&mut self, block: &Methods) {
+    pub(super) fn check_methods(&mut self, block: &Methods) {
         let Some(owner) = type_name(&block.self_ty).filter(|name| !self.missing.contains(name))
         else {
             return;
         };
         for function in &block.functions {
-            self.method(&owner, block, function);
+            self.check_method(&owner, block, function);
         }
     }
 
-    fn method(&mut self, owner: &str, block: &Methods, item: &Function) {
+    fn check_method(&mut self, owner: &str, block: &Methods, item: &Function) {
         let name = item.sig.ident.to_string();
         let path = format!("{owner}::{name}");
-        let all = self.survey.methods_of(owner);
-        let yours: Vec<_> = all
+        let methods = self.survey.methods_of(owner);
+        let submitted: Vec<_> = methods
             .iter()
             .filter(|found| found.ast.function.sig.ident == name)
             .copied()
             .collect();
         // If several `impl` blocks define the method, syntax cannot tell which one applies.
-        let [found] = yours.as_slice() else {
-            if yours.is_empty() && !self.survey.has_macros && !self.comes_from_a_trait(owner, &name)
+        let [found] = submitted.as_slice() else {
+            if submitted.is_empty()
+                && !self.survey.has_macros
+                && !self.comes_from_a_trait(owner, &name)
             {
-                let names: Vec<String> = all
+                let names: Vec<String> = methods
                     .iter()
                     .map(|found| found.ast.function.sig.ident.to_string())
                     .collect();
                 let near = nearest(&name, names.iter().map(String::as_str)).map(str::to_owned);
-                self.missing_method(&path, item, near);
+                self.report_missing_method(&path, item, near);
             }
             return;
         };
         let place = found.place.clone();
-        let hidden = visibility(&item.vis, &found.ast.function.vis, found.in_root);
-        let of_block = self.contract_scope(&[&block.generics], None);
-        let self_ty = Some(of_block.shape(&block.self_ty));
+        let too_private = visibility_problem(&item.vis, &found.ast.function.vis, found.in_root);
+        let block_scope = self.contract_scope(&[&block.generics], None);
+        let self_ty = Some(block_scope.shape(&block.self_ty));
         let contract = self.contract_scope(&[&block.generics, &item.sig.generics], self_ty);
-        let yours_self = self
-            .your_scope(&[&found.ast.generics], None)
+        let submitted_self = self
+            .submission_scope(&[&found.ast.generics], None)
             .shape(&found.ast.self_ty);
         let generics = [&found.ast.generics, &found.ast.function.sig.generics];
-        let scope = self.your_scope(&generics, Some(yours_self));
-        let difference = difference(&item.sig, &contract, &found.ast.function.sig, &scope);
-        let (message, wanted) = match (difference, hidden) {
+        let scope = self.submission_scope(&generics, Some(submitted_self));
+        let difference =
+            signature_difference(&item.sig, &contract, &found.ast.function.sig, &scope);
+        let (message, wanted) = match (difference, too_private) {
             (Some(difference), _) => (difference, declaration(item)),
-            (None, Some((message, vis))) => {
-                (message.to_owned(), format!("{vis} {}", text(&item.sig)))
-            }
+            (None, Some(VisibilityProblem { message, required })) => (
+                message.to_owned(),
+                format!("{required} {}", text(&item.sig)),
+            ),
             (None, None) => return,
         };
         let remedy = format!("write `{wanted}`");
-        self.breach(&path, Some(&place), format!("`{path}` {message}"), remedy);
+        self.report(&path, Some(&place), format!("`{path}` {message}"), remedy);
     }
 
-    fn missing_method(&mut self, path: &str, item: &Function, near: Option<String>) {
+    fn report_missing_method(&mut self, path: &str, item: &Function, near: Option<String>) {
         let message = format!("`{path}` is missing");
         let remedy = match near {
             Some(near) => format!(
@@ -91,7 +95,7 @@ impl Checker {
             ),
             None => format!("write `{}`", declaration(item)),
         };
-        self.breach(path, None, message, remedy);
+        self.report(path, None, message, remedy);
     }
 
     /// Whether a trait implementation for `owner` defines a method with this name.
@@ -109,21 +113,31 @@ impl Checker {
     }
 }
 
-/// Checks an item's visibility. If it is too narrow, returns the end of the error message and the
-/// visibility to use. Items that are private in the contract must still be visible to the tests in
-/// the crate's root.
-pub(super) fn visibility(
+/// Describes an item that is less visible than the tests need.
+pub(super) struct VisibilityProblem {
+    /// The end of a sentence that starts with the item's name.
+    pub(super) message: &'static str,
+    /// The visibility to write instead.
+    pub(super) required: &'static str,
+}
+
+/// Checks that an item is visible enough. Items that are private in the contract must still be
+/// visible to the tests in the crate's root.
+pub(super) fn visibility_problem(
     contract: &Visibility,
-    yours: &Visibility,
+    submitted: &Visibility,
     in_root: bool,
-) -> Option<(&'static str, &'static str)> {
-    match (contract, yours) {
+) -> Option<VisibilityProblem> {
+    match (contract, submitted) {
         (Visibility::Public(_), Visibility::Public(_)) => None,
-        (Visibility::Public(_), _) => Some(("is not public", "pub")),
-        (_, Visibility::Inherited) if !in_root => Some((
-            "is not visible throughout your crate, but the tests use it",
-            "pub(crate)",
-        )),
+        (Visibility::Public(_), _) => Some(VisibilityProblem {
+            message: "is not public",
+            required: "pub",
+        }),
+        (_, Visibility::Inherited) if !in_root => Some(VisibilityProblem {
+            message: "is not visible throughout your crate, but the tests use it",
+            required: "pub(crate)",
+        }),
         _ => None,
     }
 }
@@ -137,25 +151,25 @@ pub(super) fn declaration(item: &Function) -> String {
 
 /// Describes the first certain difference between two signatures. The text completes a sentence
 /// that starts with the function's name.
-pub(super) fn difference(
+pub(super) fn signature_difference(
     contract: &Signature,
     contract_scope: &Scope<'_>,
-    yours: &Signature,
-    your_scope: &Scope<'_>,
+    submitted: &Signature,
+    submission_scope: &Scope<'_>,
 ) -> Option<String> {
-    asynchrony(contract, yours)
-        .or_else(|| receiver(contract, yours))
-        .or_else(|| parameters(contract, contract_scope, yours, your_scope))
-        .or_else(|| output(contract, contract_scope, yours, your_scope))
+    async_difference(contract, submitted)
+        .or_else(|| receiver_difference(contract, submitted))
+        .or_else(|| parameter_difference(contract, contract_scope, submitted, submission_scope))
+        .or_else(|| output_difference(contract, contract_scope, submitted, submission_scope))
         .or_else(|| {
-            let lost = contract.constness.is_some() && yours.constness.is_none();
+            let lost = contract.constness.is_some() && submitted.constness.is_none();
             lost.then(|| "is not `const`; the contract says `const fn`".to_owned())
         })
 }
 
-fn asynchrony(contract: &Signature, yours: &Signature) -> Option<String> {
-    match (contract.asyncness.is_some(), yours.asyncness.is_some()) {
-        (true, false) if !may_be_a_future(&yours.output) => {
+fn async_difference(contract: &Signature, submitted: &Signature) -> Option<String> {
+    match (contract.asyncness.is_some(), submitted.asyncness.is_some()) {
+        (true, false) if !may_be_a_future(&submitted.output) => {
             Some("is not `async`; the contract says `async fn`".to_owned())
         }
         (false, true) if !may_be_a_future(&contract.output) => {
@@ -181,7 +195,7 @@ fn may_be_a_future(output: &ReturnType) -> bool {
 }
 
 /// Describes how a method takes `self`. Returns `None` if only the compiler can tell.
-fn takes_self(sig: &Signature) -> Option<&'static str> {
+fn describe_receiver(sig: &Signature) -> Option<&'static str> {
     let Some(receiver) = sig.receiver() else {
         return Some("no `self`");
     };
@@ -206,13 +220,13 @@ fn is_self(ty: &Type) -> bool {
     matches!(ty, Type::Path(path) if path.path.is_ident("Self"))
 }
 
-fn receiver(contract: &Signature, yours: &Signature) -> Option<String> {
-    let wanted = takes_self(contract)?;
-    let found = takes_self(yours)?;
+fn receiver_difference(contract: &Signature, submitted: &Signature) -> Option<String> {
+    let wanted = describe_receiver(contract)?;
+    let found = describe_receiver(submitted)?;
     (wanted != found).then(|| format!("takes {found}; the contract says {wanted}"))
 }
 
-fn typed(sig: &Signature) -> Vec<&syn::PatType> {
+fn typed_parameters(sig: &Signature) -> Vec<&syn::PatType> {
     sig.inputs
         .iter()
         .filter_map(|input| match input {
@@ -222,24 +236,24 @@ fn typed(sig: &Signature) -> Vec<&syn::PatType> {
         .collect()
 }
 
-fn parameters(
+fn parameter_difference(
     contract: &Signature,
     contract_scope: &Scope<'_>,
-    yours: &Signature,
-    your_scope: &Scope<'_>,
+    submitted: &Signature,
+    submission_scope: &Scope<'_>,
 ) -> Option<String> {
-    let wanted = typed(contract);
-    let found = typed(yours);
+    let wanted = typed_parameters(contract);
+    let found = typed_parameters(submitted);
     if wanted.len() != found.len() {
         return Some(format!(
             "takes {}; the contract says {}: `{}`",
-            count(found.len()),
-            count(wanted.len()),
+            describe_parameter_count(found.len()),
+            describe_parameter_count(wanted.len()),
             text(contract)
         ));
     }
     for (wanted, found) in wanted.iter().zip(&found) {
-        let shape = your_scope.shape(&found.ty);
+        let shape = submission_scope.shape(&found.ty);
         if differ(&contract_scope.shape(&wanted.ty), &shape) {
             return Some(format!(
                 "takes `{}` as `{}`; the contract says `{}`",
@@ -252,7 +266,7 @@ fn parameters(
     None
 }
 
-fn count(parameters: usize) -> String {
+fn describe_parameter_count(parameters: usize) -> String {
     match parameters {
         0 => "no parameter".to_owned(),
         1 => "1 parameter".to_owned(),
@@ -260,25 +274,28 @@ fn count(parameters: usize) -> String {
     }
 }
 
-fn output(
+fn output_difference(
     contract: &Signature,
     contract_scope: &Scope<'_>,
-    yours: &Signature,
-    your_scope: &Scope<'_>,
+    submitted: &Signature,
+    submission_scope: &Scope<'_>,
 ) -> Option<String> {
     // If only one side is `async`, the other returns a future by hand. We leave its output type to
     // the compiler.
-    if contract.asyncness.is_some() != yours.asyncness.is_some() {
+    if contract.asyncness.is_some() != submitted.asyncness.is_some() {
         return None;
     }
     let shape = |sig: &Signature, scope: &Scope<'_>| match &sig.output {
         ReturnType::Default => Shape::Tuple(Vec::new()),
         ReturnType::Type(_, ty) => scope.shape(ty),
     };
-    let found = describe_output(&yours.output);
+    let found = describe_output(&submitted.output);
     let wanted = describe_output(&contract.output);
-    differ(&shape(contract, contract_scope), &shape(yours, your_scope))
-        .then(|| format!("returns {found}; the contract says {wanted}"))
+    differ(
+        &shape(contract, contract_scope),
+        &shape(submitted, submission_scope),
+    )
+    .then(|| format!("returns {found}; the contract says {wanted}"))
 }
 
 fn describe_output(output: &ReturnType) -> String {

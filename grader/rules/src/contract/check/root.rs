@@ -7,30 +7,28 @@ use super::checker::Checker;
 use crate::text::nearest;
 
 impl Checker {
-    /// Whether the root exports `name`, or might. If it certainly does not, this records the
-    /// difference.
-    pub(super) fn root_offers(&mut self, name: &str, item: &Item) -> bool {
+    /// Reports a difference and returns false if the root certainly does not export `name`.
+    pub(super) fn check_exported(&mut self, name: &str, item: &Item) -> bool {
         let survey = &self.survey;
-        if survey.in_root.contains(name) || survey.root_has_globs || survey.has_macros {
+        if survey.root_names.contains(name) || survey.root_has_globs || survey.has_macros {
             return true;
         }
-        let elsewhere = self.place_of(name);
-        if let Some(place) = elsewhere {
-            let module = module_of(&place.0);
+        if let Some(place) = self.place_of(name) {
+            let module = import_prefix(&place.file);
             let message = format!("`{name}` is not reachable as `crate::{name}`");
             let remedy = format!("write `pub use {module}{name};` in src/lib.rs");
-            self.breach(name, Some(&place), message, remedy);
+            self.report(name, Some(&place), message, remedy);
             return false;
         }
-        let near = nearest(name, survey.in_root.iter().map(String::as_str)).map(str::to_owned);
-        let message = format!("the contract's {} `{name}` is missing", kind(item));
+        let near = nearest(name, survey.root_names.iter().map(String::as_str)).map(str::to_owned);
+        let message = format!("the contract's {} `{name}` is missing", describe_kind(item));
         let remedy = match near {
             Some(near) => format!("did you mean your `{near}`? Rename it"),
             None => {
                 "declare it in src/lib.rs, or in a module that src/lib.rs re-exports".to_owned()
             }
         };
-        self.breach(name, None, message, remedy);
+        self.report(name, None, message, remedy);
         false
     }
 
@@ -46,52 +44,54 @@ impl Checker {
     }
 
     /// Checks that an alias refers to the same type as in the contract.
-    pub(super) fn alias(&mut self, item: &syn::ItemType) {
+    pub(super) fn check_alias(&mut self, item: &syn::ItemType) {
         let name = item.ident.to_string();
-        let yours = self.survey.only(&self.survey.types, &name);
+        let submitted = self.survey.definition(&self.survey.types, &name);
         let says = format!("the contract says `type {name} = {}`", text(&item.ty));
-        if let Some(place) = yours.map(|found| found.place.clone()) {
+        if let Some(place) = submitted.map(|found| found.place.clone()) {
             let message = format!("`{name}` is a new type, not an alias; {says}");
-            self.settled.insert(name.clone());
+            self.reported.insert(name.clone());
             let remedy = format!("make `{name}` an alias");
-            self.breach(name, Some(&place), message, remedy);
+            self.report(name, Some(&place), message, remedy);
             return;
         }
         let Some(alias) = self.survey.aliases.alias(&name) else {
             return;
         };
-        let yours_text = text(&alias.ty);
+        let submitted_text = text(&alias.ty);
         let contract = self.contract_scope(&[&item.generics], None).shape(&item.ty);
-        let yours = self.your_scope(&[&alias.generics], None).shape(&alias.ty);
-        if differ(&contract, &yours) {
-            let message = format!("`{name}` is an alias for `{yours_text}`; {says}");
-            self.settled.insert(name.clone());
-            self.breach(name, None, message, "change the alias to match");
+        let submitted = self
+            .submission_scope(&[&alias.generics], None)
+            .shape(&alias.ty);
+        if differ(&contract, &submitted) {
+            let message = format!("`{name}` is an alias for `{submitted_text}`; {says}");
+            self.reported.insert(name.clone());
+            self.report(name, None, message, "change the alias to match");
         }
     }
 
     /// Checks a constant's type. Its value is left to the conformance probes.
-    pub(super) fn constant(&mut self, item: &syn::ItemConst) {
+    pub(super) fn check_constant(&mut self, item: &syn::ItemConst) {
         let name = item.ident.to_string();
-        let Some(found) = self.survey.only(&self.survey.consts, &name) else {
+        let Some(found) = self.survey.definition(&self.survey.consts, &name) else {
             return;
         };
         let ty = found.ast.ty.clone();
         let place = found.place.clone();
         let contract = self.contract_scope(&[], None).shape(&item.ty);
-        let yours = self.your_scope(&[], None).shape(&ty);
-        if differ(&contract, &yours) {
+        let submitted = self.submission_scope(&[], None).shape(&ty);
+        if differ(&contract, &submitted) {
             let message = format!(
                 "`{name}` is a `{}`; the contract says `{}`",
                 text(&ty),
                 text(&item.ty)
             );
-            self.breach(name, Some(&place), message, "change its type to match");
+            self.report(name, Some(&place), message, "change its type to match");
         }
     }
 }
 
-fn kind(item: &Item) -> &'static str {
+fn describe_kind(item: &Item) -> &'static str {
     match item {
         Item::Data(data) if matches!(data.ast.data, syn::Data::Enum(_)) => "enum",
         Item::Data(_) => "struct",
@@ -104,7 +104,7 @@ fn kind(item: &Item) -> &'static str {
 }
 
 /// Returns a file's module path as an import prefix, such as `wire::` for `src/wire.rs`.
-fn module_of(path: &str) -> String {
+fn import_prefix(path: &str) -> String {
     let inner = path.strip_prefix("src/").unwrap_or(path);
     let inner = inner.strip_suffix(".rs").unwrap_or(inner);
     let inner = inner.strip_suffix("/mod").unwrap_or(inner);

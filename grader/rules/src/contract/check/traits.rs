@@ -12,14 +12,14 @@ use crate::text::nearest;
 const AUTO_TRAITS: [&str; 5] = ["RefUnwindSafe", "Send", "Sync", "Unpin", "UnwindSafe"];
 
 impl Checker {
-    pub(super) fn trait_(&mut self, item: &syn::ItemTrait) {
+    pub(super) fn check_trait(&mut self, item: &syn::ItemTrait) {
         let name = item.ident.to_string();
-        let Some(found) = self.survey.only(&self.survey.traits, &name) else {
+        let Some(found) = self.survey.definition(&self.survey.traits, &name) else {
             return;
         };
-        let yours = found.ast.clone();
+        let submitted = found.ast.clone();
         let place = found.place.clone();
-        if yours
+        if submitted
             .items
             .iter()
             .any(|item| matches!(item, TraitItem::Macro(_)))
@@ -28,35 +28,36 @@ impl Checker {
         }
         for inner in &item.items {
             match inner {
-                TraitItem::Fn(method) => self.trait_method(item, method, &yours, &place),
+                TraitItem::Fn(method) => self.check_trait_method(item, method, &submitted, &place),
                 TraitItem::Type(inner) => {
-                    let there = yours.items.iter().any(
+                    let is_declared = submitted.items.iter().any(
                         |item| matches!(item, TraitItem::Type(item) if item.ident == inner.ident),
                     );
-                    if !there {
+                    if !is_declared {
                         let message = format!("`{name}` has no associated type `{}`", inner.ident);
                         let remedy = format!("add `{}`", text(inner));
                         let path = format!("{name}::{}", inner.ident);
-                        self.breach(path, Some(&place), message, remedy);
+                        self.report(path, Some(&place), message, remedy);
                     }
                 }
                 _ => {}
             }
         }
-        self.extra_methods(item, &yours, &place.0);
+        self.report_extra_methods(item, &submitted, &place.file);
     }
 
-    fn trait_method(
+    fn check_trait_method(
         &mut self,
         item: &syn::ItemTrait,
         method: &syn::TraitItemFn,
-        yours: &syn::ItemTrait,
+        submitted: &syn::ItemTrait,
         place: &Place,
     ) {
         let path = format!("{}::{}", item.ident, method.sig.ident);
         let says = text(&method.sig);
-        let Some(found) = methods(yours).find(|found| found.sig.ident == method.sig.ident) else {
-            let names: Vec<String> = methods(yours)
+        let Some(found) = methods(submitted).find(|found| found.sig.ident == method.sig.ident)
+        else {
+            let names: Vec<String> = methods(submitted)
                 .map(|found| found.sig.ident.to_string())
                 .collect();
             let wanted = method.sig.ident.to_string();
@@ -64,42 +65,51 @@ impl Checker {
                 Some(near) => format!("did you mean your `{near}`? The contract says `{says}`"),
                 None => format!("add `{says}`"),
             };
-            self.breach(&path, Some(place), format!("`{path}` is missing"), remedy);
+            self.report(&path, Some(place), format!("`{path}` is missing"), remedy);
             return;
         };
-        let place = (place.0.clone(), found.sig.ident.span().start().line);
+        let place = place.at_line(found.sig.ident.span().start().line);
         let contract = self.contract_scope(&[&item.generics, &method.sig.generics], None);
-        let scope = self.your_scope(&[&yours.generics, &found.sig.generics], None);
-        let difference = functions::difference(&method.sig, &contract, &found.sig, &scope);
+        let scope = self.submission_scope(&[&submitted.generics, &found.sig.generics], None);
+        let difference =
+            functions::signature_difference(&method.sig, &contract, &found.sig, &scope);
         if let Some(difference) = difference {
             let message = format!("`{path}` {difference}");
-            self.breach(path, Some(&place), message, format!("write `{says}`"));
+            self.report(path, Some(&place), message, format!("write `{says}`"));
         } else if has_default(method) && found.default.is_none() {
             let message =
                 format!("`{path}` has no default implementation, but the contract gives it one");
             let remedy = "give it a body, so that implementors can leave it out";
-            self.breach(path, Some(&place), message, remedy);
+            self.report(path, Some(&place), message, remedy);
         }
     }
 
     /// Reports required methods that the contract does not list. Tests implement the trait, so such
     /// methods would break them.
-    fn extra_methods(&mut self, item: &syn::ItemTrait, yours: &syn::ItemTrait, file: &str) {
-        for found in methods(yours).filter(|found| found.default.is_none()) {
+    fn report_extra_methods(
+        &mut self,
+        item: &syn::ItemTrait,
+        submitted: &syn::ItemTrait,
+        file: &str,
+    ) {
+        for found in methods(submitted).filter(|found| found.default.is_none()) {
             let owner = &item.ident;
             let name = &found.sig.ident;
             if methods(item).all(|known| known.sig.ident != *name) {
                 let message =
                     format!("`{owner}` requires a method `{name}`, which is not in the contract");
-                let place = (file.to_owned(), name.span().start().line);
+                let place = Place {
+                    file: file.to_owned(),
+                    line: name.span().start().line,
+                };
                 let remedy = "give it a default body or remove it, because the tests implement \
                               this trait";
-                self.breach(format!("{owner}::{name}"), Some(&place), message, remedy);
+                self.report(format!("{owner}::{name}"), Some(&place), message, remedy);
             }
         }
     }
 
-    pub(super) fn implementation(&mut self, block: &Implementation) {
+    pub(super) fn check_implementation(&mut self, block: &Implementation) {
         let Some(trait_name) = block
             .trait_
             .segments
@@ -123,13 +133,13 @@ impl Checker {
             return;
         }
         let is_the_trait = |path: &syn::Path| is_called(path, &trait_name);
-        if let Some(found) = self.survey.only(&self.survey.types, &owner)
+        if let Some(found) = self.survey.definition(&self.survey.types, &owner)
             && !derives(&found.ast.attrs).iter().any(is_the_trait)
         {
             let place = found.place.clone();
             let message = format!("`{owner}` does not implement `{}`", text(&block.trait_));
             let remedy = format!("write `{} {{ … }}`", block.path());
-            self.breach(block.path(), Some(&place), message, remedy);
+            self.report(block.path(), Some(&place), message, remedy);
         }
     }
 }

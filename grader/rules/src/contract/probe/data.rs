@@ -10,29 +10,29 @@ use super::super::resolve::Names;
 use super::claims::Probes;
 
 /// Adds probes for a type's fields or variants, and for its derives.
-pub(super) fn data(data: &Data, names: &Names, out: &mut Probes) {
+pub(super) fn probe_data(data: &Data, names: &Names, out: &mut Probes) {
     let generics = &data.ast.generics;
-    let Some(instance) = Instance::of_item(generics, names, Round::Numbers) else {
+    let Some(instance) = Instance::for_item(generics, names, Round::Numbers) else {
         return;
     };
     let ident = &data.ast.ident;
     let arguments = instance.arguments(generics);
     let ty = quote!(#ident #arguments);
-    let subject = Subject {
+    let probed_type = ProbedType {
         data,
         instance: &instance,
         names,
         ty: &ty,
     };
     match &data.ast.data {
-        syn::Data::Struct(body) => subject.fields(&body.fields, out),
-        syn::Data::Enum(_) => subject.variants(out),
+        syn::Data::Struct(body) => probed_type.probe_fields(&body.fields, out),
+        syn::Data::Enum(_) => probed_type.probe_variants(out),
         syn::Data::Union(_) => {}
     }
-    subject.derives(out);
+    probed_type.probe_derives(out);
 }
 
-struct Subject<'a> {
+struct ProbedType<'a> {
     data: &'a Data,
     instance: &'a Instance,
     names: &'a Names,
@@ -40,12 +40,12 @@ struct Subject<'a> {
     ty: &'a TokenStream,
 }
 
-impl Subject<'_> {
+impl ProbedType<'_> {
     fn name(&self) -> String {
         self.data.ast.ident.to_string()
     }
 
-    fn fields(&self, fields: &Fields, out: &mut Probes) {
+    fn probe_fields(&self, fields: &Fields, out: &mut Probes) {
         let ty = self.ty;
         let ident = &self.data.ast.ident;
         if matches!(fields, Fields::Unit) {
@@ -66,20 +66,20 @@ impl Subject<'_> {
             // Tests read a private field through auto-dereferencing, so it may or may not be
             // wrapped in an `Arc`.
             let code = if matches!(field.vis, Visibility::Inherited) {
-                let shared = shared(&field_ty);
-                quote!(const _: fn(&#ty) -> &#shared = |s| &s.#member;)
+                let inner_ty = without_arc(&field_ty);
+                quote!(const _: fn(&#ty) -> &#inner_ty = |s| &s.#member;)
             } else {
                 quote!(const _: fn(&#ty) = |s| { let _: *const #field_ty = &raw const s.#member; };)
             };
             out.add(item, claim, &code);
         }
         if !self.data.open && !fields.is_empty() {
-            self.construction(fields, out);
+            self.probe_construction(fields, out);
         }
     }
 
     /// Adds a probe that builds the struct from a literal, which shows that it has no other fields.
-    fn construction(&self, fields: &Fields, out: &mut Probes) {
+    fn probe_construction(&self, fields: &Fields, out: &mut Probes) {
         let ty = self.ty;
         let ident = &self.data.ast.ident;
         let types: Option<Vec<Type>> = fields
@@ -103,15 +103,18 @@ impl Subject<'_> {
 
     /// Adds a probe that matches on every variant. The match has a wildcard only if the contract
     /// allows more variants.
-    fn variants(&self, out: &mut Probes) {
+    fn probe_variants(&self, out: &mut Probes) {
         let ty = self.ty;
         let ident = &self.data.ast.ident;
         let variants = self.data.variants();
-        let arms: Option<Vec<TokenStream>> = variants.iter().map(|it| self.arm(it)).collect();
+        let arms: Option<Vec<TokenStream>> = variants
+            .iter()
+            .map(|variant| self.match_arm(variant))
+            .collect();
         let Some(arms) = arms else { return };
         let names: Vec<_> = variants
             .iter()
-            .map(|it| format!("`{}`", it.ident))
+            .map(|variant| format!("`{}`", variant.ident))
             .collect();
         let (exactly, others) = if self.data.may_have_more_variants() {
             let others = quote!(#[allow(unreachable_patterns)] _ => {});
@@ -131,7 +134,7 @@ impl Subject<'_> {
         out.add(self.name(), claim, &code);
     }
 
-    fn arm(&self, variant: &syn::Variant) -> Option<TokenStream> {
+    fn match_arm(&self, variant: &syn::Variant) -> Option<TokenStream> {
         let ident = &self.data.ast.ident;
         let name = &variant.ident;
         let values: Vec<_> = (0..variant.fields.len())
@@ -154,7 +157,7 @@ impl Subject<'_> {
         })
     }
 
-    fn derives(&self, out: &mut Probes) {
+    fn probe_derives(&self, out: &mut Probes) {
         let paths = self.data.derives();
         let traits: Vec<TokenStream> = paths
             .iter()
@@ -169,7 +172,7 @@ impl Subject<'_> {
         let claim = format!("`{ident}` derives {list}");
         let code = quote!(const _: fn() = || { fn holds<T: #(#traits)+*>() {} holds::<#ty>() };);
         out.add(self.name(), claim, &code);
-        if let Some(value) = self.constant()
+        if let Some(value) = self.constant_value()
             && paths.iter().any(|path| is_called(path, "PartialEq"))
         {
             let claim = format!(
@@ -186,7 +189,7 @@ impl Subject<'_> {
 
     /// Returns a constant expression of this type, if the contract shows how to write one and the
     /// type has more than one value.
-    fn constant(&self) -> Option<TokenStream> {
+    fn constant_value(&self) -> Option<TokenStream> {
         let ident = &self.data.ast.ident;
         if !self.data.ast.generics.params.is_empty() {
             return None;
@@ -201,9 +204,9 @@ impl Subject<'_> {
                 Some(quote!(#ident::#name))
             }
             syn::Data::Struct(body) if !self.data.open && !body.fields.is_empty() => {
-                let numbers = body.fields.iter().all(|field| is_integer(&field.ty));
+                let all_integers = body.fields.iter().all(|field| is_integer(&field.ty));
                 let members = body.fields.members();
-                numbers.then(|| quote!(#ident { #(#members: 0),* }))
+                all_integers.then(|| quote!(#ident { #(#members: 0),* }))
             }
             _ => None,
         }
@@ -211,8 +214,8 @@ impl Subject<'_> {
 }
 
 /// Adds a probe for an alias's target type.
-pub(super) fn alias(alias: &syn::ItemType, names: &Names, out: &mut Probes) {
-    let Some(instance) = Instance::of_item(&alias.generics, names, Round::Numbers) else {
+pub(super) fn probe_alias(alias: &syn::ItemType, names: &Names, out: &mut Probes) {
+    let Some(instance) = Instance::for_item(&alias.generics, names, Round::Numbers) else {
         return;
     };
     let Some(target) = instance.spell(&*alias.ty, names) else {
@@ -226,7 +229,7 @@ pub(super) fn alias(alias: &syn::ItemType, names: &Names, out: &mut Probes) {
 }
 
 /// Adds probes for a constant's type, and for its value if that is an integer.
-pub(super) fn constant(constant: &syn::ItemConst, names: &Names, out: &mut Probes) {
+pub(super) fn probe_constant(constant: &syn::ItemConst, names: &Names, out: &mut Probes) {
     let Some(ty) = Instance::default().spell(&*constant.ty, names) else {
         return;
     };
@@ -249,7 +252,7 @@ pub(super) fn constant(constant: &syn::ItemConst, names: &Names, out: &mut Probe
 
 /// Returns the fully qualified bound for the trait that a derive implements.
 fn derived_trait(path: &syn::Path, names: &Names) -> Option<TokenStream> {
-    let full = names.full_text(path)?;
+    let full = names.full_path(path)?;
     match full.as_str() {
         "serde::Deserialize" => Some(quote!(::serde::de::DeserializeOwned)),
         "serde::Serialize" => Some(quote!(::serde::Serialize)),
@@ -263,7 +266,7 @@ fn derived_trait(path: &syn::Path, names: &Names) -> Option<TokenStream> {
 }
 
 /// Returns `T` for `Arc<T>`, and any other type unchanged.
-fn shared(ty: &Type) -> &Type {
+fn without_arc(ty: &Type) -> &Type {
     if let Type::Path(path) = ty
         && let Some(last) = path.path.segments.last()
         && last.ident == "Arc"

@@ -11,23 +11,24 @@ use super::claims::Probes;
 use super::lifetimes;
 
 /// Adds probes for a free function's signature.
-pub(super) fn free(function: &Function, names: &Names, out: &mut Probes) {
+pub(super) fn probe_free_function(function: &Function, names: &Names, out: &mut Probes) {
     let name = &function.sig.ident;
     let claim = format!("`{name}` is `{}`", text(&function.sig));
     let callee = quote!(#name);
-    let code_of = |round| probe(&function.sig, &callee, &Instance::default(), names, round);
+    let code_of =
+        |round| signature_probe(&function.sig, &callee, &Instance::default(), names, round);
     for code in in_both_rounds(code_of) {
         out.add(name.to_string(), claim.clone(), &code);
     }
 }
 
 /// Adds probes for the methods and constants in an inherent `impl` block.
-pub(super) fn methods(block: &Methods, names: &Names, out: &mut Probes) {
+pub(super) fn probe_methods(block: &Methods, names: &Names, out: &mut Probes) {
     let Some(owner) = type_name(&block.self_ty) else {
         return;
     };
     let instance =
-        |round| Instance::of_item(&block.generics, names, round)?.with_self(&block.self_ty, names);
+        |round| Instance::for_item(&block.generics, names, round)?.with_self(&block.self_ty, names);
     for function in &block.functions {
         let name = &function.sig.ident;
         let item = format!("{owner}::{name}");
@@ -36,7 +37,7 @@ pub(super) fn methods(block: &Methods, names: &Names, out: &mut Probes) {
             let instance = instance(round)?;
             let owner = instance.self_ty();
             let callee = quote!(<#owner>::#name);
-            probe(&function.sig, &callee, &instance, names, round)
+            signature_probe(&function.sig, &callee, &instance, names, round)
         };
         for code in in_both_rounds(code_of) {
             out.add(item.clone(), claim.clone(), &code);
@@ -60,6 +61,7 @@ pub(super) fn methods(block: &Methods, names: &Names, out: &mut Probes) {
     }
 }
 
+/// Generates a probe for each [`Round`], but only one if both are the same.
 fn in_both_rounds(code_of: impl Fn(Round) -> Option<TokenStream>) -> Vec<TokenStream> {
     let rounds = [Round::Numbers, Round::Strings].into_iter();
     let mut codes: Vec<TokenStream> = rounds.filter_map(code_of).collect();
@@ -68,38 +70,42 @@ fn in_both_rounds(code_of: impl Fn(Round) -> Option<TokenStream>) -> Vec<TokenSt
 }
 
 /// Generates a constant that compiles only if `callee` has the signature `sig`.
-pub(super) fn probe(
+pub(super) fn signature_probe(
     sig: &Signature,
     callee: &TokenStream,
     instance: &Instance,
     names: &Names,
     round: Round,
 ) -> Option<TokenStream> {
-    let instance = instance.clone().with(&sig.generics, names, round)?;
-    let inputs = inputs(sig, &instance, names, round)?;
-    let output = output(sig, &instance, names)?;
-    let exact = sig.asyncness.is_none()
+    let instance = instance
+        .clone()
+        .with_generics(&sig.generics, names, round)?;
+    let inputs = input_types(sig, &instance, names, round)?;
+    let output = output_type(sig, &instance, names)?;
+    // Assigning the function to a pointer checks its whole signature. If it is generic or its
+    // return type has no name, the probe calls it instead.
+    let fits_fn_pointer = sig.asyncness.is_none()
         && sig.generics.type_params().next().is_none()
         && !sig.inputs.iter().any(takes_impl)
         && !matches!(output, Type::ImplTrait(_));
-    let by_reference = receiver_is_reference(sig);
-    let own = sig
+    let borrows_self = receiver_is_reference(sig);
+    let declared_lifetimes = sig
         .generics
         .lifetimes()
         .map(|param| param.lifetime.clone())
         .collect();
-    let lifetimes::Named {
+    let lifetimes::ExplicitSignature {
         inputs,
-        output: named,
+        output: named_output,
         binder,
-    } = lifetimes::name(inputs, output.clone(), by_reference, own);
+    } = lifetimes::name_elided(inputs, output.clone(), borrows_self, declared_lifetimes);
     let binder = if binder.is_empty() {
         quote!()
     } else {
         quote!(for<#(#binder),*>)
     };
-    if exact {
-        return Some(quote!(const _: #binder fn(#(#inputs),*) -> #named = #callee;));
+    if fits_fn_pointer {
+        return Some(quote!(const _: #binder fn(#(#inputs),*) -> #named_output = #callee;));
     }
     let arguments: Vec<_> = (0..inputs.len())
         .map(|index| format_ident!("a{index}"))
@@ -123,7 +129,12 @@ pub(super) fn probe(
 }
 
 /// Returns the types of the parameters, starting with the receiver.
-fn inputs(sig: &Signature, instance: &Instance, names: &Names, round: Round) -> Option<Vec<Type>> {
+fn input_types(
+    sig: &Signature,
+    instance: &Instance,
+    names: &Names,
+    round: Round,
+) -> Option<Vec<Type>> {
     sig.inputs
         .iter()
         .map(|input| match input {
@@ -146,7 +157,7 @@ fn inputs(sig: &Signature, instance: &Instance, names: &Names, round: Round) -> 
         .collect()
 }
 
-fn output(sig: &Signature, instance: &Instance, names: &Names) -> Option<Type> {
+fn output_type(sig: &Signature, instance: &Instance, names: &Names) -> Option<Type> {
     match &sig.output {
         ReturnType::Default => Some(parse_quote!(())),
         ReturnType::Type(_, ty) => instance.spell(&**ty, names),

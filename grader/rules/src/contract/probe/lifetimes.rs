@@ -5,7 +5,7 @@ use syn::visit_mut::{self, VisitMut};
 use syn::{Lifetime, Type};
 
 /// A signature's types with every elided lifetime named.
-pub(super) struct Named {
+pub(super) struct ExplicitSignature {
     pub(super) inputs: Vec<Type>,
     pub(super) output: Type,
     /// The lifetimes for the `for<…>` binder: the newly named ones, and those that the signature
@@ -15,21 +15,21 @@ pub(super) struct Named {
 
 /// Names the elided lifetimes in `inputs`. An elided lifetime in `output` becomes that of `&self`,
 /// or else the only input lifetime.
-pub(super) fn name(
+pub(super) fn name_elided(
     mut inputs: Vec<Type>,
     mut output: Type,
-    by_reference: bool,
-    own: Vec<Lifetime>,
-) -> Named {
+    borrows_self: bool,
+    declared_lifetimes: Vec<Lifetime>,
+) -> ExplicitSignature {
     let mut namer = Namer::default();
-    let mut of_self = None;
+    let mut self_lifetime = None;
     for (index, input) in inputs.iter_mut().enumerate() {
         namer.visit_type_mut(input);
-        if index == 0 && by_reference {
-            of_self = namer.used.first().cloned();
+        if index == 0 && borrows_self {
+            self_lifetime = namer.used.first().cloned();
         }
     }
-    let fixed = of_self.or_else(|| match namer.used.as_slice() {
+    let fixed = self_lifetime.or_else(|| match namer.used.as_slice() {
         [only] => Some(only.clone()),
         _ => None,
     });
@@ -37,8 +37,8 @@ pub(super) fn name(
         output = fill_elided(output, &fixed);
     }
     let mut binder = namer.fresh;
-    binder.extend(own);
-    Named {
+    binder.extend(declared_lifetimes);
+    ExplicitSignature {
         inputs,
         output,
         binder,
@@ -57,14 +57,16 @@ pub(super) fn fill_elided(mut ty: Type, name: &Lifetime) -> Type {
 
 #[derive(Default)]
 struct Namer {
+    /// The names that were made up for elided lifetimes.
     fresh: Vec<Lifetime>,
+    /// The lifetimes seen so far in order, whether written or made up.
     used: Vec<Lifetime>,
     /// The name to give all elided lifetimes. If this is `None`, each gets a fresh name.
     fixed: Option<Lifetime>,
 }
 
 impl Namer {
-    fn next(&mut self) -> Lifetime {
+    fn next_lifetime(&mut self) -> Lifetime {
         if let Some(fixed) = &self.fixed {
             return fixed.clone();
         }
@@ -80,14 +82,14 @@ impl VisitMut for Namer {
     fn visit_type_reference_mut(&mut self, reference: &mut syn::TypeReference) {
         match &reference.lifetime {
             Some(lifetime) if lifetime.ident != "_" => self.used.push(lifetime.clone()),
-            _ => reference.lifetime = Some(self.next()),
+            _ => reference.lifetime = Some(self.next_lifetime()),
         }
         visit_mut::visit_type_mut(self, &mut reference.elem);
     }
 
     fn visit_lifetime_mut(&mut self, lifetime: &mut Lifetime) {
         if lifetime.ident == "_" {
-            *lifetime = self.next();
+            *lifetime = self.next_lifetime();
         } else if lifetime.ident != "static" && !self.used.contains(lifetime) {
             self.used.push(lifetime.clone());
         }

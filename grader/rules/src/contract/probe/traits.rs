@@ -30,36 +30,39 @@ const DUMMY_BOUNDS: [&str; 13] = [
 ];
 
 /// Records in `names` which of the contract's traits the dummy type will implement.
-pub(super) fn probed(contract: &Contract, names: Names) -> Names {
-    let traits = contract.items.iter().filter_map(|item| match item {
-        Item::Trait(item) if item.generics.params.is_empty() => {
-            implemented(item, &names).map(|_| item.ident.to_string())
-        }
-        _ => None,
-    });
-    let traits = traits.collect();
-    names.with_probed(traits)
+pub(super) fn record_dummy_traits(contract: &Contract, names: Names) -> Names {
+    let traits = contract
+        .items
+        .iter()
+        .filter_map(|item| match item {
+            Item::Trait(item) if item.generics.params.is_empty() => {
+                dummy_impl(item, &names).map(|_| item.ident.to_string())
+            }
+            _ => None,
+        })
+        .collect();
+    names.with_dummy_traits(traits)
 }
 
 /// Adds probes for a trait definition. The dummy type implements it with exactly the items that the
 /// contract requires.
-pub(super) fn definition(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
+pub(super) fn probe_definition(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
     // A generic trait is checked through the probes for its implementations.
     if !item.generics.params.is_empty() {
         return;
     }
     let name = &item.ident;
-    if let Some(code) = implemented(item, names) {
+    if let Some(code) = dummy_impl(item, names) {
         let claim =
             format!("`{name}` requires exactly the contract's methods, as it declares them");
         out.add(name.to_string(), claim, &code);
-        defaults(item, names, out);
+        probe_defaults(item, names, out);
     }
-    supertraits(item, names, out);
+    probe_supertraits(item, names, out);
 }
 
 /// Generates `impl Trait for _Dummy`, with only the required items.
-fn implemented(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
+fn dummy_impl(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
     let satisfied = item.supertraits.iter().all(|bound| match bound {
         syn::TypeParamBound::Trait(bound) => bound.path.segments.last().is_some_and(|last| {
             let name = last.ident.to_string();
@@ -73,13 +76,13 @@ fn implemented(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
     let attributes: Vec<TokenStream> = item
         .attrs
         .iter()
-        .filter_map(|attribute| macro_attribute(attribute, names))
+        .filter_map(|attribute| async_trait_attribute(attribute, names))
         .collect();
     let mut members = Vec::new();
     for inner in &item.items {
         match inner {
             syn::TraitItem::Fn(inner) if has_default(inner) => {}
-            syn::TraitItem::Fn(inner) => members.push(method(&inner.sig, names)?),
+            syn::TraitItem::Fn(inner) => members.push(dummy_method(&inner.sig, names)?),
             syn::TraitItem::Type(inner) if inner.default.is_none() => {
                 let ty = Instance::default().choose(&inner.bounds, names, Round::Numbers)?;
                 let name = &inner.ident;
@@ -96,7 +99,7 @@ fn implemented(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
 }
 
 /// Generates an implementation of the method with an unreachable body.
-fn method(sig: &syn::Signature, names: &Names) -> Option<TokenStream> {
+fn dummy_method(sig: &syn::Signature, names: &Names) -> Option<TokenStream> {
     let mut sig = Instance::default().spell(sig, names)?;
     for (index, input) in sig.inputs.iter_mut().enumerate() {
         if let FnArg::Typed(input) = input {
@@ -111,7 +114,7 @@ fn method(sig: &syn::Signature, names: &Names) -> Option<TokenStream> {
 }
 
 /// Adds probes that use each default method, which the dummy type does not implement itself.
-fn defaults(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
+fn probe_defaults(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
     let trait_name = &item.ident;
     let dummy = format_ident!("{DUMMY}");
     let Some(instance) = Instance::default().with_self(&parse_quote!(#dummy), names) else {
@@ -126,7 +129,7 @@ fn defaults(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
         }
         let name = &inner.sig.ident;
         let callee = quote!(<#dummy as #trait_name>::#name);
-        let code = function::probe(&inner.sig, &callee, &instance, names, Round::Numbers);
+        let code = function::signature_probe(&inner.sig, &callee, &instance, names, Round::Numbers);
         if let Some(code) = code {
             let claim = format!(
                 "`{trait_name}::{name}` has a default and is `{}`",
@@ -138,7 +141,7 @@ fn defaults(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
 }
 
 /// Adds a probe that the trait has the contract's supertraits.
-fn supertraits(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
+fn probe_supertraits(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
     let bounds: Option<Vec<syn::TypeParamBound>> = item
         .supertraits
         .iter()
@@ -160,11 +163,11 @@ fn supertraits(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
 
 /// Returns an `#[async_trait]` attribute with its path fully qualified, and `None` for any other
 /// attribute.
-fn macro_attribute(attribute: &syn::Attribute, names: &Names) -> Option<TokenStream> {
+fn async_trait_attribute(attribute: &syn::Attribute, names: &Names) -> Option<TokenStream> {
     if !is_called(attribute.path(), "async_trait") {
         return None;
     }
-    let full = names.full_text(attribute.path())?;
+    let full = names.full_path(attribute.path())?;
     let path: syn::Path = syn::parse_str(&format!("::{full}")).ok()?;
     let arguments = match &attribute.meta {
         syn::Meta::List(list) => {
@@ -177,17 +180,17 @@ fn macro_attribute(attribute: &syn::Attribute, names: &Names) -> Option<TokenStr
 }
 
 /// Adds a probe that a type implements a trait, with the contract's associated types.
-pub(super) fn implementation(block: &Implementation, names: &Names, out: &mut Probes) {
-    let instance = Instance::of_item(&block.generics, names, Round::Numbers)
+pub(super) fn probe_implementation(block: &Implementation, names: &Names, out: &mut Probes) {
+    let instance = Instance::for_item(&block.generics, names, Round::Numbers)
         .and_then(|instance| instance.with_self(&block.self_ty, names));
     let Some(instance) = instance else { return };
-    let (Some(bound), Some(ty)) = (bound(block, &instance, names), instance.self_ty()) else {
+    let (Some(bound), Some(ty)) = (trait_bound(block, &instance, names), instance.self_ty()) else {
         return;
     };
     // Lifetimes cannot be elided outside a signature, so use `'static`.
-    let longest = parse_quote!('static);
-    let bound = lifetimes::fill_elided(parse_quote!(#bound), &longest);
-    let ty = lifetimes::fill_elided(parse_quote!(#ty), &longest);
+    let static_lifetime = parse_quote!('static);
+    let bound = lifetimes::fill_elided(parse_quote!(#bound), &static_lifetime);
+    let ty = lifetimes::fill_elided(parse_quote!(#ty), &static_lifetime);
     let shown = type_name(&block.self_ty).unwrap_or_else(|| text(&block.self_ty));
     let claim = format!("`{shown}` implements `{}`", text(&block.trait_));
     let code = quote! {
@@ -200,7 +203,7 @@ pub(super) fn implementation(block: &Implementation, names: &Names, out: &mut Pr
 }
 
 /// Returns the implemented trait as a bound, such as `Iterator<Item = u8>`.
-fn bound(block: &Implementation, instance: &Instance, names: &Names) -> Option<syn::Path> {
+fn trait_bound(block: &Implementation, instance: &Instance, names: &Names) -> Option<syn::Path> {
     let mut path = instance.spell(&block.trait_, names)?;
     let last = path.segments.last_mut()?;
     if block.types.is_empty() {

@@ -1,4 +1,4 @@
-use super::{DEEPEST, tokens};
+use super::{DEEPEST, TokeniseError, tokenise};
 
 /// Ways to nest with each link one level, all of which the compiler's grammar knows: what comes
 /// first, what is repeated, what stands inside, what closes each level, and what comes last.
@@ -77,7 +77,11 @@ pub(crate) fn deepest(form: &[&str; 5]) -> String {
 }
 
 fn is_too_deep(text: &str) -> bool {
-    tokens(text).expect("these are tokens").is_err()
+    match tokenise(text) {
+        Ok(_) => false,
+        Err(TokeniseError::TooDeep(_)) => true,
+        Err(TokeniseError::Invalid(error)) => panic!("invalid tokens: {error}"),
+    }
 }
 
 #[test]
@@ -99,7 +103,9 @@ fn the_place_is_where_it_gets_too_deep() {
         "(".repeat(5_000),
         ")".repeat(5_000)
     );
-    let place = tokens(&text).unwrap().unwrap_err();
+    let Err(TokeniseError::TooDeep(place)) = tokenise(&text) else {
+        panic!("expected the text to be too deep");
+    };
     assert_eq!(place.start().line, 3);
 }
 
