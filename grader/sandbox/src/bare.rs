@@ -105,7 +105,7 @@ fn watch(
         stdout,
         stderr,
         exit,
-        owner: None,
+        grader: None,
     };
     let mut spawned = Spawned {
         child,

@@ -62,15 +62,21 @@ pub struct PanicReport {
 pub struct Observation {
     /// How the process ended.
     pub ending: Ending,
-    /// Whether the test sent exactly one valid proof of completion, and nothing after it.
+    /// Whether the process proved that the test's body ran to its end, by sending the grader's
+    /// secret nonce back exactly once, as its last message.
     pub proof: bool,
-    /// The number that the proof gave for the test's negative control, if it gave one.
+    /// The ID of the test's negative control, if the proof included one. A negative control runs
+    /// the same body but must not send a proof, which exposes a submission that forges proofs. Its
+    /// ID is secret, so the grader can skip the control if this one is correct.
     pub control_id: Option<u64>,
-    /// Whether the channel of the proof carried anything that the harness never sends.
+    /// Whether the process sent the grader something that the test harness never sends, such as a
+    /// malformed message, a wrong nonce, or data after its final message.
     pub garbled: bool,
-    /// Whether the body ended although a hidden assertion had failed.
+    /// Whether an assertion of a hidden test failed but the test still ran to its end, for example
+    /// because the submission caught the panic.
     pub swallowed: bool,
-    /// Whether a negative control's body ended.
+    /// Whether the process reported that it ran a [negative control](Self::control_id) to its end.
+    /// A control sends this report instead of a proof.
     pub control_ended: bool,
     /// The panics, in order.
     pub panics: Vec<PanicReport>,

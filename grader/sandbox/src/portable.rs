@@ -117,10 +117,10 @@ fn wait(child: &mut Child, streams: [&File; 3], deadline: Duration) -> io::Resul
     }
 }
 
-fn read(mut file: &File, offset: usize, most: usize) -> io::Result<Vec<u8>> {
+fn read(mut file: &File, offset: usize, max_bytes: usize) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     file.seek(SeekFrom::Start(offset as u64))?;
-    file.take(most as u64).read_to_end(&mut bytes)?;
+    file.take(max_bytes as u64).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 

@@ -63,8 +63,8 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
     let Reply::Host {
         landlock_abi,
         seccomp,
-        sealed_memory,
-        open,
+        sealing_error,
+        containment_error,
     } = worker.first_reply()?
     else {
         return Err(SandboxError::Lost("it did not describe the machine".into()));
@@ -79,12 +79,12 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
         let trouble = Trouble::new(Trouble::SECCOMP_STEP, "the kernel does not offer it");
         missing.push(lacking("seccomp filters", &both, &trouble));
     }
-    if let Some(trouble) = sealed_memory {
+    if let Some(trouble) = sealing_error {
         missing.push(lacking("executable sealed memory", &both, &trouble));
     }
     // If Landlock or seccomp is missing, that already explains this failure.
     if missing.is_empty()
-        && let Some(trouble) = open
+        && let Some(trouble) = containment_error
     {
         let feature = "proof that access to files and sockets is blocked without namespaces";
         missing.push(lacking(feature, &[Profile::Contained], &trouble));

@@ -12,8 +12,12 @@
 //!   |<--------------------------------------|   at most once, and last
 //! ```
 //!
-//! In 'D', a `u64` may follow the nonce. It is the number of the test's negative control, which
-//! appears only in the test's code.
+//! The last frame says how the test's body ended:
+//!
+//! - 'D' is the proof that it finished. A `u64` may follow the nonce. It is the number of the
+//!   test's negative control, which appears only in the test's code.
+//! - 'F' says that it finished even though an assertion of a hidden test had failed.
+//! - 'T' says that it finished as a negative control, which must not send a proof.
 //!
 //! Integers are little endian. All that the test sends is untrusted.
 
@@ -61,7 +65,7 @@ pub(super) fn open_channel(
 
 /// Combines a test's ending and output with the frames that it sent.
 pub(super) fn observation(watched: Watched, nonce: &[u8; NONCE_BYTES]) -> Observation {
-    let statement = read(&watched.channel, nonce);
+    let statement = decode_frames(&watched.channel, nonce);
     Observation {
         ending: watched.ending,
         proof: statement.proof,
@@ -76,7 +80,7 @@ pub(super) fn observation(watched: Watched, nonce: &[u8; NONCE_BYTES]) -> Observ
     }
 }
 
-/// The decoded frames that a test sent on the channel.
+/// The decoded frames that a test sent on the channel. [`Observation`] explains the fields.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(super) struct Statement {
     pub(super) proof: bool,
@@ -88,7 +92,7 @@ pub(super) struct Statement {
 }
 
 /// Reads all that a test sent, up to the end of the stream.
-pub(super) fn read(mut bytes: &[u8], nonce: &[u8; NONCE_BYTES]) -> Statement {
+pub(super) fn decode_frames(mut bytes: &[u8], nonce: &[u8; NONCE_BYTES]) -> Statement {
     let mut statement = Statement {
         garbled: bytes.len() > MAX_CHANNEL_BYTES,
         ..Statement::default()
@@ -111,7 +115,7 @@ pub(super) fn read(mut bytes: &[u8], nonce: &[u8; NONCE_BYTES]) -> Statement {
             }
             (b'F', []) => statement.swallowed = true,
             (b'T', []) => statement.control_ended = true,
-            (b'P', payload) => match panic_report(payload) {
+            (b'P', payload) => match parse_panic_report(payload) {
                 Some(report) => statement.panics.push(report),
                 None => statement.garbled = true,
             },
@@ -122,6 +126,8 @@ pub(super) fn read(mut bytes: &[u8], nonce: &[u8; NONCE_BYTES]) -> Statement {
     statement
 }
 
+/// Returns the kind and payload of the first frame and the bytes after it, or `None` if the frame
+/// is incomplete or too long.
 fn split_frame(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
     let (&kind, rest) = bytes.split_first()?;
     let (length, rest) = rest.split_first_chunk::<4>()?;
@@ -133,7 +139,7 @@ fn split_frame(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
     Some((kind, payload, rest))
 }
 
-fn panic_report(payload: &[u8]) -> Option<PanicReport> {
+fn parse_panic_report(payload: &[u8]) -> Option<PanicReport> {
     let text = String::from_utf8_lossy(payload);
     let mut parts = text.splitn(5, '\n');
     let hidden = match parts.next()? {
@@ -167,7 +173,7 @@ mod tests {
 
     #[track_caller]
     fn check(frames: &[Vec<u8>], expect: Statement) {
-        assert_eq!(read(&frames.concat(), &NONCE), expect);
+        assert_eq!(decode_frames(&frames.concat(), &NONCE), expect);
     }
 
     fn garbled() -> Statement {
@@ -227,7 +233,7 @@ mod tests {
     fn nothing_may_follow_a_conclusion() {
         check(&[frame(b'D', &NONCE), frame(b'D', &NONCE)], garbled());
         check(&[frame(b'D', &NONCE), b"x".to_vec()], garbled());
-        let twice = read(&[frame(b'T', b""), frame(b'D', &NONCE)].concat(), &NONCE);
+        let twice = decode_frames(&[frame(b'T', b""), frame(b'D', &NONCE)].concat(), &NONCE);
         assert!(twice.garbled && !twice.proof);
     }
 

@@ -19,7 +19,7 @@ pub(super) fn remedy(trouble: &Trouble) -> String {
         Trouble::SECCOMP_STEP => "use a kernel with seccomp filters, on x86-64 or ARM64",
         Trouble::SEALING_STEP => "allow executable memory files (`sysctl vm.memfd_noexec=0`)",
         // Some systems let a user make a namespace and then refuse every use of it.
-        _ => return allow_namespaces(&settings::refusing(), settings::in_container()),
+        _ => return allow_namespaces(&settings::sysctl_fixes(), settings::in_container()),
     }
     .to_owned()
 }

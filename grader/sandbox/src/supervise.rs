@@ -43,23 +43,25 @@ pub(super) struct Streams<'a> {
     /// Becomes readable when the process ends.
     pub(super) exit: Option<OwnedFd>,
     /// The connection to the grader, which hangs up when the grader is gone.
-    pub(super) owner: Option<BorrowedFd<'a>>,
+    pub(super) grader: Option<BorrowedFd<'a>>,
 }
 
 /// Watches `process` until it ends, and then kills any processes that it left behind.
 ///
 /// # Errors
 ///
-/// `ConnectionAborted` when the owner hung up; else a failed system call. The process is gone in
-/// either case.
+/// Returns `ConnectionAborted` if the grader hung up, or else the error of a failed system call.
 pub(super) fn supervise(
     process: &mut impl Process,
     streams: Streams<'_>,
     bounds: Bounds,
 ) -> io::Result<Watched> {
     let started = Instant::now();
-    // A test's last prints lead to its failure, and a compiler's first errors cause the others.
+    // Keep the end of a test's output, which leads up to its failure, but the start of a
+    // compiler's, whose first errors cause the others.
     let is_test = streams.proof.is_some();
+    // Keep one byte more than the channel's limit, so that the decoder can tell that it was
+    // exceeded.
     let mut sinks = [
         Sink::new(
             streams.proof,
@@ -72,24 +74,24 @@ pub(super) fn supervise(
     for sink in &mut sinks[1..] {
         sink.keeps_the_end = is_test;
     }
-    let end = watch(
+    let reason = read_until_stopped(
         process,
         &mut sinks,
         &streams.exit,
-        streams.owner,
+        streams.grader,
         started,
         bounds.deadline,
     );
     let elapsed = started.elapsed();
     process.kill_and_reap()?;
-    let end = end?;
+    let reason = reason?;
     // All writers are gone, so read what is left in the pipes.
     for sink in &mut sinks {
-        while sink.stream.is_some() && !sink.flooded() && sink.drain()? {}
+        while sink.stream.is_some() && !sink.is_flooded() && sink.read_chunk()? {}
     }
     let [channel, stdout, stderr] = sinks;
     Ok(Watched {
-        ending: ending(end, &stderr.kept),
+        ending: classify_ending(reason, &stderr.kept),
         channel: channel.kept,
         stdout: stdout.captured(),
         stderr: stderr.captured(),
@@ -116,57 +118,60 @@ pub(super) fn open_pidfd(_pid: i32) -> Option<OwnedFd> {
     None
 }
 
-enum End {
-    Itself(Ended),
-    Late,
-    Flood,
+/// The reason why the supervisor stopped watching a process.
+enum StopReason {
+    Ended(Ended),
+    TimedOut,
+    Flooded,
 }
 
-fn watch(
+fn read_until_stopped(
     process: &mut impl Process,
     sinks: &mut [Sink; 3],
     exit: &Option<OwnedFd>,
-    owner: Option<BorrowedFd<'_>>,
+    grader: Option<BorrowedFd<'_>>,
     started: Instant,
     deadline: Duration,
-) -> io::Result<End> {
+) -> io::Result<StopReason> {
     loop {
         if let Some(ended) = process.try_wait()? {
-            return Ok(End::Itself(ended));
+            return Ok(StopReason::Ended(ended));
         }
-        if sinks.iter().any(Sink::flooded) {
-            return Ok(End::Flood);
+        if sinks.iter().any(Sink::is_flooded) {
+            return Ok(StopReason::Flooded);
         }
-        let mut patience = deadline.saturating_sub(started.elapsed());
-        if patience.is_zero() {
-            return Ok(End::Late);
+        let mut timeout = deadline.saturating_sub(started.elapsed());
+        if timeout.is_zero() {
+            return Ok(StopReason::TimedOut);
         }
         if exit.is_none() {
-            patience = patience.min(TICK);
+            timeout = timeout.min(TICK);
         }
-        wait(sinks, exit, owner, patience)?;
+        poll_and_read(sinks, exit, grader, timeout)?;
     }
 }
 
 /// Waits for an event, and reads what the process wrote.
-fn wait(
+fn poll_and_read(
     sinks: &mut [Sink; 3],
     exit: &Option<OwnedFd>,
-    owner: Option<BorrowedFd<'_>>,
-    patience: Duration,
+    grader: Option<BorrowedFd<'_>>,
+    timeout: Duration,
 ) -> io::Result<()> {
     let ready: Vec<bool> = {
         let mut fds = Vec::with_capacity(5);
         let streams = sinks.iter().filter_map(|sink| sink.stream.as_ref());
         fds.extend(streams.map(|stream| PollFd::new(stream.as_fd(), PollFlags::POLLIN)));
-        let readable = fds.len();
-        fds.extend(owner.map(|owner| PollFd::new(owner, PollFlags::empty())));
-        fds.extend(
-            exit.as_ref()
-                .map(|exit| PollFd::new(exit.as_fd(), PollFlags::POLLIN)),
-        );
+        let stream_count = fds.len();
+        if let Some(grader) = grader {
+            // `poll` reports a hang-up even if no events are requested.
+            fds.push(PollFd::new(grader, PollFlags::empty()));
+        }
+        if let Some(exit) = exit {
+            fds.push(PollFd::new(exit.as_fd(), PollFlags::POLLIN));
+        }
         // Rounded up: a wait of 0 ms would spin.
-        let millis = i32::try_from(patience.as_millis() + 1).unwrap_or(i32::MAX);
+        let millis = i32::try_from(timeout.as_millis() + 1).unwrap_or(i32::MAX);
         match poll(
             &mut fds,
             PollTimeout::try_from(millis).unwrap_or(PollTimeout::MAX),
@@ -174,34 +179,34 @@ fn wait(
             Ok(_) | Err(Errno::EINTR) => {}
             Err(error) => return Err(error.into()),
         }
-        if owner.is_some() && fds[readable].any() == Some(true) {
+        if grader.is_some() && fds[stream_count].any() == Some(true) {
             return Err(io::ErrorKind::ConnectionAborted.into());
         }
-        fds[..readable]
+        fds[..stream_count]
             .iter()
             .map(|fd| fd.any() == Some(true))
             .collect()
     };
     let open = sinks.iter_mut().filter(|sink| sink.stream.is_some());
     for (sink, _) in open.zip(ready).filter(|(_, ready)| *ready) {
-        sink.drain()?;
+        sink.read_chunk()?;
     }
     Ok(())
 }
 
-fn ending(end: End, stderr: &[u8]) -> Ending {
-    match end {
-        End::Late => Ending::TimedOut,
-        End::Flood => Ending::Flooded,
-        End::Itself(Ended::Exited(status)) => Ending::Exited(status),
-        End::Itself(Ended::Signalled(libc::SIGXCPU)) => Ending::CpuExhausted,
+fn classify_ending(reason: StopReason, stderr: &[u8]) -> Ending {
+    match reason {
+        StopReason::TimedOut => Ending::TimedOut,
+        StopReason::Flooded => Ending::Flooded,
+        StopReason::Ended(Ended::Exited(status)) => Ending::Exited(status),
+        StopReason::Ended(Ended::Signalled(libc::SIGXCPU)) => Ending::CpuExhausted,
         // Only the wording depends on this text, which the process could have written by itself.
-        End::Itself(Ended::Signalled(libc::SIGABRT))
+        StopReason::Ended(Ended::Signalled(libc::SIGABRT))
             if contains(stderr, b"memory allocation of") =>
         {
             Ending::OutOfMemory
         }
-        End::Itself(Ended::Signalled(signal)) => Ending::Signalled(signal),
+        StopReason::Ended(Ended::Signalled(signal)) => Ending::Signalled(signal),
     }
 }
 
@@ -213,14 +218,16 @@ fn contains(text: &[u8], part: &[u8]) -> bool {
 struct Sink {
     stream: Option<File>,
     kept: Vec<u8>,
-    keep: usize,
+    max_kept_bytes: usize,
+    /// Whether to keep the last bytes of a long output instead of the first.
     keeps_the_end: bool,
-    seen: u64,
-    flood: u64,
+    total_bytes: u64,
+    /// The process is killed once it has written more than this.
+    flood_bytes: u64,
 }
 
 impl Sink {
-    fn new(stream: Option<OwnedFd>, keep: usize, flood: u64) -> io::Result<Self> {
+    fn new(stream: Option<OwnedFd>, max_kept_bytes: usize, flood_bytes: u64) -> io::Result<Self> {
         if let Some(stream) = &stream {
             let flags = OFlag::from_bits_retain(fcntl(stream, FcntlArg::F_GETFL)?);
             fcntl(stream, FcntlArg::F_SETFL(flags | OFlag::O_NONBLOCK))?;
@@ -228,24 +235,24 @@ impl Sink {
         Ok(Self {
             stream: stream.map(File::from),
             kept: Vec::new(),
-            keep,
+            max_kept_bytes,
             keeps_the_end: false,
-            seen: 0,
-            flood,
+            total_bytes: 0,
+            flood_bytes,
         })
     }
 
-    fn flooded(&self) -> bool {
-        self.seen > self.flood
+    fn is_flooded(&self) -> bool {
+        self.total_bytes > self.flood_bytes
     }
 
     /// Reads one chunk, and returns false if none is available. Closes the stream at its end.
-    fn drain(&mut self) -> io::Result<bool> {
+    fn read_chunk(&mut self) -> io::Result<bool> {
         let Some(stream) = &mut self.stream else {
             return Ok(false);
         };
-        let mut piece = [0; 64 * 1024];
-        let count = match stream.read(&mut piece) {
+        let mut chunk = [0; 64 * 1024];
+        let count = match stream.read(&mut chunk) {
             Ok(count) => count,
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => return Ok(false),
             Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(true),
@@ -257,16 +264,17 @@ impl Sink {
             self.stream = None;
             return Ok(false);
         }
-        self.seen += count as u64;
-        self.kept.extend_from_slice(&piece[..count]);
+        self.total_bytes += count as u64;
+        self.kept.extend_from_slice(&chunk[..count]);
         if self.keeps_the_end {
-            self.kept.drain(..self.kept.len().saturating_sub(self.keep));
+            self.kept
+                .drain(..self.kept.len().saturating_sub(self.max_kept_bytes));
         }
-        self.kept.truncate(self.keep);
+        self.kept.truncate(self.max_kept_bytes);
         Ok(true)
     }
 
     fn captured(&self) -> Captured {
-        Captured::new(&self.kept, self.seen > self.kept.len() as u64)
+        Captured::new(&self.kept, self.total_bytes > self.kept.len() as u64)
     }
 }

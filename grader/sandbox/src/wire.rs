@@ -32,9 +32,9 @@ pub(super) enum Reply {
     Host {
         landlock_abi: i32,
         seccomp: bool,
-        sealed_memory: Option<Trouble>,
+        sealing_error: Option<Trouble>,
         /// What a test could reach without namespaces, or why that could not be tried.
-        open: Option<Trouble>,
+        containment_error: Option<Trouble>,
     },
     /// The sandbox is set up.
     Ready { private_proc: bool },

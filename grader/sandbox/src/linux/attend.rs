@@ -10,8 +10,8 @@ use super::super::watched::{Bounds, Watched};
 use super::child;
 
 /// Converts environment variables to the form that `execve` takes.
-pub(crate) fn environment(variables: &[(String, String)]) -> Result<Vec<CString>, Trouble> {
-    texts(
+pub(crate) fn c_environment(variables: &[(String, String)]) -> Result<Vec<CString>, Trouble> {
+    c_strings(
         variables
             .iter()
             .map(|(name, value)| format!("{name}={value}")),
@@ -19,7 +19,7 @@ pub(crate) fn environment(variables: &[(String, String)]) -> Result<Vec<CString>
 }
 
 /// Converts strings to the form that `execve` takes.
-pub(crate) fn texts(texts: impl Iterator<Item = String>) -> Result<Vec<CString>, Trouble> {
+pub(crate) fn c_strings(texts: impl Iterator<Item = String>) -> Result<Vec<CString>, Trouble> {
     texts
         .map(CString::new)
         .collect::<Result<_, _>>()
@@ -28,7 +28,7 @@ pub(crate) fn texts(texts: impl Iterator<Item = String>) -> Result<Vec<CString>,
 
 /// Supervises a process until it ends or the grader disconnects.
 pub(crate) fn watch(
-    owner: &UnixStream,
+    grader: &UnixStream,
     child: child::Child,
     proof: Option<OwnedFd>,
     bounds: Bounds,
@@ -44,7 +44,7 @@ pub(crate) fn watch(
         stdout,
         stderr,
         exit,
-        owner: Some(owner.as_fd()),
+        grader: Some(grader.as_fd()),
     };
     supervise(&mut process, streams, bounds).during("watching a process")
 }

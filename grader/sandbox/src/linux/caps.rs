@@ -9,6 +9,8 @@ use super::super::error::{During, Trouble};
 /// The highest capability number that a kernel may have one day.
 const MAX_CAPABILITY: libc::c_ulong = 63;
 
+const LINUX_CAPABILITY_VERSION_3: u32 = 0x2008_0522;
+
 /// Empties all capability sets of the calling process, and prevents `execve` from restoring them.
 #[allow(unsafe_code)]
 pub(crate) fn drop_all() -> Result<(), Trouble> {
@@ -19,7 +21,7 @@ pub(crate) fn drop_all() -> Result<(), Trouble> {
             break;
         }
     }
-    let header = [0x2008_0522_u32, 0];
+    let header = [LINUX_CAPABILITY_VERSION_3, 0];
     let sets = [0_u32; 6];
     // SAFETY: version 3 of the call reads a header of two words and two triples of words.
     let result = unsafe { libc::syscall(libc::SYS_capset, header.as_ptr(), sets.as_ptr()) };

@@ -55,23 +55,28 @@ pub(crate) struct Child {
     pub(crate) exit: Option<OwnedFd>,
 }
 
-/// Starts a process whose descriptor 0 is `stdin`. `alone` says that the worker is the first
-/// process of a namespace, so that everything else in it may be killed.
-pub(crate) fn start(launch: &Launch, stdin: OwnedFd, alone: bool) -> Result<Child, Trouble> {
+/// Starts a process whose descriptor 0 is `stdin`. `worker_is_init` says that the worker is the
+/// first process of a namespace, so that everything else in it may be killed.
+pub(crate) fn start(
+    launch: &Launch,
+    stdin: OwnedFd,
+    worker_is_init: bool,
+) -> Result<Child, Trouble> {
     let step = "making pipes";
     let (stdout, their_stdout) = pipe2(OFlag::O_CLOEXEC).during(step)?;
     let (stderr, their_stderr) = pipe2(OFlag::O_CLOEXEC).during(step)?;
     let (failure, their_failure) = pipe2(OFlag::O_CLOEXEC).during(step)?;
-    let pointers = Pointers::new(launch);
+    let pointers = ExecPointers::new(launch);
     // SAFETY: the worker has no other thread that could hold a lock.
     #[allow(unsafe_code)]
     let forked = unsafe { fork() }.during("starting a process")?;
     let pid = match forked {
         ForkResult::Parent { child } => child,
         ForkResult::Child => {
-            let trouble = confine(launch, &stdin, &their_stdout, &their_stderr)
-                .map(|()| execute(launch, &pointers))
-                .unwrap_or_else(|trouble| trouble);
+            let trouble = match confine(launch, &stdin, &their_stdout, &their_stderr) {
+                Ok(()) => execute(launch, &pointers),
+                Err(trouble) => trouble,
+            };
             // If the parent is gone, there is nowhere to report an error.
             let _ = serde_json::to_writer(File::from(their_failure), &trouble);
             // SAFETY: ends this process without running what belongs to the worker.
@@ -84,9 +89,10 @@ pub(crate) fn start(launch: &Launch, stdin: OwnedFd, alone: bool) -> Result<Chil
     drop((stdin, their_stdout, their_stderr, their_failure));
     let mut process = Forked {
         pid,
-        alone,
+        worker_is_init,
         ended: None,
     };
+    // A successful `execve` closes this pipe, so an empty report means that the program started.
     let mut report = Vec::new();
     File::from(failure)
         .read_to_end(&mut report)
@@ -106,14 +112,14 @@ pub(crate) fn start(launch: &Launch, stdin: OwnedFd, alone: bool) -> Result<Chil
 }
 
 /// The arrays that `execve` takes, made before the fork.
-struct Pointers {
+struct ExecPointers {
     arguments: Vec<*const libc::c_char>,
     environment: Vec<*const libc::c_char>,
 }
 
-impl Pointers {
+impl ExecPointers {
     fn new(launch: &Launch) -> Self {
-        let list = |texts: &[CString]| {
+        let null_terminated = |texts: &[CString]| {
             texts
                 .iter()
                 .map(|text| text.as_ptr())
@@ -121,8 +127,8 @@ impl Pointers {
                 .collect()
         };
         Self {
-            arguments: list(&launch.arguments),
-            environment: list(&launch.environment),
+            arguments: null_terminated(&launch.arguments),
+            environment: null_terminated(&launch.environment),
         }
     }
 }
@@ -141,14 +147,15 @@ fn confine(
     close_others_on_exec().during("closing descriptors")?;
     setsid().during("leaving the worker's session")?;
     chdir(&launch.folder).during("entering the working folder")?;
-    limit(&launch.limits, launch.threads).during("setting limits")?;
+    set_limits(&launch.limits, launch.threads).during("setting limits")?;
     caps::drop_all()?;
     launch.landlock_rules.enforce()?;
     launch.filters.install()
 }
 
+/// Replaces this process with the program. Returns only if that fails.
 #[allow(unsafe_code)]
-fn execute(launch: &Launch, pointers: &Pointers) -> Trouble {
+fn execute(launch: &Launch, pointers: &ExecPointers) -> Trouble {
     let arguments = pointers.arguments.as_ptr();
     let environment = pointers.environment.as_ptr();
     // SAFETY: the arrays end with null, and they and their strings live in `launch`, which outlives
@@ -186,21 +193,21 @@ fn close_others_on_exec() -> nix::Result<()> {
     Errno::result(result).map(drop)
 }
 
-fn limit(limits: &Limits, threads: u64) -> nix::Result<()> {
+fn set_limits(limits: &Limits, threads: u64) -> nix::Result<()> {
     const MIB: u64 = 1024 * 1024;
-    let same = |resource, value| setrlimit(resource, value, value);
-    same(Resource::RLIMIT_CORE, 0)?;
-    same(Resource::RLIMIT_FSIZE, limits.file_mib * MIB)?;
-    same(Resource::RLIMIT_NOFILE, limits.open_files)?;
-    same(Resource::RLIMIT_MEMLOCK, 0)?;
+    let set_soft_and_hard = |resource, value| setrlimit(resource, value, value);
+    set_soft_and_hard(Resource::RLIMIT_CORE, 0)?;
+    set_soft_and_hard(Resource::RLIMIT_FSIZE, limits.file_mib * MIB)?;
+    set_soft_and_hard(Resource::RLIMIT_NOFILE, limits.open_files)?;
+    set_soft_and_hard(Resource::RLIMIT_MEMLOCK, 0)?;
     // The soft limit sends `SIGXCPU`, which tells us the cause. The hard limit cannot be caught.
     setrlimit(
         Resource::RLIMIT_CPU,
         limits.cpu_seconds,
         limits.cpu_seconds + 1,
     )?;
-    same(Resource::RLIMIT_NPROC, threads)?;
-    same(Resource::RLIMIT_AS, limits.memory_mib * MIB)
+    set_soft_and_hard(Resource::RLIMIT_NPROC, threads)?;
+    set_soft_and_hard(Resource::RLIMIT_AS, limits.memory_mib * MIB)
 }
 
 /// Returns the value for `RLIMIT_NPROC`, which counts all threads of a user. Unless the worker is
@@ -227,7 +234,7 @@ pub(crate) fn thread_limit(limits: &Limits, counted_apart: bool) -> u64 {
 /// A process that a worker started.
 pub(crate) struct Forked {
     pid: Pid,
-    alone: bool,
+    worker_is_init: bool,
     ended: Option<Ended>,
 }
 
@@ -243,7 +250,7 @@ impl Process for Forked {
     }
 
     fn kill_and_reap(&mut self) -> io::Result<()> {
-        if self.alone {
+        if self.worker_is_init {
             // Kill everything in the namespace except its first process, which is the worker.
             let _ = kill(Pid::from_raw(-1), Signal::SIGKILL);
         } else {
@@ -253,7 +260,7 @@ impl Process for Forked {
         }
         // Reap the orphans that the worker has adopted.
         loop {
-            let flags = if self.alone {
+            let flags = if self.worker_is_init {
                 WaitPidFlag::empty()
             } else {
                 WaitPidFlag::WNOHANG

@@ -29,14 +29,20 @@ const WRITABLE: [&str; 2] = ["/tmp", "/var/tmp"];
 ///
 /// # Errors
 ///
-/// The door that was open, or the step that failed.
+/// Fails if the confined process got access, or if the check could not be made.
 pub(crate) fn prove() -> Result<(), Trouble> {
     let view = View::of_libraries().during("looking for libraries")?;
     let landlock_rules = landlock_for_tests(&view, false, false)?;
     let filters = Filters::for_tests(false)?;
     // An access that already fails without the sandbox would prove nothing.
-    let doors: Vec<Door> = Door::all().into_iter().filter(Door::opens).collect();
-    if !doors.iter().any(|door| matches!(door, Door::Read(_))) {
+    let accesses: Vec<ForbiddenAccess> = ForbiddenAccess::all()
+        .into_iter()
+        .filter(ForbiddenAccess::succeeds)
+        .collect();
+    if !accesses
+        .iter()
+        .any(|access| matches!(access, ForbiddenAccess::Read(_)))
+    {
         return Err(Trouble::new(STEP, "there is no file to try it with"));
     }
     let (ours, theirs) = pipe2(OFlag::O_CLOEXEC).during(STEP)?;
@@ -48,7 +54,7 @@ pub(crate) fn prove() -> Result<(), Trouble> {
             let result = caps::drop_all()
                 .and_then(|()| landlock_rules.enforce())
                 .and_then(|()| filters.install())
-                .and_then(|()| doors.iter().try_for_each(Door::must_be_closed));
+                .and_then(|()| accesses.iter().try_for_each(ForbiddenAccess::check_blocked));
             // If the parent is gone, there is nowhere to report an error.
             let _ = serde_json::to_writer(File::from(theirs), &result.err());
             // SAFETY: ends this process without running what belongs to the worker.
@@ -63,20 +69,20 @@ pub(crate) fn prove() -> Result<(), Trouble> {
     File::from(ours).read_to_end(&mut text).during(STEP)?;
     waitpid(child, None).during(STEP)?;
     // A missing answer counts as a failure.
-    let silent = |_| Trouble::new(STEP, "the process that tried it did not answer");
-    let found: Option<Trouble> = serde_json::from_slice(&text).map_err(silent)?;
+    let no_answer = |_| Trouble::new(STEP, "the process that tried it did not answer");
+    let found: Option<Trouble> = serde_json::from_slice(&text).map_err(no_answer)?;
     found.map_or(Ok(()), Err)
 }
 
 const STEP: &str = "checking that `contained` blocks access to files and sockets";
 
-enum Door {
+enum ForbiddenAccess {
     Read(&'static str),
     Write(&'static str),
     Socket(AddressFamily),
 }
 
-impl Door {
+impl ForbiddenAccess {
     fn all() -> Vec<Self> {
         let sockets = [
             AddressFamily::Inet,
@@ -92,7 +98,7 @@ impl Door {
             .collect()
     }
 
-    fn opens(&self) -> bool {
+    fn succeeds(&self) -> bool {
         match self {
             Self::Read(path) => File::open(path).is_ok(),
             // An unnamed file leaves nothing behind.
@@ -107,8 +113,8 @@ impl Door {
         }
     }
 
-    fn must_be_closed(&self) -> Result<(), Trouble> {
-        if !self.opens() {
+    fn check_blocked(&self) -> Result<(), Trouble> {
+        if !self.succeeds() {
             return Ok(());
         }
         let what = match self {

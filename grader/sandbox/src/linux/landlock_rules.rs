@@ -11,7 +11,7 @@ use super::super::error::Trouble;
 use super::view::{Access, View};
 
 /// The newest set of rights that we ask for; older kernels enforce those that they know.
-const NEWEST: ABI = ABI::V6;
+const NEWEST_ABI: ABI = ABI::V6;
 
 /// What a confined process may do with files, ports and signals.
 pub(crate) struct Landlock {
@@ -23,21 +23,21 @@ fn trouble(error: impl std::fmt::Display) -> Trouble {
 }
 
 impl Landlock {
-    /// Creates rules for the files of `view`, and the few that every process needs. The paths are
-    /// opened immediately.
-    pub(crate) fn new(view: &View, tcp: bool, executables: bool) -> Result<Self, Trouble> {
+    /// Creates rules for the files of `view`, whose paths are opened immediately. Without
+    /// `allow_execute`, only the dynamic loader may be executed.
+    pub(crate) fn new(view: &View, allow_tcp: bool, allow_execute: bool) -> Result<Self, Trouble> {
         let mut rules = Ruleset::default()
             .set_compatibility(CompatLevel::HardRequirement)
             .handle_access(AccessFs::from_all(ABI::V1))
             .map_err(trouble)?
             .set_compatibility(CompatLevel::BestEffort)
-            .handle_access(AccessFs::from_all(NEWEST))
+            .handle_access(AccessFs::from_all(NEWEST_ABI))
             .map_err(trouble)?
-            .scope(Scope::from_all(NEWEST))
+            .scope(Scope::from_all(NEWEST_ABI))
             .map_err(trouble)?;
-        if !tcp {
+        if !allow_tcp {
             rules = rules
-                .handle_access(AccessNet::from_all(NEWEST))
+                .handle_access(AccessNet::from_all(NEWEST_ABI))
                 .map_err(trouble)?;
         }
         let mut landlock_rules = Self {
@@ -45,9 +45,13 @@ impl Landlock {
         };
         for (path, access) in &view.mounts {
             let rights = match access {
-                Access::Read if executables || is_loader(path) => AccessFs::from_read(NEWEST),
-                Access::Read => AccessFs::from_read(NEWEST) & !BitFlags::from(AccessFs::Execute),
-                Access::Write => AccessFs::from_all(NEWEST) & !BitFlags::from(AccessFs::Execute),
+                Access::Read if allow_execute || is_loader(path) => AccessFs::from_read(NEWEST_ABI),
+                Access::Read => {
+                    AccessFs::from_read(NEWEST_ABI) & !BitFlags::from(AccessFs::Execute)
+                }
+                Access::Write => {
+                    AccessFs::from_all(NEWEST_ABI) & !BitFlags::from(AccessFs::Execute)
+                }
             };
             landlock_rules = landlock_rules.allow(path, rights)?;
         }
@@ -66,7 +70,7 @@ impl Landlock {
         let rights = if metadata.is_dir() {
             rights
         } else {
-            rights & AccessFs::from_file(NEWEST)
+            rights & AccessFs::from_file(NEWEST_ABI)
         };
         let folder = PathFd::new(path).map_err(trouble)?;
         self.rules = self
@@ -95,7 +99,7 @@ impl Landlock {
 
     /// Allows the temporary folder.
     pub(crate) fn allow_scratch(self) -> Result<Self, Trouble> {
-        let rights = AccessFs::from_all(NEWEST) & !BitFlags::from(AccessFs::Execute);
+        let rights = AccessFs::from_all(NEWEST_ABI) & !BitFlags::from(AccessFs::Execute);
         self.allow(Path::new("/tmp"), rights)
     }
 

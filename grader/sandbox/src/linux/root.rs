@@ -38,6 +38,8 @@ pub(crate) fn build(view: &View, mounts: RootMounts) -> Result<bool, Trouble> {
     for device in ["/dev/null", "/dev/zero", "/dev/urandom"].map(Path::new) {
         trees.push((device, clone_tree(device, Access::Write)?));
     }
+    // Any existing folder will do as the new root's mount point. Covering it loses nothing, because
+    // the visible trees have already been cloned.
     let base = ["/tmp", "/var", "/usr"]
         .into_iter()
         .find(|base| Path::new(base).is_dir());
@@ -53,7 +55,7 @@ pub(crate) fn build(view: &View, mounts: RootMounts) -> Result<bool, Trouble> {
         place_link(path, target)?;
     }
     for (path, tree) in trees {
-        place(path, &tree)?;
+        attach_tree(path, &tree)?;
     }
     create_standard_files()?;
     let proc = mounts.proc && mount_proc().is_ok();
@@ -109,16 +111,17 @@ fn leave_old_root() -> Result<(), Trouble> {
     // The old root now lies over the new one.
     umount2(".", MntFlags::MNT_DETACH).during("leaving the machine's root")?;
     chdir("/").during("entering the private root")?;
-    restrict(libc::AT_FDCWD, c"/", 0, libc::MOUNT_ATTR_RDONLY).during("sealing the private root")
+    set_mount_attributes(libc::AT_FDCWD, c"/", 0, libc::MOUNT_ATTR_RDONLY)
+        .during("sealing the private root")
 }
 
-fn inside(path: &Path) -> PathBuf {
+fn relative_to_root(path: &Path) -> PathBuf {
     path.strip_prefix("/").unwrap_or(path).to_owned()
 }
 
 fn place_link(path: &Path, target: &Path) -> Result<(), Trouble> {
     let step = format!("placing the link {}", path.display());
-    let path = inside(path);
+    let path = relative_to_root(path);
     make_parent(&path).during(&step)?;
     match symlink(target, &path) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),
@@ -132,9 +135,9 @@ fn make_parent(path: &Path) -> io::Result<()> {
 }
 
 /// Attaches a tree at its place in the new root.
-fn place(path: &Path, tree: &OwnedFd) -> Result<(), Trouble> {
+fn attach_tree(path: &Path, tree: &OwnedFd) -> Result<(), Trouble> {
     let step = format!("showing {}", path.display());
-    let place = inside(path);
+    let place = relative_to_root(path);
     if !place.exists() {
         make_parent(&place).during(&step)?;
         if fs::File::from(tree.try_clone().during(&step)?)
@@ -164,7 +167,7 @@ fn clone_tree(path: &Path, access: Access) -> Result<OwnedFd, Trouble> {
         Access::Write => libc::MOUNT_ATTR_NOEXEC,
     };
     let flags = libc::AT_EMPTY_PATH | AT_RECURSIVE;
-    restrict(tree.as_raw_fd(), c"", flags, attributes).during(&step)?;
+    set_mount_attributes(tree.as_raw_fd(), c"", flags, attributes).during(&step)?;
     Ok(tree)
 }
 
@@ -206,7 +209,12 @@ fn move_mount(tree: &OwnedFd, place: &Path) -> io::Result<()> {
 }
 
 #[allow(unsafe_code)]
-fn restrict(folder: i32, path: &std::ffi::CStr, flags: i32, attributes: u64) -> io::Result<()> {
+fn set_mount_attributes(
+    folder: i32,
+    path: &std::ffi::CStr,
+    flags: i32,
+    attributes: u64,
+) -> io::Result<()> {
     let change = libc::mount_attr {
         attr_set: attributes,
         attr_clr: 0,

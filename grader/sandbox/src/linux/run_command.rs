@@ -8,7 +8,7 @@ use super::super::error::{During, Trouble};
 use super::super::profile::Profile;
 use super::super::watched::Bounds;
 use super::super::wire::Reply;
-use super::attend::{environment, texts, watch};
+use super::attend::{c_environment, c_strings, watch};
 use super::child::{self, Image, Launch};
 use super::enclosure::{Shutdown, become_reaper, enclose, or_refuse, send_reply};
 use super::landlock_rules::Landlock;
@@ -18,13 +18,13 @@ use super::view::{Access, View};
 
 /// Runs the command, and sends the result to the grader.
 pub(crate) fn serve(
-    owner: &mut UnixStream,
+    grader: &mut UnixStream,
     profile: Profile,
     command: &Command,
 ) -> Result<(), Shutdown> {
-    let view = match view_of(command) {
+    let view = match build_view(command) {
         Ok(view) => view,
-        Err(trouble) => return send_reply(owner, &Reply::Failed(trouble)),
+        Err(trouble) => return send_reply(grader, &Reply::Failed(trouble)),
     };
     let full = profile == Profile::Full;
     let mut proc = command.private_proc;
@@ -33,17 +33,17 @@ pub(crate) fn serve(
             scratch_mib: command.limits.scratch_mib,
             proc,
         };
-        proc = enclose(owner, &view, mounts, false)?;
+        proc = enclose(grader, &view, mounts, false)?;
     } else {
-        or_refuse(owner, become_reaper())?;
+        or_refuse(grader, become_reaper())?;
     }
-    let launch = or_refuse(owner, launch_of(command, &view, full, proc))?;
+    let launch = or_refuse(grader, prepare_launch(command, &view, full, proc))?;
     let result = File::open("/dev/null")
         .during("opening /dev/null")
         .and_then(|stdin| {
             let child = child::start(&launch, stdin.into(), full)?;
             watch(
-                owner,
+                grader,
                 child,
                 None,
                 Bounds::new(&command.limits, command.deadline),
@@ -53,10 +53,10 @@ pub(crate) fn serve(
         Ok(watched) => Reply::Finished(Box::new(watched.into_output())),
         Err(trouble) => Reply::Failed(trouble),
     };
-    send_reply(owner, &reply)
+    send_reply(grader, &reply)
 }
 
-fn view_of(command: &Command) -> Result<View, Trouble> {
+fn build_view(command: &Command) -> Result<View, Trouble> {
     let mut view = View::default();
     for path in &command.readable {
         view.add_if_there(path, Access::Read)
@@ -69,7 +69,12 @@ fn view_of(command: &Command) -> Result<View, Trouble> {
     Ok(view)
 }
 
-fn launch_of(command: &Command, view: &View, full: bool, proc: bool) -> Result<Launch, Trouble> {
+fn prepare_launch(
+    command: &Command,
+    view: &View,
+    full: bool,
+    proc: bool,
+) -> Result<Launch, Trouble> {
     let mut landlock_rules = Landlock::new(view, false, true)?.allow_basics()?;
     if proc {
         landlock_rules = landlock_rules.allow_proc()?;
@@ -84,7 +89,7 @@ fn launch_of(command: &Command, view: &View, full: bool, proc: bool) -> Result<L
         variables.push(("TMPDIR".to_owned(), folder.display().to_string()));
     }
     let program = command.program.display().to_string();
-    let arguments = texts(
+    let arguments = c_strings(
         [program]
             .into_iter()
             .chain(command.arguments.iter().cloned()),
@@ -92,7 +97,7 @@ fn launch_of(command: &Command, view: &View, full: bool, proc: bool) -> Result<L
     Ok(Launch {
         image: Image::Path(arguments[0].clone()),
         arguments,
-        environment: environment(&variables)?,
+        environment: c_environment(&variables)?,
         folder: command.folder.clone(),
         limits: command.limits,
         threads: child::thread_limit(&command.limits, full),

@@ -17,10 +17,13 @@ use super::super::error::Trouble;
 /// An address below any that a process can map for itself. A test's filter allows `execve` only
 /// with a path at this address, and the first `execve` removes the mapping.
 pub(crate) const PINNED_PATH: usize = 0x1_0000;
+const PINNED_BYTES: usize = 0x1000;
 
 /// A placeholder for the process ID, which is filled in when the filter is installed.
 const OWN_PID: u32 = 0x5eed_1d00;
 
+/// The rules for each system call, by its number. A call matches if any of its rules does, or if
+/// its list is empty.
 type Rules = BTreeMap<i64, Vec<SeccompRule>>;
 
 /// Filters that are ready to be installed.
@@ -36,7 +39,10 @@ impl Filters {
     /// The filters for a test's process.
     pub(crate) fn for_tests(loopback: bool) -> Result<Self, Trouble> {
         let mut allowed = allowed_to_tests(loopback).map_err(trouble)?;
-        let missing: Rules = MISSING.iter().map(|call| (*call, Vec::new())).collect();
+        let missing: Rules = REPORTED_AS_MISSING
+            .iter()
+            .map(|call| (*call, Vec::new()))
+            .collect();
         // The stricter of two filters wins, so the allowlist must pass the calls that the other
         // filter answers. It is installed last, because it forbids installing further filters.
         allowed.extend(missing.clone());
@@ -58,14 +64,14 @@ impl Filters {
 
     /// Installs the filters in the calling process, irrevocably.
     pub(crate) fn install(&self) -> Result<(), Trouble> {
-        let own = std::process::id();
+        let own_pid = std::process::id();
         for program in &self.programs {
             let mut program = program.clone();
             for instruction in program
                 .iter_mut()
                 .filter(|instruction| instruction.k == OWN_PID)
             {
-                instruction.k = own;
+                instruction.k = own_pid;
             }
             apply_filter(&program).map_err(trouble)?;
         }
@@ -79,22 +85,22 @@ fn errno(number: i32) -> SeccompAction {
 
 fn compile(
     rules: Rules,
-    other: SeccompAction,
-    listed: SeccompAction,
+    default_action: SeccompAction,
+    match_action: SeccompAction,
 ) -> Result<BpfProgram, Trouble> {
     let arch = std::env::consts::ARCH.try_into().map_err(trouble)?;
-    let filter = SeccompFilter::new(rules, other, listed, arch).map_err(trouble)?;
+    let filter = SeccompFilter::new(rules, default_action, match_action, arch).map_err(trouble)?;
     filter.try_into().map_err(trouble)
 }
 
-type Built<T> = Result<T, seccompiler::BackendError>;
+type BuildResult<T> = Result<T, seccompiler::BackendError>;
 
-fn rule(conditions: Vec<Built<SeccompCondition>>) -> Built<SeccompRule> {
-    SeccompRule::new(conditions.into_iter().collect::<Built<_>>()?)
+fn rule(conditions: Vec<BuildResult<SeccompCondition>>) -> BuildResult<SeccompRule> {
+    SeccompRule::new(conditions.into_iter().collect::<BuildResult<_>>()?)
 }
 
 /// Returns rules that match if the argument has one of these `values`.
-fn one_of(argument: u8, values: &[u64]) -> Built<Vec<SeccompRule>> {
+fn one_of(argument: u8, values: &[u64]) -> BuildResult<Vec<SeccompRule>> {
     values
         .iter()
         .map(|value| {
@@ -109,7 +115,7 @@ fn one_of(argument: u8, values: &[u64]) -> Built<Vec<SeccompRule>> {
 }
 
 #[allow(clippy::cast_sign_loss)]
-fn allowed_to_tests(loopback: bool) -> Built<Rules> {
+fn allowed_to_tests(loopback: bool) -> BuildResult<Rules> {
     let mut rules: Rules = ALLOWED.iter().map(|call| (*call, Vec::new())).collect();
 
     // Allow new threads, but not new processes.
@@ -129,43 +135,54 @@ fn allowed_to_tests(loopback: bool) -> Built<Rules> {
         SeccompCondition::new(4, Len::Dword, Op::Eq, libc::AT_EMPTY_PATH as u64),
     ])?;
     rules.insert(libc::SYS_execveat, vec![exec]);
-    let low = (PINNED_PATH + 0x1000) as u64;
+
+    // Keep the test from mapping that address: `mmap` must ask for a higher one or let the kernel
+    // choose, and `mremap` may not name a destination.
+    let above_pinned_page = (PINNED_PATH + PINNED_BYTES) as u64;
     let fixed = (libc::MAP_FIXED | libc::MAP_FIXED_NOREPLACE) as u64;
     let mappings = vec![
-        rule(vec![SeccompCondition::new(0, Len::Qword, Op::Ge, low)])?,
+        rule(vec![SeccompCondition::new(
+            0,
+            Len::Qword,
+            Op::Ge,
+            above_pinned_page,
+        )])?,
         rule(vec![
             SeccompCondition::new(0, Len::Qword, Op::Eq, 0),
             SeccompCondition::new(3, Len::Dword, Op::MaskedEq(fixed), 0),
         ])?,
     ];
     rules.insert(libc::SYS_mmap, mappings);
-    let stays = (libc::MREMAP_FIXED | libc::MREMAP_DONTUNMAP) as u64;
-    let moves = rule(vec![SeccompCondition::new(
+    let forbidden_flags = (libc::MREMAP_FIXED | libc::MREMAP_DONTUNMAP) as u64;
+    let remap = rule(vec![SeccompCondition::new(
         3,
         Len::Dword,
-        Op::MaskedEq(stays),
+        Op::MaskedEq(forbidden_flags),
         0,
     )])?;
-    rules.insert(libc::SYS_mremap, vec![moves]);
+    rules.insert(libc::SYS_mremap, vec![remap]);
 
     // A process may signal only itself, which it needs to abort.
     rules.insert(libc::SYS_tgkill, one_of(0, &[OWN_PID.into()])?);
     // A process may read and set its own limits, within the hard limits.
     rules.insert(libc::SYS_prlimit64, one_of(0, &[0, OWN_PID.into()])?);
-    let names = [
+    let prctl_options = [
         libc::PR_SET_NAME,
         libc::PR_GET_NAME,
         0x5356_4d41, /* PR_SET_VMA */
     ];
-    rules.insert(libc::SYS_prctl, one_of(0, &names.map(|name| name as u64))?);
-    let controls = [
+    rules.insert(
+        libc::SYS_prctl,
+        one_of(0, &prctl_options.map(|name| name as u64))?,
+    );
+    let ioctl_requests = [
         libc::FIONBIO,
         libc::FIONREAD,
         libc::FIOCLEX,
         libc::FIONCLEX,
         libc::TCGETS,
     ];
-    rules.insert(libc::SYS_ioctl, one_of(1, &controls.map(u64::from))?);
+    rules.insert(libc::SYS_ioctl, one_of(1, &ioctl_requests.map(u64::from))?);
 
     rules.insert(libc::SYS_socketpair, one_of(0, &[libc::AF_UNIX as u64])?);
     if loopback {
@@ -176,13 +193,15 @@ fn allowed_to_tests(loopback: bool) -> Built<Rules> {
 
 /// Returns rules that allow TCP and UDP sockets over IPv4 and IPv6.
 #[allow(clippy::cast_sign_loss)]
-fn internet_sockets() -> Built<Vec<SeccompRule>> {
+fn internet_sockets() -> BuildResult<Vec<SeccompRule>> {
+    // The other bits of the type are flags, such as `SOCK_CLOEXEC`.
+    const SOCK_TYPE_MASK: u64 = 0xf;
     let mut rules = Vec::new();
     for family in [libc::AF_INET, libc::AF_INET6] {
         for kind in [libc::SOCK_STREAM, libc::SOCK_DGRAM] {
             rules.push(rule(vec![
                 SeccompCondition::new(0, Len::Dword, Op::Eq, family as u64),
-                SeccompCondition::new(1, Len::Dword, Op::MaskedEq(0xf), kind as u64),
+                SeccompCondition::new(1, Len::Dword, Op::MaskedEq(SOCK_TYPE_MASK), kind as u64),
             ])?);
         }
     }
@@ -190,7 +209,7 @@ fn internet_sockets() -> Built<Vec<SeccompRule>> {
 }
 
 /// Calls that programs try first and do without if the kernel does not have them.
-const MISSING: &[i64] = &[libc::SYS_clone3, libc::SYS_faccessat2, libc::SYS_openat2];
+const REPORTED_AS_MISSING: &[i64] = &[libc::SYS_clone3, libc::SYS_faccessat2, libc::SYS_openat2];
 
 /// The calls that a test may always make, which Rust's standard library and tokio need. Changing
 /// file permissions is left out, because under `contained` only they keep a test from its own
@@ -290,7 +309,7 @@ pub(crate) fn map_pinned_path() -> Result<(), Trouble> {
     let address = PINNED_PATH as *mut libc::c_void;
     let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED_NOREPLACE;
     // SAFETY: the flags rule out that an existing mapping is replaced; nothing is dereferenced.
-    let mapped = unsafe { libc::mmap(address, 0x1000, libc::PROT_READ, flags, -1, 0) };
+    let mapped = unsafe { libc::mmap(address, PINNED_BYTES, libc::PROT_READ, flags, -1, 0) };
     if mapped == address {
         return Ok(());
     }

@@ -10,14 +10,14 @@ const SETTINGS: [(&str, &str, &str); 3] = [
 ];
 
 /// Returns a command to change each setting that currently forbids namespaces.
-pub(crate) fn refusing() -> Vec<String> {
-    refusing_by(|name| {
+pub(crate) fn sysctl_fixes() -> Vec<String> {
+    sysctl_fixes_with(|name| {
         let path = format!("/proc/sys/{}", name.replace('.', "/"));
         fs::read_to_string(path).ok()
     })
 }
 
-fn refusing_by(value: impl Fn(&str) -> Option<String>) -> Vec<String> {
+fn sysctl_fixes_with(value: impl Fn(&str) -> Option<String>) -> Vec<String> {
     SETTINGS
         .into_iter()
         .filter(|(name, refuses, _)| value(name).is_some_and(|value| value.trim() == *refuses))
@@ -35,7 +35,7 @@ pub(crate) fn in_container() -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::refusing_by;
+    use super::sysctl_fixes_with;
 
     #[test]
     fn only_a_setting_that_refuses_is_named() {
@@ -45,10 +45,10 @@ mod tests {
             _ => None,
         };
         assert_eq!(
-            refusing_by(ubuntu),
+            sysctl_fixes_with(ubuntu),
             ["sysctl -w kernel.apparmor_restrict_unprivileged_userns=0"]
         );
-        assert!(refusing_by(|_| None).is_empty());
-        assert_eq!(refusing_by(|_| Some("0".to_owned())).len(), 2);
+        assert!(sysctl_fixes_with(|_| None).is_empty());
+        assert_eq!(sysctl_fixes_with(|_| Some("0".to_owned())).len(), 2);
     }
 }

@@ -14,7 +14,7 @@ use super::super::profile::Profile;
 use super::super::proof;
 use super::super::watched::Bounds;
 use super::super::wire::{self, Reply};
-use super::attend::{environment, texts, watch};
+use super::attend::{c_environment, c_strings, watch};
 use super::child::{self, Image, Launch};
 use super::enclosure::{Shutdown, become_reaper, enclose, or_refuse, send_reply};
 use super::landlock_rules::Landlock;
@@ -24,30 +24,29 @@ use super::seccomp::{self, Filters};
 use super::view::View;
 
 /// Runs tests on request until the grader disconnects.
-pub(crate) fn serve(owner: &mut UnixStream, tests: RunnerSpec) -> Result<(), Shutdown> {
-    let opened = File::open(&tests.binary).and_then(child::seal);
+pub(crate) fn serve(grader: &mut UnixStream, spec: RunnerSpec) -> Result<(), Shutdown> {
+    let opened = File::open(&spec.binary).and_then(child::seal);
     let image = match opened {
         Ok(image) => image,
         Err(error) => {
             let errno = error.raw_os_error().unwrap_or(libc::EIO);
-            return send_reply(owner, &Reply::NoBinary { errno });
+            return send_reply(grader, &Reply::NoBinary { errno });
         }
     };
-    let prepared = prepare_tests(owner, tests, image)?;
-    let mut worker = or_refuse(owner, prepared)?;
+    let mut worker = set_up_worker(grader, spec, image)?;
     send_reply(
-        owner,
+        grader,
         &Reply::Ready {
             private_proc: false,
         },
     )?;
     loop {
-        let (ask, arguments): (Ask, Vec<String>) = wire::receive(owner).map_err(|_| Shutdown)?;
-        let reply = match worker.answer(owner, &ask, arguments) {
+        let (ask, arguments): (Ask, Vec<String>) = wire::receive(grader).map_err(|_| Shutdown)?;
+        let reply = match worker.run_test(grader, &ask, arguments) {
             Ok(observation) => Reply::Observed(Box::new(observation)),
             Err(trouble) => Reply::Failed(trouble),
         };
-        send_reply(owner, &reply)?;
+        send_reply(grader, &reply)?;
     }
 }
 
@@ -57,7 +56,7 @@ struct TestWorker {
     view: View,
     loopback: bool,
     urandom: File,
-    alone: bool,
+    worker_is_init: bool,
 }
 
 /// Builds the Landlock rules for a test.
@@ -75,66 +74,75 @@ pub(crate) fn landlock_for_tests(
     }
 }
 
-fn prepare_tests(
-    owner: &mut UnixStream,
-    tests: RunnerSpec,
+fn set_up_worker(
+    grader: &mut UnixStream,
+    spec: RunnerSpec,
     image: OwnedFd,
-) -> Result<Result<TestWorker, Trouble>, Shutdown> {
-    let full = tests.profile == Profile::Full;
+) -> Result<TestWorker, Shutdown> {
+    let full = spec.profile == Profile::Full;
     let urandom = or_refuse(
-        owner,
+        grader,
         File::open("/dev/urandom").during("opening /dev/urandom"),
     )?;
-    let view = or_refuse(owner, View::of_libraries().during("looking for libraries"))?;
-    let own_user = namespace::drop_superuser();
-    let own_user = or_refuse(owner, own_user)?;
+    let view = or_refuse(grader, View::of_libraries().during("looking for libraries"))?;
+    let own_user = or_refuse(grader, namespace::drop_superuser())?;
     if full {
         let mounts = RootMounts {
-            scratch_mib: tests.limits.scratch_mib,
+            scratch_mib: spec.limits.scratch_mib,
             proc: false,
         };
-        enclose(owner, &view, mounts, tests.loopback)?;
+        enclose(grader, &view, mounts, spec.loopback)?;
     } else {
-        or_refuse(owner, become_reaper())?;
+        or_refuse(grader, become_reaper())?;
     }
-    Ok((|| {
-        seccomp::map_pinned_path()?;
-        let scratch = full && tests.limits.scratch_mib > 0;
-        let landlock_rules = landlock_for_tests(&view, tests.loopback, scratch)?;
-        let launch = Launch {
-            image: Image::Sealed(image),
-            arguments: Vec::new(),
-            environment: environment(&tests.environment)?,
-            folder: PathBuf::from("/"),
-            limits: tests.limits,
-            threads: child::thread_limit(&tests.limits, full || own_user),
-            landlock_rules,
-            filters: Filters::for_tests(tests.loopback)?,
-        };
-        Ok(TestWorker {
-            launch,
-            view,
-            loopback: tests.loopback,
-            urandom,
-            alone: full,
-        })
-    })())
+    let launch = or_refuse(grader, prepare_launch(&spec, image, &view, own_user))?;
+    Ok(TestWorker {
+        launch,
+        view,
+        loopback: spec.loopback,
+        urandom,
+        worker_is_init: full,
+    })
+}
+
+/// Prepares what all tests are started with. `own_user` says whether the worker has switched from
+/// root to another user.
+fn prepare_launch(
+    spec: &RunnerSpec,
+    image: OwnedFd,
+    view: &View,
+    own_user: bool,
+) -> Result<Launch, Trouble> {
+    seccomp::map_pinned_path()?;
+    let full = spec.profile == Profile::Full;
+    let scratch = full && spec.limits.scratch_mib > 0;
+    let landlock_rules = landlock_for_tests(view, spec.loopback, scratch)?;
+    Ok(Launch {
+        image: Image::Sealed(image),
+        arguments: Vec::new(),
+        environment: c_environment(&spec.environment)?,
+        folder: PathBuf::from("/"),
+        limits: spec.limits,
+        threads: child::thread_limit(&spec.limits, full || own_user),
+        landlock_rules,
+        filters: Filters::for_tests(spec.loopback)?,
+    })
 }
 
 impl TestWorker {
-    fn answer(
+    fn run_test(
         &mut self,
-        owner: &UnixStream,
+        grader: &UnixStream,
         ask: &Ask,
         arguments: Vec<String>,
     ) -> Result<Observation, Trouble> {
-        self.launch.arguments = texts(["test".to_owned()].into_iter().chain(arguments))?;
+        self.launch.arguments = c_strings(["test".to_owned()].into_iter().chain(arguments))?;
         let (ours, theirs, nonce) = proof::open_channel(&mut self.urandom, ask)?;
-        let child = child::start(&self.launch, theirs.into(), self.alone)?;
+        let child = child::start(&self.launch, theirs.into(), self.worker_is_init)?;
         let bounds = Bounds::new(&self.launch.limits, ask.deadline);
-        let watched = watch(owner, child, Some(ours.into()), bounds)?;
+        let watched = watch(grader, child, Some(ours.into()), bounds)?;
         let scratch_mib = self.launch.limits.scratch_mib;
-        if self.alone && scratch_mib > 0 && holds_something(Path::new("/tmp")) {
+        if self.worker_is_init && scratch_mib > 0 && may_have_entries(Path::new("/tmp")) {
             root::renew_scratch(scratch_mib)?;
             // Landlock's rules refer to files and not to paths, so the new folder needs new rules.
             self.launch.landlock_rules = landlock_for_tests(&self.view, self.loopback, true)?;
@@ -143,6 +151,6 @@ impl TestWorker {
     }
 }
 
-fn holds_something(folder: &Path) -> bool {
+fn may_have_entries(folder: &Path) -> bool {
     fs::read_dir(folder).map_or(true, |mut entries| entries.next().is_some())
 }

@@ -22,6 +22,9 @@ pub(crate) struct View {
     pub(crate) mounts: BTreeMap<PathBuf, Access>,
 }
 
+/// The maximum number of symbolic links in one path, which is also the kernel's limit.
+const MAX_LINKS: usize = 40;
+
 /// The libraries that a Rust program is linked to.
 const LIBRARIES: [&str; 12] = [
     "ld-linux-x86-64.so.2",
@@ -80,37 +83,37 @@ impl View {
 
     /// Follows `path` component by component and notes each link on the way.
     fn note_links(&mut self, path: &Path) -> io::Result<()> {
-        let mut at = PathBuf::from("/");
-        let mut left: Vec<PathBuf> = path
+        let mut resolved = PathBuf::from("/");
+        let mut remaining: Vec<PathBuf> = path
             .components()
             .rev()
             .map(|part| PathBuf::from(part.as_os_str()))
             .collect();
         let mut followed = 0;
-        while let Some(part) = left.pop() {
+        while let Some(part) = remaining.pop() {
             match part.components().next() {
                 Some(Component::Normal(_)) => {}
                 Some(Component::ParentDir) => {
-                    at.pop();
+                    resolved.pop();
                     continue;
                 }
                 Some(Component::RootDir) => {
-                    at = PathBuf::from("/");
+                    resolved = PathBuf::from("/");
                     continue;
                 }
                 _ => continue,
             }
-            let here = at.join(&part);
+            let here = resolved.join(&part);
             if !here.symlink_metadata()?.is_symlink() {
-                at = here;
+                resolved = here;
                 continue;
             }
             followed += 1;
-            if followed > 40 {
+            if followed > MAX_LINKS {
                 return Err(io::Error::from_raw_os_error(nix::libc::ELOOP));
             }
             let target = here.read_link()?;
-            left.extend(
+            remaining.extend(
                 target
                     .components()
                     .rev()

@@ -25,36 +25,36 @@ use super::{child, closed, landlock_rules, namespace, run_command, seccomp, test
 pub(crate) fn run() -> ! {
     // SAFETY: a worker is started with its socket as descriptor 0, which nothing else has taken.
     #[allow(unsafe_code)]
-    let owner = unsafe { OwnedFd::from_raw_fd(0) };
-    let mut owner = UnixStream::from(owner);
+    let grader = unsafe { OwnedFd::from_raw_fd(0) };
+    let mut grader = UnixStream::from(grader);
     // A grader that is gone needs no answer.
-    let _ = serve(&mut owner);
+    let _ = serve(&mut grader);
     std::process::exit(0);
 }
 
-fn serve(owner: &mut UnixStream) -> Result<(), Shutdown> {
-    let job: Job = wire::receive(owner).map_err(|_| Shutdown)?;
+fn serve(grader: &mut UnixStream) -> Result<(), Shutdown> {
+    let job: Job = wire::receive(grader).map_err(|_| Shutdown)?;
     match job {
-        Job::Probe => probe(owner),
-        Job::Tests(tests) => test_worker::serve(owner, tests),
-        Job::Command(profile, command) => run_command::serve(owner, profile, &command),
+        Job::Probe => probe(grader),
+        Job::Tests(tests) => test_worker::serve(grader, tests),
+        Job::Command(profile, command) => run_command::serve(grader, profile, &command),
     }
 }
 
-fn probe(owner: &mut UnixStream) -> Result<(), Shutdown> {
-    let sealed_memory = child::seal(Cursor::new("any bytes")).during(Trouble::SEALING_STEP);
+fn probe(grader: &mut UnixStream) -> Result<(), Shutdown> {
+    let sealed = child::seal(Cursor::new("any bytes")).during(Trouble::SEALING_STEP);
     let _ = namespace::drop_superuser();
     let host = Reply::Host {
         landlock_abi: landlock_rules::abi(),
         seccomp: seccomp::available(),
-        sealed_memory: sealed_memory.err(),
-        open: closed::prove().err(),
+        sealing_error: sealed.err(),
+        containment_error: closed::prove().err(),
     };
-    send_reply(owner, &host)?;
+    send_reply(grader, &host)?;
     let mounts = RootMounts {
         scratch_mib: 1,
         proc: true,
     };
-    let proc = enclose(owner, &View::default(), mounts, true)?;
-    send_reply(owner, &Reply::Ready { private_proc: proc })
+    let proc = enclose(grader, &View::default(), mounts, true)?;
+    send_reply(grader, &Reply::Ready { private_proc: proc })
 }
