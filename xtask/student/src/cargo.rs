@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
+use crate::cargo_event::{Artifact, Event, Message, TargetKind};
 use crate::exit::Failure;
 use crate::freshness::SourceHashes;
 use crate::terminal;
@@ -50,9 +51,11 @@ pub struct Metadata {
 pub fn metadata(root: &Path, package: &str) -> Result<Metadata, Failure> {
     let metadata = read_metadata(root)?;
     let packages = metadata["packages"].as_array().into_iter().flatten();
-    let own = packages.filter(|it| it["name"] == package);
-    let listed = own.filter_map(|it| it["dependencies"].as_array()).flatten();
-    let names = listed.filter_map(|it| it["rename"].as_str().or(it["name"].as_str()));
+    let names = packages
+        .filter(|member| member["name"] == package)
+        .filter_map(|member| member["dependencies"].as_array())
+        .flatten()
+        .filter_map(|used| used["rename"].as_str().or(used["name"].as_str()));
     Ok(Metadata {
         target: root.join(metadata["target_directory"].as_str().unwrap_or("target")),
         dependencies: names.map(str::to_owned).collect(),
@@ -63,10 +66,12 @@ pub fn metadata(root: &Path, package: &str) -> Result<Metadata, Failure> {
 pub fn is_member(root: &Path, folder: &Path) -> bool {
     let metadata = read_metadata(root).unwrap_or_default();
     let packages = metadata["packages"].as_array().into_iter().flatten();
-    let mut manifests = packages.filter_map(|it| it["manifest_path"].as_str());
-    manifests.any(|manifest| Path::new(manifest).parent() == Some(folder))
+    packages
+        .filter_map(|member| member["manifest_path"].as_str())
+        .any(|manifest| Path::new(manifest).parent() == Some(folder))
 }
 
+/// Returns the output of `cargo metadata`, or `null` if cargo rejects a manifest.
 fn read_metadata(root: &Path) -> Result<Value, Failure> {
     let arguments = ["metadata", "--no-deps", "--format-version=1"];
     let output = command(root)
@@ -81,6 +86,19 @@ pub enum Build {
     Binary(Binary),
     /// The compiler's errors. The list is never empty.
     Errors(Vec<Diagnostic>),
+}
+
+impl Build {
+    /// Returns the binary, or prints the compiler's first error and fails with `advice`.
+    pub fn binary_or_report(self, advice: &str) -> Result<Binary, Failure> {
+        match self {
+            Self::Binary(binary) => Ok(binary),
+            Self::Errors(errors) => {
+                terminal::print(&format!("{}\n", errors[0].rendered));
+                Err(Failure::findings(advice))
+            }
+        }
+    }
 }
 
 /// A compiled test program or simulation.
@@ -105,6 +123,21 @@ pub struct Diagnostic {
     pub rendered: String,
 }
 
+impl Diagnostic {
+    /// Returns `None` if the message does not point to a line of code.
+    fn from_message(message: &Message) -> Option<Self> {
+        let place = message.place()?;
+        let lint = message.code.as_ref().map(|code| code.code.clone());
+        Some(Self {
+            file: place.file_name.replace('\\', "/").replace("/src/../", "/"),
+            line: place.line_start,
+            message: message.message.clone(),
+            lint: lint.unwrap_or_default(),
+            rendered: message.rendered.as_ref()?.trim_end().to_owned(),
+        })
+    }
+}
+
 /// Builds a package's tests in the staging workspace at `root`, which detects changed sources by
 /// itself. `cargo` must be a [`command`] that already has the argument `test`.
 pub fn build_staged_tests(
@@ -113,7 +146,7 @@ pub fn build_staged_tests(
     root: &Path,
 ) -> Result<Build, Failure> {
     cargo.args(["--lib", "--no-run", "--package", package]);
-    run(cargo.args(JSON_FLAGS))?.into_build(root, "lib")
+    run(cargo.args(JSON_FLAGS))?.into_build(root, TargetKind::Lib)
 }
 
 /// Builds the tests of a package in the students' workspace, as `cargo test` does.
@@ -123,18 +156,26 @@ pub fn build_tests(root: &Path, package: &str, has_tests_folder: bool) -> Result
     if has_tests_folder {
         cargo.arg("--tests");
     }
-    build_current(cargo, root, "lib")
+    build_current(cargo, root, TargetKind::Lib)
 }
 
-/// Builds a package's program in the student's workspace. Debugging needs debug information in this
-/// package too, because the student's generic functions are instantiated in it.
-pub fn build_program(root: &Path, package: &str, is_for_debugging: bool) -> Result<Build, Failure> {
+/// What an exercise's simulation is built for.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Purpose {
+    Running,
+    /// Adds debug information to the simulation's package too, because the student's generic
+    /// functions are instantiated in it.
+    Debugging,
+}
+
+/// Builds a package's program in the student's workspace.
+pub fn build_program(root: &Path, package: &str, purpose: Purpose) -> Result<Build, Failure> {
     let mut cargo = command(root);
     cargo.args(["build", "--package", package]);
-    if is_for_debugging {
+    if purpose == Purpose::Debugging {
         cargo.arg(format!("--config=profile.dev.package.{package}.debug=true"));
     }
-    build_current(cargo, root, "bin")
+    build_current(cargo, root, TargetKind::Bin)
 }
 
 /// The cargo profile in which a project's program is built.
@@ -148,10 +189,10 @@ pub enum Profile {
 
 /// Returns a cargo command for the project in `folder`, which need not be a member of the
 /// workspace.
-pub fn for_project(root: &Path, verb: &str, folder: &Path) -> Command {
+pub fn for_project(root: &Path, subcommand: &str, folder: &Path) -> Command {
     let mut cargo = command(root);
     cargo
-        .args([verb, "--manifest-path"])
+        .args([subcommand, "--manifest-path"])
         .arg(folder.join("Cargo.toml"));
     cargo
 }
@@ -168,25 +209,25 @@ pub fn build_project(
         Profile::Dev => "--profile=dev",
         Profile::Test => "--profile=test",
     });
-    build_current(cargo, root, "bin")
+    build_current(cargo, root, TargetKind::Bin)
 }
 
 /// Builds the tests of the project in `folder`, as `cargo test` does.
 pub fn build_project_tests(root: &Path, folder: &Path) -> Result<Build, Failure> {
     let mut cargo = for_project(root, "test", folder);
     cargo.arg("--no-run");
-    build_current(cargo, root, "bin")
+    build_current(cargo, root, TargetKind::Bin)
 }
 
 /// Builds in the students' workspace from the sources as they are now, whatever their modification
 /// times.
-fn build_current(mut cargo: Command, root: &Path, kind: &str) -> Result<Build, Failure> {
-    let hashes = SourceHashes::of(root);
+fn build_current(mut cargo: Command, root: &Path, kind: TargetKind) -> Result<Build, Failure> {
+    let hashes = SourceHashes::read(root);
     let mut output = run(cargo.args(JSON_FLAGS))?;
     // A failed build does not report the packages that it never reached, so we may need two
     // retries.
     for _ in 0..2 {
-        if !hashes.remove_stale_results(&output.events) {
+        if !hashes.remove_stale_results(&output.artifacts) {
             break;
         }
         output = run(&mut cargo)?;
@@ -195,22 +236,63 @@ fn build_current(mut cargo: Command, root: &Path, kind: &str) -> Result<Build, F
 }
 
 /// What one run of cargo has printed.
+#[derive(Default)]
 struct Output {
-    /// Cargo's JSON messages, one on each line.
-    events: String,
+    artifacts: Vec<Artifact>,
+    messages: Vec<Message>,
     stderr: String,
 }
 
 impl Output {
-    /// Interprets the output, taking the executable from the target of this `kind`.
-    fn into_build(self, root: &Path, kind: &str) -> Result<Build, Failure> {
-        read_build(&self.events, root, kind).ok_or_else(|| {
-            Failure::setup(format!(
+    /// Returns the errors in the code, or else the executable of the target of this `kind`. Fails
+    /// if there is neither.
+    fn into_build(self, root: &Path, kind: TargetKind) -> Result<Build, Failure> {
+        let errors = self.diagnostics("error");
+        if !errors.is_empty() {
+            return Ok(Build::Errors(errors));
+        }
+
+        let of_kind = self.executables(|artifact| artifact.has_kind(kind));
+        let tests = self.executables(|artifact| artifact.profile.test);
+        let Some(path) = of_kind.last().or(tests.first()).cloned() else {
+            return Err(Failure::setup(format!(
                 "cargo failed, but its error does not point to a line of your Rust code:\n{}{}",
-                rendered_errors(&self.events),
+                self.rendered_errors(),
                 self.stderr.trim_end()
-            ))
-        })
+            )));
+        };
+        Ok(Build::Binary(Binary {
+            path,
+            tests,
+            crates: root.join("crates"),
+            warnings: self.diagnostics("warning"),
+        }))
+    }
+
+    fn executables(&self, is_wanted: impl Fn(&Artifact) -> bool) -> Vec<PathBuf> {
+        self.artifacts
+            .iter()
+            .filter(|artifact| is_wanted(artifact))
+            .filter_map(|artifact| artifact.executable.clone())
+            .collect()
+    }
+
+    fn diagnostics(&self, level: &str) -> Vec<Diagnostic> {
+        self.messages
+            .iter()
+            .filter(|message| message.level == level)
+            .filter_map(Diagnostic::from_message)
+            .collect()
+    }
+
+    /// Returns all compiler and linker errors, which cargo's own output only counts.
+    fn rendered_errors(&self) -> String {
+        // The level of a crash is `error: internal compiler error`.
+        self.messages
+            .iter()
+            .filter(|message| message.level.starts_with("error"))
+            .filter_map(|message| message.rendered.as_deref())
+            .collect()
     }
 }
 
@@ -219,110 +301,43 @@ fn run(cargo: &mut Command) -> Result<Output, Failure> {
     let mut child = cargo.spawn().map_err(not_started)?;
     let stdout = BufReader::new(child.stdout.take().expect("it is piped"));
     let (sender, lines) = mpsc::channel();
-    let mut events = String::new();
-    let output = std::thread::scope(|scope| {
+    let mut output = Output::default();
+    let exited = std::thread::scope(|scope| {
         scope.spawn(move || {
             stdout
                 .lines()
                 .map_while(Result::ok)
-                .try_for_each(|it| sender.send(it))
+                .try_for_each(|line| sender.send(line))
         });
-        scope.spawn(|| events = collect_with_progress(lines));
+        scope.spawn(|| output = collect_with_progress(lines));
         child.wait_with_output().map_err(not_started)
     })?;
-    let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
-    Ok(Output { events, stderr })
+    output.stderr = String::from_utf8_lossy(&exited.stderr).into_owned();
+    Ok(output)
 }
 
-/// Returns all compiler and linker errors, which cargo's own output only counts.
-fn rendered_errors(json_lines: &str) -> String {
-    let mut text = String::new();
-    for line in json_lines.lines() {
-        let event: Value = serde_json::from_str(line).unwrap_or_default();
-        let message = &event["message"];
-        // The level of a crash is `error: internal compiler error`.
-        if message["level"]
-            .as_str()
-            .is_some_and(|level| level.starts_with("error"))
-        {
-            text.extend(message["rendered"].as_str());
-        }
-    }
-    text
-}
-
-fn collect_with_progress(lines: mpsc::Receiver<String>) -> String {
+/// Parses cargo's standard output until it ends, and shows a progress line if that takes long.
+fn collect_with_progress(lines: mpsc::Receiver<String>) -> Output {
     let started = Instant::now();
-    let mut events = String::new();
+    let mut output = Output::default();
     let mut built = 0;
     let mut status = terminal::StatusLine::default();
     loop {
         match lines.recv_timeout(Duration::from_secs(1)) {
-            Ok(line) => {
-                built += usize::from(line.contains(r#""fresh":false"#));
-                events.extend([&line, "\n"]);
-            }
+            Ok(line) => match Event::parse(&line) {
+                Some(Event::CompilerArtifact(artifact)) => {
+                    built += usize::from(!artifact.fresh);
+                    output.artifacts.push(artifact);
+                }
+                Some(Event::CompilerMessage { message }) => output.messages.push(message),
+                None => {}
+            },
             Err(RecvTimeoutError::Timeout) => {}
-            Err(RecvTimeoutError::Disconnected) => return events,
+            Err(RecvTimeoutError::Disconnected) => return output,
         }
         if started.elapsed() > PROGRESS_DELAY {
             let count = format!("{built} built, {} s", started.elapsed().as_secs());
             status.show("cargo is building, or waiting for another cargo", &count);
         }
     }
-}
-
-/// Parses cargo's messages. Returns `None` if there is neither an executable nor an error in the
-/// code.
-fn read_build(json_lines: &str, root: &Path, kind: &str) -> Option<Build> {
-    let mut path = None;
-    let mut errors = Vec::new();
-    let mut warnings = Vec::new();
-    let mut tests = Vec::new();
-    for line in json_lines.lines() {
-        let event: Value = serde_json::from_str(line).unwrap_or_default();
-        if event["executable"].is_string() && event["target"]["kind"][0] == kind {
-            path = event["executable"].as_str().map(PathBuf::from);
-        }
-        if event["profile"]["test"] == true {
-            tests.extend(event["executable"].as_str().map(PathBuf::from));
-        }
-        errors.extend(read_message(&event["message"], "error"));
-        warnings.extend(read_message(&event["message"], "warning"));
-    }
-    if !errors.is_empty() {
-        return Some(Build::Errors(errors));
-    }
-    Some(Build::Binary(Binary {
-        path: path.or_else(|| tests.first().cloned())?,
-        tests,
-        crates: root.join("crates"),
-        warnings,
-    }))
-}
-
-/// Parses a diagnostic of this `level`. Linker errors and summaries have no location, and are
-/// skipped.
-fn read_message(message: &Value, level: &str) -> Option<Diagnostic> {
-    if message["level"] != level {
-        return None;
-    }
-    let spans = message["spans"].as_array()?;
-    let mut span = spans.iter().find(|it| it["is_primary"] == true)?;
-
-    // For code from a macro, report the place where the macro was called.
-    while span["expansion"]["span"].is_object() {
-        span = &span["expansion"]["span"];
-    }
-    let file = span["file_name"].as_str()?.replace('\\', "/");
-    Some(Diagnostic {
-        file: file.replace("/src/../", "/"),
-        line: usize::try_from(span["line_start"].as_u64()?).ok()?,
-        message: message["message"].as_str()?.to_owned(),
-        lint: message["code"]["code"]
-            .as_str()
-            .unwrap_or_default()
-            .to_owned(),
-        rendered: message["rendered"].as_str()?.trim_end().to_owned(),
-    })
 }

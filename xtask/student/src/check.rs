@@ -15,11 +15,11 @@ use rules::catalogue::{self, Exercise, PublicTest};
 use rules::rerun::Program;
 use rules::source::Files;
 
-pub use cause::{Kind, reword};
+pub use cause::{Kind, relabel_comparison};
 pub use outcome::{Checked, FailedTest, Outcome};
 pub use render::{findings, first_finding, notes, report, summary};
 pub use rules::rerun::IsObsolete;
-pub use stories::failing as failing_story;
+pub use stories::failing_story;
 pub use test_process::{not_run, program};
 
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -92,7 +92,9 @@ pub fn run_on(
         };
         notes = own.check(&mut failed, is_obsolete)?;
     }
-    notes.extend(solution.note_on(&failed));
+    if solution.fails_in_earlier_exercise(&failed) {
+        notes.push(solution.note_on_references());
+    }
 
     // The stories take time to build, so skip them for an untouched starter.
     let is_started = catalogue::checksum(library) != exercise.starter;
@@ -108,11 +110,10 @@ pub fn run_on(
         is_started,
         story_fails,
     };
-    let warnings = compiled.warnings;
     Ok(Checked {
         outcome,
         notes,
-        warnings,
+        warnings: compiled.warnings,
     })
 }
 
@@ -125,9 +126,13 @@ pub fn public_test(
 ) -> Result<Option<Program>, Failure> {
     let library = sources::library(&workspace.folder(exercise))?.map_err(Failure::findings)?;
     let given = workspace.given(exercise)?;
-    let compiled = Solution::new(workspace, exercise, &given)?.compile(&library)?;
-    let compiled = compiled.inspect_err(|it| terminal::print(&findings(exercise, it, false)));
-    Ok(compiled.ok().map(|it| it.tests.program_of(test)))
+    match Solution::new(workspace, exercise, &given)?.compile(&library)? {
+        Ok(compiled) => Ok(Some(compiled.tests.program_of(test))),
+        Err(rejected) => {
+            terminal::print(&findings(exercise, &rejected, false));
+            Ok(None)
+        }
+    }
 }
 
 /// Runs the public tests in parallel, and returns the failures in the catalogue's order.

@@ -183,11 +183,11 @@ impl Request {
 
 /// Parses the arguments, and returns `None` if they ask for help.
 pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<Option<Request>, Failure> {
-    read(Parser::from_args(arguments))
+    parse_request(Parser::from_args(arguments))
         .map_err(|error| Failure::usage(format!("{error}; see `cargo xtask --help`")))
 }
 
-fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
+fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     let name = match parser.next()? {
         None | Some(Arg::Short('h') | Arg::Long("help")) => return Ok(None),
         Some(Arg::Value(name)) => name.string()?,
@@ -237,12 +237,14 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     // Sections and seeds begin with a digit.
     let is_number = |word: &String| word.starts_with(|first: char| first.is_ascii_digit());
     let has_detail = words.len() == 2 || words.last().is_some_and(is_number);
-    let mut detail = || if has_detail { words.pop() } else { None };
+    let mut take_detail = || if has_detail { words.pop() } else { None };
     let command = match name.as_str() {
         "help" => return Ok(None),
         "check" => Command::Check { all },
         "watch" => Command::Watch,
-        "hint" => Command::Hint { section: detail() },
+        "hint" => Command::Hint {
+            section: take_detail(),
+        },
         "list" => Command::List,
         "quiz" => Command::Quiz,
         "progress" => Command::Progress { reports, json },
@@ -257,7 +259,9 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         "play" if port.is_some() && !web => return Err("`--port` needs `--web`".into()),
         "play" => Command::Play { seed, web, port },
         "why" => Command::Why { story: words.pop() },
-        "hunt" => Command::Hunt { number: detail() },
+        "hunt" => Command::Hunt {
+            number: take_detail(),
+        },
         "grade" => Command::Grade { verbose },
         "solution" => Command::Solution,
         "book" => Command::Book { open },
@@ -274,7 +278,10 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     };
 
     // At most the exercise's name may be left over.
-    let takes_a_name = !["book", "list", "progress"].contains(&name.as_str());
+    let takes_a_name = !matches!(
+        command,
+        Command::Book { .. } | Command::List | Command::Progress { .. }
+    );
     if let Some(word) = words.get(usize::from(takes_a_name)) {
         return Err(format!("unexpected argument `{word}`").into());
     }

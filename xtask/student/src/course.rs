@@ -12,11 +12,10 @@ use rules::rerun::{BRIEF_VARIABLE, Program};
 use rules::spec::Criterion;
 use serde_json::Value;
 
-use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::exit::{self, FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
 use crate::{check, input, progress, report_text, simulation, state};
-use link::program;
 
 pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Result<u8, Failure> {
     let code = record_grade(workspace, exercise, verbose)?;
@@ -35,7 +34,7 @@ pub fn record_grade(
     exercise: &Exercise,
     verbose: bool,
 ) -> Result<u8, Failure> {
-    let mut program = program(
+    let mut program = link::program(
         workspace,
         "your instructor grades this workspace, but you can run the public tests with `check`",
     )?;
@@ -88,8 +87,9 @@ fn read_verdict(report: &Path) -> Value {
 pub fn failed_test(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
     let package = &exercise.spec.package;
     let verdict = read_verdict(&report_path(workspace, exercise));
-    let mut findings = verdict["findings"].as_array()?.iter();
-    let test = findings
+    let test = verdict["findings"]
+        .as_array()?
+        .iter()
         .find_map(|finding| report_text::test_to_replay(finding["remedy"].as_str()?, package))?;
     Some(test.to_owned())
 }
@@ -100,10 +100,15 @@ pub fn failed_criterion<'a>(
     exercise: &'a Exercise,
 ) -> Option<&'a Criterion> {
     let verdict = read_verdict(&report_path(workspace, exercise));
-    let mut rows = verdict["criteria"].as_array()?.iter();
-    let failed = rows.find(|row| row["points"].as_f64() < row["max"].as_f64())?;
-    let mut criteria = exercise.spec.criteria.iter();
-    criteria.find(|criterion| failed["name"] == criterion.name)
+    let failed = verdict["criteria"]
+        .as_array()?
+        .iter()
+        .find(|row| row["points"].as_f64() < row["max"].as_f64())?;
+    exercise
+        .spec
+        .criteria
+        .iter()
+        .find(|criterion| failed["name"] == criterion.name)
 }
 
 /// Suggests ways to investigate the failures in the JSON `report`: a story, a game or a hint.
@@ -111,9 +116,9 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     let verdict = read_verdict(report);
     let package = &exercise.spec.package;
     let findings = || verdict["findings"].as_array().into_iter().flatten();
-    let has = |kind: &str| findings().any(|finding| finding["kind"] == kind);
+    let has_finding = |kind: &str| findings().any(|finding| finding["kind"] == kind);
     let mut text = String::new();
-    if (verdict["broken_rules"].is_array() || has("known_mistake"))
+    if (verdict["broken_rules"].is_array() || has_finding("known_mistake"))
         && let Some(story) = check::failing_story(workspace, exercise)
     {
         text += &format!("A story fails on your code too: {}\n", story.command);
@@ -132,7 +137,7 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
         );
     }
 
-    if has("wrong_value") || has("broken_guarantee") || has("stall") {
+    if has_finding("wrong_value") || has_finding("broken_guarantee") || has_finding("stall") {
         text +=
             "For a hint, name a section or a criterion of the report: cargo xtask hint SECTION\n";
     }
@@ -151,15 +156,16 @@ pub fn hidden_test(
         "{package} has no public test or story `{test}`, and a workspace from an instructor has \
          no hidden tests"
     );
-    let mut program = program(workspace, &refusal)?;
-    let call = workspace
+    let mut program = link::program(workspace, &refusal)?;
+    // The course writes the test's command line to this file.
+    let command_file = workspace
         .root()
         .join(format!("target/replay/{package}.json"));
-    state::replace(&call, b"")?;
+    state::replace(&command_file, b"")?;
     program
         .args(["build-own", package])
         .arg(workspace.folder(exercise).join("src"));
-    match run(program.arg(test).arg(&call))? {
+    match run(program.arg(test).arg(&command_file))? {
         SUCCESS => {}
         FINDINGS => return Ok(None),
         code => {
@@ -170,7 +176,7 @@ pub fn hidden_test(
         }
     }
 
-    let bytes = input::read(&call, input::LARGEST_FILE)?.map_err(Failure::setup)?;
+    let bytes = input::read(&command_file, input::MAX_FILE_BYTES)?.map_err(Failure::setup)?;
     serde_json::from_slice(&bytes).map(Some).map_err(|error| {
         Failure::setup(format!(
             "cannot read the test's command line that the course has written ({error}); update \
@@ -180,7 +186,7 @@ pub fn hidden_test(
 }
 
 pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
-    let mut program = program(
+    let mut program = link::program(
         workspace,
         "a workspace from an instructor has no solutions, but `hint` can help if you are stuck",
     )?;
@@ -193,11 +199,8 @@ pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failur
         ));
         return Ok(SUCCESS);
     }
-    if !state::load(workspace.root())?
-        .of(package)
-        .graded
-        .is_some_and(|it| it.passed)
-    {
+    let progress = state::load(workspace.root())?.progress(package);
+    if !progress.graded.is_some_and(|grade| grade.passed) {
         return Err(Failure::findings(format!(
             "the solution is available only after you pass; run `cargo xtask grade {package}`, or \
              `cargo xtask hint` if you are stuck"
@@ -223,7 +226,7 @@ pub fn hunt(
     exercise: &Exercise,
     number: Option<&str>,
 ) -> Result<u8, Failure> {
-    let mut program = program(
+    let mut program = link::program(
         workspace,
         "a hunt needs the reference solutions, which a workspace from an instructor does not \
          have; use `play` to run your own code",
@@ -236,11 +239,14 @@ pub fn hunt(
 }
 
 pub fn book(workspace: &Workspace, open: bool) -> Result<u8, Failure> {
-    let mut program = program(
+    let mut program = link::program(
         workspace,
         "ask your instructor for the book; the lessons and handouts are in crates/",
     )?;
-    program.arg("book").args(open.then_some("--open"));
+    program.arg("book");
+    if open {
+        program.arg("--open");
+    }
     run(program
         .arg("--to")
         .arg(workspace.root().join("target/book")))
@@ -255,8 +261,5 @@ fn run(program: &mut Command) -> Result<u8, Failure> {
     let status = program
         .status()
         .map_err(|error| failure(error.to_string()))?;
-    // Cargo exits with 101 if it cannot build the program.
-    let code = status.code().and_then(|code| u8::try_from(code).ok());
-    code.filter(|code| *code != 101)
-        .ok_or_else(|| failure(status.to_string()))
+    exit::chosen_code(status).ok_or_else(|| failure(status.to_string()))
 }

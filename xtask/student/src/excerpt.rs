@@ -26,7 +26,7 @@ pub fn line(text: &str) -> String {
 /// Returns at most `max_lines` of the last lines, each with its line break, and the number of lines
 /// that are left out.
 pub fn last_lines(lines: &[String], max_lines: usize) -> (String, usize) {
-    let shown = take(lines.iter().rev().map(String::as_str), max_lines);
+    let shown = take_fitting(lines.iter().rev().map(String::as_str), max_lines);
     let text = shown.iter().rev().flat_map(|line| [line, "\n"]).collect();
     (text, lines.len() - shown.len())
 }
@@ -35,11 +35,12 @@ pub fn last_lines(lines: &[String], max_lines: usize) -> (String, usize) {
 /// says what has happened, and the end often has the expected value or the next step.
 pub fn message(text: &str, max_lines: usize) -> String {
     let lines: Vec<_> = text.lines().collect();
-    let mut shown = take(lines.iter().copied(), max_lines);
+    let mut shown = take_fitting(lines.iter().copied(), max_lines);
     if shown.len() < lines.len() {
-        shown = take(lines.iter().copied(), max_lines - max_lines / 3);
-        let end = take(lines[shown.len()..].iter().rev().copied(), max_lines / 3);
-        if let count @ 1.. = lines.len() - shown.len() - end.len() {
+        shown = take_fitting(lines.iter().copied(), max_lines - max_lines / 3);
+        let end = take_fitting(lines[shown.len()..].iter().rev().copied(), max_lines / 3);
+        let count = lines.len() - shown.len() - end.len();
+        if count > 0 {
             shown.push(format!("… (cut: {count} lines)"));
         }
         shown.extend(end.into_iter().rev());
@@ -48,7 +49,7 @@ pub fn message(text: &str, max_lines: usize) -> String {
 }
 
 /// Takes as many lines as the limits allow, and shortens the long ones.
-fn take<'a>(lines: impl Iterator<Item = &'a str>, max_lines: usize) -> Vec<String> {
+fn take_fitting<'a>(lines: impl Iterator<Item = &'a str>, max_lines: usize) -> Vec<String> {
     let mut room = max_lines.saturating_mul(MAX_AVERAGE_CHARS);
     let fitting = lines.take(max_lines).map(line).map_while(|line| {
         room = room.checked_sub(line.chars().count())?;

@@ -1,12 +1,22 @@
 //! Exit codes. They mean the same as those of the grader.
 
+use std::process::ExitStatus;
+
 /// The command did its work; for `check`, all public tests pass.
 pub const SUCCESS: u8 = 0;
 /// The student's code is at fault.
 pub const FINDINGS: u8 = 1;
-const USAGE: u8 = 2;
-const SETUP_FAULT: u8 = 3;
+pub const USAGE: u8 = 2;
+const SETUP_ERROR: u8 = 3;
 const BUG: u8 = 70;
+/// The exit code of a Rust program that panics, and of cargo if it cannot build the program.
+const PANIC: u8 = 101;
+
+/// Returns the exit code that another program has chosen, or `None` if it panicked or crashed.
+pub fn chosen_code(status: ExitStatus) -> Option<u8> {
+    let code = u8::try_from(status.code()?).ok()?;
+    if code == PANIC { None } else { Some(code) }
+}
 
 /// Why a command could not do its work.
 #[derive(Debug)]
@@ -29,7 +39,7 @@ impl Failure {
 
     /// The machine or the workspace is at fault.
     pub fn setup(message: impl ToString) -> Self {
-        Self::new(SETUP_FAULT, message)
+        Self::new(SETUP_ERROR, message)
     }
 
     /// This program is at fault.

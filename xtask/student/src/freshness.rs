@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use rules::exported::PROJECTS;
-use serde_json::Value;
 
+use crate::cargo_event::Artifact;
 use crate::sources;
 
 /// The hashes of the sources of a workspace, taken before a build.
@@ -22,8 +22,13 @@ pub struct SourceHashes {
     by_folder: HashMap<PathBuf, u64>,
 }
 
+struct Stamp {
+    path: String,
+    text: String,
+}
+
 impl SourceHashes {
-    pub fn of(root: &Path) -> Self {
+    pub fn read(root: &Path) -> Self {
         let projects = root.join(PROJECTS);
         let mut by_folder = HashMap::new();
         for parent in [&root.join("crates"), &projects] {
@@ -40,63 +45,58 @@ impl SourceHashes {
     }
 
     /// Stamps what cargo has just built, and removes what it has reused without a matching stamp.
-    /// Returns whether anything was removed, in which case cargo must run again. `events` are
-    /// cargo's JSON messages.
-    pub fn remove_stale_results(&self, events: &str) -> bool {
+    /// Returns whether anything was removed, in which case cargo must run again.
+    pub fn remove_stale_results(&self, artifacts: &[Artifact]) -> bool {
         let mut has_removed = false;
-        for line in events.lines() {
-            let event: Value = serde_json::from_str(line).unwrap_or_default();
-            let files = event["filenames"].as_array().into_iter().flatten();
-            let files: Vec<_> = files.filter_map(Value::as_str).collect();
-            let Some((path, stamp)) = files.first().and_then(|it| self.stamp(&event, it)) else {
+        for artifact in artifacts {
+            let Some(stamp) = self.expected_stamp(artifact) else {
                 continue;
             };
-            if event["fresh"] == false {
+            if !artifact.fresh {
                 // A missing stamp only costs one extra build.
-                let _ = fs::write(path, stamp);
-            } else if !fs::read_to_string(path).is_ok_and(|old| old == stamp) {
-                has_removed |= invalidate(&event, &files);
+                let _ = fs::write(stamp.path, stamp.text);
+            } else if !fs::read_to_string(stamp.path).is_ok_and(|old| old == stamp.text) {
+                has_removed |= invalidate(artifact);
             }
         }
         has_removed
     }
 
-    /// Returns the path and the text of the stamp for a `file` that was built from the current
-    /// sources. The text includes the time of the file, because a plain `cargo test` may build it
-    /// again from other sources.
-    fn stamp(&self, event: &Value, file: &str) -> Option<(String, String)> {
-        let manifest = Path::new(event["manifest_path"].as_str()?);
+    /// Returns the stamp that the artifact has if it was built from the current sources, or `None`
+    /// if it needs no stamp. The text includes the file's time, because a plain `cargo test` may
+    /// build it again from other sources.
+    fn expected_stamp(&self, artifact: &Artifact) -> Option<Stamp> {
+        let file = artifact.filenames.first()?;
+        let manifest = &artifact.manifest_path;
         // The program of an exercise's simulation is rebuilt along with the exercise.
-        if is_program(event) && !manifest.starts_with(&self.projects) {
+        if artifact.is_program() && !manifest.starts_with(&self.projects) {
             return None;
         }
-        let hash = manifest.ancestors().find_map(|it| self.by_folder.get(it))?;
+        let hash = manifest
+            .ancestors()
+            .find_map(|folder| self.by_folder.get(folder))?;
         let modified = fs::metadata(file).ok()?.modified().ok()?;
         // The optimised and the unoptimised build of a program have the same path.
-        let level = event["profile"]["opt_level"].as_str()?;
-        Some((
-            format!("{file}.{level}.stamp"),
-            format!("{hash:016x} {modified:?}"),
-        ))
+        let level = &artifact.profile.opt_level;
+        Some(Stamp {
+            path: format!("{file}.{level}.stamp"),
+            text: format!("{hash:016x} {modified:?}"),
+        })
     }
 }
 
-fn is_program(event: &Value) -> bool {
-    event["target"]["kind"][0] == "bin" && event["profile"]["test"] == false
-}
-
-/// Makes cargo build the `files` of an `event` again, and returns whether that has worked.
-fn invalidate(event: &Value, files: &[&str]) -> bool {
-    if is_program(event) {
+/// Makes cargo build the artifact again, and returns whether that has worked.
+fn invalidate(artifact: &Artifact) -> bool {
+    if artifact.is_program() {
         // Cargo names only a link to a program, and would simply restore it if we removed it.
-        let source = event["target"]["src_path"].as_str().unwrap_or_default();
-        let source = File::options().write(true).open(source);
-        return source
-            .and_then(|it| it.set_modified(SystemTime::now()))
+        return File::options()
+            .write(true)
+            .open(&artifact.target.src_path)
+            .and_then(|source| source.set_modified(SystemTime::now()))
             .is_ok();
     }
     let mut has_removed = false;
-    for file in files {
+    for file in &artifact.filenames {
         has_removed |= fs::remove_file(file).is_ok();
     }
     has_removed

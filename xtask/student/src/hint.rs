@@ -14,18 +14,18 @@ use crate::{course, state};
 
 /// Resolves the arguments to an exercise and an optional section. If the first one is not an
 /// exercise, they may together name a criterion of the current exercise.
-pub fn subject<'a>(
+pub fn resolve_arguments<'a>(
     workspace: &'a Workspace,
     first: Option<&str>,
     rest: Option<&str>,
 ) -> Result<(&'a Exercise, Option<String>), Failure> {
     let state = state::load(workspace.root())?;
-    if first.is_some_and(|name| workspace.named(name).is_none()) {
+    if first.is_some_and(|name| workspace.find_exercise(name).is_none()) {
         let words: Vec<&str> = first.into_iter().chain(rest).collect();
-        let usual = workspace.choose(None, &state)?;
+        let current = workspace.choose(None, &state)?;
         let criterion = words.join(" ");
-        if heading_of(usual, &criterion).is_ok() {
-            return Ok((usual, Some(criterion)));
+        if heading_of(current, &criterion).is_ok() {
+            return Ok((current, Some(criterion)));
         }
     }
     Ok((workspace.choose(first, &state)?, rest.map(str::to_owned)))
@@ -38,12 +38,8 @@ pub fn command(
 ) -> Result<u8, Failure> {
     if let Some(wanted) = wanted {
         let heading = heading_of(exercise, wanted)?;
-        terminal::print(&reveal(
-            workspace,
-            exercise,
-            heading,
-            &of_section(&exercise.spec, heading),
-        )?);
+        let hints = section_hints(&exercise.spec, heading);
+        terminal::print(&reveal(workspace, exercise, heading, &hints)?);
         return Ok(SUCCESS);
     }
 
@@ -60,13 +56,13 @@ pub fn command(
         Some(failure) => failure.cause.kind == Kind::PanicOrHang,
         None => outcome.story_fails(),
     };
-    terminal::print(&match for_outcome(workspace, exercise, outcome)? {
+    terminal::print(&match reveal_for_outcome(workspace, exercise, outcome)? {
         Some(hint) => hint,
         None if explains_itself => check::findings(exercise, &checked, false),
         None => format!(
             "{}\n{}\n",
             check::summary(exercise, outcome),
-            sections(exercise)
+            list_sections(exercise)
         ),
     });
     Ok(SUCCESS)
@@ -74,25 +70,25 @@ pub fn command(
 
 /// Returns the next hint for the first failing test. If all public tests pass, the hint is for the
 /// first criterion that lost points in the last grade.
-pub fn for_outcome(
+pub fn reveal_for_outcome(
     workspace: &Workspace,
     exercise: &Exercise,
     outcome: &Outcome,
 ) -> Result<Option<String>, Failure> {
     if let Some(failure) = outcome.first_failure() {
-        return for_test(workspace, exercise, failure);
+        return reveal_for_test(workspace, exercise, failure);
     }
     if outcome.is_success()
         && let Some(criterion) = course::failed_criterion(workspace, exercise)
     {
-        let mut hints = of_section(&exercise.spec, &criterion.passage);
+        let mut hints = section_hints(&exercise.spec, &criterion.passage);
         hints.retain(|hint| criterion.hints.iter().any(|text| text == hint.text));
         return reveal(workspace, exercise, &criterion.passage, &hints).map(Some);
     }
     Ok(None)
 }
 
-/// Explains why [`for_outcome`] has no hint, and what to do instead in `watch`.
+/// Explains why [`reveal_for_outcome`] has no hint, and what to do instead in `watch`.
 pub fn why_none(outcome: &Outcome) -> &'static str {
     if outcome.is_success() {
         "All public tests pass. For a hint on a section of the handout: cargo xtask hint SECTION"
@@ -105,7 +101,7 @@ pub fn why_none(outcome: &Outcome) -> &'static str {
     }
 }
 
-fn for_test(
+fn reveal_for_test(
     workspace: &Workspace,
     exercise: &Exercise,
     FailedTest { test, cause, .. }: &FailedTest,
@@ -126,9 +122,9 @@ fn for_test(
         (_, Some(heading)) => heading,
     };
 
-    let mut hints = of_section(&exercise.spec, heading);
+    let mut hints = section_hints(&exercise.spec, heading);
     let given = workspace.given(exercise)?;
-    if let Some(numbers) = selection::of(&given.packages[package].files, &test.name) {
+    if let Some(numbers) = selection::hint_numbers(&given.packages[package].files, &test.name) {
         hints.retain(|hint| numbers.contains(&hint.number));
     }
     if hints.is_empty() {
@@ -155,11 +151,11 @@ fn what_to_read(package: &str, test: &PublicTest, step: Option<&Step>) -> String
 
 /// Finds the handout's heading for a section number, a heading or a criterion's name.
 fn heading_of<'a>(exercise: &'a Exercise, wanted: &str) -> Result<&'a str, Failure> {
-    let is_wanted = |row: &&Criterion| {
-        section_number(&row.passage) == section_number(wanted)
-            || row.name.eq_ignore_ascii_case(wanted)
+    let is_wanted = |criterion: &&Criterion| {
+        section_number(&criterion.passage) == section_number(wanted)
+            || criterion.name.eq_ignore_ascii_case(wanted)
     };
-    let row = exercise
+    let criterion = exercise
         .spec
         .criteria
         .iter()
@@ -168,16 +164,21 @@ fn heading_of<'a>(exercise: &'a Exercise, wanted: &str) -> Result<&'a str, Failu
             let package = &exercise.spec.package;
             Failure::usage(format!(
                 "{package} has no hints for `{wanted}`\n{}",
-                sections(exercise)
+                list_sections(exercise)
             ))
         })?;
-    Ok(&row.passage)
+    Ok(&criterion.passage)
 }
 
-fn sections(exercise: &Exercise) -> String {
-    let rows = exercise.spec.criteria.iter();
-    let rows: String = rows
-        .map(|row| format!("\n  {:<5} {}", section_number(&row.passage), row.name))
+fn list_sections(exercise: &Exercise) -> String {
+    let rows: String = exercise
+        .spec
+        .criteria
+        .iter()
+        .map(|criterion| {
+            let number = section_number(&criterion.passage);
+            format!("\n  {number:<5} {}", criterion.name)
+        })
         .collect();
     format!(
         "Name a section: cargo xtask hint {} SECTION{rows}",
@@ -191,11 +192,11 @@ struct Hint<'a> {
     text: &'a str,
 }
 
-fn of_section<'a>(spec: &'a Spec, heading: &str) -> Vec<Hint<'a>> {
+fn section_hints<'a>(spec: &'a Spec, heading: &str) -> Vec<Hint<'a>> {
     spec.criteria
         .iter()
-        .filter(|row| section_number(&row.passage) == section_number(heading))
-        .flat_map(|row| &row.hints)
+        .filter(|criterion| section_number(&criterion.passage) == section_number(heading))
+        .flat_map(|criterion| &criterion.hints)
         .zip(1..)
         .map(|(text, number)| Hint { number, text })
         .collect()
@@ -210,14 +211,14 @@ fn reveal(
 ) -> Result<String, Failure> {
     let package = &exercise.spec.package;
     let number = section_number(heading);
-    let progress = state::load(workspace.root())?.of(package);
-    let new = hints
+    let progress = state::load(workspace.root())?.progress(package);
+    let first_unseen = hints
         .iter()
         .position(|hint| !progress.has_seen_hint(number, hint.number));
-    let change = new.map(|index| progress.change_for_hint(number, hints[index].number));
+    let change = first_unseen.map(|index| progress.change_for_hint(number, hints[index].number));
     state::record(workspace.root(), package, change)?;
 
-    let shown = new.map_or(hints.len(), |index| index + 1);
+    let shown = first_unseen.map_or(hints.len(), |index| index + 1);
     let mut text = format!("{BOLD}{package}{BOLD:#}, {heading}");
     if shown > 0 {
         text += &format!(", hint {shown} of {}", hints.len());

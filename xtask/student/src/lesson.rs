@@ -88,6 +88,7 @@ fn numbered_heading(line: &str) -> Option<(usize, &str)> {
     Some((number.parse().ok()?, title))
 }
 
+/// Returns the test filters among the arguments of a `cargo test` command.
 fn test_filters(arguments: &str) -> Vec<String> {
     let mut filters = Vec::new();
     let mut words = arguments.split_whitespace();

@@ -5,16 +5,16 @@ use crate::workspace::Workspace;
 use crate::{project, terminal};
 
 pub fn command(workspace: &Workspace) -> u8 {
-    let specs = workspace.exercises().iter().map(|it| &it.spec);
+    let specs = workspace.exercises().iter().map(|exercise| &exercise.spec);
     let rows: Vec<[&str; 3]> = specs
         .map(|spec| {
             let placement = workspace.outline().placement(&spec.package);
-            let title = placement.map_or(&spec.title, |it| &it.title);
+            let title = placement.map_or(&spec.title, |placement| &placement.title);
             [&spec.id, &spec.package, title].map(String::as_str)
         })
         .collect();
     let mut text = rules::listing::table(&rows, workspace.outline());
-    let projects = project::all(workspace);
+    let projects = project::names(workspace);
     if !projects.is_empty() {
         text += &format!("\nYour projects\n  {}\n", projects.join("\n  "));
     }

@@ -5,6 +5,7 @@
 //! [`check`], which most other commands build on. [`state`] stores the student's progress.
 
 mod cargo;
+mod cargo_event;
 mod check;
 mod cli;
 mod course;
@@ -50,7 +51,7 @@ fn main() -> ExitCode {
 fn run() -> Result<u8, Failure> {
     let Some(mut request) = cli::parse(std::env::args_os().skip(1))? else {
         terminal::print(&cli::help(
-            Workspace::find().is_ok_and(|it| it.is_learners()),
+            Workspace::find().is_ok_and(|workspace| workspace.is_learners()),
         ));
         return Ok(exit::SUCCESS);
     };
@@ -59,7 +60,7 @@ fn run() -> Result<u8, Failure> {
     let workspace = Workspace::find()?;
     let find_project = |name: Option<&str>| project::find(&workspace, name);
     request.prefer_exercise(|name| {
-        workspace.named(name).is_some() || find_project(Some(name)).is_some()
+        workspace.find_exercise(name).is_some() || find_project(Some(name)).is_some()
     });
     let project = find_project(request.exercise.as_deref());
 
@@ -91,27 +92,30 @@ fn run() -> Result<u8, Failure> {
         Command::Hint { section } => {
             // The first argument may also be a criterion, and then the current folder decides.
             let named = request.exercise.as_deref();
-            if named.and_then(|name| workspace.named(name)).is_none()
+            if named
+                .and_then(|name| workspace.find_exercise(name))
+                .is_none()
                 && let Some(name) = project.or_else(|| project::find(&workspace, None))
             {
                 return Err(project::refusal(&name));
             }
-            let (exercise, section) =
-                hint::subject(&workspace, request.exercise.as_deref(), section.as_deref())?;
+            let (exercise, section) = hint::resolve_arguments(
+                &workspace,
+                request.exercise.as_deref(),
+                section.as_deref(),
+            )?;
             hint::command(&workspace, exercise, section.as_deref())
         }
         Command::Quiz => match workspace.chapter(request.exercise.as_deref()) {
-            Some(chapter) => quiz::of_chapter(&workspace, chapter),
+            Some(chapter) => quiz::chapter_command(&workspace, chapter),
             None => quiz::command(&workspace, exercise()?),
         },
         Command::Progress { reports, json } => progress::command(&workspace, reports, *json),
         Command::List => Ok(list::command(&workspace)),
         Command::Submit => submit::command(&workspace, exercise()?),
         Command::Reset => reset::command(&workspace, exercise()?),
-        Command::Next => next::command(
-            &workspace,
-            request.exercise.is_some().then(exercise).transpose()?,
-        ),
+        Command::Next if request.exercise.is_some() => next::command(&workspace, Some(exercise()?)),
+        Command::Next => next::command(&workspace, None),
         Command::Grade { verbose } => course::grade(&workspace, exercise()?, *verbose),
         Command::Solution => course::solution(&workspace, exercise()?),
         Command::Hunt { number } => course::hunt(&workspace, exercise()?, number.as_deref()),
@@ -133,7 +137,7 @@ fn run() -> Result<u8, Failure> {
             None => simulation::why(&workspace, exercise()?, story.as_deref()),
         },
         Command::Replay(request) => match project {
-            Some(name) => replay::of_project(&workspace, &name, request),
+            Some(name) => replay::project_command(&workspace, &name, request),
             None => replay::command(&workspace, exercise()?, request),
         },
     }

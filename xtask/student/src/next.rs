@@ -33,8 +33,8 @@ pub fn command(workspace: &Workspace, chosen: Option<&Exercise>) -> Result<u8, F
 pub fn describe(workspace: &Workspace, exercise: &Exercise, state: &State) -> String {
     let package = &exercise.spec.package;
     let mut text = String::new();
-    let place = workspace.placement(exercise);
-    if let Some(part) = place.and_then(|it| it.part.as_ref()) {
+    let placement = workspace.placement(exercise);
+    if let Some(part) = placement.and_then(|placement| placement.part.as_ref()) {
         let kind = if workspace.is_elective(exercise) {
             "elective"
         } else {
@@ -57,17 +57,19 @@ pub fn describe(workspace: &Workspace, exercise: &Exercise, state: &State) -> St
         text += &format!("  Then     {}\n", chapter.path());
     }
 
-    let mut open = place.map(|it| it.prerequisites.clone()).unwrap_or_default();
-    open.retain(|name| {
+    let mut unfinished = placement
+        .map(|placement| placement.prerequisites.clone())
+        .unwrap_or_default();
+    unfinished.retain(|name| {
         workspace
-            .named(name)
-            .is_some_and(|it| !workspace.is_done(it, state))
+            .find_exercise(name)
+            .is_some_and(|earlier| !workspace.is_done(earlier, state))
     });
-    if !open.is_empty() {
+    if !unfinished.is_empty() {
         text += &wrap(
             &format!(
                 "It builds on {}, which you have not finished.",
-                open.join(" and ")
+                unfinished.join(" and ")
             ),
             "",
         );

@@ -11,7 +11,7 @@ use crate::state::{self, Change, Grade};
 use crate::workspace::Workspace;
 use crate::{input, terminal};
 use overview::Overview;
-pub use overview::count_done;
+pub use overview::done_summary;
 
 /// The fields that we need from the grader's JSON report.
 #[derive(Deserialize)]
@@ -34,7 +34,7 @@ pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result
         for verdict in read_report(path)? {
             let Verdict { points, passed, .. } = verdict;
             let exercise = verdict.exercise;
-            if workspace.named(&exercise).is_none() {
+            if workspace.find_exercise(&exercise).is_none() {
                 terminal::note(&format!(
                     "the grade of `{exercise}` is not recorded: this workspace does not have \
                      that exercise"
@@ -75,7 +75,7 @@ fn read_report(path: &Path) -> Result<Vec<Verdict>, Failure> {
             path.display()
         ))
     };
-    let bytes = rules::exported::read_at_most(path, input::LARGEST_FILE)
+    let bytes = rules::exported::read_at_most(path, input::MAX_FILE_BYTES)
         .map_err(|error| failure(error.to_string()))?;
     let text =
         rules::text::decode(&bytes).map_err(|_| failure("it is not saved as UTF-8".to_owned()))?;

@@ -81,7 +81,7 @@ fn name_problem(workspace: &Workspace, name: &str) -> Option<String> {
         !word.is_empty()
             && word
                 .bytes()
-                .all(|it| it.is_ascii_lowercase() || it.is_ascii_digit())
+                .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
     };
     let is_device = matches!(
         name.as_bytes(),
@@ -100,15 +100,15 @@ fn name_problem(workspace: &Workspace, name: &str) -> Option<String> {
             "a name begins with a letter, and has at most {MAX_NAME_LEN} lower-case letters, \
              digits and single hyphens between them, as in `chain-replication`"
         ))
-    } else if fs::symlink_metadata(workspace.root().join(PROJECTS).join(name)).is_ok() {
+    } else if fs::symlink_metadata(folder(workspace, name)).is_ok() {
         Some(format!(
             "{PROJECTS}/{name} exists already, and was left as it is; choose another name"
         ))
-    } else if workspace.named(name).is_some() {
+    } else if workspace.find_exercise(name).is_some() {
         Some(format!(
             "an exercise has this name; choose another, such as `my-{name}`"
         ))
-    } else if is_package || is_device || RESERVED.split(' ').any(|it| it == name) {
+    } else if is_package || is_device || RESERVED.split(' ').any(|word| word == name) {
         Some(format!(
             "another crate has this name, or it is reserved; choose another, such as `my-{name}`"
         ))
@@ -121,31 +121,45 @@ fn name_problem(workspace: &Workspace, name: &str) -> Option<String> {
 /// project whose folder the command was typed in. An exercise of the same name takes precedence,
 /// except inside the project's folder.
 pub fn find(workspace: &Workspace, wanted: Option<&str>) -> Option<String> {
-    all(workspace).into_iter().find(|name| {
-        let folder = folder(workspace, name);
-        let is_inside = workspace.current().starts_with(&folder);
-        let Some(wanted) = wanted else {
-            return is_inside;
-        };
-        let last_part = Path::new(wanted)
-            .file_name()
-            .unwrap_or_default()
-            .to_string_lossy();
-        let has_name = [name, &package(workspace, name)]
-            .iter()
-            .any(|it| it.replace('_', "-") == last_part.replace('_', "-"));
-        let has_path =
-            fs::canonicalize(wanted).is_ok_and(|it| folder.canonicalize().ok() == Some(it));
-        let is_exercise = workspace
-            .exercises()
-            .iter()
-            .any(|it| it.spec.package == last_part);
-        has_path || has_name && (is_inside || !is_exercise)
+    names(workspace).into_iter().find(|name| match wanted {
+        Some(wanted) => refers_to(workspace, wanted, name),
+        None => is_inside(workspace, name),
     })
 }
 
+/// Whether the argument `wanted` means the project `name`.
+fn refers_to(workspace: &Workspace, wanted: &str, name: &str) -> bool {
+    if let Ok(path) = fs::canonicalize(wanted)
+        && let Ok(folder) = folder(workspace, name).canonicalize()
+        && path == folder
+    {
+        return true;
+    }
+
+    let last_part = Path::new(wanted)
+        .file_name()
+        .unwrap_or_default()
+        .to_string_lossy();
+    let is_exercise = workspace
+        .exercises()
+        .iter()
+        .any(|exercise| exercise.spec.package == last_part);
+    if is_exercise && !is_inside(workspace, name) {
+        return false;
+    }
+    let is_wanted = |candidate: &str| candidate.replace('_', "-") == last_part.replace('_', "-");
+    is_wanted(name) || is_wanted(&package(workspace, name))
+}
+
+/// Whether the command was typed in the project's folder.
+fn is_inside(workspace: &Workspace, name: &str) -> bool {
+    workspace
+        .current_folder()
+        .starts_with(folder(workspace, name))
+}
+
 /// Returns the names of all projects, sorted.
-pub fn all(workspace: &Workspace) -> Vec<String> {
+pub fn names(workspace: &Workspace) -> Vec<String> {
     let entries = fs::read_dir(workspace.root().join(PROJECTS))
         .into_iter()
         .flatten();
@@ -177,7 +191,7 @@ pub fn saved_games(workspace: &Workspace, name: &str) -> Vec<String> {
     let files = sources::all_files(&folder(workspace, name).join("stories"));
     let names = files
         .iter()
-        .filter_map(|it| it.file_name()?.to_str()?.strip_suffix(".story"));
+        .filter_map(|path| path.file_name()?.to_str()?.strip_suffix(".story"));
     names.map(str::to_owned).collect()
 }
 

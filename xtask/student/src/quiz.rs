@@ -20,7 +20,7 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
 }
 
 /// Runs a chapter's quiz. The result is not recorded, since progress is kept only for exercises.
-pub fn of_chapter(workspace: &Workspace, chapter: &Chapter) -> Result<u8, Failure> {
+pub fn chapter_command(workspace: &Workspace, chapter: &Chapter) -> Result<u8, Failure> {
     let name = &chapter.name;
     let quiz = workspace.quizzes()?.remove(name).ok_or_else(|| {
         Failure::usage(format!(
@@ -65,10 +65,10 @@ fn ask_all(name: &str, quiz: &[Question]) -> Result<Option<Score>, Failure> {
 
 /// Returns the index of the student's answer, or `None` if they quit or the input ends.
 fn ask(question: &Question) -> Result<Option<usize>, Failure> {
-    for (place, choice) in question.choices.iter().enumerate() {
+    for (index, choice) in question.choices.iter().enumerate() {
         terminal::print(&format!(
             "  {}  {}",
-            letter(place),
+            letter(index),
             wrap(choice, "     ").trim_start()
         ));
     }
@@ -83,13 +83,13 @@ fn ask(question: &Question) -> Result<Option<usize>, Failure> {
             return Ok(None);
         };
         let typed = line.trim_end_matches([')', '.']);
-        if let Some(answer) = (0..count).find(|place| letter(*place).to_string() == typed) {
+        if let Some(answer) = (0..count).find(|index| letter(*index).to_string() == typed) {
             return Ok(Some(answer));
         }
         terminal::print(&format!("Type a letter from a to {}.\n", letter(count - 1)));
     }
 }
 
-fn letter(place: usize) -> char {
-    ('a'..='z').nth(place).unwrap_or('?')
+fn letter(index: usize) -> char {
+    ('a'..='z').nth(index).unwrap_or('?')
 }

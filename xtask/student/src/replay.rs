@@ -14,7 +14,7 @@ use rules::rerun::{END_MARK, Program, Rerun, STEP_SECONDS_VARIABLE};
 pub use debugger::Debugger;
 
 use crate::cargo::Profile;
-use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::exit::{self, FINDINGS, Failure, SUCCESS, USAGE};
 use crate::workspace::Workspace;
 use crate::{check, course, excerpt, project, report_text, simulation, state, terminal};
 
@@ -38,6 +38,17 @@ pub struct Request {
     pub debugger: Option<Debugger>,
 }
 
+impl Request {
+    /// Returns the arguments for a simulation. `wanted` must be a seed or `None`.
+    fn simulation_arguments(&self) -> Vec<String> {
+        let mut arguments: Vec<String> = self.wanted.iter().cloned().collect();
+        if self.all {
+            arguments.push("--all".to_owned());
+        }
+        arguments
+    }
+}
+
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
     PublicTest,
@@ -56,7 +67,7 @@ pub fn command(
         return Ok(FINDINGS);
     };
     let can_play = workspace.story_package(exercise).is_some();
-    show(
+    run_and_report(
         workspace,
         &exercise.spec.package,
         kind,
@@ -67,15 +78,17 @@ pub fn command(
 }
 
 /// Searches for a failing run of a student's own project, or repeats a seed's run or a saved game.
-pub fn of_project(workspace: &Workspace, name: &str, request: &Request) -> Result<u8, Failure> {
+pub fn project_command(
+    workspace: &Workspace,
+    name: &str,
+    request: &Request,
+) -> Result<u8, Failure> {
     let wanted = request.wanted.as_deref();
     let games = project::saved_games(workspace, name);
-    let stem = wanted.and_then(|it| Path::new(it).file_stem()?.to_str());
+    let stem = wanted.and_then(|path| Path::new(path).file_stem()?.to_str());
     if let Some(game) = games.iter().find(|game| Some(game.as_str()) == stem) {
-        let mut program = project::build(workspace, name, Profile::Dev)?;
-        program.arguments = vec!["test".to_owned(), game.clone()];
-        program.limit = STORY_LIMIT;
-        return show(workspace, name, Kind::Story, program, request, true);
+        let program = with_story(project::build(workspace, name, Profile::Dev)?, game);
+        return run_and_report(workspace, name, Kind::Story, program, request, true);
     }
     if let Some(wanted) = wanted
         && !looks_like_a_seed(wanted)
@@ -91,15 +104,20 @@ pub fn of_project(workspace: &Workspace, name: &str, request: &Request) -> Resul
         None => Profile::Test,
     };
     let mut program = project::build(workspace, name, profile)?;
-    let arguments = wanted.into_iter().chain(request.all.then_some("--all"));
-    program.arguments = arguments.map(str::to_owned).collect();
-    let seconds = std::env::var(STEP_SECONDS_VARIABLE).ok();
-    program.limit = match seconds.and_then(|it| it.parse().ok()) {
-        None => STEP_LIMIT,
-        Some(0) => Duration::MAX,
-        Some(seconds) => Duration::from_secs(seconds),
-    };
-    show(workspace, name, Kind::Project, program, request, true)
+    program.arguments = request.simulation_arguments();
+    program.limit = step_limit();
+    run_and_report(workspace, name, Kind::Project, program, request, true)
+}
+
+/// Returns the time limit for one step of a project. The student may change it with an environment
+/// variable, where 0 means no limit.
+fn step_limit() -> Duration {
+    let seconds = std::env::var(STEP_SECONDS_VARIABLE).unwrap_or_default();
+    match seconds.parse() {
+        Ok(0) => Duration::MAX,
+        Ok(seconds) => Duration::from_secs(seconds),
+        Err(_) => STEP_LIMIT,
+    }
 }
 
 fn looks_like_a_seed(word: &str) -> bool {
@@ -119,7 +137,7 @@ fn search_with_progress(program: &Program, journal: &Path) -> io::Result<Rerun> 
 }
 
 /// Runs the program, and prints how it failed.
-fn show(
+fn run_and_report(
     workspace: &Workspace,
     package: &str,
     kind: Kind,
@@ -140,9 +158,9 @@ fn show(
     };
     let rerun = rerun.map_err(|error| check::not_run(&program, &error))?;
 
-    // A simulation exits with 2 if the story or the seed is invalid.
+    // A simulation reports a usage error if the story or the seed is invalid.
     let has_own_result = matches!(kind, Kind::Story | Kind::Simulation | Kind::Project);
-    if has_own_result && rerun.finished.status.code() == Some(2) {
+    if has_own_result && exit::chosen_code(rerun.finished.status) == Some(USAGE) {
         let output = rerun.finished.output.replace(END_MARK, "");
         let error = report_text::final_error(&output);
         return Err(Failure::usage(excerpt::message(error, MAX_ERROR_LINES)));
@@ -180,12 +198,10 @@ fn show(
     // Report the failure, and suggest ways to investigate it.
     let mut text = render::end_of(&lines, &transcript_path);
     text += &render::failure(workspace, package, &rerun, &result, has_own_result);
-    let wanted = request
-        .wanted
-        .iter()
-        .map(|it| format!(" {it}"))
-        .collect::<String>();
-    let again = format!("cargo xtask replay {package}{wanted}");
+    let again = match &request.wanted {
+        Some(wanted) => format!("cargo xtask replay {package} {wanted}"),
+        None => format!("cargo xtask replay {package}"),
+    };
     text += &debugger::advice(&again, std::env::consts::OS);
     if matches!(kind, Kind::Simulation | Kind::Project)
         && can_play
@@ -207,19 +223,9 @@ fn build(
     exercise: &Exercise,
     request: &Request,
 ) -> Result<Option<(Kind, Program)>, Failure> {
-    let simulation = |kind, arguments: Vec<&str>, limit| {
-        let mut program = simulation::for_replay(workspace, exercise)?;
-        program.arguments = arguments.into_iter().map(str::to_owned).collect();
-        program.limit = limit;
-        Ok(Some((kind, program)))
-    };
-    let all = request.all.then_some("--all");
     let Some(wanted) = request.wanted.as_deref() else {
-        return simulation(
-            Kind::Simulation,
-            all.into_iter().collect(),
-            SIMULATION_LIMIT,
-        );
+        let program = build_simulation(workspace, exercise, request)?;
+        return Ok(Some((Kind::Simulation, program)));
     };
 
     // Accept a public test's name as `cargo test` or `check` prints it. For a learner, the form
@@ -230,23 +236,38 @@ fn build(
             || test.name == wanted && !workspace.is_learners()
     });
     let story = wanted.trim_end_matches(".story");
+    let story_path = workspace
+        .folder(exercise)
+        .join(format!("stories/{story}.story"));
     if let Some(test) = public {
         let program = check::public_test(workspace, exercise, test)?;
-        Ok(program.map(|it| (Kind::PublicTest, it)))
-    } else if workspace
-        .folder(exercise)
-        .join(format!("stories/{story}.story"))
-        .is_file()
-    {
-        simulation(Kind::Story, vec!["test", story], STORY_LIMIT)
+        Ok(program.map(|program| (Kind::PublicTest, program)))
+    } else if story_path.is_file() {
+        let program = simulation::build_for_replay(workspace, exercise)?;
+        Ok(Some((Kind::Story, with_story(program, story))))
     } else if looks_like_a_seed(wanted) {
-        simulation(
-            Kind::Simulation,
-            [wanted].into_iter().chain(all).collect(),
-            SIMULATION_LIMIT,
-        )
+        let program = build_simulation(workspace, exercise, request)?;
+        Ok(Some((Kind::Simulation, program)))
     } else {
         let program = course::hidden_test(workspace, exercise, wanted)?;
-        Ok(program.map(|it| (Kind::HiddenTest, it)))
+        Ok(program.map(|program| (Kind::HiddenTest, program)))
     }
+}
+
+fn build_simulation(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    request: &Request,
+) -> Result<Program, Failure> {
+    let mut program = simulation::build_for_replay(workspace, exercise)?;
+    program.arguments = request.simulation_arguments();
+    program.limit = SIMULATION_LIMIT;
+    Ok(program)
+}
+
+/// Makes the program run one story or saved game.
+fn with_story(mut program: Program, story: &str) -> Program {
+    program.arguments = vec!["test".to_owned(), story.to_owned()];
+    program.limit = STORY_LIMIT;
+    program
 }

@@ -29,8 +29,9 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     }
 
     // Back up all of `src/`, including unchanged files, so that the copy is a complete solution.
-    let others = edited.iter().filter(|path| !path.starts_with("src/"));
-    let others = others
+    let others = edited
+        .iter()
+        .filter(|path| !path.starts_with("src/"))
         .map(|path| folder.join(path))
         .filter(|path| path.exists());
     let kept: Vec<PathBuf> = in_sources.iter().cloned().chain(others).collect();
@@ -71,7 +72,8 @@ fn back_up(folder: &Path, files: &[PathBuf]) -> std::io::Result<String> {
         let name = format!(".before-reset-{number}");
         match std::fs::create_dir(folder.join(&name)) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
-            made => break made.map(|()| name)?,
+            Err(error) => return Err(error),
+            Ok(()) => break name,
         }
     };
     for path in files {

@@ -8,8 +8,8 @@ use rules::exported::PROJECTS;
 use rules::rerun::Program;
 use rules::running_copy::RunningCopy;
 
-use crate::cargo::{self, Binary, Build};
-use crate::exit::{FINDINGS, Failure};
+use crate::cargo::{self, Binary, Purpose};
+use crate::exit::{self, FINDINGS, Failure};
 use crate::workspace::Workspace;
 use crate::{check, terminal};
 
@@ -18,14 +18,14 @@ use crate::{check, terminal};
 const COMMANDS_VARIABLE: &str = "SPLITBRAIN_WORKSPACE_COMMANDS";
 
 /// Builds the exercise's simulation with debug information. The caller adds the arguments.
-pub fn for_replay(workspace: &Workspace, exercise: &Exercise) -> Result<Program, Failure> {
-    let package = require(
+pub fn build_for_replay(workspace: &Workspace, exercise: &Exercise) -> Result<Program, Failure> {
+    let package = require_package(
         workspace,
         exercise,
         "simulation to replay, so name a test",
-        |it| it.simulation.as_deref(),
+        |exercise| exercise.simulation.as_deref(),
     )?;
-    let built = build(workspace, package, true)?;
+    let built = build(workspace, package, Purpose::Debugging)?;
     Ok(check::program(&built, workspace, exercise))
 }
 
@@ -40,26 +40,32 @@ pub fn sources_folder(program: &Program) -> &str {
 
 /// Whether the workspace's simulation fails with this seed, so that `play` can open that run.
 pub fn fails(workspace: &Workspace, exercise: &Exercise, seed: &str) -> bool {
-    let built = workspace
-        .story_package(exercise)
-        .and_then(|it| build(workspace, it, false).ok());
-    built.is_some_and(|built| {
-        let mut program = check::program(&built, workspace, exercise);
-        program.arguments = vec![seed.to_owned()];
-        let program = program.with("SPLITBRAIN_SHRINK", 0);
-        program
-            .execute(&|| false)
-            .is_ok_and(|it| it.status.code() == Some(1))
-    })
+    let Some(package) = workspace.story_package(exercise) else {
+        return false;
+    };
+    let Ok(binary) = build(workspace, package, Purpose::Running) else {
+        return false;
+    };
+    let mut program = check::program(&binary, workspace, exercise);
+    program.arguments = vec![seed.to_owned()];
+    program
+        .with("SPLITBRAIN_SHRINK", 0)
+        .execute(&|| false)
+        .is_ok_and(|finished| exit::chosen_code(finished.status) == Some(FINDINGS))
 }
 
 pub fn play_arguments(seed: Option<&str>, in_browser: bool, port: Option<u16>) -> Vec<String> {
-    let port = port.map(|port| port.to_string());
-    let mut arguments = vec!["play"];
-    arguments.extend(seed.iter().flat_map(|seed| ["--seed", seed]));
-    arguments.extend(in_browser.then_some("--web"));
-    arguments.extend(port.iter().flat_map(|port| ["--port", port]));
-    arguments.into_iter().map(str::to_owned).collect()
+    let mut arguments = vec!["play".to_owned()];
+    if let Some(seed) = seed {
+        arguments.extend(["--seed".to_owned(), seed.to_owned()]);
+    }
+    if in_browser {
+        arguments.push("--web".to_owned());
+    }
+    if let Some(port) = port {
+        arguments.extend(["--port".to_owned(), port.to_string()]);
+    }
+    arguments
 }
 
 pub fn play(
@@ -67,8 +73,8 @@ pub fn play(
     exercise: &Exercise,
     arguments: &[String],
 ) -> Result<u8, Failure> {
-    let package = require(workspace, exercise, "game", |it| {
-        workspace.story_package(it)
+    let package = require_package(workspace, exercise, "game", |exercise| {
+        workspace.story_package(exercise)
     })?;
     run_simulation(workspace, package, arguments)
 }
@@ -82,51 +88,44 @@ pub fn why_arguments(story: Option<&str>) -> Vec<String> {
 }
 
 pub fn why(workspace: &Workspace, exercise: &Exercise, story: Option<&str>) -> Result<u8, Failure> {
-    let package = require(workspace, exercise, "story", |it| {
-        workspace.story_package(it)
+    let package = require_package(workspace, exercise, "story", |exercise| {
+        workspace.story_package(exercise)
     })?;
     run_simulation(workspace, package, &why_arguments(story))
 }
 
 /// Returns the exercise's simulation package. If there is none, the error says that the exercise
 /// has no `what`, and lists the exercises that do.
-fn require<'a>(
+fn require_package<'a>(
     workspace: &'a Workspace,
     exercise: &'a Exercise,
     what: &str,
     package_of: impl Fn(&'a Exercise) -> Option<&'a str>,
 ) -> Result<&'a str, Failure> {
-    package_of(exercise).ok_or_else(|| {
-        let others = workspace
-            .exercises()
-            .iter()
-            .filter(|it| package_of(it).is_some());
-        let others: Vec<&str> = others.map(|it| it.spec.package.as_str()).collect();
-        let advice = match others.as_slice() {
-            [] => String::new(),
-            others => format!("; these exercises have one: {}", others.join(", ")),
-        };
-        Failure::usage(format!("{} has no {what}{advice}", exercise.spec.package))
-    })
+    if let Some(package) = package_of(exercise) {
+        return Ok(package);
+    }
+    let others: Vec<&str> = workspace
+        .exercises()
+        .iter()
+        .filter(|other| package_of(other).is_some())
+        .map(|other| other.spec.package.as_str())
+        .collect();
+    let advice = match others.as_slice() {
+        [] => String::new(),
+        others => format!("; these exercises have one: {}", others.join(", ")),
+    };
+    Err(Failure::usage(format!(
+        "{} has no {what}{advice}",
+        exercise.spec.package
+    )))
 }
 
-fn build(workspace: &Workspace, package: &str, is_for_debugging: bool) -> Result<Binary, Failure> {
-    binary(
-        cargo::build_program(workspace.root(), package, is_for_debugging)?,
+fn build(workspace: &Workspace, package: &str, purpose: Purpose) -> Result<Binary, Failure> {
+    cargo::build_program(workspace.root(), package, purpose)?.binary_or_report(
         "the simulation runs on your code, which does not compile; run `cargo xtask check` for \
          details",
     )
-}
-
-/// If the build has failed, this prints the compiler's first error and returns the `advice`.
-pub fn binary(build: Build, advice: &str) -> Result<Binary, Failure> {
-    match build {
-        Build::Binary(program) => Ok(program),
-        Build::Errors(errors) => {
-            terminal::print(&format!("{}\n", errors[0].rendered));
-            Err(Failure::findings(advice))
-        }
-    }
 }
 
 fn run_simulation(
@@ -136,7 +135,7 @@ fn run_simulation(
 ) -> Result<u8, Failure> {
     run(
         workspace,
-        build(workspace, package, false)?.path,
+        build(workspace, package, Purpose::Running)?.path,
         arguments,
         Vec::new(),
     )
@@ -149,8 +148,8 @@ pub fn run(
     arguments: &[String],
     environment: Vec<(String, String)>,
 ) -> Result<u8, Failure> {
-    let program = RunningCopy::new(path);
-    let program = program.path();
+    let copy = RunningCopy::new(path);
+    let program = copy.path();
     let status = Command::new(program)
         .args(arguments)
         .envs(environment)
@@ -164,7 +163,6 @@ pub fn run(
              or run `cargo xtask check` for details"
         ));
     }
-    // A panic exits with 101, and counts as a problem in the student's code.
-    let code = status.code().and_then(|code| u8::try_from(code).ok());
-    Ok(code.filter(|code| *code != 101).unwrap_or(FINDINGS))
+    // A panic or a crash counts as a problem in the student's code.
+    Ok(exit::chosen_code(status).unwrap_or(FINDINGS))
 }

@@ -20,7 +20,8 @@ const MAX_FILES: usize = 500;
 enum ReadError {
     /// The grader would reject the file too. This holds the message for the student.
     Finding(String),
-    Refused(Failure),
+    /// The file is too large to read at all, which ends the command.
+    TooLarge(Failure),
 }
 
 /// Reads `src/lib.rs` and the modules that it declares. The inner error is a message for the
@@ -52,13 +53,18 @@ pub fn library(folder: &Path) -> Result<Result<Files, String>, Failure> {
         ))),
         Ok(files) => Ok(Ok(files)),
         Err(ReadError::Finding(message)) => Ok(Err(message)),
-        Err(ReadError::Refused(failure)) => Err(failure),
+        Err(ReadError::TooLarge(failure)) => Err(failure),
     }
 }
 
-/// Reads all Rust files in `src/` and `tests/`, where the student's own tests may be. Also returns
-/// a message for each file that cannot be read.
-pub fn test_files(folder: &Path) -> Result<(Files, Vec<String>), Failure> {
+pub struct RustFiles {
+    pub files: Files,
+    /// A message for each file that cannot be read.
+    pub unreadable: Vec<String>,
+}
+
+/// Reads all Rust files in `src/` and `tests/`, where the student's own tests may be.
+pub fn rust_files(folder: &Path) -> Result<RustFiles, Failure> {
     let mut files = Files::new();
     let mut unreadable = Vec::new();
     let mut size = 0;
@@ -78,27 +84,27 @@ pub fn test_files(folder: &Path) -> Result<(Files, Vec<String>), Failure> {
             }
             Ok(None) => {}
             Err(ReadError::Finding(message)) => unreadable.push(message),
-            Err(ReadError::Refused(failure)) => return Err(failure),
+            Err(ReadError::TooLarge(failure)) => return Err(failure),
         }
-        if size > input::LARGEST_FILE {
-            let limit = input::LARGEST_FILE >> 20;
+        if size > input::MAX_FILE_BYTES {
+            let limit = input::MAX_FILE_BYTES >> 20;
             let cause = format!("it would take src/ and tests/ over the limit of {limit} MiB");
             return Err(input::refuse(full_path.display(), &cause));
         }
     }
-    Ok((files, unreadable))
+    Ok(RustFiles { files, unreadable })
 }
 
 /// The paths of the `given` files that are changed or missing in the folder.
 pub fn edited<'a>(folder: &Path, given: &'a Files) -> impl Iterator<Item = &'a str> {
-    let is_given = move |path: &str, text: &str| {
-        read_at_most(&folder.join(path), input::LARGEST_FILE)
+    let is_unchanged = move |path: &str, text: &str| {
+        read_at_most(&folder.join(path), input::MAX_FILE_BYTES)
             .is_ok_and(|bytes| checksum(&bytes) == checksum(text.as_bytes()))
     };
-    let edited = given
+    given
         .iter()
-        .filter(move |(path, text)| !is_given(path, text));
-    edited.map(|(path, _)| path.as_str())
+        .filter(move |(path, text)| !is_unchanged(path, text))
+        .map(|(path, _)| path.as_str())
 }
 
 /// Removes a file, and the folders that become empty.
@@ -112,8 +118,10 @@ pub fn remove(path: &Path) -> std::io::Result<()> {
     Ok(())
 }
 
+/// Reads a source file, or returns `None` if it does not exist.
 fn read(folder: &Path, path: &str) -> Result<Option<String>, ReadError> {
-    let bytes = input::read(&folder.join(path), input::LARGEST_FILE).map_err(ReadError::Refused)?;
+    let bytes =
+        input::read(&folder.join(path), input::MAX_FILE_BYTES).map_err(ReadError::TooLarge)?;
     let message = match bytes.map(|bytes| decode(&bytes)) {
         Ok(Ok(text)) => return Ok(Some(text)),
         Ok(Err(Undecodable::Utf16)) => format!("{path} is saved as UTF-16; save it as UTF-8"),
@@ -137,13 +145,14 @@ pub fn hashes(folder: &Path, extensions: &[&str]) -> Vec<(PathBuf, u64)> {
             return None;
         }
         let mut hasher = DefaultHasher::new();
-        hasher.write(&read_at_most(&path, input::LARGEST_FILE).ok()?);
+        hasher.write(&read_at_most(&path, input::MAX_FILE_BYTES).ok()?);
         Some((path, hasher.finish()))
     };
     all_files(folder).into_iter().filter_map(hash).collect()
 }
 
-/// Lists the files below `folder` in sorted order, skipping build results and hidden files.
+/// Lists the files below `folder` in sorted order, skipping build results and hidden files. A
+/// folder that is missing or cannot be listed counts as empty.
 pub fn all_files(folder: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     let mut waiting = vec![folder.to_owned()];

@@ -20,7 +20,10 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     let package = &exercise.spec.package;
     let folder = workspace.folder(exercise);
     let library = sources::library(&folder)?.map_err(Failure::findings)?;
-    let (mut files, unreadable) = sources::test_files(&folder)?;
+    let sources::RustFiles {
+        mut files,
+        unreadable,
+    } = sources::rust_files(&folder)?;
     files.extend(library.clone());
     let archive = pack(package, &files).map_err(Failure::bug)?;
     let name = format!("{package}.zip");
@@ -74,9 +77,9 @@ fn pack(folder: &str, files: &Files) -> ZipResult<Vec<u8>> {
 
 /// Lists the student's own files that the grader does not read.
 fn left_out(folder: &Path, packed: &Files) -> Vec<String> {
-    let all = sources::all_files(folder);
-    let inner = all.iter().filter_map(|path| path.strip_prefix(folder).ok());
-    inner
+    sources::all_files(folder)
+        .iter()
+        .filter_map(|path| path.strip_prefix(folder).ok())
         .map(|path| path.to_string_lossy().replace('\\', "/"))
         .filter(|path| !is_supplied(path) && !packed.contains_key(path))
         .collect()

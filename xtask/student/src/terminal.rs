@@ -12,7 +12,9 @@ pub const BOLD: Style = Style::new().bold();
 pub const FAINT: Style = Style::new().dimmed();
 
 /// The maximum width of wrapped text, which is also used for files and pipes.
-const WIDTH: usize = 100;
+const MAX_WIDTH: usize = 100;
+/// Even in a tiny window, a wrapped line has room for a few words.
+const MIN_WIDTH: usize = 20;
 
 /// The maximum length of one line of input.
 const MAX_INPUT_BYTES: u64 = 64 << 10;
@@ -37,7 +39,8 @@ pub fn error(text: &str) {
 /// prints a single note instead.
 #[derive(Default)]
 pub struct StatusLine {
-    width: usize,
+    /// The length of the line that was shown last, if any.
+    width: Option<usize>,
 }
 
 impl StatusLine {
@@ -45,17 +48,19 @@ impl StatusLine {
         let line = format!("{activity}: {count}");
         if std::io::stderr().is_terminal() {
             let _ = write!(std::io::stderr(), "\r{line}");
-        } else if self.width == 0 {
+        } else if self.width.is_none() {
             note(activity);
         }
-        self.width = line.len();
+        self.width = Some(line.len());
     }
 }
 
 impl Drop for StatusLine {
     fn drop(&mut self) {
-        if self.width > 0 && std::io::stderr().is_terminal() {
-            let _ = write!(std::io::stderr(), "\r{}\r", " ".repeat(self.width));
+        if let Some(width) = self.width
+            && std::io::stderr().is_terminal()
+        {
+            let _ = write!(std::io::stderr(), "\r{}\r", " ".repeat(width));
         }
     }
 }
@@ -107,8 +112,8 @@ fn send_escape_code(code: &str) {
 /// spacing.
 pub fn wrap(text: &str, indent: &str) -> String {
     let columns = terminal_size::terminal_size_of(std::io::stdout());
-    let width = columns.map_or(WIDTH, |(width, _)| WIDTH.min(width.0.into()));
-    let room = width.saturating_sub(indent.len()).max(20);
+    let width = columns.map_or(MAX_WIDTH, |(width, _)| MAX_WIDTH.min(width.0.into()));
+    let room = width.saturating_sub(indent.len()).max(MIN_WIDTH);
     let lines = text.lines().flat_map(|line| {
         if line.chars().count() <= room {
             vec![line.to_owned()]
@@ -117,6 +122,11 @@ pub fn wrap(text: &str, indent: &str) -> String {
         }
     });
     lines.map(|line| format!("{indent}{line}\n")).collect()
+}
+
+/// Wraps the description of a problem, and puts a red cross before it.
+pub fn mark_failed(text: &str) -> String {
+    format!("{BAD}✗{BAD:#} {}", wrap(text, "  ").trim_start())
 }
 
 /// Reads a line, trimmed and in lower case. Returns `None` at the end of the input.

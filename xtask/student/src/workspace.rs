@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 
 use crate::exit::Failure;
 use crate::input;
-use crate::state::State;
+use crate::state::{Score, State};
 
 /// A contract has the same size limit as a student's source file.
 const MAX_CONTRACT_BYTES: u64 = 1 << 20;
@@ -21,7 +21,7 @@ const MAX_CONTRACT_BYTES: u64 = 1 << 20;
 pub struct Workspace {
     root: PathBuf,
     /// The folder in which the command was typed.
-    current: PathBuf,
+    current_folder: PathBuf,
     catalogue: Catalogue,
     /// The export's record. If it is missing, we assume that the tests have never changed.
     record: Option<Record>,
@@ -47,7 +47,7 @@ impl Workspace {
             record: read_json(root, Record::PATH)?.ok(),
             outline: read_json(root, Outline::PATH)?.unwrap_or_default(),
             root: root.to_owned(),
-            current,
+            current_folder: current,
         })
     }
 
@@ -55,8 +55,8 @@ impl Workspace {
         &self.root
     }
 
-    pub fn current(&self) -> &Path {
-        &self.current
+    pub fn current_folder(&self) -> &Path {
+        &self.current_folder
     }
 
     pub fn title(&self) -> &str {
@@ -137,8 +137,12 @@ impl Workspace {
     pub fn given(&self, exercise: &Exercise) -> Result<Given, Failure> {
         let given: Given = read_json(&self.root, Given::PATH)?.map_err(damaged)?;
         let name = &exercise.spec.package;
-        let package = given.packages.get(name);
-        if package.is_some_and(|it| it.uses.iter().all(|used| given.packages.contains_key(used))) {
+        if let Some(package) = given.packages.get(name)
+            && package
+                .uses
+                .iter()
+                .all(|used| given.packages.contains_key(used))
+        {
             return Ok(given);
         }
         Err(damaged(format!("{} lacks {name}", Given::PATH)))
@@ -152,17 +156,18 @@ impl Workspace {
     /// Whether an update has changed the public tests or the prototype since the last check.
     pub fn have_tests_changed(&self, exercise: &Exercise, state: &State) -> bool {
         let name = &exercise.spec.package;
-        let progress = state.of(&exercise.spec.package);
-        self.record.as_ref().is_some_and(|record| {
-            let checked = progress.tests.as_ref().or(record.earlier_tests.get(name));
-            progress.public.is_some() && !checked.is_some_and(|tests| record.has_tests(name, tests))
-        })
+        let progress = state.progress(name);
+        let Some(record) = &self.record else {
+            return false;
+        };
+        let checked = progress.tests.as_ref().or(record.earlier_tests.get(name));
+        progress.public.is_some() && !checked.is_some_and(|tests| record.has_tests(name, tests))
     }
 
     /// Whether the last check succeeded, and the tests have not changed since.
     pub fn is_ready(&self, exercise: &Exercise, state: &State) -> bool {
-        let progress = state.of(&exercise.spec.package);
-        progress.public.is_some_and(|it| it.passed == it.total)
+        let progress = state.progress(&exercise.spec.package);
+        progress.public.is_some_and(Score::is_perfect)
             && !progress.story_fails
             && !self.have_tests_changed(exercise, state)
     }
@@ -170,7 +175,7 @@ impl Workspace {
     /// Whether the exercise has a passing grade. In a class, where grading takes days, a successful
     /// check counts until the grade arrives.
     pub fn is_done(&self, exercise: &Exercise, state: &State) -> bool {
-        match state.of(&exercise.spec.package).graded {
+        match state.progress(&exercise.spec.package).graded {
             Some(grade) => grade.passed,
             None => !self.is_learners() && self.is_ready(exercise, state),
         }
@@ -191,48 +196,61 @@ impl Workspace {
     /// then the one used last, and then the first unfinished one.
     pub fn choose(&self, name: Option<&str>, state: &State) -> Result<&Exercise, Failure> {
         if let Some(name) = name {
-            return self.named(name).ok_or_else(|| self.unknown(name));
+            return self
+                .find_exercise(name)
+                .ok_or_else(|| self.unknown_exercise(name));
         }
-        let all = self.exercises();
-        let here = all
+        self.exercises()
             .iter()
-            .find(|it| self.current.starts_with(self.folder(it)));
-        here.or_else(|| self.named(state.last.as_deref()?))
-            .or_else(|| self.first_open(state))
-            .or(all.first())
+            .find(|exercise| self.current_folder.starts_with(self.folder(exercise)))
+            .or_else(|| self.find_exercise(state.last.as_deref()?))
+            .or_else(|| self.first_unfinished(state))
+            .or(self.exercises().first())
             .ok_or_else(|| damaged("it lists no exercises"))
     }
 
     /// Returns the exercise used last or, if that is done, the first unfinished one.
     pub fn next(&self, state: &State) -> Option<&Exercise> {
-        let last = state.last.as_deref().and_then(|name| self.named(name));
-        last.filter(|it| !self.is_done(it, state))
-            .or_else(|| self.first_open(state))
+        let last = state
+            .last
+            .as_deref()
+            .and_then(|name| self.find_exercise(name));
+        last.filter(|exercise| !self.is_done(exercise, state))
+            .or_else(|| self.first_unfinished(state))
     }
 
     /// The first exercise that is not done. The core comes before the electives.
-    fn first_open(&self, state: &State) -> Option<&Exercise> {
-        let open = self
-            .exercises()
+    fn first_unfinished(&self, state: &State) -> Option<&Exercise> {
+        self.exercises()
             .iter()
-            .filter(|it| !self.is_done(it, state));
-        open.min_by_key(|it| self.is_elective(it))
+            .filter(|exercise| !self.is_done(exercise, state))
+            .min_by_key(|exercise| self.is_elective(exercise))
     }
 
     /// Finds an exercise by its name, its number or its path, such as `crates/raft-core/`.
-    pub fn named(&self, name: &str) -> Option<&Exercise> {
+    pub fn find_exercise(&self, name: &str) -> Option<&Exercise> {
         let name = Path::new(name).file_name()?.to_str()?.replace('_', "-");
-        let all = || self.exercises().iter();
-        let exact = all().find(|it| {
-            it.spec.package.eq_ignore_ascii_case(&name) || it.spec.id.eq_ignore_ascii_case(&name)
+        let exercises = || self.exercises().iter();
+        let exact = exercises().find(|exercise| {
+            exercise.spec.package.eq_ignore_ascii_case(&name)
+                || exercise.spec.id.eq_ignore_ascii_case(&name)
         });
-        exact.or_else(|| all().find(|it| is_same_number(&it.spec.id, &name)))
+        exact.or_else(|| exercises().find(|exercise| is_same_number(&exercise.spec.id, &name)))
     }
 
-    fn unknown(&self, name: &str) -> Failure {
-        let names = self.exercises().iter().map(|it| it.spec.package.as_str());
-        let chapters = self.outline.chapters.iter().map(|it| it.name.as_str());
-        let chapter = self.chapter(Some(name)).map(|it| it.name.as_str());
+    fn unknown_exercise(&self, name: &str) -> Failure {
+        let names = self
+            .exercises()
+            .iter()
+            .map(|exercise| exercise.spec.package.as_str());
+        let chapters = self
+            .outline
+            .chapters
+            .iter()
+            .map(|chapter| chapter.name.as_str());
+        let chapter = self
+            .chapter(Some(name))
+            .map(|chapter| chapter.name.as_str());
         let advice = match (nearest(name, names), chapter.or(nearest(name, chapters))) {
             (Some(near), _) => format!("did you mean `{near}`?"),
             (None, Some(near)) => {
@@ -253,7 +271,7 @@ fn read_text(root: &Path, path: &str, limit: u64) -> Result<Result<String, Strin
 }
 
 fn read_json<T: DeserializeOwned>(root: &Path, path: &str) -> Result<Result<T, String>, Failure> {
-    let text = match read_text(root, path, input::LARGEST_FILE)? {
+    let text = match read_text(root, path, input::MAX_FILE_BYTES)? {
         Ok(text) => text,
         Err(cause) => return Ok(Err(cause)),
     };

@@ -27,33 +27,34 @@ pub enum Kind {
 impl Cause {
     /// Explains a failed run. A panic in the student's code takes priority, because a later panic
     /// or timeout in the test is only its consequence.
-    pub fn of(finished: &Finished, transcript: &Transcript, program: &Program) -> Self {
-        let own = transcript.students_panic();
+    pub fn diagnose(finished: &Finished, transcript: &Transcript, program: &Program) -> Self {
+        let students_panic = transcript.students_panic();
         let panic = if finished.crash_kind().is_some() {
             None
         } else if finished.has_ended {
-            own.or(transcript.panics.last())
+            students_panic.or(transcript.panics.last())
         } else {
-            own
+            students_panic
         };
         let Some(panic) = panic else {
             return Self::without_panic(finished, program);
         };
 
         let text = excerpt::message(&panic.message, MAX_MESSAGE_LINES);
-        let (kind, message) = match own {
-            _ if text.starts_with("not yet implemented") => {
-                (Kind::Todo, "the test has reached a `todo!()`".to_owned())
-            }
-            Some(_) => (Kind::PanicOrHang, format!("your code panics: {text}")),
-            None => (Kind::Assertion, reword(&text)),
+        let (kind, message) = if text.starts_with("not yet implemented") {
+            (Kind::Todo, "the test has reached a `todo!()`".to_owned())
+        } else if students_panic.is_some() {
+            (Kind::PanicOrHang, format!("your code panics: {text}"))
+        } else {
+            (Kind::Assertion, relabel_comparison(&text))
         };
-        let frame = own.and_then(|it| it.frames.first());
-        let place = frame.map(|it| format!("crates/{}:{}", it.file, it.line));
-        let place = place.or(Some(panic.place.clone()));
+        let place = match students_panic.and_then(|panic| panic.frames.first()) {
+            Some(frame) => format!("crates/{}:{}", frame.file, frame.line),
+            None => panic.place.clone(),
+        };
         Self {
             message,
-            place,
+            place: Some(place),
             kind,
         }
     }
@@ -80,7 +81,7 @@ impl Cause {
 
 /// Relabels the `left` and `right` of a failed `assert_eq!` as `got` and `expected`. Public tests
 /// always pass the actual value first.
-pub fn reword(message: &str) -> String {
+pub fn relabel_comparison(message: &str) -> String {
     let Some(rest) = message.strip_prefix("assertion `left == right` failed") else {
         return message.to_owned();
     };
@@ -104,7 +105,7 @@ mod tests {
         program.limit = std::time::Duration::from_secs(60);
         program.memory_mib = 512;
         let rerun = program.run_whole().unwrap();
-        let cause = super::Cause::of(&rerun.finished, &rerun.transcript, &program);
+        let cause = super::Cause::diagnose(&rerun.finished, &rerun.transcript, &program);
         assert_eq!(cause.message, "the test ended with exit status: 7");
     }
 
@@ -113,6 +114,6 @@ mod tests {
         let message =
             "assertion `left == right` failed: two ticks are two events\n  left: 1\n right: 2";
         let expected = "two ticks are two events\n     got: 1\nexpected: 2";
-        assert_eq!(super::reword(message), expected);
+        assert_eq!(super::relabel_comparison(message), expected);
     }
 }

@@ -36,9 +36,9 @@ impl OwnTests<'_> {
     ) -> Result<Vec<String>, Failure> {
         let package = &self.exercise.spec.package;
         let folder = self.workspace.folder(self.exercise);
-        let edited =
-            sources::edited(&folder, self.given).filter(|path| path.starts_with("public/"));
-        let edited: Vec<&str> = edited.collect();
+        let edited: Vec<&str> = sources::edited(&folder, self.given)
+            .filter(|path| path.starts_with("public/"))
+            .collect();
         let has_tests_folder = !sources::all_files(&folder.join("tests")).is_empty();
         let mut notes = Vec::new();
         if !edited.is_empty() {
@@ -73,12 +73,14 @@ impl OwnTests<'_> {
         Ok(notes)
     }
 
+    /// Whether blanking the tests has removed anything but the declaration of the public tests.
     fn has_tests_in_library(&self) -> bool {
         let dense = |text: &str| text.split_whitespace().collect::<String>();
         let mut pairs = self.library.values().zip(self.solution.values());
         pairs.any(|(all, solution)| dense(all).replace(MOUNT, "") != dense(solution))
     }
 
+    /// Returns a note that quotes the first error in the student's tests, if there is one.
     fn note_on(&self, errors: &[Diagnostic]) -> Option<String> {
         let package = &self.exercise.spec.package;
         let first = errors.iter().find(|error| self.is_in_tests(error))?;
@@ -99,11 +101,15 @@ impl OwnTests<'_> {
     /// Whether the error is on a line of this exercise that is not part of the solution.
     fn is_in_tests(&self, error: &Diagnostic) -> bool {
         let folder = format!("crates/{}/", self.exercise.spec.package);
-        error.file.strip_prefix(&folder).is_some_and(|path| {
-            let index = error.line.checked_sub(1);
-            let [blanked, written] =
-                [self.solution, self.library].map(|files| files.get(path)?.lines().nth(index?));
-            blanked.is_none() || blanked != written
-        })
+        let Some(path) = error.file.strip_prefix(&folder) else {
+            return false;
+        };
+        let blanked = line_at(self.solution, path, error.line);
+        blanked.is_none() || blanked != line_at(self.library, path, error.line)
     }
+}
+
+/// Returns a line of the file at `path`, counting from 1.
+fn line_at<'a>(files: &'a Files, path: &str, number: usize) -> Option<&'a str> {
+    files.get(path)?.lines().nth(number.checked_sub(1)?)
 }

@@ -6,7 +6,7 @@ use rules::rerun::CAN_LIMIT_MEMORY;
 use super::cause::Kind;
 use super::outcome::{Checked, FailedTest, Outcome};
 use crate::excerpt::last_lines;
-use crate::terminal::{BAD, BOLD, FAINT, GOOD, wrap};
+use crate::terminal::{BAD, BOLD, FAINT, GOOD, mark_failed, wrap};
 use crate::workspace::Workspace;
 
 /// The maximum number of lines that are shown of a test's output.
@@ -15,40 +15,35 @@ const MAX_WARNINGS: usize = 3;
 
 /// Returns the [`findings`], followed by advice on what to do next.
 pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all: bool) -> String {
-    let advice = match &checked.outcome {
-        outcome if outcome.is_success() => wrap(
-            &format!(
-                "Your grade comes from the hidden tests, so compare your code with the handout's \
-                 rules, then run `cargo xtask {}`.",
-                workspace.finishing_command()
-            ),
-            "",
-        ),
-        Outcome::Tested {
-            is_started: false, ..
-        } if workspace.has_lesson(exercise) => format!(
-            "The lesson is crates/{}/LESSON.md.\n",
-            exercise.spec.package
-        ),
-        Outcome::Tested {
-            is_started: false, ..
-        } => {
-            format!(
-                "The handout is crates/{}/README.md.\n",
-                exercise.spec.package
-            )
-        }
-        outcome
-            if outcome
-                .first_failure()
-                .is_some_and(|it| it.cause.kind != Kind::PanicOrHang) =>
-        {
+    findings(exercise, checked, all) + &advice(workspace, exercise, &checked.outcome)
+}
+
+fn advice(workspace: &Workspace, exercise: &Exercise, outcome: &Outcome) -> String {
+    let package = &exercise.spec.package;
+    if outcome.is_success() {
+        let text = format!(
+            "Your grade comes from the hidden tests, so compare your code with the handout's \
+             rules, then run `cargo xtask {}`.",
+            workspace.finishing_command()
+        );
+        return wrap(&text, "");
+    }
+    if let Outcome::Tested { is_started, .. } = outcome
+        && !is_started
+    {
+        return if workspace.has_lesson(exercise) {
+            format!("The lesson is crates/{package}/LESSON.md.\n")
+        } else {
+            format!("The handout is crates/{package}/README.md.\n")
+        };
+    }
+    match outcome.first_failure() {
+        Some(failure) if failure.cause.kind != Kind::PanicOrHang => {
             "Your grade comes from the hidden tests. If you are stuck, run `cargo xtask hint`.\n"
                 .to_owned()
         }
         _ => String::new(),
-    };
-    findings(exercise, checked, all) + &advice
+    }
 }
 
 /// Formats the summary, problems, warnings and notes. Unless `all` is set, only the first problem
@@ -70,8 +65,11 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
 
     let warnings = &checked.warnings;
     let shown = warnings.len().min(limit(MAX_WARNINGS));
-    text.extend(warnings[..shown].iter().map(|it| format!("{it}\n")));
-    if let more @ 1.. = warnings.len() - shown {
+    for warning in &warnings[..shown] {
+        text += &format!("{warning}\n");
+    }
+    let more = warnings.len() - shown;
+    if more > 0 {
         text += &format!("To see {more} more warnings, run: cargo xtask check {package} --all\n");
     }
     text + &notes(exercise, checked).concat()
@@ -111,13 +109,12 @@ fn problems(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<Strin
     match outcome {
         Outcome::Unreadable(problems)
         | Outcome::Refused(problems)
-        | Outcome::PrototypeBroken(problems) => {
-            let marked =
-                |problem: &String| format!("{BAD}✗{BAD:#} {}", wrap(problem, "  ").trim_start());
-            problems.iter().map(marked).collect()
-        }
+        | Outcome::PrototypeBroken(problems) => problems
+            .iter()
+            .map(|problem| mark_failed(problem))
+            .collect(),
         Outcome::DoesNotCompile(errors) | Outcome::EarlierExerciseBroken(errors) => {
-            errors.iter().map(|it| format!("{it}\n")).collect()
+            errors.iter().map(|error| format!("{error}\n")).collect()
         }
         Outcome::Tested {
             is_started: false, ..
@@ -132,7 +129,7 @@ fn problems(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<Strin
             failed
                 .iter()
                 .filter(is_new)
-                .map(|it| failed_test(package, it, printed_lines))
+                .map(|test| failed_test(package, test, printed_lines))
                 .collect()
         }
     }
@@ -154,8 +151,8 @@ pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
             failed,
             ..
         } if !failed.is_empty() => {
-            let todo = failed.iter().find(|it| it.cause.kind == Kind::Todo);
-            let place = todo.and_then(|it| it.cause.place.as_deref());
+            let todo = failed.iter().find(|test| test.cause.kind == Kind::Todo);
+            let place = todo.and_then(|test| test.cause.place.as_deref());
             format!("not started: begin in {}", place.unwrap_or("src/lib.rs"))
         }
         Outcome::Tested { story_fails, .. } => {

@@ -1,5 +1,7 @@
 //! Repeats the grader's first stages: checking the rules and the prototype, and compiling.
 
+use std::collections::BTreeMap;
+
 use rules::catalogue::Exercise;
 use rules::contract::{self, Probes};
 use rules::exported::Given;
@@ -48,7 +50,7 @@ impl<'a> Solution<'a> {
             given,
             metadata: cargo::metadata(workspace.root(), package)?,
             earlier: used
-                .filter(|name| workspace.named(name).is_some())
+                .filter(|name| workspace.find_exercise(name).is_some())
                 .collect(),
         })
     }
@@ -93,37 +95,39 @@ impl<'a> Solution<'a> {
                 let notes = self.differences_from_cargo_test(&staged)?;
                 return Ok(Err(Checked::with_notes(outcome, notes)));
             }
-            Build::Binary(binary) if self.earlier.is_empty() => Ok(binary),
-            Build::Binary(_) => self.build_with_own(&staged)?,
+            Build::Binary(binary) if self.earlier.is_empty() => binary,
+            Build::Binary(_) => match self.build_with_own(&staged)? {
+                Ok(binary) => binary,
+                Err(errors) => {
+                    let outcome = Outcome::EarlierExerciseBroken(errors);
+                    let notes = vec![self.note_on_references()];
+                    return Ok(Err(Checked::with_notes(outcome, notes)));
+                }
+            },
         };
 
         let sources = tree.texts();
-        Ok(match binary {
-            Ok(binary) => Ok(Compiled {
-                tests: TestBinary {
-                    program: test_process::program(&binary, self.workspace, self.exercise),
-                    module: stage::PUBLIC,
-                },
-                warnings: warnings::worth_showing(binary.warnings, self.package, library, &sources),
-                sources,
-            }),
-            Err(errors) => Err(Checked::with_notes(
-                Outcome::EarlierExerciseBroken(errors),
-                vec![self.grader_uses_references()],
-            )),
-        })
+        Ok(Ok(Compiled {
+            tests: TestBinary {
+                program: test_process::program(&binary, self.workspace, self.exercise),
+                module: stage::PUBLIC,
+            },
+            warnings: warnings::worth_showing(binary.warnings, self.package, library, &sources),
+            sources,
+        }))
     }
 
-    /// Returns a note if a test failed inside the student's solution to an earlier exercise.
-    pub fn note_on(&self, failed: &[FailedTest]) -> Option<String> {
-        let mut places = failed.iter().filter_map(|it| it.cause.place.as_deref());
+    /// Whether a test failed inside the student's solution to an earlier exercise.
+    pub fn fails_in_earlier_exercise(&self, failed: &[FailedTest]) -> bool {
         let is_earlier = |place: &str| {
-            let mut folders = self.earlier.iter().map(|name| format!("crates/{name}/"));
-            folders.any(|folder| place.starts_with(&folder))
+            self.earlier
+                .iter()
+                .any(|name| place.starts_with(&format!("crates/{name}/")))
         };
-        places
+        failed
+            .iter()
+            .filter_map(|test| test.cause.place.as_deref())
             .any(is_earlier)
-            .then(|| self.grader_uses_references())
     }
 
     fn stage(&self) -> Stage<'_> {
@@ -136,35 +140,43 @@ impl<'a> Solution<'a> {
         }
     }
 
+    /// Returns [`Outcome::Refused`] if the code breaks the grader's rules. `linked` names the
+    /// crates that it is compiled with.
     fn refusals(&self, tree: &SourceTree, linked: &[String]) -> Option<Outcome> {
         let rules = Rules::new(&self.exercise.spec, linked.iter().map(String::as_str));
         let refusals = policy::inspect_with_tags(tree, &rules, &self.exercise.spec.tags);
+        if refusals.is_empty() {
+            return None;
+        }
         let located = refusals
             .iter()
-            .map(|it| format!("crates/{}/{it}", self.package));
-        (!refusals.is_empty()).then(|| Outcome::Refused(located.collect()))
+            .map(|refusal| format!("crates/{}/{refusal}", self.package));
+        Some(Outcome::Refused(located.collect()))
     }
 
     /// Reports syntax errors in the compiler's words if possible, which are clearer than our
     /// parser's.
     fn explain_syntax(&self, library: &Files, errors: &[SyntaxError]) -> Result<Checked, Failure> {
-        let (mut files, _) = sources::test_files(&self.workspace.folder(self.exercise))?;
+        let mut files = sources::rust_files(&self.workspace.folder(self.exercise))?.files;
         files.extend(library.clone());
         let path_of = |error: &SyntaxError| format!("crates/{}/{}", self.package, error.path);
         let mut explained = match self.stage().build(&files, Earlier::Starters)? {
             Build::Errors(found) => found,
             Build::Binary(_) => Vec::new(),
         };
-        explained.retain(|it| errors.iter().any(|error| path_of(error) == it.file));
+        explained.retain(|found| errors.iter().any(|error| path_of(error) == found.file));
         let outcome = if explained.is_empty() {
             let located = errors
                 .iter()
-                .map(|it| format!("crates/{}/{it}", self.package));
+                .map(|error| format!("crates/{}/{error}", self.package));
             Outcome::Unreadable(located.collect())
         } else {
-            Outcome::DoesNotCompile(explained.into_iter().map(|it| it.rendered).collect())
+            Outcome::DoesNotCompile(rendered(explained))
         };
-        let has_tests = errors.iter().any(|it| library[&it.path].contains("test]"));
+        // This matches both `#[test]` and `#[tokio::test]`.
+        let has_tests = errors
+            .iter()
+            .any(|error| library[&error.path].contains("test]"));
         let note = "A syntax error in one of your own tests also breaks your solution if both are \
                     in the same file.";
         let mut notes = Vec::new();
@@ -180,36 +192,38 @@ impl<'a> Solution<'a> {
         let folder = format!("crates/{}", self.package);
         let sources = format!("{folder}/src/");
         let probe_file = format!("{folder}/{}", stage::PROBES);
-        let claims = errors.extract_if(.., |it| it.file == probe_file);
-        let breaches: Vec<String> = claims
+        let failed_probes = errors.extract_if(.., |error| error.file == probe_file);
+        let breaches: Vec<String> = failed_probes
             .map(|error| match probes.explain(error.line) {
-                Some(it) => format!(
+                Some(probe) => format!(
                     "`{}` does not match the prototype ({}): {}",
-                    it.item, it.claim, error.message
+                    probe.item, probe.claim, error.message
                 ),
                 None => format!("the code does not match the prototype: {}", error.message),
             })
             .collect();
-        if !breaches.is_empty() && !errors.iter().any(|it| it.file.starts_with(&sources)) {
+        if !breaches.is_empty() && !errors.iter().any(|error| error.file.starts_with(&sources)) {
             return Outcome::PrototypeBroken(breaches);
         }
-        errors.sort_by_key(|it| !it.file.starts_with(&sources));
-        Outcome::DoesNotCompile(errors.into_iter().map(|it| it.rendered).collect())
+        errors.sort_by_key(|error| !error.file.starts_with(&sources));
+        Outcome::DoesNotCompile(rendered(errors))
     }
 
     /// Builds against the student's own solutions to earlier exercises. The inner error lists the
     /// problems that prevent this.
     fn build_with_own(&self, staged: &Files) -> Result<Result<Binary, Vec<String>>, Failure> {
-        let mut own = Vec::new();
+        let mut own = BTreeMap::new();
         for name in &self.earlier {
             match sources::library(&self.workspace.folder_of(name))? {
-                Ok(library) => own.push((*name, library)),
+                Ok(library) => {
+                    own.insert(*name, library);
+                }
                 Err(message) => return Ok(Err(vec![format!("{name}: {message}")])),
             }
         }
         Ok(match self.stage().build(staged, Earlier::Own(&own))? {
             Build::Binary(binary) => Ok(binary),
-            Build::Errors(errors) => Err(errors.into_iter().map(|it| it.rendered).collect()),
+            Build::Errors(errors) => Err(rendered(errors)),
         })
     }
 
@@ -220,31 +234,35 @@ impl<'a> Solution<'a> {
             notes.push(format!(
                 "{} Items that you have added there do not exist for the grader; move them into \
                  crates/{}.",
-                self.grader_uses_references(),
+                self.note_on_references(),
                 self.package
             ));
         }
         let used = self.given.packages[self.package].uses.iter();
         for name in used.map(String::as_str).chain([self.package]) {
-            let is_exercise = self.workspace.named(name).is_some();
+            let is_exercise = self.workspace.find_exercise(name).is_some();
             let folder = self.workspace.folder_of(name);
-            let edited = sources::edited(&folder, &self.given.packages[name].files);
-            let counted = edited
-                .filter(|path| *path == "Cargo.toml" || !is_exercise && path.starts_with("src/"));
-            notes.extend(counted.map(|path| {
-                format!(
-                    "You have changed crates/{name}/{path}. The grader uses the original \
-                     file, and so does this check."
-                )
-            }));
+            for path in sources::edited(&folder, &self.given.packages[name].files) {
+                if path == "Cargo.toml" || (!is_exercise && path.starts_with("src/")) {
+                    notes.push(format!(
+                        "You have changed crates/{name}/{path}. The grader uses the original \
+                         file, and so does this check."
+                    ));
+                }
+            }
         }
         Ok(notes)
     }
 
-    fn grader_uses_references(&self) -> String {
+    /// Returns the note that the grader uses the reference solutions of earlier exercises.
+    pub fn note_on_references(&self) -> String {
         format!(
             "The grader builds with the course's {}, not with yours.",
             self.earlier.join(" and ")
         )
     }
+}
+
+fn rendered(errors: Vec<Diagnostic>) -> Vec<String> {
+    errors.into_iter().map(|error| error.rendered).collect()
 }

@@ -1,6 +1,7 @@
 //! Builds the student's sources in a staging workspace below `target/check/`. It has the original
 //! manifests, libraries and public tests, so the student's changes to those have no effect.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use rules::exported::{Given, checksum, read_at_most};
@@ -28,7 +29,7 @@ pub enum Earlier<'a> {
     /// Their starters, which have exactly the items of the prototypes.
     Starters,
     /// The student's own sources, by exercise.
-    Own(&'a [(&'a str, Files)]),
+    Own(&'a BTreeMap<&'a str, Files>),
 }
 
 pub struct Stage<'a> {
@@ -45,9 +46,9 @@ pub struct Stage<'a> {
 impl Stage<'_> {
     /// Builds the unit tests of the exercise, with these `sources` in place of its starter.
     pub fn build(&self, sources: &Files, earlier: Earlier<'_>) -> Result<Build, Failure> {
-        let (suffix, own) = match earlier {
-            Earlier::Starters => ("", &[][..]),
-            Earlier::Own(own) => (".own", own),
+        let suffix = match earlier {
+            Earlier::Starters => "",
+            Earlier::Own(_) => ".own",
         };
         let folder = self
             .root
@@ -65,12 +66,15 @@ impl Stage<'_> {
         let mut files = self.given.root.clone();
         let used = self.given.packages[self.package].uses.iter();
         for name in used.map(String::as_str).chain([self.package]) {
-            let replaced = own.iter().find(|(other, _)| *other == name).map(|it| &it.1);
-            let replaced = replaced.or((name == self.package).then_some(sources));
-            let mut package = self.package_files(name, replaced);
+            let students_sources = match earlier {
+                _ if name == self.package => Some(sources),
+                Earlier::Own(own) => own.get(name),
+                Earlier::Starters => None,
+            };
+            let mut package = self.package_files(name, students_sources);
             let (variable, value) = track_by_content(name, &mut package);
             cargo.env(variable, value);
-            let is_starter = replaced.is_none() && self.earlier_exercises.contains(&name);
+            let is_starter = students_sources.is_none() && self.earlier_exercises.contains(&name);
             let units = if is_starter {
                 STARTER_CODEGEN_UNITS
             } else {
@@ -84,14 +88,16 @@ impl Stage<'_> {
             ] {
                 cargo.arg(format!("--config=profile.test.package.{name}.{setting}"));
             }
-            let placed = package.into_iter();
-            files.extend(placed.map(|(path, text)| (format!("crates/{name}/{path}"), text)));
+            for (path, text) in package {
+                files.insert(format!("crates/{name}/{path}"), text);
+            }
         }
 
         sync_folder(&folder, &files)?;
         cargo::build_staged_tests(cargo, self.package, &folder)
     }
 
+    /// Returns a package's original files, with `sources` in place of its `src/` if there are any.
     fn package_files(&self, name: &str, sources: Option<&Files>) -> Files {
         let mut files = self.given.packages[name].files.clone();
         if let Some(sources) = sources {
@@ -121,14 +127,14 @@ pub fn with_tests(mut sources: Files, probes: &str) -> Files {
 /// to. Cargo compares variables by value but files only by time, so this catches every change.
 fn track_by_content(package: &str, files: &mut Files) -> (String, String) {
     let variable = format!("CHECKSUM_OF_{}", package.replace('-', "_").to_uppercase());
-    let all: String = files
+    let contents: String = files
         .iter()
         .flat_map(|(path, text)| [path, "\0", text, "\0"])
         .collect();
     if let Some(root) = files.get_mut(ROOT_FILE) {
         *root += &format!("\nconst _: () = {{ let _ = ::core::option_env!(\"{variable}\"); }};\n");
     }
-    (variable, checksum(all.as_bytes()))
+    (variable, checksum(contents.as_bytes()))
 }
 
 /// Writes these files and removes other sources. Unchanged files are not touched, to avoid a

@@ -8,7 +8,7 @@ use rules::rerun::{END_MARK, IsObsolete, MARK_VARIABLE, Program};
 use super::cause::Kind;
 use super::outcome::FailedTest;
 use super::test_process::{self, not_run};
-use crate::cargo::{self, Build};
+use crate::cargo::{self, Build, Purpose};
 use crate::excerpt;
 use crate::exit::Failure;
 use crate::report_text::{self, FailedStory};
@@ -41,8 +41,8 @@ pub fn check(
         return Ok(Stories::default());
     }
 
-    let program = match cargo::build_program(workspace.root(), package, false)? {
-        Build::Binary(it) => test_process::program(&it, workspace, exercise),
+    let program = match cargo::build_program(workspace.root(), package, Purpose::Running)? {
+        Build::Binary(binary) => test_process::program(&binary, workspace, exercise),
         Build::Errors(errors) => {
             let notes = vec![format!(
                 "The stories do not compile:\n{}",
@@ -55,27 +55,27 @@ pub fn check(
         }
     };
 
-    let (all_pass, report) = run(&program, &["test"], is_obsolete)?;
+    let Run { has_passed, report } = run(&program, &["test"], is_obsolete)?;
     let shown = match report.last() {
-        Some(count) if all_pass => count.clone(),
+        Some(count) if has_passed => count.clone(),
         _ => excerpt::last_lines(&report, MAX_REPORT_LINES).0,
     };
     let mut stories = Stories {
-        one_fails: !all_pass,
+        one_fails: !has_passed,
         notes: vec![shown.trim_end().to_owned()],
     };
 
     // Random faults are worth trying only once everything else passes.
-    if all_pass
-        && failed.is_empty()
-        && let (false, mut report) = run(&program, &[], is_obsolete)?
-        && !is_obsolete()
-    {
-        report.truncate(MAX_SIMULATION_LINES);
+    if !has_passed || !failed.is_empty() {
+        return Ok(stories);
+    }
+    let mut random = run(&program, &[], is_obsolete)?;
+    if !random.has_passed && !is_obsolete() {
+        random.report.truncate(MAX_SIMULATION_LINES);
         stories.one_fails = true;
         stories.notes.push(format!(
             "A run with random faults fails:\n    {}\n    To see it: cargo xtask replay {}",
-            report.join("\n    "),
+            random.report.join("\n    "),
             exercise.spec.package
         ));
     }
@@ -83,22 +83,26 @@ pub fn check(
 }
 
 /// Finds a story whose rule the student's code breaks, if there is one.
-pub fn failing(workspace: &Workspace, exercise: &Exercise) -> Option<FailedStory> {
+pub fn failing_story(workspace: &Workspace, exercise: &Exercise) -> Option<FailedStory> {
     let package = workspace.story_package(exercise)?;
-    let Build::Binary(built) = cargo::build_program(workspace.root(), package, false).ok()? else {
+    let Build::Binary(built) =
+        cargo::build_program(workspace.root(), package, Purpose::Running).ok()?
+    else {
         return None;
     };
     let program = test_process::program(&built, workspace, exercise);
-    let (_, report) = run(&program, &["test"], &|| false).ok()?;
+    let report = run(&program, &["test"], &|| false).ok()?.report;
     report_text::failed_story(&report)
 }
 
-/// Runs the simulation. Returns whether it passed, and its report without the student's own output.
-fn run(
-    program: &Program,
-    arguments: &[&str],
-    is_obsolete: IsObsolete<'_>,
-) -> Result<(bool, Vec<String>), Failure> {
+/// The result of running the simulation's program.
+struct Run {
+    has_passed: bool,
+    /// The lines of the report, without the student's own output.
+    report: Vec<String>,
+}
+
+fn run(program: &Program, arguments: &[&str], is_obsolete: IsObsolete<'_>) -> Result<Run, Failure> {
     let mut program = program.with(MARK_VARIABLE, 1);
     program.arguments = arguments.iter().map(ToString::to_string).collect();
     program.limit = TIME_LIMIT;
@@ -114,7 +118,11 @@ fn run(
             TIME_LIMIT.as_secs()
         ));
     } else if !matches!(finished.status.code(), Some(0..=2)) {
+        // The program itself exits with 0 for a pass, 1 for a failure and 2 for an invalid story.
         lines.push(format!("The stories crashed ({}).", finished.status));
     }
-    Ok((finished.has_passed(), lines))
+    Ok(Run {
+        has_passed: finished.has_passed(),
+        report: lines,
+    })
 }

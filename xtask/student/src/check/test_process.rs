@@ -64,13 +64,11 @@ impl TestBinary {
         }
 
         let mut transcript = Transcript::read(&finished.output, &program.crates);
-        let is_in_a_library = |place: &str| !place.starts_with("crates/");
-        if finished.has_ended
-            && transcript
-                .panics
-                .iter()
-                .any(|it| is_in_a_library(&it.place))
-        {
+        let panics_in_a_library = transcript
+            .panics
+            .iter()
+            .any(|panic| !panic.place.starts_with("crates/"));
+        if finished.has_ended && panics_in_a_library {
             // Run it again with a backtrace, to find the student's line that called the library.
             let again = program
                 .run_whole()
@@ -80,7 +78,7 @@ impl TestBinary {
             }
         }
 
-        let cause = Cause::of(&finished, &transcript, &program);
+        let cause = Cause::diagnose(&finished, &transcript, &program);
         let prints = transcript.lines.into_iter().filter_map(|line| match line {
             Line::Print(text) => Some(format!("  │ {text}")),
             _ => None,

@@ -51,10 +51,14 @@ fn is_allowed(text: &str, lint: &str) -> bool {
 /// Whether the function around `line` still has a `todo!()`.
 fn is_beside_a_todo(text: &str, line: usize) -> bool {
     let function_at = |line| Enclosing::of(text, &Place::new("", line, 1)).function;
-    function_at(line).is_some_and(|(_, start)| {
-        let mut rest = (1..).zip(text.lines()).skip(start.line as usize - 1);
-        let todo = rest.find(|(_, text)| text.contains(TODO));
-        todo.and_then(|(line, _)| function_at(line))
-            .is_some_and(|(_, other)| other == start)
-    })
+    let Some((_, start)) = function_at(line) else {
+        return false;
+    };
+    // Find the first `todo!()` from the function's start, and see whether it is still inside.
+    (1..)
+        .zip(text.lines())
+        .skip(start.line as usize - 1)
+        .find(|(_, text)| text.contains(TODO))
+        .and_then(|(line, _)| function_at(line))
+        .is_some_and(|(_, other)| other == start)
 }

@@ -7,7 +7,7 @@ use rules::source::Files;
 
 /// Returns the numbers of the hints that the test selects, or `None` if it makes no selection.
 /// `files` are the exercise's files, and `test` is a name like `file::function`.
-pub fn of(files: &Files, test: &str) -> Option<Vec<usize>> {
+pub fn hint_numbers(files: &Files, test: &str) -> Option<Vec<usize>> {
     let (module, function) = test.rsplit_once("::")?;
     let source = files.get(&format!("public/{}.rs", module.replace("::", "/")))?;
     let (before, _) = source.split_once(&format!("fn {function}("))?;
@@ -54,7 +54,7 @@ mod tests {
             let lines = files.values().flat_map(|text| text.lines());
             for comment in lines.filter_map(|line| line.strip_prefix("/// Section ")) {
                 let section = comment.split(',').next().unwrap();
-                let count = crate::hint::of_section(&exercise.spec, section).len();
+                let count = crate::hint::section_hints(&exercise.spec, section).len();
                 for number in parse(comment).unwrap_or_default() {
                     assert!(
                         (1..=count).contains(&number),

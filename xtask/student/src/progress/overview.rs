@@ -47,7 +47,7 @@ enum Status {
 
 impl<'a> Row<'a> {
     fn new(workspace: &'a Workspace, exercise: &'a Exercise, state: &State) -> Self {
-        let progress = state.of(&exercise.spec.package);
+        let progress = state.progress(&exercise.spec.package);
         let status = match progress.graded {
             Some(grade) if grade.passed => Status::Done,
             Some(_) => Status::NotPassed,
@@ -79,8 +79,11 @@ impl<'a> Row<'a> {
 
 impl<'a> Overview<'a> {
     pub fn new(workspace: &'a Workspace, state: &'a State) -> Self {
-        let all = workspace.exercises().iter();
-        let rows: Vec<Row<'_>> = all.map(|one| Row::new(workspace, one, state)).collect();
+        let rows: Vec<Row<'_>> = workspace
+            .exercises()
+            .iter()
+            .map(|exercise| Row::new(workspace, exercise, state))
+            .collect();
         let passed = rows.iter().filter(|row| row.status == Status::Done);
         Self {
             schema_version: 1,
@@ -121,7 +124,7 @@ impl<'a> Overview<'a> {
             text += "(* elective)\n";
         }
 
-        let next = match self.next.and_then(|name| workspace.named(name)) {
+        let next = match self.next.and_then(|name| workspace.find_exercise(name)) {
             Some(next) => format!(
                 "Next: {}, about {}: cargo xtask next",
                 next.spec.package,
@@ -129,7 +132,7 @@ impl<'a> Overview<'a> {
             ),
             None => "No exercise is left to begin.".to_owned(),
         };
-        let mut total = count_done(workspace, state);
+        let mut total = done_summary(workspace, state);
         if self.exercises.iter().any(|row| row.graded.is_some()) {
             total += &format!(", and {} of {} XP earned", self.xp_earned, self.xp_possible);
         }
@@ -170,14 +173,18 @@ impl<'a> Overview<'a> {
 }
 
 /// Says how many core exercises are done. In a workspace without a core, all exercises count.
-pub fn count_done(workspace: &Workspace, state: &State) -> String {
-    let all = workspace.exercises().iter();
-    let (electives, core): (Vec<_>, Vec<_>) = all.partition(|it| workspace.is_elective(it));
+pub fn done_summary(workspace: &Workspace, state: &State) -> String {
+    let (electives, core): (Vec<_>, Vec<_>) = workspace
+        .exercises()
+        .iter()
+        .partition(|exercise| workspace.is_elective(exercise));
     let (counted, noun) = if core.is_empty() {
         (electives, "exercises")
     } else {
         (core, "core exercises")
     };
-    let done = counted.iter().filter(|it| workspace.is_done(it, state));
+    let done = counted
+        .iter()
+        .filter(|exercise| workspace.is_done(exercise, state));
     format!("{} of {} {noun} done", done.count(), counted.len())
 }

@@ -4,7 +4,7 @@ use rules::exported::PROJECTS;
 use rules::rerun::Program;
 
 use super::{folder, package, saved_games};
-use crate::cargo::{self, Build, Profile};
+use crate::cargo::{self, Profile};
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::workspace::Workspace;
 use crate::{simulation, terminal};
@@ -28,7 +28,7 @@ pub fn build(workspace: &Workspace, name: &str, profile: Profile) -> Result<Prog
     program.memory_mib = MEMORY_MIB;
     let package = package(workspace, name);
     let built = cargo::build_project(workspace.root(), &program.folder, &package, profile)?;
-    program.path = simulation::binary(built, DOES_NOT_COMPILE)?.path;
+    program.path = built.binary_or_report(DOES_NOT_COMPILE)?.path;
     // As under `cargo run`, this tells the program where its sources and its saved games are.
     Ok(program.with("CARGO_MANIFEST_DIR", program.folder.display()))
 }
@@ -37,17 +37,12 @@ pub fn build(workspace: &Workspace, name: &str, profile: Profile) -> Result<Prog
 pub fn check(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
     let root = workspace.root();
     let folder = folder(workspace, name);
-    if let Build::Errors(errors) = cargo::build_project_tests(root, &folder)? {
-        terminal::print(&format!("{}\n", errors[0].rendered));
-        return Err(Failure::findings(DOES_NOT_COMPILE));
-    }
-    let mut tests = cargo::for_project(root, "test", &folder);
-    if !tests
+    cargo::build_project_tests(root, &folder)?.binary_or_report(DOES_NOT_COMPILE)?;
+    let status = cargo::for_project(root, "test", &folder)
         .arg("--quiet")
         .status()
-        .map_err(cargo::not_started)?
-        .success()
-    {
+        .map_err(cargo::not_started)?;
+    if !status.success() {
         terminal::print(&format!(
             "To see a failing run with what your code prints:\n    cargo xtask replay {name}\n"
         ));

@@ -17,7 +17,7 @@ const DRIVER: &str = "git merge-file --ours %A %O %B";
 
 /// Reads the workspace's manifest as it is, with its line endings.
 pub fn read_manifest(root: &Path) -> Option<String> {
-    let bytes = input::read(&root.join("Cargo.toml"), input::LARGEST_FILE).ok()?;
+    let bytes = input::read(&root.join("Cargo.toml"), input::MAX_FILE_BYTES).ok()?;
     String::from_utf8(bytes.ok()?).ok()
 }
 
@@ -30,7 +30,7 @@ pub fn add(workspace: &Workspace, name: &str, mut manifest: String) -> Result<()
     }
     state::replace(
         &root.join("Cargo.toml"),
-        optimised(root, &manifest, name).as_bytes(),
+        with_test_profile(root, &manifest, name).as_bytes(),
     )?;
     define_merge_driver(root);
     Ok(())
@@ -41,7 +41,7 @@ pub fn add(workspace: &Workspace, name: &str, mut manifest: String) -> Result<()
 pub fn complete(workspace: &Workspace, name: &str) -> Result<(), Failure> {
     let root = workspace.root();
     let manifest = read_manifest(root).unwrap_or_default();
-    let optimised = optimised(root, &manifest, &package(workspace, name));
+    let optimised = with_test_profile(root, &manifest, &package(workspace, name));
     if optimised != manifest && cargo::is_member(root, &folder(workspace, name)) {
         state::replace(&root.join("Cargo.toml"), optimised.as_bytes())?;
         terminal::note("added a profile to the workspace's Cargo.toml, to speed up your tests");
@@ -50,7 +50,9 @@ pub fn complete(workspace: &Workspace, name: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-fn optimised(root: &Path, manifest: &str, package: &str) -> String {
+/// Returns the manifest with a profile that optimises the package's tests, if the workspace has
+/// the simulator.
+fn with_test_profile(root: &Path, manifest: &str, package: &str) -> String {
     if root.join("tools/testbed").is_dir() {
         with_optimised_tests(manifest, package)
     } else {
@@ -69,7 +71,7 @@ fn define_merge_driver(root: &Path) {
             .current_dir(root);
         git.stdin(Stdio::null())
             .output()
-            .is_ok_and(|it| it.status.success())
+            .is_ok_and(|output| output.status.success())
     };
     if root.join(".git").exists()
         && !git_config(&[DRIVER_SETTING])

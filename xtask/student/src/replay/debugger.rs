@@ -50,27 +50,17 @@ impl Debugger {
             Self::Editor => return configure_editor(workspace, &program),
         };
 
-        let works = |name: &str| {
-            let mut command = Command::new(name);
-            command
-                .arg("--batch")
-                .stdin(Stdio::null())
-                .stdout(Stdio::null())
-                .stderr(Stdio::null());
-            command.status().is_ok_and(|status| status.success())
-        };
         // Prefer Rust's wrappers, which pretty-print collections. We test them first, because
         // `rust-lldb` fails if lldb cannot load Python scripts.
-        let found = [format!("rust-{name}"), name.to_owned()]
-            .into_iter()
-            .find(|it| works(it));
-        let mut debugger = Command::new(found.ok_or_else(|| {
-            Failure::setup(format!(
+        let candidates = [format!("rust-{name}"), name.to_owned()];
+        let Some(found) = candidates.iter().find(|candidate| can_start(candidate)) else {
+            return Err(Failure::setup(format!(
                 "{name} cannot be started; install it, or choose another `--debugger`: {}",
                 choices(std::env::consts::OS).join(" or ")
-            ))
-        })?);
+            )));
+        };
 
+        let mut debugger = Command::new(found);
         if self == Self::Gdb {
             debugger.arg("--quiet");
         }
@@ -89,6 +79,16 @@ impl Debugger {
             .map_err(|error| Failure::setup(format!("{name} cannot be started: {error}")))?;
         Ok(SUCCESS)
     }
+}
+
+fn can_start(debugger: &str) -> bool {
+    Command::new(debugger)
+        .arg("--batch")
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .status()
+        .is_ok_and(|status| status.success())
 }
 
 /// Returns the debuggers that work on a system, with the usual choice first. gdb does not support

@@ -10,7 +10,7 @@ use crate::input;
 use crate::report_text;
 use crate::simulation::sources_folder;
 use crate::sources;
-use crate::terminal::{BAD, FAINT, wrap};
+use crate::terminal::{FAINT, mark_failed, wrap};
 use crate::workspace::Workspace;
 
 const MAX_TRANSCRIPT_LINES: usize = 40;
@@ -23,16 +23,19 @@ const MAX_FRAMES: usize = 8;
 
 /// Formats the transcript, labelling each printed line with the node that was called last.
 pub fn lines(transcript: &Transcript) -> Vec<String> {
-    let mut mark = String::new();
-    let lines = transcript.lines.iter().filter_map(|line| match line {
-        Line::Call(node, call) => {
-            mark = format!("[{node}] ");
-            Some(format!("{node}: {call}"))
+    let mut label = String::new();
+    let mut lines = Vec::new();
+    for line in &transcript.lines {
+        match line {
+            Line::Call(node, call) => {
+                label = format!("[{node}] ");
+                lines.push(format!("{node}: {call}"));
+            }
+            Line::Print(text) => lines.push(format!("  │ {label}{text}")),
+            _ => {}
         }
-        Line::Print(text) => Some(format!("  │ {mark}{text}")),
-        _ => None,
-    });
-    lines.collect()
+    }
+    lines
 }
 
 /// Formats the last lines of a run, and points to the file `transcript_path` for the rest.
@@ -71,40 +74,42 @@ pub fn failure(
     has_own_result: bool,
 ) -> String {
     let folder = sources_folder(&rerun.program);
-    let heading = |text: &str| format!("{BAD}✗{BAD:#} {}", wrap(text, "  ").trim_start());
-    let result = || {
-        if has_own_result {
-            format!("{result}\n")
-        } else {
-            heading(&crate::check::reword(result))
-        }
+    let report = if has_own_result {
+        format!("{result}\n")
+    } else {
+        mark_failed(&crate::check::relabel_comparison(result))
     };
     if let Some(panic) = rerun.transcript.students_panic() {
         let message = excerpt::message(&panic.message, MAX_PANIC_LINES);
-        let mut text = heading(&format!("Your code panics: {message}"));
+        let mut text = mark_failed(&format!("Your code panics: {message}"));
         text += &match panic.frames.as_slice() {
             [] => format!("  at {}\n", panic.place),
             frames => backtrace(workspace, folder, frames),
         };
         if has_own_result {
-            text += &result();
+            text += &report;
         }
         return text;
     }
     if !rerun.needs_a_debugger() {
-        return result();
+        return report;
     }
     if rerun.is_slow {
-        return heading(&format!(
+        return mark_failed(&format!(
             "The search did not finish within {:?}, although its runs were still ending. Look for \
              slow code, or for code that prints a lot.",
             rerun.program.limit
         ));
     }
 
-    // The run crashed or hung, so only a debugger can show where it was.
+    crash_or_hang(workspace, package, rerun)
+}
+
+/// Explains a run that crashed or hung, and asks a debugger where it was.
+fn crash_or_hang(workspace: &Workspace, package: &str, rerun: &Rerun) -> String {
+    let folder = sources_folder(&rerun.program);
     let finished = &rerun.finished;
-    let text = heading(&match finished.crash_kind() {
+    let text = mark_failed(&match finished.crash_kind() {
         Some(crash) => format!("The last call does not return; {}", crash.explain(None)),
         None if finished.has_ended => format!("The test crashed ({})", finished.status),
         None => format!(

@@ -16,6 +16,8 @@ pub const MAX_RECORD_BYTES: u64 = 32 << 20;
 /// The maximum number of lines in one file.
 const MAX_LINES: usize = 250_000;
 const MAX_LINE_BYTES: usize = 64 << 10;
+/// Git's conflict markers repeat their character at least this many times.
+const MIN_MARKER_LEN: usize = 7;
 
 /// Reads and decodes a file. Returns `None` if it does not exist.
 pub fn read(path: &Path, limit: u64) -> Result<Option<Result<String, Undecodable>>, Failure> {
@@ -87,7 +89,7 @@ pub fn json_lines<'a, T: DeserializeOwned>(
 pub fn conflict_marker(line: &str) -> Option<char> {
     let sign = line.chars().next().filter(|sign| "<|=>".contains(*sign))?;
     let length = line.len() - line.trim_start_matches(sign).len();
-    (length >= 7).then_some(sign)
+    (length >= MIN_MARKER_LEN).then_some(sign)
 }
 
 /// The note for a file from which conflict markers were removed.

@@ -43,7 +43,7 @@ impl Journal {
         let mut size = 0;
         for _ in 0..MAX_LISTINGS {
             let mut is_complete = true;
-            for name in names(&folder)? {
+            for name in list_files(&folder)? {
                 if files.contains_key(&name) {
                     continue;
                 }
@@ -85,7 +85,7 @@ impl Journal {
     pub fn uncommitted(&self) -> Uncommitted<'_> {
         let mut files = Vec::new();
         if !self.is_empty()
-            && let Some(tracked) = tracked(&self.folder)
+            && let Some(tracked) = tracked_files(&self.folder)
         {
             files.extend(self.files.iter().filter(|(name, text)| {
                 !tracked.contains(*name)
@@ -109,7 +109,7 @@ impl Uncommitted<'_> {
     }
 
     /// Replaces the files by one that also has these entries.
-    pub fn extend(self, entries: &[Entry]) -> Result<(), Failure> {
+    pub fn rewrite_with(self, entries: &[Entry]) -> Result<(), Failure> {
         if entries.is_empty() {
             return Ok(());
         }
@@ -137,7 +137,7 @@ fn name_for(text: &str) -> String {
     checksum(text.as_bytes()) + EXTENSION
 }
 
-fn names(folder: &Path) -> Result<Vec<String>, Failure> {
+fn list_files(folder: &Path) -> Result<Vec<String>, Failure> {
     let unreadable = |error| Failure::setup(format!("cannot read {}: {error}", folder.display()));
     let entries = match std::fs::read_dir(folder) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
@@ -156,7 +156,7 @@ fn names(folder: &Path) -> Result<Vec<String>, Failure> {
 }
 
 /// Returns the names of the committed or staged files in `folder`, or `None` if git fails.
-fn tracked(folder: &Path) -> Option<BTreeSet<String>> {
+fn tracked_files(folder: &Path) -> Option<BTreeSet<String>> {
     if !git::is_in_repository(folder) {
         return Some(BTreeSet::new());
     }

@@ -35,17 +35,27 @@ pub struct Snapshot {
 impl Snapshot {
     /// Reads the snapshot. If it has damage other than a merge conflict, it is renamed and skipped.
     pub fn read(root: &Path) -> Result<Self, Failure> {
-        let kept = file::read(&root.join(DAMAGED), MAX_BYTES)?.and_then(Result::ok);
-        let mut changes = parse(&kept.unwrap_or_default(), 0).unwrap_or_default();
+        // A file that was set aside still counts if its only damage is a merge conflict.
+        let mut changes = match file::read(&root.join(DAMAGED), MAX_BYTES)? {
+            Some(Ok(text)) => parse(&text, 0).unwrap_or_default(),
+            _ => Vec::new(),
+        };
         let mut resolution = None;
         if let Some(text) = file::read_text(root, FILE, MAX_BYTES)? {
             input::check_nesting(FILE, &text)?;
             check_version(&text)?;
-            let merged = has_conflict(&text).then(|| merge_in_progress(root));
-            match merged.flatten().map_or_else(|| parse(&text, 0), Ok) {
-                Ok(own) => {
-                    resolution = has_conflict(&text).then(|| State::from_concurrent(own.clone()));
-                    changes.extend(own);
+            let is_conflicted = has_conflict(&text);
+            let parsed = if is_conflicted && let Some(merged) = read_unfinished_merge(root) {
+                Ok(merged)
+            } else {
+                parse(&text, 0)
+            };
+            match parsed {
+                Ok(results) => {
+                    if is_conflicted {
+                        resolution = Some(State::from_concurrent(results.clone()));
+                    }
+                    changes.extend(results);
                 }
                 Err(error) => set_aside(root, &error)?,
             }
@@ -132,24 +142,26 @@ fn has_conflict(text: &str) -> bool {
 /// Reads both sides of an unfinished merge from git's index, dropping results that either side has
 /// replaced. The file on disk is less reliable, because git merges by lines and may have applied a
 /// change to the wrong exercise.
-fn merge_in_progress(root: &Path) -> Option<Vec<(String, Change)>> {
+fn read_unfinished_merge(root: &Path) -> Option<Vec<(String, Change)>> {
     let stage = |number: u8| {
         let text = git::output(root, &["cat-file", "blob", &format!(":{number}:./{FILE}")])?;
-        parse(
-            Some(&text).filter(|text| text.len() as u64 <= MAX_BYTES)?,
-            0,
-        )
-        .ok()
+        if text.len() as u64 > MAX_BYTES {
+            return None;
+        }
+        parse(&text, 0).ok()
     };
     let base = stage(1).unwrap_or_default();
     let ours = stage(2)?;
     let theirs = stage(3)?;
     let mut changes = [theirs.as_slice(), &ours].concat();
-    changes.retain(|one| !base.contains(one) || ours.contains(one) && theirs.contains(one));
+    changes.retain(|result| {
+        !base.contains(result) || (ours.contains(result) && theirs.contains(result))
+    });
     Some(changes)
 }
 
-/// The results in `text`, or in both sides of its conflicts, each with its exercise.
+/// The results in `text`, or in both sides of its conflicts, each with its exercise. `depth`
+/// counts the conflicts that have been resolved to get this text.
 fn parse(text: &str, depth: usize) -> serde_json::Result<Vec<(String, Change)>> {
     let mut changes = Vec::new();
     if depth < MAX_NESTING && has_conflict(text) {
@@ -196,8 +208,9 @@ impl<'de> Visitor<'de> for Results {
         // Going through `Value` tolerates duplicate fields too.
         while let Some((exercise, value)) = map.next_entry::<String, Value>()? {
             let progress: Progress = serde_json::from_value(value).map_err(A::Error::custom)?;
-            let changes = progress.changes().into_iter();
-            self.0.extend(changes.map(|it| (exercise.clone(), it)));
+            for change in progress.changes() {
+                self.0.push((exercise.clone(), change));
+            }
         }
         Ok(self)
     }

@@ -60,7 +60,7 @@ impl Kind {
     }
 
     fn value_in(self, state: &State, exercise: &str) -> Option<usize> {
-        let progress = state.of(exercise);
+        let progress = state.progress(exercise);
         match self {
             Self::Grade => progress.graded.map(|grade| grade.points as usize),
             Self::Quiz => progress.quiz.map(|score| score.passed),

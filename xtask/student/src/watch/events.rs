@@ -14,9 +14,9 @@ use crate::exit::Failure;
 use crate::sources;
 use crate::terminal::{self, FAINT};
 
-const POLL: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Editors save in several steps, so a run begins only after this long without a change.
-const QUIET: Duration = Duration::from_millis(150);
+const QUIET_PERIOD: Duration = Duration::from_millis(150);
 
 /// The path and hash of each file that the compiler reads. Modification times would miss a file
 /// that was copied along with its old time.
@@ -51,7 +51,7 @@ impl<'a> Watcher<'a> {
         }
         let has_quit = &self.keyboard.has_quit;
         while !has_quit.load(Ordering::Relaxed) {
-            self.seen = settled(&self.folders);
+            self.seen = wait_until_settled(&self.folders);
             let is_obsolete =
                 || has_quit.load(Ordering::Relaxed) || snapshot(&self.folders) != self.seen;
             let started = Instant::now();
@@ -69,7 +69,7 @@ impl<'a> Watcher<'a> {
     pub fn wait(&self) -> Result<Event, Failure> {
         let size = terminal::screen_size();
         while snapshot(&self.folders) == self.seen {
-            if let Some(key) = self.keyboard.poll(POLL)? {
+            if let Some(key) = self.keyboard.poll(POLL_INTERVAL)? {
                 return Ok(Event::Pressed(key));
             }
             if terminal::screen_size() != size {
@@ -80,10 +80,10 @@ impl<'a> Watcher<'a> {
     }
 }
 
-fn settled(folders: &[PathBuf]) -> Snapshot {
+fn wait_until_settled(folders: &[PathBuf]) -> Snapshot {
     let mut before = snapshot(folders);
     loop {
-        thread::sleep(QUIET);
+        thread::sleep(QUIET_PERIOD);
         let now = snapshot(folders);
         if now == before {
             return now;

@@ -22,20 +22,24 @@ pub fn watch<'a>(workspace: &'a Workspace, first: &'a Exercise) -> Result<u8, Fa
     terminal::clear();
     let mut next = Some(first);
     while let Some(exercise) = next {
-        next = watch_one(workspace, exercise, &keyboard)?;
+        next = watch_exercise(workspace, exercise, &keyboard)?;
     }
     Ok(SUCCESS)
 }
 
 /// Returns the exercise to move on to, or `None` if the student quits.
-fn watch_one<'a>(
+fn watch_exercise<'a>(
     workspace: &'a Workspace,
     exercise: &'a Exercise,
     keyboard: &'a Keyboard,
 ) -> Result<Option<&'a Exercise>, Failure> {
-    let dependencies = exercise.spec.dependencies.iter();
-    let used = dependencies.filter_map(|name| workspace.named(name));
-    let folders = used.chain([exercise]).map(|it| workspace.folder(it));
+    let folders = exercise
+        .spec
+        .dependencies
+        .iter()
+        .filter_map(|name| workspace.find_exercise(name))
+        .chain([exercise])
+        .map(|watched| workspace.folder(watched));
     let mut watcher = Watcher::new(keyboard, folders.collect());
     let lesson = Lesson::read(workspace, exercise);
     let mut step = None;
@@ -62,7 +66,8 @@ fn watch_one<'a>(
             message: String::new(),
             shows_report: false,
         };
-        if std::mem::take(&mut is_first) {
+        if is_first {
+            is_first = false;
             // The previous exercise's grade stays visible above.
             terminal::clear_line();
             view.screen()?.append();
@@ -112,7 +117,7 @@ impl<'a> View<'a, '_> {
                         return Ok(Action::MoveTo(next));
                     }
                 }
-                Event::Pressed(Key::Hint) => self.answer(self.hint()?)?,
+                Event::Pressed(Key::Hint) => self.answer(self.reveal_hint()?)?,
                 Event::Pressed(Key::Replay) => self.replay()?,
                 Event::Pressed(Key::ShowAll) => self.show_all()?,
                 Event::Pressed(Key::Grade) if !self.workspace.is_learners() => {
@@ -139,14 +144,14 @@ impl<'a> View<'a, '_> {
     /// Grades the exercise if it is ready for that. Returns the next one if this one is done.
     fn finish(&mut self) -> Result<Option<&'a Exercise>, Failure> {
         let package = &self.exercise.spec.package;
-        if self.needs_grade(&self.state()?) {
+        if self.needs_grade(&self.load_state()?) {
             self.run_command(grade);
-            if !self.is_done(&self.state()?) {
+            if !self.is_done(&self.load_state()?) {
                 self.print_prompt()?;
                 return Ok(None);
             }
         }
-        match self.workspace.next(&self.state()?) {
+        match self.workspace.next(&self.load_state()?) {
             Some(next) if next.spec.package != *package => {
                 for chapter in self.workspace.outline().chapters_after(package) {
                     terminal::print(&format!("Before you go on, read {}.\n", chapter.path()));
@@ -163,11 +168,11 @@ impl<'a> View<'a, '_> {
         Ok(None)
     }
 
-    fn hint(&self) -> Result<String, Failure> {
+    fn reveal_hint(&self) -> Result<String, Failure> {
         let Ok(checked) = &self.result else {
             return Ok("There is no hint until the error above is corrected.\n".to_owned());
         };
-        let hint = hint::for_outcome(self.workspace, self.exercise, &checked.outcome)?;
+        let hint = hint::reveal_for_outcome(self.workspace, self.exercise, &checked.outcome)?;
         Ok(hint.unwrap_or_else(|| wrap(hint::why_none(&checked.outcome), "")))
     }
 
@@ -229,7 +234,7 @@ impl<'a> View<'a, '_> {
     }
 
     fn screen(&self) -> Result<Screen, Failure> {
-        let state = self.state()?;
+        let state = self.load_state()?;
         let mut screen = Screen {
             footer: self.advice(&state) + &self.message + &self.prompt(&state),
             ..Screen::default()
@@ -289,11 +294,11 @@ impl<'a> View<'a, '_> {
     }
 
     fn print_prompt(&self) -> Result<(), Failure> {
-        terminal::print(&self.prompt(&self.state()?));
+        terminal::print(&self.prompt(&self.load_state()?));
         Ok(())
     }
 
-    fn state(&self) -> Result<State, Failure> {
+    fn load_state(&self) -> Result<State, Failure> {
         state::load(self.workspace.root())
     }
 

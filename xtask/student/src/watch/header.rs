@@ -33,6 +33,6 @@ pub fn render(
         "[{GOOD}{}{GOOD:#}{FAINT}{}{FAINT:#}] {count} · {}\n\n",
         "#".repeat(filled),
         "-".repeat(BAR_WIDTH - filled),
-        progress::count_done(workspace, state)
+        progress::done_summary(workspace, state)
     )
 }

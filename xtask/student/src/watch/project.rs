@@ -36,7 +36,7 @@ pub fn watch(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
     let keyboard = Keyboard::open()?;
     let path = format!("{PROJECTS}/{name}");
     let mut watcher = Watcher::new(&keyboard, vec![project::folder(workspace, name)]);
-    while let Some((result, time)) = watcher.run(|stop| test(workspace, name, stop)) {
+    while let Some((result, time)) = watcher.run(|stop| run_tests(workspace, name, stop)) {
         let prompt = screen::prompt(&keyboard, &path, time, &[]);
         let screen = render(name, &result, &prompt);
         screen.show();
@@ -60,14 +60,21 @@ pub fn watch(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
 
 /// Runs the test programs directly, because a search that `cargo test` has started cannot be
 /// stopped when a file is saved.
-fn test(workspace: &Workspace, name: &str, is_obsolete: IsObsolete<'_>) -> Result<Tested, Failure> {
+fn run_tests(
+    workspace: &Workspace,
+    name: &str,
+    is_obsolete: IsObsolete<'_>,
+) -> Result<Tested, Failure> {
     let folder = project::folder(workspace, name);
     let binary = match cargo::build_project_tests(workspace.root(), &folder)? {
         Build::Binary(binary) => binary,
         Build::Errors(errors) => {
             return Ok(Tested {
                 status: Status::DoesNotCompile,
-                reports: errors.into_iter().map(|it| it.rendered + "\n").collect(),
+                reports: errors
+                    .into_iter()
+                    .map(|error| error.rendered + "\n")
+                    .collect(),
                 warnings: Vec::new(),
             });
         }
@@ -75,7 +82,11 @@ fn test(workspace: &Workspace, name: &str, is_obsolete: IsObsolete<'_>) -> Resul
     let mut tested = Tested {
         status: Status::NoTests,
         reports: Vec::new(),
-        warnings: binary.warnings.into_iter().map(|it| it.rendered).collect(),
+        warnings: binary
+            .warnings
+            .into_iter()
+            .map(|warning| warning.rendered)
+            .collect(),
     };
 
     let mut programs = Vec::new();

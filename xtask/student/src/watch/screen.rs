@@ -120,6 +120,7 @@ fn shorten(text: &str, max_rows: usize, columns: usize) -> String {
     let gap = format!("{Reset}{FAINT}  … (press a to see the rest){FAINT:#}\n");
     let mut lines = text.split_inclusive('\n');
     let room = max_rows.saturating_sub(count_rows(&gap, columns));
+    // The end gets up to two fifths of the room, and the beginning gets the rest.
     let mut end = take_rows(lines.by_ref().rev(), room * 2 / 5, columns);
     end.reverse();
     let end = end.concat();
