@@ -44,7 +44,9 @@ fn is_allowed(text: &str, lint: &str) -> bool {
         .filter(|line| line.trim_start().starts_with('#'));
     let lists =
         attributes.filter_map(|line| line.split_once("allow(").or(line.split_once("expect(")));
-    let mut names = lists.flat_map(|(_, list)| list.split([',', ' ', ')']));
+    let mut names = lists
+        .flat_map(|(_, list)| list.split([',', ' ', ')']))
+        .filter(|name| !name.is_empty());
     names.any(|name| name == lint || name == "warnings" || name == "unused" && is_unused)
 }
 
@@ -61,4 +63,16 @@ fn is_beside_a_todo(text: &str, line: usize) -> bool {
         .find(|(_, text)| text.contains(TODO))
         .and_then(|(line, _)| function_at(line))
         .is_some_and(|(_, other)| other == start)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_allowed;
+
+    #[test]
+    fn a_list_of_allowed_lints_does_not_hide_a_warning_without_a_lint() {
+        let text = "#![allow(dead_code, unused_mut)]";
+        assert!(is_allowed(text, "unused_mut"));
+        assert!(!is_allowed(text, ""));
+    }
 }
