@@ -40,7 +40,11 @@ const COURSE_PARTS: [&str; 12] = [
 /// Fails if a folder cannot be read, or if git cannot list the repository that contains `root`.
 pub fn of_checkout(root: &Path) -> io::Result<Vec<String>> {
     let asks_git = repository_around(root).is_some() && !root.join(MADE_BY_CARGO).exists();
-    let mut files = if asks_git { tracked(root)? } else { Vec::new() };
+    let mut files = if asks_git {
+        tracked_files(root)?
+    } else {
+        Vec::new()
+    };
     // The course may be an untracked folder in an unrelated repository.
     if !files.iter().any(|path| path == "Cargo.toml") {
         files.clear();
@@ -59,7 +63,9 @@ pub fn of_checkout(root: &Path) -> io::Result<Vec<String>> {
 #[must_use]
 pub fn repository_around(folder: &Path) -> Option<PathBuf> {
     let folder = folder.canonicalize().ok()?;
-    let top = folder.ancestors().find(|it| it.join(".git").exists())?;
+    let top = folder
+        .ancestors()
+        .find(|above| above.join(".git").exists())?;
     Some(top.to_owned())
 }
 
@@ -92,7 +98,7 @@ pub fn run_git(root: &Path, arguments: &[&str]) -> io::Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-fn tracked(root: &Path) -> io::Result<Vec<String>> {
+fn tracked_files(root: &Path) -> io::Result<Vec<String>> {
     let listed = run_git(root, &["ls-files", "-z"]).map_err(|error| {
         io::Error::other(format!(
             "git cannot list the files of {}. Without that list, any submissions or grades in \
@@ -103,6 +109,8 @@ fn tracked(root: &Path) -> io::Result<Vec<String>> {
     Ok(listed.split_terminator('\0').map(str::to_owned).collect())
 }
 
+/// Adds the files below the folder `inner` of `root` to `found`. `is_wanted` selects among that
+/// folder's own entries; further down, only `.git` and build results are skipped.
 fn walk(
     root: &Path,
     inner: &str,

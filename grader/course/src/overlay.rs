@@ -30,8 +30,9 @@ pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
     }
     let tests = overlay.join(package);
     if tests.is_dir() {
-        let tests = rust_files(&tests)?.into_iter();
-        files.extend(tests.map(|(path, text)| (format!("{package}/{path}"), text)));
+        for (path, text) in rust_files(&tests)? {
+            files.insert(format!("{package}/{path}"), text);
+        }
     }
     Ok(files)
 }
@@ -43,10 +44,9 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseErr
         path: path.to_owned(),
         fault: message,
     };
-    let entries = std::fs::read_dir(overlay);
-    let entries =
-        entries.map_err(|error| unreadable(overlay, format!("cannot be listed: {error}")))?;
-    for entry in entries.flatten() {
+    let not_listed = |error| unreadable(overlay, format!("cannot be listed: {error}"));
+    for entry in std::fs::read_dir(overlay).map_err(not_listed)? {
+        let entry = entry.map_err(not_listed)?;
         let path = entry.path();
         let name = entry.file_name().to_string_lossy().into_owned();
         let package = name.strip_suffix(".json").unwrap_or(&name);
@@ -82,25 +82,26 @@ pub(super) fn hidden_files(
 ) -> Result<Files, CourseError> {
     let mut files = rust_files(&folder.join("hidden"))?;
     super::simulation::include(folder, &mut files)?;
-    let Some(own) = overlay
+    let Some(overlay_tests) = overlay
         .map(|overlay| overlay.path.join(name))
-        .filter(|own| own.is_dir())
+        .filter(|tests| tests.is_dir())
     else {
         return Ok(files);
     };
-    let mut added = rust_files(&own)?;
+    let mut added = rust_files(&overlay_tests)?;
     super::old_helpers::restore(folder, &mut files, &mut added)?;
     for (path, text) in added {
         if files.contains_key(&path) {
             return Err(CourseError::Unreadable {
-                path: own.join(&path),
+                path: overlay_tests.join(&path),
                 fault: "has the name of a hidden test file of the course; rename it".to_owned(),
             });
         }
-        let module = path
-            .strip_suffix(".rs")
-            .filter(|module| !module.contains('/'));
-        if let (Some(module), Some(root)) = (module, files.get_mut("mod.rs")) {
+        // Only top-level files are declared here. They must declare the files in subfolders.
+        if !path.contains('/')
+            && let Some(module) = path.strip_suffix(".rs")
+            && let Some(root) = files.get_mut("mod.rs")
+        {
             root.push_str(&format!("\nmod {module};\n"));
         }
         files.insert(path, text);

@@ -69,33 +69,33 @@ impl Course {
     /// Fails if the workspace's manifest cannot be read.
     pub fn find_package(&self, name: &str) -> Result<Option<PathBuf>, CourseError> {
         let manifest = read_manifest(&self.root().join("Cargo.toml"))?;
-        let members = manifest.get("workspace").and_then(|it| it.get("members"));
-        let members = members.and_then(Item::as_array).into_iter().flatten();
-        let mut folders = members
-            .filter_map(toml_edit::Value::as_str)
-            .map(|member| self.root().join(member.replace('*', name)));
-        Ok(folders.find(|folder| {
-            read_manifest(&folder.join("Cargo.toml")).is_ok_and(|member| {
-                let package = member.get("package").and_then(|it| it.get("name"));
-                package.and_then(Item::as_str) == Some(name)
-            })
-        }))
+        let Some(members) = lookup(&manifest, "workspace", "members").and_then(Item::as_array)
+        else {
+            return Ok(None);
+        };
+        for member in members.iter().filter_map(toml_edit::Value::as_str) {
+            // For a pattern such as `crates/*`, we try only the folder with the package's name.
+            let folder = self.root().join(member.replace('*', name));
+            if let Ok(manifest) = read_manifest(&folder.join("Cargo.toml"))
+                && lookup(&manifest, "package", "name").and_then(Item::as_str) == Some(name)
+            {
+                return Ok(Some(folder));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns the folders of the path dependencies in `[workspace.dependencies]`, by name.
     fn workspace_dependencies(&self) -> Result<BTreeMap<String, PathBuf>, CourseError> {
         let manifest = read_manifest(&self.root().join("Cargo.toml"))?;
-        let shared = manifest
-            .get("workspace")
-            .and_then(|it| it.get("dependencies"));
-        let shared = shared
-            .and_then(Item::as_table_like)
-            .into_iter()
-            .flat_map(TableLike::iter);
-        let folder = |item: &Item| Some(self.root().join(item.get("path")?.as_str()?));
-        Ok(shared
-            .filter_map(|(name, item)| Some((name.to_owned(), folder(item)?)))
-            .collect())
+        let table = lookup(&manifest, "workspace", DEPENDENCIES).and_then(Item::as_table_like);
+        let mut folders = BTreeMap::new();
+        for (name, dependency) in table.into_iter().flat_map(TableLike::iter) {
+            if let Some(path) = dependency.get("path").and_then(Item::as_str) {
+                folders.insert(name.to_owned(), self.root().join(path));
+            }
+        }
+        Ok(folders)
     }
 }
 
@@ -106,18 +106,24 @@ fn direct_dependencies(
     shared: &BTreeMap<String, PathBuf>,
 ) -> Result<Vec<PathBuf>, CourseError> {
     let manifest = read_manifest(&folder.join("Cargo.toml"))?;
-    let lists = kinds
+    let tables = kinds
         .iter()
         .filter_map(|kind| manifest.get(kind)?.as_table_like());
-    let dependencies = lists.flat_map(TableLike::iter);
-    let path = |(name, item): (&str, &Item)| match item.get("path") {
-        Some(path) => Some(normalize(&folder.join(path.as_str()?))),
-        None => item
-            .get("workspace")
-            .and_then(|_| shared.get(name))
-            .cloned(),
-    };
-    Ok(dependencies.filter_map(path).collect())
+    let mut folders = Vec::new();
+    for (name, dependency) in tables.flat_map(TableLike::iter) {
+        if let Some(path) = dependency.get("path").and_then(Item::as_str) {
+            folders.push(normalize(&folder.join(path)));
+        } else if dependency.get("workspace").is_some()
+            && let Some(path) = shared.get(name)
+        {
+            folders.push(path.clone());
+        }
+    }
+    Ok(folders)
+}
+
+fn lookup<'a>(manifest: &'a DocumentMut, table: &str, key: &str) -> Option<&'a Item> {
+    manifest.get(table)?.get(key)
 }
 
 /// Resolves `.` and `..`, so that two paths to the same folder compare equal.

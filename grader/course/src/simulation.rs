@@ -20,8 +20,10 @@ pub(super) fn include(folder: &Path, hidden: &mut Files) -> Result<(), CourseErr
         return Ok(());
     };
     *root = root.replace(MOUNT, "");
-    let files = rust_files(&folder.join(FOLDER))?.into_iter();
-    let modules = files.filter(|(path, _)| !PROGRAM.iter().any(|part| path.starts_with(part)));
-    hidden.extend(modules.map(|(path, text)| (format!("{FOLDER}/{path}"), text)));
+    for (path, text) in rust_files(&folder.join(FOLDER))? {
+        if !PROGRAM.iter().any(|part| path.starts_with(part)) {
+            hidden.insert(format!("{FOLDER}/{path}"), text);
+        }
+    }
     Ok(())
 }

@@ -9,7 +9,8 @@ use super::CourseError;
 #[derive(Clone, Copy)]
 pub(super) struct SpecFile {
     in_folder: &'static str,
-    /// What may follow `<exercise>.` in the flat layout.
+    /// What may follow `<exercise>.` in the flat layout. A new file gets the first ending. If
+    /// several files exist, the one with the last ending is used.
     flat_endings: &'static [&'static str],
 }
 
@@ -43,9 +44,11 @@ impl SpecFile {
     }
 
     fn find_flat(self, specs: &Path, exercise: &str) -> Option<PathBuf> {
-        let endings = self.flat_endings.iter().rev();
-        let mut paths = endings.map(|ending| specs.join(format!("{exercise}.{ending}")));
-        paths.find(|path| path.exists())
+        self.flat_endings
+            .iter()
+            .rev()
+            .map(|ending| specs.join(format!("{exercise}.{ending}")))
+            .find(|path| path.exists())
     }
 }
 
