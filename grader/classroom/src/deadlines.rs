@@ -88,12 +88,16 @@ pub(crate) fn unmatched_extensions(
     let groups: BTreeSet<String> = groups.iter().map(|group| group.to_lowercase()).collect();
     let students = gradebook.students()?;
     let directory = Directory::new(&students);
-    let names = rules.students_with_extensions();
-    let others = names.filter(|name| !groups.contains(&name.trim().to_lowercase()));
-    let faults = others.filter_map(|name| directory.find(name).err());
-    let lines = faults.map(|error| match error {
-        GradebookError::Unknown(name) => name,
-        error => error.to_string(),
-    });
-    Ok(lines.collect())
+    let mut unmatched = Vec::new();
+    for name in rules.students_with_extensions() {
+        if groups.contains(&name.trim().to_lowercase()) {
+            continue;
+        }
+        match directory.find(name) {
+            Ok(_) => {}
+            Err(GradebookError::Unknown(name)) => unmatched.push(name),
+            Err(error) => unmatched.push(error.to_string()),
+        }
+    }
+    Ok(unmatched)
 }

@@ -71,9 +71,9 @@ impl Gradebook {
     /// The file cannot be written.
     pub fn record(
         &mut self,
-        handed_in: &BTreeMap<StudentKey, Vec<HandedIn>>,
+        submissions: &BTreeMap<StudentKey, Vec<HandedIn>>,
     ) -> Result<(), GradebookError> {
-        self.transaction(|tx| record(tx, handed_in))
+        self.transaction(|tx| record(tx, submissions))
     }
 
     /// Returns each student's attempts at an exercise, sorted by number.
@@ -126,7 +126,7 @@ impl Gradebook {
         let rows: Vec<Result<Attempt, GradebookError>> = self.select(sql, [exercise], |row| {
             let statuses: Option<String> = row.get("statuses")?;
             if let Some(verdict) = statuses.as_ref().and_then(|statuses| shared.get(statuses)) {
-                return attempt(row, verdict.clone()).map(Ok);
+                return read_attempt(row, verdict.clone()).map(Ok);
             }
 
             let stored = match self.verdict(&row.get::<_, String>("report")?) {
@@ -144,7 +144,7 @@ impl Gradebook {
             if is_rescored && let Some(statuses) = statuses {
                 shared.insert(statuses, verdict.clone());
             }
-            attempt(row, verdict).map(Ok)
+            read_attempt(row, verdict).map(Ok)
         })?;
         by_student(rows)
     }
@@ -162,7 +162,7 @@ impl Gradebook {
         let rows: Vec<Result<Attempt, GradebookError>> =
             self.select(sql, params![exercise, first, last], |row| {
                 match self.verdict(&row.get::<_, String>("report")?) {
-                    Ok(verdict) => attempt(row, verdict).map(Ok),
+                    Ok(verdict) => read_attempt(row, verdict).map(Ok),
                     Err(damaged) => Ok(Err(damaged)),
                 }
             })?;
@@ -219,11 +219,11 @@ fn by_student(
 
 /// Builds an attempt from its row. Identical submissions share a stored `verdict`, so its paths are
 /// replaced with the attempt's own.
-fn attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt> {
+fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt> {
     verdict.submission = row.get("label")?;
     verdict.folder = row.get("folder")?;
     verdict.ignored = serde_json::from_str(&row.get::<_, String>("ignored")?).unwrap_or_default();
-    let times = times(row.get("handed_in_at")?, &row.get::<_, String>("times")?);
+    let times = parse_times(row.get("handed_in_at")?, &row.get::<_, String>("times")?);
     let extended_until: Option<String> = row.get("extended_until")?;
     Ok(Attempt {
         student: row.get("student")?,
@@ -240,7 +240,7 @@ fn attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt> {
 }
 
 /// Returns an attempt's submission times in order. Format 1 stored only the `first`.
-fn times(first: Option<String>, all: &str) -> Vec<Timestamp> {
+fn parse_times(first: Option<String>, all: &str) -> Vec<Timestamp> {
     let all: Vec<Timestamp> = serde_json::from_str(all).unwrap_or_default();
     let first = first.and_then(|time| time.parse().ok());
     let times: BTreeSet<Timestamp> = all.into_iter().chain(first).collect();
@@ -250,20 +250,20 @@ fn times(first: Option<String>, all: &str) -> Vec<Timestamp> {
 /// Records the students' submissions, and marks their earlier attempts as no longer current.
 pub(crate) fn record(
     tx: &Connection,
-    handed_in: &BTreeMap<StudentKey, Vec<impl Borrow<HandedIn>>>,
+    submissions: &BTreeMap<StudentKey, Vec<impl Borrow<HandedIn>>>,
 ) -> rusqlite::Result<()> {
-    for (&student, handed_in) in handed_in {
-        let handed_in = || handed_in.iter().map(Borrow::<HandedIn>::borrow);
-        for submission in handed_in() {
+    for (&student, submissions) in submissions {
+        let submissions = || submissions.iter().map(Borrow::<HandedIn>::borrow);
+        for submission in submissions() {
             keep_enrolment(tx, student, &submission.exercise)?;
             tx.prepare_cached(
                 "UPDATE attempt SET is_current = 0 WHERE student = ? AND exercise = ?",
             )?
             .execute(params![student, submission.exercise])?;
         }
-        for submission in handed_in() {
+        for submission in submissions() {
             results::keep(tx, &submission.fingerprint, &submission.verdict)?;
-            enter(tx, student, submission)?;
+            store_attempt(tx, student, submission)?;
         }
     }
     Ok(())
@@ -285,7 +285,11 @@ fn keep_enrolment(tx: &Connection, student: StudentKey, exercise: &str) -> rusql
     Ok(())
 }
 
-fn enter(tx: &Connection, student: StudentKey, submission: &HandedIn) -> rusqlite::Result<()> {
+fn store_attempt(
+    tx: &Connection,
+    student: StudentKey,
+    submission: &HandedIn,
+) -> rusqlite::Result<()> {
     let known: Option<(u32, Vec<Timestamp>, Option<bool>)> = tx
         .prepare_cached(
             "SELECT number, handed_in_at, times, late FROM attempt \
@@ -294,7 +298,7 @@ fn enter(tx: &Connection, student: StudentKey, submission: &HandedIn) -> rusqlit
         .query_row(
             params![student, submission.exercise, submission.content],
             |row| {
-                let times = times(row.get(1)?, &row.get::<_, String>(2)?);
+                let times = parse_times(row.get(1)?, &row.get::<_, String>(2)?);
                 Ok((row.get(0)?, times, row.get(3)?))
             },
         )

@@ -76,7 +76,7 @@ fn enter(
     }
 
     // Assign each submission to its owners. `enrolled` has the members in the same order.
-    let nameless = nameless(tx)?;
+    let nameless = nameless_students_json(tx)?;
     let mut keys = enrolled.iter();
     let mut by_student: BTreeMap<StudentKey, Vec<&HandedIn>> = BTreeMap::new();
     for (delivery, known) in deliveries.iter().zip(known) {
@@ -130,7 +130,7 @@ const IS_NAMED: &str = "EXISTS (SELECT 1 FROM student_id i WHERE i.student = a.s
 
 /// Returns a JSON array of the students who have attempts, but are known only by a folder or
 /// participant number.
-fn nameless(tx: &Connection) -> rusqlite::Result<String> {
+fn nameless_students_json(tx: &Connection) -> rusqlite::Result<String> {
     let sql =
         format!("SELECT json_group_array(DISTINCT student) FROM attempt a WHERE NOT {IS_NAMED}");
     tx.query_row(&sql, [], |row| row.get(0))

@@ -94,7 +94,7 @@ pub(crate) fn identify(
         }
         if rivals.len() == 1 && contradiction == Contradiction::Ask && names_conflict(person, first)
         {
-            return Identity::Unclear(renamed(person, first));
+            return Identity::Unclear(explain_name_conflict(person, first));
         }
         let alone = others.iter().filter(|other| claimed[&other.key].len() == 1);
         Identity::Known(first.key, alone.map(|other| other.key).collect())
@@ -145,15 +145,16 @@ impl<'a> StudentIndex<'a> {
         {
             // A person without a lasting id can only match a student who has none either.
             let mut same = self.sharing_id(person, |_| true);
-            same.retain(|student| !has_lasting(student) && !names_conflict(person, student));
+            same.retain(|student| !has_lasting_id(student) && !names_conflict(person, student));
             same.truncate(1);
             return clear(same);
         }
 
         let mut permanent = self.sharing_id(person, is_permanent);
         // Ignore a match on a former id if the names differ.
-        permanent
-            .retain(|student| shares_current(person, student) || !names_conflict(person, student));
+        permanent.retain(|student| {
+            shares_current_id(person, student) || !names_conflict(person, student)
+        });
         let mut by_login = self.sharing_id(person, |kind| {
             !is_permanent(kind) && !kind.belongs_to_one_assignment()
         });
@@ -193,11 +194,13 @@ impl<'a> StudentIndex<'a> {
         contradiction: Contradiction,
     ) -> Claim<'a> {
         let unclear = (contradiction == Contradiction::Ask).then(|| {
-            let named = students.iter().map(|student| described(person, student));
+            let named = students
+                .iter()
+                .map(|student| describe_match(person, student));
             format!(
                 "the roster has {} in one row, but in the gradebook these ids belong to two \
                  students: {}; correct the roster, or add --trust-roster if it is right",
-                ids(person),
+                list_permanent_ids(person),
                 named.collect::<Vec<_>>().join(", and ")
             )
         });
@@ -235,7 +238,7 @@ fn is_name<'a>(name: &str, mut ids: impl Iterator<Item = &'a Id>) -> bool {
         && !ids.any(|id| id.text.eq_ignore_ascii_case(name.trim()))
 }
 
-fn has_lasting(student: &Known) -> bool {
+fn has_lasting_id(student: &Known) -> bool {
     let mut kinds = student.ids.iter().map(|(id, _)| id.kind);
     kinds.any(|kind| !kind.belongs_to_one_assignment())
 }
@@ -244,44 +247,39 @@ fn has_permanent_id(student: &Known) -> bool {
     student.ids.iter().any(|(id, _)| is_permanent(id.kind))
 }
 
-fn shares_current(person: &Person, student: &Known) -> bool {
+fn shares_current_id(person: &Person, student: &Known) -> bool {
     let mut current = student.ids.iter().filter(|(_, is_current)| *is_current);
     current.any(|(id, _)| is_permanent(id.kind) && person.ids.contains(id))
 }
 
 /// Returns whether both have a permanent id of the same kind, but with different values.
 fn ids_conflict(person: &Person, student: &Known) -> bool {
-    let permanent = person.ids.iter().filter(|id| is_permanent(id.kind));
-    let mut compared = permanent.filter_map(|id| {
-        let mut same_kind = student
-            .ids
-            .iter()
-            .filter(|(other, _)| other.kind == id.kind);
-        same_kind.next()?;
-        Some(student.ids.iter().all(|(other, _)| other != id))
-    });
-    compared.any(|differs| differs)
+    person.ids.iter().any(|id| {
+        is_permanent(id.kind)
+            && student.ids.iter().any(|(other, _)| other.kind == id.kind)
+            && student.ids.iter().all(|(other, _)| other != id)
+    })
 }
 
 /// Lists a person's permanent ids, as in "`1001` and `ada@example.org`".
-fn ids(person: &Person) -> String {
+fn list_permanent_ids(person: &Person) -> String {
     let permanent = person.ids.iter().filter(|id| is_permanent(id.kind));
     let permanent: Vec<String> = permanent.map(|id| format!("`{id}`")).collect();
     permanent.join(" and ")
 }
 
 /// Names a student and the ids that they share with `person`.
-fn described(person: &Person, student: &Known) -> String {
+fn describe_match(person: &Person, student: &Known) -> String {
     let shared = student.ids.iter().filter(|(id, _)| person.ids.contains(id));
     let shared: Vec<String> = shared.map(|(id, _)| format!("`{id}`")).collect();
     format!("{} with the id {}", student.name, shared.join(" and "))
 }
 
-fn renamed(person: &Person, student: &Known) -> String {
+fn explain_name_conflict(person: &Person, student: &Known) -> String {
     format!(
         "the gradebook has {}, but the roster now gives that id to {}; correct the roster, or \
          add --trust-roster if this is the same person with another name",
-        described(person, student),
+        describe_match(person, student),
         person.name
     )
 }

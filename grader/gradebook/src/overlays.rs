@@ -36,10 +36,10 @@ impl Gradebook {
         let sql = "SELECT exercise, folder, files, is_used FROM overlay";
         let rows: Vec<(String, Option<String>, String, bool)> =
             self.select(sql, [], |row| row.try_into())?;
-        let around = self.folder();
+        let base = self.folder();
         let overlays = rows.into_iter().map(|(exercise, folder, files, is_used)| {
             let overlay = Overlay {
-                folder: folder.map(|folder| around.join(folder)),
+                folder: folder.map(|folder| base.join(folder)),
                 files: self.parse(&files)?,
                 is_used,
             };
@@ -58,11 +58,11 @@ impl Gradebook {
         &mut self,
         overlays: &BTreeMap<String, Overlay>,
     ) -> Result<(), GradebookError> {
-        let around = self.folder();
+        let base = self.folder();
         self.transaction(|tx| {
             for (exercise, overlay) in overlays {
                 let folder = overlay.folder.as_deref();
-                let folder = folder.map(|folder| folder.strip_prefix(&around).unwrap_or(folder));
+                let folder = folder.map(|folder| folder.strip_prefix(&base).unwrap_or(folder));
                 tx.execute(
                     "INSERT OR REPLACE INTO overlay (exercise, folder, files, is_used) VALUES \
                      (?, ?, ?, ?)",

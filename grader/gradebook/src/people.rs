@@ -59,7 +59,7 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn students(&self) -> Result<Vec<Student>, GradebookError> {
-        let known = known(&self.connection).map_err(|error| self.wrap_error(error))?;
+        let known = load_students(&self.connection).map_err(|error| self.wrap_error(error))?;
         Ok(known.into_iter().map(Student::from).collect())
     }
 
@@ -99,7 +99,7 @@ impl From<Known> for Student {
     }
 }
 
-fn known(connection: &Connection) -> rusqlite::Result<Vec<Known>> {
+fn load_students(connection: &Connection) -> rusqlite::Result<Vec<Known>> {
     let mut query = connection.prepare_cached(
         "SELECT s.id, s.name, s.is_listed, i.kind, i.text, i.is_current \
          FROM student s LEFT JOIN student_id i ON i.student = s.id \
@@ -118,7 +118,7 @@ fn known(connection: &Connection) -> rusqlite::Result<Vec<Known>> {
             });
         }
         let kind: Option<String> = row.get(3)?;
-        if let Some(kind) = kind.as_deref().and_then(kind_of) {
+        if let Some(kind) = kind.as_deref().and_then(parse_id_kind) {
             let text: String = row.get(4)?;
             let student = students.last_mut().expect("one was just added");
             student.ids.push((Id { kind, text }, row.get(5)?));
@@ -134,8 +134,8 @@ pub(crate) fn enrol(
     people: &[&Person],
     contradiction: Contradiction,
 ) -> rusqlite::Result<Vec<Result<StudentKey, String>>> {
-    let (distinct, places) = distinct(people);
-    let known = known(tx)?;
+    let (distinct, indices) = merge_duplicates(people);
+    let known = load_students(tx)?;
     let identities = identify(&known, &distinct, contradiction);
     // Most runs use an unchanged roster, and need not write anything.
     let unchanged = distinct.iter().zip(&identities);
@@ -143,7 +143,7 @@ pub(crate) fn enrol(
         .map(|(person, identity)| key_if_unchanged(person, identity, &known))
         .collect();
     if let Some(keys) = unchanged {
-        return Ok(places.into_iter().map(|index| Ok(keys[index])).collect());
+        return Ok(indices.into_iter().map(|index| Ok(keys[index])).collect());
     }
 
     // Create, split and merge the records before assigning any ids.
@@ -176,7 +176,7 @@ pub(crate) fn enrol(
             store_ids(tx, *key, person)?;
         }
     }
-    Ok(places
+    Ok(indices
         .into_iter()
         .map(|index| keys[index].clone())
         .collect())
@@ -200,10 +200,10 @@ fn key_if_unchanged(person: &Person, identity: &Identity, known: &[Known]) -> Op
 }
 
 /// Merges duplicates. Returns the distinct people, and each input's index among them.
-fn distinct(people: &[&Person]) -> (Vec<Person>, Vec<usize>) {
+fn merge_duplicates(people: &[&Person]) -> (Vec<Person>, Vec<usize>) {
     let mut distinct: Vec<Person> = Vec::new();
     let mut by_id = std::collections::HashMap::new();
-    let mut places = Vec::new();
+    let mut indices = Vec::new();
     for person in people {
         let is_lasting = |id: &&Id| !id.kind.belongs_to_one_assignment();
         // A group may share a folder, so use folders only if there is no better id.
@@ -224,9 +224,9 @@ fn distinct(people: &[&Person]) -> (Vec<Person>, Vec<usize>) {
                 distinct[index].ids.push(id.clone());
             }
         }
-        places.push(index);
+        indices.push(index);
     }
-    (distinct, places)
+    (distinct, indices)
 }
 
 /// Makes the person's ids current, and takes the lasting ones away from any other student.
@@ -294,6 +294,6 @@ fn split_attempts(
     Ok(())
 }
 
-fn kind_of(name: &str) -> Option<IdKind> {
+fn parse_id_kind(name: &str) -> Option<IdKind> {
     serde_json::from_value(name.into()).ok()
 }

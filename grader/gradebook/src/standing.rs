@@ -67,7 +67,7 @@ pub fn standing(
         (
             attempt,
             lateness,
-            after_lateness(&attempt.verdict, lateness),
+            points_after_penalty(&attempt.verdict, lateness),
         )
     });
     let (attempt, lateness, earned) = match conditions.attempt {
@@ -136,8 +136,8 @@ pub fn open_until(
         Some(closing) => closing.min(while_penalty_is_below(to_gain)),
         None => while_penalty_is_below(to_gain.min(largest_penalty)),
     };
-    let due = end_of_minute(&extended(due, extended_until));
-    Some(end_of(&due, span.max(late.grace)))
+    let due = effective_deadline(due, extended_until);
+    Some(add_span(&due, span.max(late.grace)))
 }
 
 /// Returns the sort key for finding the last attempt: its latest submission time that `counts`, and
@@ -159,7 +159,7 @@ fn is_open(time: Timestamp, attempt: &Attempt, conditions: &Conditions) -> bool 
         .as_ref()
         .zip(closes_after)
         .is_none_or(|(due, span)| {
-            time <= end_of(&end_of_minute(&extended(due, attempt.extended_until)), span)
+            time <= add_span(&effective_deadline(due, attempt.extended_until), span)
         })
 }
 
@@ -179,10 +179,10 @@ fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
         };
     };
 
-    let due = &end_of_minute(&extended(due, attempt.extended_until));
+    let due = &effective_deadline(due, attempt.extended_until);
     let by = handed_in_at.duration_since(due.timestamp());
     let late = conditions.late.unwrap_or_default();
-    let is_after = |span: SignedDuration| handed_in_at > end_of(due, span);
+    let is_after = |span: SignedDuration| handed_in_at > add_span(due, span);
     if !is_after(late.grace.max(SignedDuration::ZERO)) {
         return Lateness::InTime;
     }
@@ -203,20 +203,24 @@ fn late_days_used(attempt: &Attempt, lateness: Lateness, conditions: &Conditions
     if conditions.late.is_none_or(|late| late.per_day == 0.0) {
         return 0;
     }
-    let days = started_days(&end_of_minute(&extended(due, attempt.extended_until)), time);
+    let days = started_days(&effective_deadline(due, attempt.extended_until), time);
     u32::try_from(days)
         .unwrap_or(u32::MAX)
         .min(conditions.late_days)
 }
 
-/// Returns the later of the deadline and the platform's extension.
-fn extended(due: &Zoned, extension: Option<Timestamp>) -> Zoned {
-    let later = extension.map(|time| time.to_zoned(due.time_zone().clone()));
-    later.map_or_else(|| due.clone(), |later| later.max(due.clone()))
+/// Returns the later of `due` and the platform's extension, moved to the end of its minute.
+fn effective_deadline(due: &Zoned, extension: Option<Timestamp>) -> Zoned {
+    match extension {
+        Some(time) if time > due.timestamp() => {
+            end_of_minute(&time.to_zoned(due.time_zone().clone()))
+        }
+        _ => end_of_minute(due),
+    }
 }
 
 /// Adds `span` to `due`. Whole days are calendar days, which may have 23 or 25 hours.
-fn end_of(due: &Zoned, span: SignedDuration) -> Timestamp {
+fn add_span(due: &Zoned, span: SignedDuration) -> Timestamp {
     let days = span.as_hours() / 24;
     let rest = span.saturating_sub(SignedDuration::from_hours(days * 24));
     let end = due
@@ -252,7 +256,7 @@ fn penalty(late: Late, days: i64, verdict: &Verdict) -> Points {
     })
 }
 
-fn after_lateness(verdict: &Verdict, lateness: Lateness) -> Points {
+fn points_after_penalty(verdict: &Verdict, lateness: Lateness) -> Points {
     let earned = verdict.points.unwrap_or_default();
     match lateness {
         Lateness::Late(_, cost) => Points::from((f64::from(earned) - f64::from(cost)).max(0.0)),

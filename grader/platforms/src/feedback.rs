@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 pub use writer::Writer;
 
 use crate::download::HandIn;
-use crate::grades::{FillError, participants};
+use crate::grades::{FillError, add_participant_numbers};
 use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
@@ -102,7 +102,7 @@ pub struct FeedbackError {
 pub fn address(items: &mut [Feedback], worksheet: &Table) -> Result<Vec<Note>, FillError> {
     let without_folder = items.iter_mut().filter(|item| !item.has_moodle_folder());
     let mut people: Vec<&mut Person> = without_folder.map(|item| &mut item.person).collect();
-    participants(worksheet, &mut people)
+    add_participant_numbers(worksheet, &mut people)
 }
 
 /// Writes the feedback to a zip for uploading, and returns notes for the instructor.

@@ -71,11 +71,11 @@ pub fn fill_moodle(worksheet: Table, grades: &[Grade]) -> Result<Filled, FillErr
 }
 
 /// Looks up the participant numbers of `people` in a Moodle worksheet.
-pub(crate) fn participants(
+pub(crate) fn add_participant_numbers(
     worksheet: &Table,
     people: &mut [&mut Person],
 ) -> Result<Vec<Note>, FillError> {
-    moodle::participants(worksheet, people)
+    moodle::add_participant_numbers(worksheet, people)
 }
 
 /// Fills in one column of the gradebook that Canvas exports, and leaves out the other assignments.

@@ -73,7 +73,7 @@ impl<'a> Finality<'a> {
         if let Some(time) = new_extension.filter(|time| Some(*time) > deadline) {
             let end = open_until(conditions, new_extension, points);
             if is_late || end > Some(self.complete_until(graded)) {
-                let text = format!("extension until {}", self.shown(time));
+                let text = format!("extension until {}", self.format_time(time));
                 return Some(Doubt::regrade(Topic::NewExtension, text));
             }
         }
@@ -99,13 +99,13 @@ impl<'a> Finality<'a> {
         };
 
         // What remains is format 3, which recorded extensions and groups only with a submission.
-        let row = graded.shown.groups.get(&student);
-        if self.is_on_moodle && standing.is_none() && row.is_none() {
+        let roster_group = graded.shown.groups.get(&student);
+        if self.is_on_moodle && standing.is_none() && roster_group.is_none() {
             return unrecorded("the student may have an extension in Moodle");
         }
         let groups = match (
             standing.and_then(|standing| standing.latest.group.as_ref()),
-            row,
+            roster_group,
         ) {
             (Some(_), _) => Vec::new(),
             (None, Some(group)) => group.as_deref().into_iter().collect::<Vec<_>>(),
@@ -119,12 +119,12 @@ impl<'a> Finality<'a> {
         // end of an extension.
         let is_extended = deadline > self.rules.due(graded.name).map(|due| due.timestamp());
         if is_extended || end > graded_at {
-            let end = self.shown(end);
+            let end = self.format_time(end);
             return unrecorded(&format!("open until {end}, and the download may be older"));
         }
         Some(Doubt {
             topic: Topic::UndatedDownload,
-            text: format!("graded {}", self.shown(graded_at)),
+            text: format!("graded {}", self.format_time(graded_at)),
             remark: None,
         })
     }
@@ -148,7 +148,7 @@ impl<'a> Finality<'a> {
 
     /// Describes points that a submission can change until `end`, which is after the last download.
     pub(super) fn still_open(&self, graded: &Graded<'_>, end: Timestamp) -> Doubt {
-        let until = format!("until {}", self.shown(end));
+        let until = format!("until {}", self.format_time(end));
         match graded.download {
             _ if end > self.now => Doubt {
                 topic: Topic::NotDue,
@@ -157,8 +157,8 @@ impl<'a> Finality<'a> {
             },
             Download::SavedAt(time) => Doubt {
                 topic: Topic::OldDownload,
-                text: format!("open {until}, downloaded {}", self.shown(time)),
-                remark: Some(format!("as of {}", self.shown(time))),
+                text: format!("open {until}, downloaded {}", self.format_time(time)),
+                remark: Some(format!("as of {}", self.format_time(time))),
             },
             _ => Doubt::regrade(Topic::OldGradebook, format!("open {until}")),
         }
@@ -175,7 +175,7 @@ impl<'a> Finality<'a> {
         }
     }
 
-    fn shown(&self, time: Timestamp) -> String {
+    fn format_time(&self, time: Timestamp) -> String {
         let time = time.to_zoned(self.rules.zone());
         time.strftime("%Y-%m-%d %H:%M").to_string()
     }

@@ -53,7 +53,7 @@ pub(super) struct Curriculum<'a> {
 }
 
 impl<'a> Curriculum<'a> {
-    fn of(course: &'a Course) -> Self {
+    fn from_course(course: &'a Course) -> Self {
         let outline = course.outline();
         let plan = |name: &'a str| {
             // `core` has no calendar, so it takes the weeks of the other plans.
@@ -91,7 +91,7 @@ impl Scheme {
     ///
     /// A message that names the invalid setting and says how to fix it.
     pub fn resolve(&self, course: &Course) -> Result<Weighting<'_>, String> {
-        self.resolve_in(&Curriculum::of(course))
+        self.resolve_in(&Curriculum::from_course(course))
     }
 
     pub(super) fn resolve_in(&self, curriculum: &Curriculum<'_>) -> Result<Weighting<'_>, String> {
@@ -99,7 +99,7 @@ impl Scheme {
         let groups = self
             .groups
             .iter()
-            .map(|group| self.group(group, curriculum));
+            .map(|group| self.resolve_group(group, curriculum));
         let weighting = Weighting {
             scheme: self,
             groups: groups.collect::<Result<_, _>>()?,
@@ -187,7 +187,11 @@ impl Scheme {
         }
     }
 
-    fn group(&self, written: &WrittenGroup, curriculum: &Curriculum<'_>) -> Result<Group, String> {
+    fn resolve_group(
+        &self,
+        written: &WrittenGroup,
+        curriculum: &Curriculum<'_>,
+    ) -> Result<Group, String> {
         let only_item = match written.items.as_slice() {
             [item] => Some(item),
             _ => None,

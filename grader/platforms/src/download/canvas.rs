@@ -9,10 +9,10 @@ const LATE: &str = "LATE";
 const ANONYMOUS: &str = "anon";
 
 pub(super) fn read(name: &str) -> Option<Claim> {
-    anonymous(name).or_else(|| named(name))
+    read_anonymous(name).or_else(|| read_named(name))
 }
 
-fn anonymous(name: &str) -> Option<Claim> {
+fn read_anonymous(name: &str) -> Option<Claim> {
     let late = name.strip_prefix("LATE_");
     let rest = late.unwrap_or(name).strip_prefix("anon_")?;
     let (code, rest) = rest.split_once('_')?;
@@ -26,7 +26,7 @@ fn anonymous(name: &str) -> Option<Claim> {
     with_file(claim, late.is_some(), rest)
 }
 
-fn named(name: &str) -> Option<Claim> {
+fn read_named(name: &str) -> Option<Claim> {
     // The student's name may be empty or contain numbers. The user id is the first number after it
     // that is followed by a valid file part.
     let mut at = 0;

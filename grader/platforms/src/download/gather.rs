@@ -13,7 +13,7 @@ use crate::person::IdKind;
 const MAX_RECEIPT_BYTES: u64 = 64 << 10;
 
 /// A submission whose files are still being collected.
-struct PartialHandIn {
+struct PartialSubmission {
     claim: Claim,
     places: Vec<String>,
     pieces: Vec<Piece>,
@@ -36,15 +36,15 @@ pub(super) fn gather(
     };
 
     // Parse each name, and group the items by the submission that they claim to belong to.
-    let mut parts: BTreeMap<String, PartialHandIn> = BTreeMap::new();
+    let mut parts: BTreeMap<String, PartialSubmission> = BTreeMap::new();
     let mut receipts: HashMap<String, &Item> = HashMap::new();
     for item in items
         .iter()
         .filter(|item| !is_platform_file(platform, item))
     {
         let claim = match platform {
-            Platform::Checkouts | Platform::Plain => by_name(platform, item, options),
-            _ if naming::is_team(platform, item) => Ok(team(item)),
+            Platform::Checkouts | Platform::Plain => claim_by_name(platform, item, options),
+            _ if naming::is_team(platform, item) => Ok(read_team_folder(item)),
             _ => naming::read(platform, item, &options.time_zone).ok_or_else(|| {
                 format!("does not have the kind of name that {platform} gives to submissions")
             }),
@@ -66,7 +66,7 @@ pub(super) fn gather(
         }
         let part = parts
             .entry(claim.key.clone())
-            .or_insert_with(|| PartialHandIn {
+            .or_insert_with(|| PartialSubmission {
                 claim: claim.clone(),
                 places: Vec::new(),
                 pieces: Vec::new(),
@@ -90,9 +90,9 @@ pub(super) fn gather(
     }
 
     skipped.sort_by(|one, other| one.path.cmp(&other.path));
-    let hand_ins = parts.into_values().enumerate();
-    let hand_ins = hand_ins.map(|(index, part)| finish(platform, index + 1, part));
-    Ok((hand_ins.collect(), skipped))
+    let submissions = parts.into_values().enumerate();
+    let submissions = submissions.map(|(index, part)| finish(platform, index + 1, part));
+    Ok((submissions.collect(), skipped))
 }
 
 /// Checks whether `item` is a file that the platform adds to every download.
@@ -104,7 +104,7 @@ fn is_platform_file(platform: Platform, item: &Item) -> bool {
 }
 
 /// Treats the item's name, without prefix and extension, as a student's id.
-fn by_name(platform: Platform, item: &Item, options: &Options) -> Result<Claim, String> {
+fn claim_by_name(platform: Platform, item: &Item, options: &Options) -> Result<Claim, String> {
     let name = if item.is_folder {
         &item.name
     } else {
@@ -128,7 +128,7 @@ fn by_name(platform: Platform, item: &Item, options: &Options) -> Result<Claim, 
 }
 
 /// Reads an ILIAS team folder. Only members who uploaded something appear in it.
-fn team(item: &Item) -> Claim {
+fn read_team_folder(item: &Item) -> Claim {
     let listing = item.list().unwrap_or_default().items;
     let known = listing
         .iter()
@@ -169,7 +169,7 @@ fn read_receipt(claim: &mut Claim, receipt: &Item) {
 /// Fills in the students and times from Gradescope's metadata. A missing or damaged file is
 /// reported in `skipped`.
 fn read_metadata(
-    parts: &mut BTreeMap<String, PartialHandIn>,
+    parts: &mut BTreeMap<String, PartialSubmission>,
     folder: &Item,
     skipped: &mut Vec<LeftAside>,
 ) -> io::Result<()> {
@@ -211,8 +211,8 @@ fn read_metadata(
     Ok(())
 }
 
-fn finish(platform: Platform, number: usize, part: PartialHandIn) -> HandIn {
-    let PartialHandIn {
+fn finish(platform: Platform, number: usize, part: PartialSubmission) -> HandIn {
+    let PartialSubmission {
         mut claim,
         places,
         mut pieces,
@@ -313,7 +313,9 @@ fn restore_ilias_names(pieces: &[Piece]) -> Option<IliasFiles> {
                 Some(known) if known >= upload => Some(item),
                 _ => newest.insert(place, (upload, item)).map(|(_, older)| older),
             };
-            superseded.extend(older.map(|older| older.name));
+            if let Some(older) = older {
+                superseded.push(older.name);
+            }
         }
     }
 

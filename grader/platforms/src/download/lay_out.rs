@@ -49,7 +49,7 @@ pub(super) fn lay_out(
         _ => std::fs::create_dir_all(&folder).map_err(unwritable)?,
     }
 
-    let files = files(label, content)?;
+    let files = list_files(label, content)?;
     let mut remaining = MAX_TOTAL_MIB << 20;
     for (name, item) in &files {
         let Some(path) = join_within(&folder, name) else {
@@ -98,14 +98,14 @@ fn single_file(folder: &Item) -> Option<PathBuf> {
 }
 
 /// Lists the files of a submission with their relative paths, skipping generated folders.
-fn files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, DownloadError> {
+fn list_files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, DownloadError> {
     let mut files = Vec::new();
-    let mut open: Vec<(String, usize, Item)> = content
+    let mut pending: Vec<(String, usize, Item)> = content
         .pieces
         .iter()
         .map(|piece| (piece.name.clone(), 0, piece.item.clone()))
         .collect();
-    while let Some((name, depth, item)) = open.pop() {
+    while let Some((name, depth, item)) = pending.pop() {
         if !item.is_folder {
             files.push((name, item));
             if files.len() > MAX_FILES {
@@ -117,7 +117,7 @@ fn files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, Download
             continue;
         }
         let listing = item.list().map_err(|cause| damaged(label, &name, cause))?;
-        open.extend(listing.items.into_iter().map(|item| {
+        pending.extend(listing.items.into_iter().map(|item| {
             let path = match &*name {
                 "" => item.name.clone(),
                 _ => format!("{name}/{}", item.name),

@@ -50,7 +50,7 @@ pub(super) fn detect_platform(items: &[Item], zone: &TimeZone) -> Option<Platfor
         .max_by_key(|(_, agree)| *agree)?;
     let others = items
         .iter()
-        .filter(|item| may_be_hand_in(item) && read(platform, item, zone).is_none())
+        .filter(|item| may_be_submission(item) && read(platform, item, zone).is_none())
         .filter(|item| !is_team(platform, item))
         .count();
     (agree > 0 && agree >= others).then_some(platform)
@@ -88,7 +88,7 @@ pub(super) fn stem(name: &str) -> Option<&str> {
 }
 
 /// Checks whether `item` could be a complete submission.
-pub(super) fn may_be_hand_in(item: &Item) -> bool {
+pub(super) fn may_be_submission(item: &Item) -> bool {
     item.is_folder || stem(&item.name).is_some()
 }
 

@@ -30,7 +30,9 @@ impl Level {
     /// Returns the items that could each be a submission.
     fn candidates(&self) -> Vec<&Item> {
         let items = self.listing.items.iter();
-        items.filter(|item| naming::may_be_hand_in(item)).collect()
+        items
+            .filter(|item| naming::may_be_submission(item))
+            .collect()
     }
 }
 

@@ -56,12 +56,12 @@ impl Archive {
             };
             let name = name.replace('\\', "/");
             let is_folder = name.ends_with('/');
-            match parts(&name) {
+            match split_path(&name) {
                 Err(why) => refused.push((name, why)),
                 Ok(_) if data.is_symlink() => {
                     refused.push((name, "is a link, and links are not followed"));
                 }
-                Ok(parts) => add(&mut folders, &parts, is_folder, index),
+                Ok(parts) => add_entry(&mut folders, &parts, is_folder, index),
             }
         }
         let reader = Mutex::new(reader);
@@ -89,7 +89,7 @@ impl Archive {
 }
 
 /// Splits an entry's path into components, refusing paths that escape or are too deep.
-fn parts(name: &str) -> Result<Vec<&str>, &'static str> {
+fn split_path(name: &str) -> Result<Vec<&str>, &'static str> {
     const ESCAPES: &str = "has a path that leads out of the download";
     if name.starts_with('/') || name.contains('\0') {
         return Err(ESCAPES);
@@ -108,7 +108,7 @@ fn parts(name: &str) -> Result<Vec<&str>, &'static str> {
 }
 
 /// Adds an entry and all its parent folders to the index.
-fn add(
+fn add_entry(
     folders: &mut BTreeMap<String, BTreeMap<String, Node>>,
     parts: &[&str],
     is_folder: bool,

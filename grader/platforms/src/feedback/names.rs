@@ -40,13 +40,13 @@ pub(super) fn prefix(layout: Layout, feedback: &Feedback) -> Result<String, &'st
             Ok(format!("{name}_{id}{SUBMISSION}file_/"))
         }
         Layout::Canvas => {
-            let numbers = label
+            let mut numbers = label
                 .split('_')
                 .enumerate()
                 .filter(|(_, part)| is_number(part));
             // An anonymous student has a code in place of the first number.
             let wanted = usize::from(!is_anonymous(label));
-            let (last, _) = numbers.take(wanted + 1).nth(wanted).ok_or(
+            let (last, _) = numbers.nth(wanted).ok_or(
                 "These students were left out, because their file names lack Canvas's user and \
                  file numbers; attach the feedback in Canvas by hand",
             )?;

@@ -126,8 +126,12 @@ impl Unmatched {
         let file = rows.file;
         let mismatched = self.mismatched.iter().map(|(person, _)| person);
         let namesakes = Namesakes::among(rows.people.iter().chain(&self.missing).chain(mismatched));
-        let names =
-            |people: &[Person]| people.iter().map(|it| namesakes.display_name(it)).collect();
+        let names = |people: &[Person]| {
+            people
+                .iter()
+                .map(|person| namesakes.display_name(person))
+                .collect()
+        };
         let mismatched = self.mismatched.iter().map(|(person, row)| {
             let current = namesakes.display_name(&rows.people[*row]);
             format!("{} ({file} says {current})", namesakes.display_name(person))

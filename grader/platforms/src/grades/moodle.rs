@@ -65,7 +65,7 @@ pub(super) fn is_worksheet(table: &Table) -> bool {
 
 /// Checks whether the table looks like a worksheet, although columns may have been removed.
 pub(super) fn resembles_worksheet(table: &Table) -> bool {
-    columns::identifier(table).is_some()
+    columns::find_identifier(table).is_some()
 }
 
 /// Returns the assignment's maximum points, if the worksheet states them.
@@ -80,7 +80,7 @@ pub(super) fn maximum(worksheet: Table) -> Result<Option<f64>, FillError> {
 }
 
 /// Adds the worksheet's ids to each person in `wanted`, dropping any earlier participant number.
-pub(super) fn participants(
+pub(super) fn add_participant_numbers(
     worksheet: &Table,
     wanted: &mut [&mut Person],
 ) -> Result<Vec<Note>, FillError> {

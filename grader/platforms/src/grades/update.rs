@@ -155,7 +155,9 @@ pub fn update_timed(
             let line = describe(remark, &name, shown, grade.points);
             remarks.entry(remark).or_default().push(line);
         }
-        kept.extend(plan.kept.map(|points| (index, points)));
+        if let Some(points) = plan.kept {
+            kept.insert(index, points);
+        }
         is_repeated |= plan.is_repeated;
 
         to_fill.extend(apply_plan(&mut form, student, &plan, grade));

@@ -63,7 +63,7 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
                 }
                 Err(why) => Err(why),
             },
-            None => without_roster(&hand_in).map(|()| hand_in.clone()),
+            None => check_has_members(&hand_in).map(|()| hand_in.clone()),
         };
         match named {
             Ok(hand_in) => attribution.hand_ins.push(hand_in),
@@ -80,7 +80,7 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
     attribution
 }
 
-fn without_roster(hand_in: &HandIn) -> Result<(), String> {
+fn check_has_members(hand_in: &HandIn) -> Result<(), String> {
     match (&*hand_in.members, &hand_in.group) {
         ([], Some(group)) => Err(format!(
             "the members of the group `{group}` are unknown; pass a roster that lists them"
@@ -136,40 +136,36 @@ fn with_members(
 /// is the newest, all of that student's submissions become unclear.
 fn settle_repeated(attribution: &mut Attribution) {
     let mut unclear: HashMap<usize, String> = HashMap::new();
-    for (name, places) in by_person(&attribution.hand_ins) {
-        if places.len() < 2 {
+    for Submitter { name, memberships } in submitters(&attribution.hand_ins) {
+        if memberships.len() < 2 {
             continue;
         }
-        let hand_ins = &mut attribution.hand_ins;
-        let time = |at: usize| hand_ins[at].handed_in_at;
-        let newest = places.iter().map(|&(at, _)| time(at)).max().flatten();
-        let is_newest = |&&(at, _): &&(usize, usize)| time(at) == newest;
-        let all_known = places.iter().all(|&(at, _)| time(at).is_some());
-        if all_known && places.iter().filter(is_newest).count() == 1 {
-            let by = places
-                .iter()
-                .find(is_newest)
-                .map(|&(at, _)| hand_ins[at].label.clone());
-            let by = by.unwrap_or_default();
-            let older: Vec<_> = places.iter().filter(|place| !is_newest(place)).collect();
-            for &(at, member) in older {
-                hand_ins[at].replaced.push(Replaced {
-                    member,
-                    by: by.clone(),
-                });
+        let submissions = &mut attribution.hand_ins;
+        let indices: Vec<usize> = memberships
+            .iter()
+            .map(|membership| membership.submission)
+            .collect();
+        if let Some(newest) = find_newest(submissions, &indices) {
+            for Membership { submission, member } in memberships {
+                if submission != newest {
+                    let by = submissions[newest].label.clone();
+                    submissions[submission]
+                        .replaced
+                        .push(Replaced { member, by });
+                }
             }
         } else {
-            let labels: Vec<String> = places
+            let labels: Vec<String> = indices
                 .iter()
-                .map(|&(at, _)| format!("`{}`", hand_ins[at].label))
+                .map(|&at| format!("`{}`", submissions[at].label))
                 .collect();
             let why = format!(
                 "{name} submitted {} times ({}), and it is unknown which submission is the \
                  latest; keep only one of them",
-                places.len(),
+                indices.len(),
                 labels.join(", ")
             );
-            unclear.extend(places.iter().map(|&(at, _)| (at, why.clone())));
+            unclear.extend(indices.iter().map(|&at| (at, why.clone())));
         }
     }
 
@@ -182,24 +178,57 @@ fn settle_repeated(attribution: &mut Attribution) {
     }
 }
 
-/// Returns each student's name with their submissions, as pairs of an index into `hand_ins` and an
-/// index into that submission's members.
-fn by_person(hand_ins: &[HandIn]) -> Vec<(String, Vec<(usize, usize)>)> {
-    let mut people: Vec<(String, Vec<(usize, usize)>)> = Vec::new();
-    let mut known: HashMap<&Id, usize> = HashMap::new();
-    for (at, hand_in) in hand_ins.iter().enumerate() {
-        let mut here = HashSet::new();
-        for (member, person) in hand_in.members.iter().enumerate() {
-            let same = person.ids.iter().find_map(|id| known.get(id).copied());
-            let who = same.unwrap_or_else(|| {
-                people.push((person.name.clone(), Vec::new()));
-                people.len() - 1
+/// Returns the one of `indices` whose submission is the newest, unless there is a tie or a time is
+/// unknown.
+fn find_newest(submissions: &[HandIn], indices: &[usize]) -> Option<usize> {
+    let time = |at: usize| submissions[at].handed_in_at;
+    let newest = indices.iter().copied().max_by_key(|&at| time(at))?;
+    for &other in indices {
+        if other != newest && time(other)? == time(newest)? {
+            return None;
+        }
+    }
+    Some(newest)
+}
+
+/// A student, and the submissions that they are a member of.
+struct Submitter {
+    name: String,
+    memberships: Vec<Membership>,
+}
+
+struct Membership {
+    /// The index of the submission.
+    submission: usize,
+    /// The student's index among its members.
+    member: usize,
+}
+
+/// Lists the students of all `submissions`. Members who share an id are the same student.
+fn submitters(submissions: &[HandIn]) -> Vec<Submitter> {
+    let mut submitters = Vec::new();
+    let mut index_by_id: HashMap<&Id, usize> = HashMap::new();
+    for (submission, HandIn { members, .. }) in submissions.iter().enumerate() {
+        let mut seen = HashSet::new();
+        for (member, person) in members.iter().enumerate() {
+            let known = person
+                .ids
+                .iter()
+                .find_map(|id| index_by_id.get(id).copied());
+            let index = known.unwrap_or_else(|| {
+                submitters.push(Submitter {
+                    name: person.name.clone(),
+                    memberships: Vec::new(),
+                });
+                submitters.len() - 1
             });
-            known.extend(person.ids.iter().map(|id| (id, who)));
-            if here.insert(who) {
-                people[who].1.push((at, member));
+            index_by_id.extend(person.ids.iter().map(|id| (id, index)));
+            if seen.insert(index) {
+                submitters[index]
+                    .memberships
+                    .push(Membership { submission, member });
             }
         }
     }
-    people
+    submitters
 }

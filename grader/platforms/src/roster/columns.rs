@@ -16,7 +16,7 @@ pub(super) enum Column {
     FirstName,
     LastName,
     Group,
-    HandedIn,
+    SubmittedAt,
     Late,
     /// Moodle's submission status, in the user's language.
     Status,
@@ -91,7 +91,7 @@ const NAMES: [(Column, &str); 15] = [
          squadra arbeitsgruppe группа",
     ),
     (
-        Column::HandedIn,
+        Column::SubmittedAt,
         "handedin handedinat submittedat submissiontime submissiondate submitted timesubmitted \
          submissiontimestamp turnedin lastmodifiedsubmission abgegebenam abgegeben abgabezeit \
          abgabezeitpunkt abgabedatum zuletztgeändertabgabe dernièremodificationtravailremis \

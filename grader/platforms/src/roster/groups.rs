@@ -21,8 +21,8 @@ impl Groups {
     }
 
     /// Checks whether any group's name reduces to these letters and digits.
-    pub(super) fn has(&self, simplify: &str) -> bool {
-        self.members.contains_key(simplify)
+    pub(super) fn has(&self, simplified: &str) -> bool {
+        self.members.contains_key(simplified)
     }
 
     /// Returns the members of the group that a download calls `name`, unless that is ambiguous.

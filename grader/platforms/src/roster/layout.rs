@@ -19,8 +19,9 @@ pub(super) struct Layout {
     /// The word before each participant number, if the roster is a Moodle worksheet.
     pub(super) participant: Option<String>,
     is_canvas: bool,
-    /// The columns of the whole name, the first name and the last name.
-    names: [Option<usize>; 3],
+    full_name: Option<usize>,
+    first_name: Option<usize>,
+    last_name: Option<usize>,
 }
 
 impl Layout {
@@ -60,7 +61,7 @@ impl Layout {
             let kind = if is_canvas {
                 IdKind::CanvasUser
             } else {
-                kind_of(table, at)
+                infer_id_kind(table, at)
             };
             if is_free(&ids, kind, at) {
                 ids.push((kind, at));
@@ -68,13 +69,16 @@ impl Layout {
         }
 
         // Email addresses can be recognised under any header.
-        let addresses = |&at: &usize| {
-            is_free(&ids, IdKind::Email, at)
+        for at in 0..headers.len() {
+            // Looking for an `@` first saves cleaning every cell of a large table.
+            if is_free(&ids, IdKind::Email, at)
                 && table.rows().any(|row| row[at].contains(['@', '＠']))
-                && kind_of(table, at) == IdKind::Email
-        };
-        let addresses = (0..headers.len()).find(addresses);
-        ids.extend(addresses.map(|at| (IdKind::Email, at)));
+                && infer_id_kind(table, at) == IdKind::Email
+            {
+                ids.push((IdKind::Email, at));
+                break;
+            }
+        }
 
         if headers.iter().any(|header| is_email(header)) {
             return Err(RosterError::NoHeader {
@@ -90,9 +94,14 @@ impl Layout {
             ids,
             participant: participant.map(|(_, word)| word),
             is_canvas,
-            names: [Column::Name, Column::FirstName, Column::LastName]
-                .map(|kind| find(headers, kind)),
+            full_name: find(headers, Column::Name),
+            first_name: find(headers, Column::FirstName),
+            last_name: find(headers, Column::LastName),
         })
+    }
+
+    pub(super) fn is_worksheet(&self) -> bool {
+        self.participant.is_some()
     }
 
     /// Returns the student in a row, or `None` for a row that the platform added. A summary row
@@ -118,7 +127,8 @@ impl Layout {
 
     /// Returns the name in the form `Ada Example`. Moodle's full names are never reordered.
     fn name_in(&self, row: Row<'_>) -> String {
-        let [full, first, last] = self.names.map(|at| at.map_or("", |at| row[at].trim()));
+        let [full, first, last] = [self.full_name, self.first_name, self.last_name]
+            .map(|at| at.map_or("", |at| row[at].trim()));
         let name = match (full, first, last) {
             ("", first, last) => format!("{first} {last}"),
             // Some rosters use the header "Name" for the last name.
@@ -126,7 +136,7 @@ impl Layout {
                 format!("{first} {full}")
             }
             (full, ..) => match full.split_once(',') {
-                Some((last, first)) if !first.contains(',') && self.participant.is_none() => {
+                Some((last, first)) if !first.contains(',') && !self.is_worksheet() => {
                     format!("{} {last}", first.trim())
                 }
                 _ => full.to_owned(),
@@ -223,17 +233,23 @@ fn parse_identifier(text: &str) -> Option<Identifier<'_>> {
 }
 
 /// Infers the kind of id in a column from the majority of its cells.
-fn kind_of(table: &Table, at: usize) -> IdKind {
+fn infer_id_kind(table: &Table, at: usize) -> IdKind {
     let cells = table.rows().map(|row| clean(&row[at]));
     let cells: Vec<String> = cells.filter(|text| !is_placeholder(text)).collect();
-    let most =
-        |is: &dyn Fn(&str) -> bool| cells.iter().filter(|cell| is(cell)).count() * 2 > cells.len();
-    let digits = |text: &str| text.bytes().filter(u8::is_ascii_digit).count();
-    if most(&is_email) {
+    let is_mostly =
+        |test: fn(&str) -> bool| cells.iter().filter(|cell| test(cell)).count() * 2 > cells.len();
+    if is_mostly(is_email) {
         IdKind::Email
-    } else if most(&|text| digits(text) > 0 && text.chars().count() - digits(text) <= 2) {
+    } else if is_mostly(resembles_student_number) {
         IdKind::StudentNumber
     } else {
         IdKind::Username
     }
+}
+
+fn resembles_student_number(text: &str) -> bool {
+    /// This allows for a prefix or separators, as in `ST4711` and `21-947-110`.
+    const MAX_NON_DIGITS: usize = 2;
+    let digits = text.bytes().filter(u8::is_ascii_digit).count();
+    digits > 0 && text.chars().count() - digits <= MAX_NON_DIGITS
 }

@@ -27,7 +27,7 @@ pub(super) struct Lookup<'a> {
 }
 
 impl<'a> Lookup<'a> {
-    pub(super) fn new(roster: &'a Roster, platform: Platform, hand_ins: &[HandIn]) -> Self {
+    pub(super) fn new(roster: &'a Roster, platform: Platform, submissions: &[HandIn]) -> Self {
         let mut by_id: HashMap<&Id, BTreeSet<usize>> = HashMap::new();
         let mut by_text: HashMap<String, BTreeSet<usize>> = HashMap::new();
         let mut groups = Groups::default();
@@ -48,8 +48,8 @@ impl<'a> Lookup<'a> {
 
         // The names in the download show whether the assignment is for groups, or anonymous.
         let mut titles: HashMap<String, usize> = HashMap::new();
-        for hand_in in hand_ins {
-            *titles.entry(simplify(&hand_in.title)).or_default() += 1;
+        for submission in submissions {
+            *titles.entry(simplify(&submission.title)).or_default() += 1;
         }
         let named = titles.keys().filter(|title| groups.has(title));
         let is_group_work = platform == Platform::Moodle && named.count() * 2 > titles.len();
@@ -64,7 +64,7 @@ impl<'a> Lookup<'a> {
             is_group_work,
             anonymous: repeated.map(|(title, _)| title).chain(word).collect(),
             max_username_start: match platform {
-                Platform::Blackboard => common_prefix_len(hand_ins),
+                Platform::Blackboard => common_prefix_len(submissions),
                 _ => usize::MAX,
             },
         }
@@ -74,14 +74,14 @@ impl<'a> Lookup<'a> {
     /// roster. The error explains why none could be identified.
     pub(super) fn members(
         &self,
-        hand_in: &HandIn,
+        submission: &HandIn,
     ) -> Result<(BTreeSet<usize>, Vec<Person>), String> {
-        if self.is_group_work || hand_in.group.is_some() {
-            let group = hand_in.group.as_deref().unwrap_or(&hand_in.title);
+        if self.is_group_work || submission.group.is_some() {
+            let group = submission.group.as_deref().unwrap_or(&submission.title);
             if let Some(members) = self.groups.members(group) {
                 return Ok((members.clone(), Vec::new()));
             }
-            if hand_in.members.is_empty() || self.is_group_work {
+            if submission.members.is_empty() || self.is_group_work {
                 return Err(format!(
                     "no student on the roster is in the group `{group}`"
                 ));
@@ -92,16 +92,16 @@ impl<'a> Lookup<'a> {
         let mut found = BTreeSet::new();
         let mut unknown = Vec::new();
         let mut reasons = Vec::new();
-        let place = Person {
-            name: hand_in.label.clone(),
-            ids: vec![Id::new(IdKind::Folder, &hand_in.label)],
+        let folder_owner = Person {
+            name: submission.label.clone(),
+            ids: vec![Id::new(IdKind::Folder, &submission.label)],
         };
-        let members = match &*hand_in.members {
-            [] => std::slice::from_ref(&place),
+        let members = match &*submission.members {
+            [] => std::slice::from_ref(&folder_owner),
             members => members,
         };
         for member in members {
-            match self.find(member, hand_in) {
+            match self.find(member, submission) {
                 Ok(people) => found.extend(people),
                 Err(why) => {
                     reasons.push(why);
@@ -110,20 +110,20 @@ impl<'a> Lookup<'a> {
             }
         }
 
-        if found.is_empty() && self.is_hidden(hand_in) {
+        if found.is_empty() && self.is_hidden(submission) {
             return Ok((found, unknown));
         }
         if found.is_empty() {
             return Err(reasons.swap_remove(0));
         }
-        self.add_group_members(&mut found, hand_in);
+        self.add_group_members(&mut found, submission);
         Ok((found, unknown))
     }
 
     /// Checks for an anonymous Canvas submission, which has a code instead of a user number.
-    fn is_hidden(&self, hand_in: &HandIn) -> bool {
+    fn is_hidden(&self, submission: &HandIn) -> bool {
         self.platform == Platform::Canvas
-            && hand_in
+            && submission
                 .members
                 .iter()
                 .flat_map(|member| &member.ids)
@@ -131,7 +131,7 @@ impl<'a> Lookup<'a> {
     }
 
     /// Whether this is a group's submission, and the roster does not say who is in the group.
-    pub(super) fn misses_members(&self, hand_in: &HandIn, members: &BTreeSet<usize>) -> bool {
+    pub(super) fn misses_members(&self, submission: &HandIn, members: &BTreeSet<usize>) -> bool {
         let people = || members.iter().map(|&at| &self.roster.people[at]);
         if people().any(|enrolled| enrolled.group.is_some()) || members.len() > 1 {
             return false;
@@ -144,30 +144,30 @@ impl<'a> Lookup<'a> {
                 letters.sort_unstable();
                 letters
             };
-            letters(name) == letters(&hand_in.title)
+            letters(name) == letters(&submission.title)
         };
         match self.platform {
             Platform::Canvas => people().any(|enrolled| {
                 let name = &enrolled.person.name;
-                disagree(&hand_in.title, name) && !is_name(name)
+                disagree(&submission.title, name) && !is_name(name)
             }),
-            Platform::Ilias => hand_in.group.is_some(),
+            Platform::Ilias => submission.group.is_some(),
             _ => false,
         }
     }
 
     /// Adds the rest of a student's group to `found`, if the download shows that this is group
     /// work.
-    fn add_group_members(&self, found: &mut BTreeSet<usize>, hand_in: &HandIn) {
-        let title = simplify(&hand_in.title);
+    fn add_group_members(&self, found: &mut BTreeSet<usize>, submission: &HandIn) {
+        let title = simplify(&submission.title);
         let first = found.first().map(|&at| &self.roster.people[at]);
         let is_group = first.is_some_and(|first| {
             let group = first.group.as_deref().map(simplify);
             group.is_some_and(|group| group == title) && simplify(&first.person.name) != title
         });
-        if is_group && let Some(group) = self.groups.members(&hand_in.title) {
+        if is_group && let Some(group) = self.groups.members(&submission.title) {
             found.extend(group);
-        } else if hand_in.group.is_some()
+        } else if submission.group.is_some()
             // The platform and the roster have different names for the team.
             && let Some(group) = first.and_then(|first| first.group.as_deref())
             && let Some(group) = self.groups.members(group)
@@ -177,10 +177,10 @@ impl<'a> Lookup<'a> {
     }
 
     /// Finds one member on the roster. The result has several students if the id is a group's.
-    fn find(&self, member: &Person, hand_in: &HandIn) -> Result<BTreeSet<usize>, String> {
+    fn find(&self, member: &Person, submission: &HandIn) -> Result<BTreeSet<usize>, String> {
         let mut found = BTreeSet::new();
         for id in &member.ids {
-            found.extend(self.with_id(id, hand_in.ends_in_username.as_deref()));
+            found.extend(self.with_id(id, submission.ends_in_username.as_deref()));
         }
         let Some(&first) = found.first() else {
             return Err(self.explain_no_match(member));
@@ -199,12 +199,12 @@ impl<'a> Lookup<'a> {
 
         // Participant numbers differ between assignments, so check that the name fits as well.
         let person = &self.roster.people[first].person;
-        if self.platform == Platform::Moodle && self.disagree(&hand_in.title, &person.name) {
+        if self.platform == Platform::Moodle && self.disagree(&submission.title, &person.name) {
             return Err(format!(
                 "the download says `{}`, and the roster says that participant {} is {}: if this \
                  is group work, a column `group` must name the group; otherwise the roster \
                  belongs to another assignment",
-                hand_in.title, member.ids[0], person.name
+                submission.title, member.ids[0], person.name
             ));
         }
         Ok(found)
@@ -290,7 +290,7 @@ impl<'a> Lookup<'a> {
             .collect();
         let why = format!("no student on the roster has {}", ids.join(" or "));
 
-        let zeros = |text: &str| text.trim_start_matches('0').to_owned();
+        let strip_zeros = |text: &str| text.trim_start_matches('0').to_owned();
         let without_zeros = member.ids.iter().find_map(|id| {
             let people = self
                 .roster
@@ -299,7 +299,9 @@ impl<'a> Lookup<'a> {
                 .flat_map(|enrolled| &enrolled.person.ids);
             let mut same =
                 people.filter(|other| other.kind == id.kind || id.kind == IdKind::Folder);
-            same.find(|other| other.text != id.text && zeros(&other.text) == zeros(&id.text))
+            same.find(|other| {
+                other.text != id.text && strip_zeros(&other.text) == strip_zeros(&id.text)
+            })
         });
         if let Some(other) = without_zeros {
             return format!(
@@ -342,10 +344,10 @@ impl<'a> Lookup<'a> {
 }
 
 /// Returns the length of the prefix that all names share, cut back to an underscore.
-fn common_prefix_len(hand_ins: &[HandIn]) -> usize {
-    let mut texts = hand_ins
+fn common_prefix_len(submissions: &[HandIn]) -> usize {
+    let mut texts = submissions
         .iter()
-        .filter_map(|hand_in| hand_in.ends_in_username.as_deref());
+        .filter_map(|submission| submission.ends_in_username.as_deref());
     let first = texts.next().unwrap_or_default();
     let same = texts.fold(first.len(), |same, text| {
         let pairs = first.bytes().zip(text.bytes());

@@ -19,16 +19,16 @@ use crate::table::Table;
 
 pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError> {
     let layout = Layout::detect(table)?;
-    let times = times(table, &layout, zone)?;
+    let times = read_submission_times(table, &layout, zone)?;
     let column = |kind| find(table.headers(), kind);
     let group = column(Column::Group);
     let late = column(Column::Late);
-    let handed_in = column(Column::HandedIn);
+    let submitted = column(Column::SubmittedAt);
 
     // Only Moodle's worksheet has a status and due dates that we understand.
     let mut status = None;
     let mut due_dates = vec![None; times.len()];
-    if layout.participant.is_some() {
+    if layout.is_worksheet() {
         status = column(Column::Status);
         due_dates = worksheet::overridden_due_dates(table, zone);
     }
@@ -70,7 +70,7 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
                 .filter(|group| !is_placeholder(group)),
             late: says_late(text(late)).or_else(|| {
                 // A student without a submission is neither late nor on time.
-                if handed_in.is_some() && is_placeholder(text(handed_in)) {
+                if submitted.is_some() && is_placeholder(text(submitted)) {
                     return None;
                 }
                 status_says_late(text(status))
@@ -83,8 +83,8 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
         if let Some(first) = register_ids(&enrolled, &mut seen, &roster, &lines, row.line())? {
             if let Some(time) = merge_rows(&mut roster.people[first], &enrolled) {
                 roster.repeated.push(format!(
-        "{} appears in lines {} and {} with different submission times; the later one, {time}, \
-         counts",
+                    "{} appears in lines {} and {} with different submission times; the later \
+                     one, {time}, counts",
                     enrolled.person.name,
                     lines[first],
                     row.line()
@@ -151,13 +151,13 @@ fn register_ids(
 }
 
 /// Reads the submission time of each row, if the roster has a column for it.
-fn times(
+fn read_submission_times(
     table: &Table,
     layout: &Layout,
     zone: &TimeZone,
 ) -> Result<Vec<Option<Timestamp>>, RosterError> {
     let none = vec![None; table.rows().len()];
-    let Some(at) = find(table.headers(), Column::HandedIn) else {
+    let Some(at) = find(table.headers(), Column::SubmittedAt) else {
         return Ok(none);
     };
     let texts: Vec<&str> = table
@@ -180,8 +180,9 @@ fn times(
         let value = text.to_owned();
         match time::read(text, zone, order) {
             Ok(time) => Ok(time),
-            // Moodle's dates may be in a language that we cannot parse, and we can do without them.
-            Err(_) if layout.participant.is_some() => Ok(None),
+            // Moodle's dates may be in a language that we cannot parse. The status still says
+            // whether the submission was late.
+            Err(_) if layout.is_worksheet() => Ok(None),
             Err(ParseTimeError::Ambiguous) => Err(RosterError::TwoDays {
                 line,
                 column,

@@ -63,18 +63,18 @@ pub(super) fn read(
     if text.is_empty() || text == "-" {
         return Ok(None);
     }
-    if let Some(time) = with_zone(&text) {
+    if let Some(time) = parse_with_zone(&text) {
         return Ok(Some(time));
     }
-    let known = text.parse().ok().or_else(|| serial(&text));
-    let time = match known.or_else(|| with_month_name(&text)) {
+    let known = text.parse().ok().or_else(|| parse_serial(&text));
+    let time = match known.or_else(|| parse_with_month_name(&text)) {
         Some(time) => time,
-        None => numeric_date(&text, order)?,
+        None => parse_numeric(&text, order)?,
     };
     instant(time, zone).map(Some).ok_or(ParseTimeError::Invalid)
 }
 
-fn with_zone(text: &str) -> Option<Timestamp> {
+fn parse_with_zone(text: &str) -> Option<Timestamp> {
     let joined = match text.rsplit_once(' ') {
         Some((time, "UTC" | "Z")) => format!("{time}Z"),
         Some((time, zone)) if zone.starts_with(['+', '-']) => format!("{time}{zone}"),
@@ -85,8 +85,8 @@ fn with_zone(text: &str) -> Option<Timestamp> {
 
 /// Parses a spreadsheet's serial date, such as `46300.5854166667`, which counts the days since the
 /// end of 1899.
-fn serial(text: &str) -> Option<DateTime> {
-    const FIRST: DateTime = DateTime::constant(1899, 12, 30, 0, 0, 0, 0);
+fn parse_serial(text: &str) -> Option<DateTime> {
+    const EPOCH: DateTime = DateTime::constant(1899, 12, 30, 0, 0, 0, 0);
     let number: Number = text.parse().ok()?;
     let days = number.to_f64();
     // To avoid misreading other numbers, require a time of day and a year from 1982 to 2064.
@@ -94,13 +94,13 @@ fn serial(text: &str) -> Option<DateTime> {
         return None;
     }
     let seconds = (days * 86_400.0).round() as i64;
-    FIRST
+    EPOCH
         .checked_add(jiff::SignedDuration::from_secs(seconds))
         .ok()
 }
 
 /// Reads times with a month's name, such as `Monday, 5 October 2026, 2:03 PM`.
-fn with_month_name(text: &str) -> Option<DateTime> {
+fn parse_with_month_name(text: &str) -> Option<DateTime> {
     let lower = text.to_lowercase();
     let words = lower.split([' ', ',', '.']).filter(|word| !word.is_empty());
     let mut day = None;
@@ -136,7 +136,7 @@ fn month_of(word: &str) -> Option<i16> {
 }
 
 /// Reads times such as `05.10.2026 14:03`, `10/5/2026 2:03 PM` and `2026/10/05 14:03`.
-fn numeric_date(text: &str, order: Option<Order>) -> Result<DateTime, ParseTimeError> {
+fn parse_numeric(text: &str, order: Option<Order>) -> Result<DateTime, ParseTimeError> {
     let date = text.split([' ', ',', 'T']).next().unwrap_or_default();
     let [first, second, third] = numbers(date)[..] else {
         return Err(ParseTimeError::Invalid);
@@ -176,11 +176,11 @@ fn date_time(year: i16, month: i16, day: i16, text: &str) -> Option<DateTime> {
     let minute = parts.next()??;
     let second = parts.next().flatten().unwrap_or(0);
 
-    let half: String = text
+    let letters: String = text
         .chars()
         .filter(|letter| letter.is_ascii_alphabetic())
         .collect();
-    let hour = match (half.ends_with("am"), half.ends_with("pm"), hour) {
+    let hour = match (letters.ends_with("am"), letters.ends_with("pm"), hour) {
         (true, _, 12) => 0,
         (_, true, 1..=11) => hour + 12,
         _ => hour,

@@ -21,7 +21,7 @@ pub(crate) fn submission(table: &Table, row: usize) -> Submission<'_> {
     let cell = |column| find(table.headers(), column).map(|at| table.cell(row, at).trim());
     let status = cell(Column::Status).unwrap_or_default();
     Submission {
-        time: cell(Column::HandedIn),
+        time: cell(Column::SubmittedAt),
         is_draft: says_draft(status),
         is_reopened: says_reopened(status),
     }
@@ -85,7 +85,7 @@ fn due_date_column(table: &Table) -> Option<usize> {
         .position(|header| simplify(header) == "duedate");
     named.or_else(|| {
         let status = find(headers, Column::Status)?;
-        let is_another = find(headers, Column::HandedIn) == Some(status + 2);
+        let is_another = find(headers, Column::SubmittedAt) == Some(status + 2);
         (!is_another && (status + 1..=status + 3).all(has_times)).then_some(status + 2)
     })
 }

@@ -90,7 +90,9 @@ pub(super) fn check(
             student: grant.written.student.clone(),
             until: grant.until.clone(),
         };
-        found.extend(cause.map(|cause| section.because(cause)));
+        if let Some(cause) = cause {
+            found.push(section.because(cause));
+        }
     }
     Ok(found)
 }

@@ -84,10 +84,61 @@ fn names_participants(table: &Table) -> bool {
 }
 
 /// Finds the column of participant numbers, which only Moodle's files have.
-pub(super) fn identifier(table: &Table) -> Option<usize> {
+pub(super) fn find_identifier(table: &Table) -> Option<usize> {
     table
         .column(&[IDENTIFIER])
         .or_else(|| names_participants(table).then_some(0))
+}
+
+/// Finds "Last modified (grade)", which is the last column of times.
+fn find_modified(table: &Table) -> Option<usize> {
+    table.column(&[MODIFIED]).or_else(|| {
+        (1..table.headers().len())
+            .rfind(|&column| all_cells(table, column, worksheet::resembles_time))
+    })
+}
+
+/// Finds "Grade can be changed", which is the last column of yes and no before `modified`.
+fn find_changeable(table: &Table, modified: usize) -> Option<usize> {
+    let is_yes_or_no = |cell: &str| is_one_of(cell, &YES) || is_one_of(cell, &NO);
+    table
+        .column(&["Grade can be changed"])
+        .or_else(|| (1..modified).rfind(|&column| all_cells(table, column, is_yes_or_no)))
+}
+
+/// Finds "Maximum grade": the last column before `end` that follows a column of grades, and has the
+/// same number in every row.
+fn find_maximum(table: &Table, end: usize) -> Option<usize> {
+    table.column(&["Maximum grade"]).or_else(|| {
+        (2..end).rfind(|&column| {
+            is_constant(table, column, |cell| parse_number(cell).is_some())
+                && may_hold_grades(table, column - 1)
+        })
+    })
+}
+
+/// Finds "Grade", which precedes the `maximum`, or `changeable` if there is no maximum.
+fn find_grade(table: &Table, maximum: Option<usize>, changeable: Option<usize>) -> Option<usize> {
+    if let Some(column) = table.column(&["Grade"]) {
+        return Some(column);
+    }
+    if let Some(maximum) = maximum {
+        return maximum.checked_sub(1);
+    }
+    let column = changeable?.checked_sub(1)?;
+    may_hold_grades(table, column).then_some(column)
+}
+
+fn may_hold_grades(table: &Table, column: usize) -> bool {
+    let is_grade = |cell: &str| cell.trim().is_empty() || parse_number(cell).is_some();
+    column > 0 && all_cells(table, column, is_grade)
+}
+
+fn not_a_worksheet(reason: &str) -> FillError {
+    FillError::NotThis {
+        expected: "Moodle's grading worksheet",
+        missing: reason.to_owned(),
+    }
 }
 
 /// Checks whether a cell lists a grading scale, separated by line breaks or by three spaces.
@@ -97,87 +148,55 @@ fn is_scale(cell: &str) -> bool {
 
 impl Columns {
     pub(in crate::grades) fn find(table: &Table) -> Result<Self, FillError> {
-        let lacks = |missing: &str| FillError::NotThis {
-            expected: "Moodle's grading worksheet",
-            missing: missing.to_owned(),
-        };
-
         // Start with the columns that are easy to recognise in any language.
-        let identifier = identifier(table).ok_or_else(|| {
-            lacks("no column names participants by number, such as \"Participant 4711\"")
+        let identifier = find_identifier(table).ok_or_else(|| {
+            not_a_worksheet("no column names participants by number, such as \"Participant 4711\"")
         })?;
-        let modified = match table.column(&[MODIFIED]) {
-            Some(column) => column,
-            None => (1..table.headers().len())
-                .rfind(|&column| all_cells(table, column, worksheet::resembles_time))
-                .ok_or_else(|| lacks("it has no column that says when a grade was last changed"))?,
-        };
-        // Columns with English headers may come in any order.
-        let is_english = is_english(table.headers());
-        let between = |column: &usize| is_english || (1..modified).contains(column);
-        let changeable = table.column(&["Grade can be changed"]).or_else(|| {
-            (1..modified).rfind(|&column| {
-                all_cells(table, column, |cell| {
-                    is_one_of(cell, &YES) || is_one_of(cell, &NO)
-                })
-            })
-        });
+        let modified = find_modified(table).ok_or_else(|| {
+            not_a_worksheet("it has no column that says when a grade was last changed")
+        })?;
+        let changeable = find_changeable(table, modified);
 
-        // The grade is followed by its maximum or its scale, which is the same in every row.
-        let is_grade = |column: usize| {
-            column > 0
-                && all_cells(table, column, |cell| {
-                    cell.trim().is_empty() || parse_number(cell).is_some()
-                })
-        };
+        // Before those comes the grade, followed by either its maximum or its scale.
         let end = changeable.unwrap_or(modified);
-        let maximum = table.column(&["Maximum grade"]).or_else(|| {
-            (2..end).rfind(|&column| {
-                is_constant(table, column, |cell| parse_number(cell).is_some())
-                    && is_grade(column - 1)
-            })
-        });
-        if let Some(scale) =
-            (2..end).find(|&column| is_constant(table, column, is_scale) && maximum.is_none())
+        let maximum = find_maximum(table, end);
+        if maximum.is_none()
+            && let Some(scale) = (2..end).find(|&column| is_constant(table, column, is_scale))
         {
             return Err(FillError::Words {
                 words: table.cell(0, scale).replace(['\r', '\n'], " "),
             });
         }
-        let grade = table
-            .column(&["Grade"])
-            .or_else(|| maximum.map(|maximum| maximum - 1))
-            .or_else(|| {
-                changeable
-                    .map(|changeable| changeable - 1)
-                    .filter(|&column| is_grade(column))
-            })
-            .filter(between)
-            .ok_or_else(|| lacks(NO_GRADE_COLUMN))?;
+        // Only columns with English headers may have been reordered.
+        let is_english = is_english(table.headers());
+        let grade = find_grade(table, maximum, changeable)
+            .filter(|column| is_english || (1..modified).contains(column))
+            .ok_or_else(|| not_a_worksheet(NO_GRADE_COLUMN))?;
 
         let comment = match table.headers().get(modified + 1) {
             Some(_) if !is_english => Some(modified + 1),
             _ => table.column(&["Feedback comments"]),
         };
-        // Older versions of Moodle have no column for the maximum either, but they have comments.
+        // An assignment without points has no maximum after the grade. Older versions of Moodle
+        // never export one, so we refuse such a file only if it cannot take comments either.
         if maximum.is_none() && comment.is_none() && changeable == Some(grade + 1) {
             return Err(FillError::NoGrades);
         }
 
         // The remaining columns may contain further ids.
-        let known = [Some(identifier), Some(grade), comment];
-        let before = if is_english {
+        let taken = [Some(identifier), Some(grade), comment];
+        let ids_end = if is_english {
             table.headers().len()
         } else {
             grade
         };
-        let id_columns = (1..before)
-            .filter(|column| !known.contains(&Some(*column)))
-            .filter_map(|column| Some((column, kind(table, column)?)))
+        let id_columns = (1..ids_end)
+            .filter(|column| !taken.contains(&Some(*column)))
+            .filter_map(|column| Some((column, id_kind(table, column)?)))
             .collect();
         Ok(Self {
             identifier,
-            name: name(table, grade),
+            name: find_name(table, grade),
             id_columns,
             grade,
             maximum,
@@ -207,8 +226,8 @@ impl Columns {
         table.rows().map(person).collect()
     }
 
-    /// Returns how many decimal places the course displays. This is the largest number in any cell,
-    /// because a spreadsheet may have dropped trailing zeros.
+    /// Returns how many decimal places Moodle displays. A spreadsheet may have dropped trailing
+    /// zeros, so we go by the grade or maximum that has the most digits after its decimal point.
     pub(in crate::grades) fn decimals(&self, table: &Table) -> usize {
         let columns = || self.maximum.into_iter().chain([self.grade]);
         let cells =
@@ -221,9 +240,9 @@ impl Columns {
     /// Returns the time of a row's grade in a numeric format, if we can parse the original but
     /// Moodle's importer cannot.
     pub(in crate::grades) fn readable_time(&self, table: &Table, row: usize) -> Option<String> {
-        let is_known = worksheet::submission(table, row).time.is_some();
+        let is_known_language = worksheet::submission(table, row).time.is_some();
         let time = worksheet::wall_clock(table.cell(row, self.modified))?;
-        (is_known && self.looks_stale(table, row))
+        (is_known_language && self.looks_stale(table, row))
             .then(|| time.strftime("%Y-%m-%d %H:%M").to_string())
     }
 
@@ -270,18 +289,21 @@ const ENGLISH_TIMES: [&str; 21] = [
 
 /// Finds the column of names, which is normally the second. Anonymous worksheets have the status
 /// there instead, which can be recognised because it repeats in many rows.
-fn name(table: &Table, grade: usize) -> Option<usize> {
+fn find_name(table: &Table, grade: usize) -> Option<usize> {
     if is_english(table.headers()) {
         return table.column(&["Full name"]);
     }
     let different: BTreeSet<&str> = (0..table.rows().len())
         .map(|row| table.cell(row, 1))
         .collect();
-    (grade > 2 && different.len() * 2 > table.rows().len()).then_some(1)
+    // The identifier and the status always precede the grade, so names would be a third column.
+    let has_room = grade > 2;
+    let is_mostly_distinct = different.len() * 2 > table.rows().len();
+    (has_room && is_mostly_distinct).then_some(1)
 }
 
 /// Returns the kind of id in a column, if it contains ids.
-fn kind(table: &Table, column: usize) -> Option<IdKind> {
+fn id_kind(table: &Table, column: usize) -> Option<IdKind> {
     let header = table.headers()[column].as_str();
     let is_email =
         |cell: &str| cell.trim().is_empty() || cell.contains('@') && !cell.trim().contains(' ');

@@ -35,6 +35,7 @@ pub(super) struct Conventions {
 impl Conventions {
     /// Checks whether the row's grade equals `points`, allowing for the platform's rounding.
     pub(super) fn shows(self, shown: &Shown, points: Option<f64>) -> bool {
+        // Moodle stores grades with five decimal places.
         let scale = 10_f64.powi(self.decimals.min(5) as i32);
         // The small offset rounds up halves such as 1.005, which are slightly less in binary.
         let rounded = |points: f64| (points * scale + 1e-6).round();
