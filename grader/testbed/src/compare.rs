@@ -25,14 +25,22 @@ pub(crate) use search::record_progress;
 /// What a caller sees after a call. Both sides must show the same names in the same order.
 #[derive(Debug, Default)]
 pub struct View {
-    seen: Vec<(String, Seen, &'static str)>,
+    seen: Vec<Observation>,
+}
+
+/// A named value in a [`View`], with the rule of the handout that settles it.
+#[derive(Debug)]
+struct Observation {
+    name: String,
+    value: Seen,
+    rule: &'static str,
 }
 
 /// How the submission's value must relate to the reference's.
 #[derive(Debug, Clone, PartialEq)]
 enum Seen {
     Equal(String),
-    Near(f64, f64),
+    Near { value: f64, within: f64 },
     AtMost(f64),
     Holds(bool),
     Open,
@@ -43,39 +51,42 @@ impl View {
     /// section.
     pub fn equal(&mut self, name: impl Into<String>, value: impl Debug, rule: &'static str) {
         let value = format!("{value:?}");
-        self.seen.push((name.into(), Seen::Equal(value), rule));
+        self.add(name.into(), Seen::Equal(value), rule);
     }
 
     /// Like [`equal`](Self::equal), but for text that is shown without quotation marks.
     pub fn text(&mut self, name: impl Into<String>, value: String, rule: &'static str) {
-        self.seen.push((name.into(), Seen::Equal(value), rule));
+        self.add(name.into(), Seen::Equal(value), rule);
     }
 
     /// Records a number that may differ from the reference's by up to `within`.
     pub fn near(&mut self, name: impl Into<String>, value: f64, within: f64, rule: &'static str) {
-        let seen = Seen::Near(value, within);
-        self.seen.push((name.into(), seen, rule));
+        self.add(name.into(), Seen::Near { value, within }, rule);
     }
 
     /// Records a number that must not exceed the reference's. [`lockstep_bounds`] checks it too.
     pub fn at_most(&mut self, name: impl Into<String>, value: f64, rule: &'static str) {
-        self.seen.push((name.into(), Seen::AtMost(value), rule));
+        self.add(name.into(), Seen::AtMost(value), rule);
     }
 
     /// Records a condition that must hold, for rules that allow several results.
     /// [`lockstep_bounds`] checks it too. A failure message quotes the `statement`.
     pub fn holds(&mut self, statement: impl Into<String>, holds: bool, rule: &'static str) {
         let name = format!("\"{}\"", statement.into());
-        self.seen.push((name, Seen::Holds(holds), rule));
+        self.add(name, Seen::Holds(holds), rule);
     }
 
     /// Records a value that is not compared, because the handout leaves it unspecified here.
     pub fn open(&mut self, name: impl Into<String>) {
-        self.seen.push((name.into(), Seen::Open, ""));
+        self.add(name.into(), Seen::Open, "");
+    }
+
+    fn add(&mut self, name: String, value: Seen, rule: &'static str) {
+        self.seen.push(Observation { name, value, rule });
     }
 
     fn names(&self) -> Vec<String> {
-        self.seen.iter().map(|(name, ..)| name.clone()).collect()
+        self.seen.iter().map(|seen| seen.name.clone()).collect()
     }
 }
 
@@ -83,7 +94,9 @@ impl Seen {
     fn allows(&self, found: &Self) -> bool {
         match (self, found) {
             (Self::Open, _) | (_, Self::Open) => true,
-            (Self::Near(wanted, within), Self::Near(found, _)) => (found - wanted).abs() <= *within,
+            (Self::Near { value, within }, Self::Near { value: found, .. }) => {
+                (found - value).abs() <= *within
+            }
             (Self::AtMost(wanted), Self::AtMost(found)) => found <= wanted,
             (Self::Holds(_), Self::Holds(found)) => *found,
             _ => self == found,
@@ -94,7 +107,7 @@ impl Seen {
         match self {
             Self::Equal(text) if text.trim().is_empty() => "empty".to_owned(),
             Self::Equal(text) => text.clone(),
-            Self::Near(value, _) | Self::AtMost(value) => value.to_string(),
+            Self::Near { value, .. } | Self::AtMost(value) => value.to_string(),
             Self::Holds(holds) => holds.to_string(),
             Self::Open => "open".to_owned(),
         }
@@ -158,7 +171,7 @@ pub fn lockstep_bounds<C>(
             return Step::Open;
         }
         let apply = &mut || submission.apply(&calls[index], found);
-        if coverage::is_lost_to_a_panic(calls.len() - index, apply) {
+        if coverage::catch_panic(calls.len() - index, apply) {
             return Step::Open;
         }
         keep_common_bounds(wanted, found);
@@ -172,13 +185,13 @@ pub fn lockstep_bounds<C>(
 fn keep_common_bounds(wanted: &mut View, found: &mut View) {
     for view in [&mut *wanted, &mut *found] {
         view.seen
-            .retain(|(_, seen, _)| matches!(seen, Seen::AtMost(_) | Seen::Holds(_)));
+            .retain(|seen| matches!(seen.value, Seen::AtMost(_) | Seen::Holds(_)));
     }
     // An unrelated mistake may have left a value out on one side.
-    let names = wanted.names();
-    let others = found.names();
-    wanted.seen.retain(|(name, ..)| others.contains(name));
-    found.seen.retain(|(name, ..)| names.contains(name));
+    let wanted_names = wanted.names();
+    let found_names = found.names();
+    wanted.seen.retain(|seen| found_names.contains(&seen.name));
+    found.seen.retain(|seen| wanted_names.contains(&seen.name));
 }
 
 /// Tells [`lockstep_with`] how to continue after a call.
@@ -223,7 +236,7 @@ pub(crate) fn run_steps(
         if step == Step::Open {
             return Ok(());
         }
-        if let Some(record) = difference(&wanted, &found) {
+        if let Some(record) = first_difference(&wanted, &found) {
             let message = record.to_string();
             return Err(Difference { after, message });
         }
@@ -231,8 +244,13 @@ pub(crate) fn run_steps(
     Ok(())
 }
 
-fn difference(wanted: &View, found: &View) -> Option<Record> {
-    for (index, (name, expected, rule)) in wanted.seen.iter().enumerate() {
+fn first_difference(wanted: &View, found: &View) -> Option<Record> {
+    for (index, observation) in wanted.seen.iter().enumerate() {
+        let Observation {
+            name,
+            value: expected,
+            rule,
+        } = observation;
         let unmet_condition = |words| {
             let mut record = Record::new(Kind::WrongValue, format_args!("{name} {words}"));
             record.rule = Some((*rule).to_owned());
@@ -242,8 +260,11 @@ fn difference(wanted: &View, found: &View) -> Option<Record> {
             return unmet_condition("is false for the reference too");
         }
 
-        let shown = found.seen.get(index).filter(|(other, ..)| other == name);
-        let shown = shown.map(|(_, seen, _)| seen);
+        let shown = found
+            .seen
+            .get(index)
+            .filter(|seen| seen.name == *name)
+            .map(|seen| &seen.value);
         if shown == Some(&Seen::Holds(false)) && *expected != Seen::Open {
             return unmet_condition("does not hold");
         }
@@ -258,8 +279,8 @@ fn difference(wanted: &View, found: &View) -> Option<Record> {
     }
 
     // The submission may also show more values than the reference.
-    let (name, extra, _) = found.seen.get(wanted.seen.len())?;
-    Some(Record::mismatch(name, extra.text(), "nothing".into(), ""))
+    let Observation { name, value, .. } = found.seen.get(wanted.seen.len())?;
+    Some(Record::mismatch(name, value.text(), "nothing".into(), ""))
 }
 
 /// Passes if any of the comparisons does. If a rule has several valid readings, this lets a
@@ -271,12 +292,17 @@ fn difference(wanted: &View, found: &View) -> Option<Record> {
 pub fn any_reading(
     readings: impl IntoIterator<Item = Result<(), Difference>>,
 ) -> Result<(), Difference> {
-    let differences: Option<Vec<Difference>> = readings.into_iter().map(Result::err).collect();
-    let longest = differences
+    let mut differences = Vec::new();
+    for reading in readings {
+        match reading {
+            Ok(()) => return Ok(()),
+            Err(difference) => differences.push(difference),
+        }
+    }
+    let latest = differences
         .into_iter()
-        .flatten()
         .max_by_key(|difference| difference.after);
-    longest.map_or(Ok(()), Err)
+    latest.map_or(Ok(()), Err)
 }
 
 /// Compares the submission with the reference on `sequences` lists of calls, drawn from `calls` by

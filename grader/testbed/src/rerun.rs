@@ -38,8 +38,12 @@ enum Mode {
     Off,
     /// The file is closed once a search has failed.
     Find(Mutex<Option<File>>),
-    /// The number of a search, and its run. There is no run if the test failed outside of one.
-    Show(usize, Option<String>),
+    Show {
+        /// The number of the search that failed, counted from 0.
+        search: usize,
+        /// The description of the run, or `None` if the test failed outside of a run.
+        run: Option<String>,
+    },
 }
 
 static MODE: LazyLock<Mode> = LazyLock::new(|| {
@@ -49,15 +53,21 @@ static MODE: LazyLock<Mode> = LazyLock::new(|| {
     let Some(path) = std::env::var_os(SHOW_VARIABLE) else {
         return Mode::Off;
     };
+    // Without a readable file no run is selected, so the whole test runs.
     let text = std::fs::read_to_string(path).unwrap_or_default();
     let text = text.trim_end_matches(END);
-    let (number, run) = text.split_once(':').unzip();
-    let number = number.unwrap_or(text).parse().unwrap_or_default();
-    Mode::Show(number, run.map(str::to_owned))
+    let (number, run) = match text.split_once(':') {
+        Some((number, run)) => (number, Some(run.to_owned())),
+        None => (text, None),
+    };
+    Mode::Show {
+        search: number.parse().unwrap_or_default(),
+        run,
+    }
 });
 /// How many searches have ended, not counting those inside of another.
-static ENDED: AtomicUsize = AtomicUsize::new(0);
-static DEPTH: AtomicUsize = AtomicUsize::new(0);
+static ENDED_SEARCHES: AtomicUsize = AtomicUsize::new(0);
+static SEARCH_DEPTH: AtomicUsize = AtomicUsize::new(0);
 /// Whether a whole search is under way in a process that otherwise announces its calls.
 static IS_SILENT: AtomicBool = AtomicBool::new(false);
 static NODE_NAMES: Mutex<Vec<String>> = Mutex::new(Vec::new());
@@ -86,15 +96,18 @@ impl Search {
     /// Registers the start of a search. Call [`Search::task`] to learn which runs it should make.
     #[must_use]
     pub fn begin() -> Self {
-        if matches!(*MODE, Mode::Off) || DEPTH.fetch_add(1, Relaxed) > 0 {
+        if !is_replaying() || SEARCH_DEPTH.fetch_add(1, Relaxed) > 0 {
             return Self(Task::Search);
         }
         heartbeat();
-        let number = ENDED.load(Relaxed);
-        write(true, &|| number.to_string());
+        let number = ENDED_SEARCHES.load(Relaxed);
+        write_run_file(Edit::Replace, &|| number.to_string());
         let task = match &*MODE {
-            Mode::Show(wanted, Some(run)) if number == *wanted => Task::Only(run),
-            Mode::Show(wanted, run) if number < *wanted || run.is_some() => Task::Skip,
+            Mode::Show {
+                search,
+                run: Some(run),
+            } if number == *search => Task::Only(run),
+            Mode::Show { search, run } if number < *search || run.is_some() => Task::Skip,
             _ => Task::Search,
         };
         IS_SILENT.store(task == Task::Search, Relaxed);
@@ -110,19 +123,21 @@ impl Search {
     /// Ends the search. If it has failed, the run that it started last is saved as the one to show.
     pub fn end(self, has_failed: bool) {
         match &*MODE {
-            Mode::Find(file) if has_failed && DEPTH.load(Relaxed) == 1 => {
-                write(false, &|| END.to_string());
+            Mode::Find(file) if has_failed && SEARCH_DEPTH.load(Relaxed) == 1 => {
+                write_run_file(Edit::Append, &|| END.to_string());
                 *lock(file) = None;
             }
-            _ => write(true, &|| (ENDED.load(Relaxed) + 1).to_string()),
+            _ => write_run_file(Edit::Replace, &|| {
+                (ENDED_SEARCHES.load(Relaxed) + 1).to_string()
+            }),
         }
     }
 }
 
 impl Drop for Search {
     fn drop(&mut self) {
-        if !matches!(*MODE, Mode::Off) && DEPTH.fetch_sub(1, Relaxed) == 1 {
-            ENDED.fetch_add(1, Relaxed);
+        if is_replaying() && SEARCH_DEPTH.fetch_sub(1, Relaxed) == 1 {
+            ENDED_SEARCHES.fetch_add(1, Relaxed);
             IS_SILENT.store(false, Relaxed);
         }
     }
@@ -130,23 +145,30 @@ impl Drop for Search {
 
 /// Writes down the run that the current search is about to make.
 pub fn start_run(description: &dyn Fn() -> String) {
-    write(true, &|| {
-        format!("{}:{}", ENDED.load(Relaxed), description())
+    write_run_file(Edit::Replace, &|| {
+        format!("{}:{}", ENDED_SEARCHES.load(Relaxed), description())
     });
 }
 
 /// Adds to the description of a run whose steps are chosen while it goes on.
 pub fn extend_run(description: &dyn Fn() -> String) {
-    write(false, description);
+    write_run_file(Edit::Append, description);
 }
 
-fn write(replaces: bool, text: &dyn Fn() -> String) {
+#[derive(PartialEq)]
+enum Edit {
+    Replace,
+    Append,
+}
+
+/// Writes to the file that [`FIND_VARIABLE`] names, unless the current search is inside another.
+fn write_run_file(edit: Edit, text: &dyn Fn() -> String) {
     if let Mode::Find(file) = &*MODE
-        && DEPTH.load(Relaxed) == 1
+        && SEARCH_DEPTH.load(Relaxed) == 1
         && let Some(file) = &mut *lock(file)
     {
         // With a damaged file the run does not fail again, and `replay` runs the whole test.
-        if replaces {
+        if edit == Edit::Replace {
             let _ = file.rewind().and_then(|()| file.set_len(0));
         }
         let _ = file.write_all(text().as_bytes());
@@ -181,7 +203,7 @@ pub(crate) fn heartbeat() {
 /// in a debugger.
 #[must_use]
 pub fn is_shown() -> bool {
-    matches!(*MODE, Mode::Show(..))
+    matches!(*MODE, Mode::Show { .. })
 }
 
 pub(crate) fn is_replaying() -> bool {
@@ -253,7 +275,7 @@ pub(crate) fn node_name(node: NodeId) -> String {
 
 /// Marks the end of the runs in the output of a program: what follows is its result.
 pub fn end_of_runs() {
-    if !matches!(*MODE, Mode::Off) || std::env::var_os(MARK_VARIABLE).is_some() {
+    if is_replaying() || std::env::var_os(MARK_VARIABLE).is_some() {
         println!("\n{END}");
     }
 }

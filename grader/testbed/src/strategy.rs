@@ -61,7 +61,7 @@ pub trait Strategy: Sized {
     where
         U: Debug + 'static,
     {
-        let map = move |value: Value| Value::of(map(value.take()));
+        let map = move |value: Value| Value::new(map(value.take()));
         typed(self.boxed().0.map(Box::new(map)))
     }
 
@@ -81,7 +81,7 @@ pub trait Strategy: Sized {
         reason: &'static str,
         map: impl Fn(Self::Value) -> Option<U> + 'static,
     ) -> BoxedStrategy<U> {
-        let map = move |value: Value| map(value.take()).map(Value::of);
+        let map = move |value: Value| map(value.take()).map(Value::new);
         typed(self.boxed().0.filter_map(reason, Box::new(map)))
     }
 
@@ -111,7 +111,7 @@ pub fn from_proptest<S>(strategy: S) -> BoxedStrategy<S::Value>
 where
     S: proptest::strategy::Strategy + 'static,
 {
-    typed(Untyped::of(strategy))
+    typed(Untyped::erase(strategy))
 }
 
 /// Generates lists of `element` values, with a length in `size`.
@@ -160,7 +160,7 @@ pub mod option {
     /// Generates `Some` with this `probability`.
     pub fn weighted<S: Strategy>(probability: f64, some: S) -> BoxedStrategy<Option<S::Value>> {
         typed(some.boxed().0.optional(probability, |value| {
-            Value::of(value.map(Value::take::<S::Value>))
+            Value::new(value.map(Value::take::<S::Value>))
         }))
     }
 }

@@ -55,7 +55,7 @@ pub const SECONDS_VARIABLE: &str = "SPLITBRAIN_CAMPAIGN_SECONDS";
 
 /// The scenarios of one exercise, and the faults that its handout allows.
 pub struct Campaign<'a> {
-    model: Arc<[Fault]>,
+    allowed_faults: Arc<[Fault]>,
     scenarios: Vec<Scenario<'a>>,
 }
 
@@ -69,9 +69,9 @@ impl<'a> Campaign<'a> {
     #[must_use]
     #[track_caller]
     pub fn new(handout: &str) -> Self {
-        match model::read(handout) {
-            Ok(model) => Self {
-                model: model.into(),
+        match model::parse_faults(handout) {
+            Ok(allowed_faults) => Self {
+                allowed_faults: allowed_faults.into(),
                 scenarios: Vec::new(),
             },
             Err(message) => panic!("{message}"),
@@ -90,7 +90,7 @@ impl<'a> Campaign<'a> {
         let scenario = Scenario {
             name,
             short_runs,
-            model: self.model.clone(),
+            allowed_faults: self.allowed_faults.clone(),
             script: Box::new(script),
         };
         self.scenarios.push(scenario);
@@ -140,15 +140,23 @@ impl<'a> Campaign<'a> {
 
         let failures: Vec<_> = searches
             .iter()
-            .filter_map(|it| it.failure.as_deref())
+            .filter_map(|search| search.failure.as_deref())
             .collect();
         if !failures.is_empty() {
             return Err(failures.join("\n\n"));
         }
 
         // A pass says nothing about a fault that never happened.
-        let was_injected = |fault| searches.iter().any(|it| it.injected.contains_key(fault));
-        match self.model.iter().find(|fault| !was_injected(*fault)) {
+        let was_injected = |fault| {
+            searches
+                .iter()
+                .any(|search| search.injected.contains_key(fault))
+        };
+        match self
+            .allowed_faults
+            .iter()
+            .find(|fault| !was_injected(*fault))
+        {
             Some(fault) => Err(format!(
                 "the handout lists the fault `{fault}`, but no run has injected it; make it \
                  possible at a step of a scenario"
@@ -165,8 +173,11 @@ impl<'a> Campaign<'a> {
             )
         };
         let (name, seed, strikes) = parse_run(text).ok_or_else(unknown)?;
-        let mut scenarios = self.scenarios.iter();
-        let scenario = scenarios.find(|it| it.name == name).ok_or_else(unknown)?;
+        let scenario = self
+            .scenarios
+            .iter()
+            .find(|scenario| scenario.name == name)
+            .ok_or_else(unknown)?;
         let run = scenario.replay(seed, strikes);
         match run.result {
             Ok(()) => Ok(()),

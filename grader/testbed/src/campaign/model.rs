@@ -5,7 +5,7 @@ use crate::faults::category::Fault;
 const HEADING: &str = "**Faults to survive.**";
 
 /// Parses the list after [`HEADING`]. Each item begins with the names of faults, in italics.
-pub(super) fn read(handout: &str) -> Result<Vec<Fault>, String> {
+pub(super) fn parse_faults(handout: &str) -> Result<Vec<Fault>, String> {
     let Some((_, rest)) = handout.split_once(HEADING) else {
         return Err(format!(
             "the handout has no paragraph that begins with `{HEADING}`; add one, and list the \
@@ -15,8 +15,8 @@ pub(super) fn read(handout: &str) -> Result<Vec<Fault>, String> {
 
     let list = rest
         .lines()
-        .skip_while(|line| !line.starts_with(['-', '#']));
-    let list = list.take_while(|line| line.starts_with(['-', ' ']));
+        .skip_while(|line| !line.starts_with(['-', '#']))
+        .take_while(|line| line.starts_with(['-', ' ']));
 
     let mut faults = Vec::new();
     for item in list.filter_map(|line| line.strip_prefix("- ")) {

@@ -112,8 +112,11 @@ impl fmt::Display for Search<'_> {
             self.sweep_runs,
             self.untried.len(),
         )?;
-        let counts = self.injected.iter();
-        let counts: Vec<_> = counts.map(|(it, count)| format!(" {it} {count}")).collect();
+        let counts: Vec<_> = self
+            .injected
+            .iter()
+            .map(|(fault, count)| format!(" {fault} {count}"))
+            .collect();
         f.write_str(&counts.join(","))
     }
 }

@@ -73,7 +73,7 @@ pub(crate) fn run<V: Debug>(
                 check(value).map(|()| outcomes.pass_run())
             })
         });
-        outcomes.choose_last_failure();
+        outcomes.save_last_failure();
         result
     };
 
@@ -81,8 +81,9 @@ pub(crate) fn run<V: Debug>(
     // levels there are, and postpone shrinking.
     let plainer_levels = Cell::new(None);
     let first = search(plainness::FULL, &|value| {
-        let levels = plainness::levels_below_last_value();
-        if plainer_levels.get() > Some(0) {
+        let levels = plainness::take_plainer_levels();
+        if matches!(plainer_levels.get(), Some(1..)) {
+            // Passing every shrunk value leaves the failing one as it is.
             return Ok(());
         }
         let result = check(value);
@@ -101,7 +102,7 @@ pub(crate) fn run<V: Debug>(
         search(level, check)?;
     }
     let shrunk = search(plainness::FULL, &|value| {
-        let is_unusual = plainness::levels_below_last_value() > 0;
+        let is_unusual = plainness::take_plainer_levels() > 0;
         check(value).inspect_err(|_| NEEDS_UNUSUAL_VALUES.set(is_unusual))
     });
     // A failure that depends on the order of a `HashMap` may not recur.
@@ -170,7 +171,7 @@ impl Outcomes {
     }
 
     /// Saves the last failing run for `replay`, because shrinking has made it the smallest.
-    fn choose_last_failure(&self) {
+    fn save_last_failure(&self) {
         let outcomes = self.0.borrow();
         if let Some(last) = outcomes.iter().rposition(|outcome| *outcome == FAILED) {
             rerun::start_run(&|| String::from_utf8_lossy(&outcomes[..last]).into_owned());

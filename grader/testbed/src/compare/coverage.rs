@@ -8,11 +8,11 @@ use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// A comparison fails if it skips more than this many steps for each step that it compares.
-const LOST_PER_COMPARED: usize = 10;
+const MAX_SKIPPED_PER_COMPARED: usize = 10;
 
 thread_local! {
     static COMPARED: Cell<usize> = const { Cell::new(0) };
-    static LOST: Cell<usize> = const { Cell::new(0) };
+    static SKIPPED: Cell<usize> = const { Cell::new(0) };
     static PANICS_DIFFER: Cell<bool> = const { Cell::new(false) };
 }
 
@@ -21,19 +21,21 @@ pub(crate) fn record_compared_step() {
 }
 
 /// Makes a `call` on the submission, and returns whether it panicked. If so, `steps` more steps
-/// count as skipped.
-pub(crate) fn is_lost_to_a_panic(steps: usize, call: &mut dyn FnMut()) -> bool {
+/// count as skipped. After [`treat_panics_as_differences`], the panic is not caught.
+pub(crate) fn catch_panic(steps: usize, call: &mut dyn FnMut()) -> bool {
     if panics_are_differences() {
         call();
         return false;
     }
-    let panics = catch_unwind(AssertUnwindSafe(call)).is_err();
-    LOST.set(LOST.get() + if panics { steps } else { 0 });
-    panics
+    let has_panicked = catch_unwind(AssertUnwindSafe(call)).is_err();
+    if has_panicked {
+        SKIPPED.set(SKIPPED.get() + steps);
+    }
+    has_panicked
 }
 
 pub(super) fn is_too_low() -> bool {
-    LOST.get() > LOST_PER_COMPARED * COMPARED.get()
+    SKIPPED.get() > MAX_SKIPPED_PER_COMPARED * COMPARED.get()
 }
 
 /// From now on a panic is a difference, so that a search finds the fewest calls that cause it.

@@ -30,7 +30,7 @@ use crate::search::shrink;
 /// limit, because they have to wait for it.
 const CALL_TIMEOUT: Duration = Duration::from_secs(if cfg!(test) { 2 } else { 5 });
 /// How often the worker's progress is checked within [`CALL_TIMEOUT`].
-const POLLS: u32 = 5;
+const POLLS_PER_TIMEOUT: u32 = 5;
 /// The grader's harness knows by this name that a panic on the thread is one that the test expects
 /// or reports.
 const THREAD_NAME: &str = "comparison";
@@ -89,7 +89,7 @@ pub(super) fn run(name: &str, sequences: u32, comparison: Comparison) {
     let failure = match search.task() {
         Task::Search => watch(comparison, sequences, seed_for(name)),
         Task::Skip => None,
-        Task::Only(run) => comparison.failure_of_run(sequences, seed_for(name), run),
+        Task::Only(run) => comparison.replay_run(sequences, seed_for(name), run),
     };
     search.end(failure.is_some());
     if let Some(failure) = failure {
@@ -105,7 +105,7 @@ fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
         let progress = Arc::clone(&progress);
         move || {
             // Without a receiver the test is over.
-            let _ = sender.send(comparison.failure(sequences, seed, &progress));
+            let _ = sender.send(comparison.search(sequences, seed, &progress));
         }
     };
     thread::Builder::new()
@@ -114,10 +114,10 @@ fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
         .expect("the system starts a thread");
 
     // Wait for the result, and check regularly that the worker is advancing.
-    let mut last_position = (0, 0);
+    let mut last_position = Position::default();
     let mut stuck_polls = 0;
     for poll in 1.. {
-        let received = receiver.recv_timeout(CALL_TIMEOUT / POLLS);
+        let received = receiver.recv_timeout(CALL_TIMEOUT / POLLS_PER_TIMEOUT);
         let (position, made) = match received {
             Err(RecvTimeoutError::Timeout) => progress.snapshot(),
             _ => Default::default(),
@@ -143,7 +143,7 @@ fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
         if stuck_polls == 1 {
             // In case the test's own time limit comes first.
             hang.tell_grader();
-        } else if stuck_polls >= POLLS && poll % POLLS == 0 {
+        } else if stuck_polls >= POLLS_PER_TIMEOUT && poll % POLLS_PER_TIMEOUT == 0 {
             return Some(format!("{hang} after {CALL_TIMEOUT:?}"));
         }
     }
@@ -166,7 +166,7 @@ fn config(sequences: u32) -> Config {
 
 impl Comparison {
     /// Repeats a single run on this thread, for `cargo xtask replay`.
-    fn failure_of_run(self, sequences: u32, seed: Seed, run: &str) -> Option<String> {
+    fn replay_run(self, sequences: u32, seed: Seed, run: &str) -> Option<String> {
         let mut calls = None;
         (self.calls)(&mut |strategy| {
             calls = cases::value_of_run(config(sequences), seed, strategy, run);
@@ -180,7 +180,7 @@ impl Comparison {
     }
 
     /// Runs the search, and returns the message for the student if the two sides differ.
-    fn failure(self, sequences: u32, seed: Seed, progress: &Progress) -> Option<String> {
+    fn search(self, sequences: u32, seed: Seed, progress: &Progress) -> Option<String> {
         PROGRESS.set(Some(Arc::clone(&progress.call_number)));
         let config = config(sequences);
         let check = |calls: Box<dyn Calls>| {
@@ -261,19 +261,19 @@ thread_local! {
     static SHOWN: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Reports that step number `calls`, out of `steps`, is about to begin.
-pub(crate) fn record_progress(calls: usize, steps: usize) {
+/// Reports that step `number`, counted from 1 up to `steps`, is about to begin.
+pub(crate) fn record_progress(number: usize, steps: usize) {
     SHOWN.with_borrow(|texts| match texts.len() {
         0 => {}
         count if count == steps => {
-            rerun::before_call(format_args!("call {calls}"), &texts[calls - 1]);
+            rerun::before_call(format_args!("call {number}"), &texts[number - 1]);
         }
         // The test makes several steps of one call.
-        _ => rerun::before_call(format_args!("step {calls}"), format_args!("of {steps}")),
+        _ => rerun::before_call(format_args!("step {number}"), format_args!("of {steps}")),
     });
     PROGRESS.with_borrow(|progress| {
         if let Some(call_number) = progress {
-            call_number.store(calls, Ordering::Relaxed);
+            call_number.store(number, Ordering::Relaxed);
         }
     });
 }
@@ -284,6 +284,13 @@ struct Progress {
     current: Mutex<CurrentList>,
     /// The number of the call in progress, counted from 1.
     call_number: Arc<AtomicUsize>,
+}
+
+/// How far the worker has come. It is stuck if this stays the same between two polls.
+#[derive(Default, PartialEq)]
+struct Position {
+    list_number: usize,
+    call_number: usize,
 }
 
 /// The list of calls that is being compared.
@@ -301,8 +308,8 @@ impl Progress {
         self.call_number.store(0, Ordering::Relaxed);
     }
 
-    /// Returns the numbers of the current list and call, and the calls made so far.
-    fn snapshot(&self) -> ((usize, usize), Vec<String>) {
+    /// Returns the worker's position, and the calls of the current list that it has begun.
+    fn snapshot(&self) -> (Position, Vec<String>) {
         let current = lock(&self.current);
         let call_number = self.call_number.load(Ordering::Relaxed);
         let mut calls = current
@@ -311,6 +318,10 @@ impl Progress {
             .map(Calls::texts)
             .unwrap_or_default();
         calls.truncate(call_number);
-        ((current.number, call_number), calls)
+        let position = Position {
+            list_number: current.number,
+            call_number,
+        };
+        (position, calls)
     }
 }

@@ -39,7 +39,7 @@ fn run_until_broken(
 ) -> Result<(), Difference> {
     run_steps(count, &mut |index, wanted, found| {
         let mut result = Ok(());
-        if coverage::is_lost_to_a_panic(count - index, &mut || result = call(index)) {
+        if coverage::catch_panic(count - index, &mut || result = call(index)) {
             return Step::Open;
         }
         coverage::record_compared_step();

@@ -2,12 +2,12 @@
 
 use std::fmt::Debug;
 
-use super::{Engine, Phase, Sent};
+use super::{Engine, Phase, PlanEntry, Sent};
 use crate::faults::category;
 use crate::faults::instance::{Fault, FaultKind};
 use crate::faults::messages::{Effect, kind_of};
 use crate::network::cause::Cause;
-use crate::process::NodeId;
+use crate::process::{NO_NODE, NodeId};
 use crate::random::draws::{Purpose, below, mix};
 use crate::time::{Time, micros};
 
@@ -15,8 +15,9 @@ use crate::time::{Time, micros};
 const BURST_US: u64 = 4_000;
 
 impl Engine {
-    /// Returns what becomes of a message under the message faults that are in force.
-    pub(crate) fn strike(
+    /// Applies the active message faults of the `allowed` kinds to a message, and returns what
+    /// becomes of it.
+    pub(crate) fn apply_message_faults(
         &mut self,
         link: (NodeId, NodeId),
         message: &dyn Debug,
@@ -34,28 +35,29 @@ impl Engine {
 
         // A message is identified by its time, so it keeps its fate when the shrinker removes
         // earlier requests.
-        let place = if self.last_send.0 == self.now {
-            self.last_send.1 + 1
+        if self.last_sent_at == self.now {
+            self.earlier_sends += 1;
         } else {
-            0
-        };
-        self.last_send = (self.now, place);
+            self.last_sent_at = self.now;
+            self.earlier_sends = 0;
+        }
+        let message_id = self.now.micros() << 12 | self.earlier_sends;
 
         self.aim_faults(link);
         for index in 0..self.plan.len() {
-            let (planned, Phase::Active) = &mut self.plan[index] else {
+            let entry = &mut self.plan[index];
+            if entry.phase != Phase::Active {
                 continue;
-            };
-            let kind = category::Fault::of(&planned.kind);
+            }
+            let planned = &mut entry.fault;
+            let kind = category::Fault::from_kind(&planned.kind);
             let FaultKind::Messages(fault) = &mut planned.kind else {
                 continue;
             };
 
             // Decide whether this fault affects the message.
             let key = micros(planned.begins) << 32 | link.0 << 16 | link.1;
-            let bits = self
-                .draws
-                .at(Purpose::Strike, key, self.now.micros() << 12 | place);
+            let bits = self.draws.at(Purpose::Strike, key, message_id);
             if !allowed.contains(&kind) || !fault.strikes(link, bits) {
                 continue;
             }
@@ -65,7 +67,7 @@ impl Engine {
             let sent_after = self.now.micros() - micros(planned.begins);
             let window = micros(planned.ends - planned.begins).max(1);
             if fault.count_strike() {
-                self.plan[index].1 = Phase::Over;
+                entry.phase = Phase::Over;
             }
             self.record_strike(index as u32, message);
 
@@ -101,13 +103,17 @@ impl Engine {
             }
         }
 
-        let at = self.keep_order(link.0, link.1, at);
+        let at = self.reserve_arrival(link.0, link.1, at);
         Sent::Underway { tag, at, copy_at }
     }
 
     /// Begins the faults that are aimed at the message that is now sent on `link`.
     fn aim_faults(&mut self, link: (NodeId, NodeId)) {
-        for (planned, phase) in &mut self.plan {
+        for PlanEntry {
+            fault: planned,
+            phase,
+        } in &mut self.plan
+        {
             if let (Phase::Active, FaultKind::Messages(fault)) = (phase, &mut planned.kind)
                 && fault.take_aim(link)
             {
@@ -125,14 +131,16 @@ impl Engine {
     pub(crate) fn loses_responses(&self, node: NodeId) -> bool {
         self.plan
             .iter()
-            .any(|(planned, phase)| match (&planned.kind, phase) {
+            .any(|entry| match (&entry.fault.kind, entry.phase) {
                 (FaultKind::Messages(fault), Phase::Active) => {
-                    fault.effect == Effect::Lose && fault.strikes((node, 0), mix(self.now.micros()))
+                    fault.effect == Effect::Lose
+                        && fault.strikes((node, NO_NODE), mix(self.now.micros()))
                 }
                 _ => false,
             })
     }
 
+    /// Adds the kind of `message` to those that a report lists for the planned fault `index`.
     fn record_strike(&mut self, index: u32, message: &dyn Debug) {
         for recorded in self.trace.iter_mut().flat_map(|trace| &mut trace.faults) {
             if let Fault::Planned(planned) = recorded

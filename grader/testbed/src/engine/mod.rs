@@ -16,7 +16,7 @@ use crate::faults::source::FaultSource;
 use crate::network::Network;
 use crate::network::links::Links;
 use crate::network::traffic::Ledger;
-use crate::process::NodeId;
+use crate::process::{NO_NODE, NodeId};
 use crate::random::draws::{Draws, Purpose, below};
 use crate::report::event::{Event, What};
 use crate::report::failure::Broken;
@@ -61,14 +61,14 @@ impl Settings {
 pub(crate) struct Engine {
     pub(crate) now: Time,
     pub(crate) steps: u64,
-    pub(crate) last: Option<NodeId>,
+    pub(crate) last_stepped: Option<NodeId>,
     pub(crate) instant: StepsAtInstant,
     pub(crate) queue: Queue,
     pub(crate) links: Links,
     pub(crate) ledger: Ledger,
     pub(crate) draws: Draws,
     pub(crate) trace: Option<Trace>,
-    pub(crate) plan: Vec<(PlannedFault, Phase)>,
+    pub(crate) plan: Vec<PlanEntry>,
     pub(crate) network: Network,
     fault_source: FaultSource,
     nodes: u64,
@@ -81,16 +81,35 @@ pub(crate) struct Engine {
     arrivals: Vec<Vec<Time>>,
     /// How often each message has been sent, keyed by its link and the hash of its text.
     occurrences: BTreeMap<(NodeId, NodeId, u64), u32>,
+    /// The number of tags that [`Engine::next_local_tag`] has allocated, indexed by node.
     local_counts: Vec<u32>,
-    /// When the last message was sent, and how many others were sent before it at that instant.
-    last_send: (Time, u64),
+    /// When a message was last offered to the message faults.
+    last_sent_at: Time,
+    /// How many other messages were offered before it at that instant.
+    earlier_sends: u64,
     /// The late messages that have already passed the place where their link may be cut.
     pub(crate) past_cuts: BTreeSet<Tag>,
     /// How many times faults have been planned.
     pub(crate) fault_batches: u64,
     choices: u32,
     pub(crate) has_message_faults: bool,
-    script_draws: u64,
+    scenario_draws: u64,
+}
+
+/// A fault in the plan of a run.
+#[derive(Debug)]
+pub(crate) struct PlanEntry {
+    pub(crate) fault: PlannedFault,
+    pub(crate) phase: Phase,
+}
+
+impl PlanEntry {
+    pub(crate) fn new(fault: PlannedFault) -> Self {
+        Self {
+            fault,
+            phase: Phase::Waiting,
+        }
+    }
 }
 
 /// Whether a planned fault has begun or ended.
@@ -107,7 +126,7 @@ impl Engine {
         Self {
             now: Time::ZERO,
             steps: 0,
-            last: None,
+            last_stepped: None,
             instant: StepsAtInstant::default(),
             queue: Queue::default(),
             links: Links::default(),
@@ -125,12 +144,13 @@ impl Engine {
             arrivals: vec![Vec::new(); slots],
             occurrences: BTreeMap::new(),
             local_counts: vec![0; slots],
-            last_send: (Time::ZERO, 0),
+            last_sent_at: Time::ZERO,
+            earlier_sends: 0,
             past_cuts: BTreeSet::new(),
             fault_batches: 0,
             choices: 0,
             has_message_faults: false,
-            script_draws: 0,
+            scenario_draws: 0,
         }
     }
 
@@ -143,7 +163,7 @@ impl Engine {
     }
 
     /// Allocates a tag for a timer, an input or another event that has no sender.
-    pub(crate) fn local_tag(&mut self, node: NodeId) -> Tag {
+    pub(crate) fn next_local_tag(&mut self, node: NodeId) -> Tag {
         let count = &mut self.local_counts[node as usize];
         *count += 1;
         Tag::local(node, *count)
@@ -161,7 +181,7 @@ impl Engine {
     pub(crate) fn is_held_back(&self, ticket: &Ticket) -> bool {
         let from = ticket.tag.from();
         let node = ticket.tag.node();
-        self.is_paused(node) || (from != 0 && self.links.is_held(from, node))
+        self.is_paused(node) || (ticket.tag.is_message() && self.links.is_held(from, node))
     }
 
     /// Makes the parked events due now, unless they are still held back.
@@ -187,18 +207,24 @@ impl Engine {
         self.record(node, What::Drifts { ppm });
     }
 
-    pub(crate) fn cut(&mut self, from: &[NodeId], to: &[NodeId], both: bool, plan: Option<u32>) {
-        self.links.cut(from, to, both, plan);
+    pub(crate) fn cut(
+        &mut self,
+        from: &[NodeId],
+        to: &[NodeId],
+        both_ways: bool,
+        planned: Option<u32>,
+    ) {
+        self.links.cut(from, to, both_ways, planned);
         let what = What::Cut {
             from: from.to_vec(),
             to: to.to_vec(),
-            both_ways: both,
+            both_ways,
         };
-        self.record(0, what);
+        self.record(NO_NODE, what);
     }
 
-    /// Whether the scenario's next shrinkable choice takes place in this run.
-    pub(crate) fn keeps(&mut self, describe: impl FnOnce() -> String) -> bool {
+    /// Numbers the scenario's next shrinkable choice, and returns whether this run keeps it.
+    pub(crate) fn register_choice(&mut self, describe: impl FnOnce() -> String) -> bool {
         // Choices share the numbers of planned faults, and count down from the highest.
         let index = u32::MAX - self.choices;
         self.choices += 1;
@@ -228,8 +254,7 @@ impl Engine {
                 trace.record_fault(Fault::Planned(fault.clone()));
             }
         }
-        self.plan
-            .extend(drawn.into_iter().map(|fault| (fault, Phase::Waiting)));
+        self.plan.extend(drawn.into_iter().map(PlanEntry::new));
         happening
     }
 
@@ -239,7 +264,7 @@ impl Engine {
         let index = self.plan.len() as u32;
         let nothing = FaultKind::Partition(Vec::new());
         let placeholder = PlannedFault::new(Duration::ZERO, Duration::ZERO, nothing);
-        self.plan.push((placeholder, Phase::Waiting));
+        self.plan.push(PlanEntry::new(placeholder));
         self.fault_source.happens(index).then_some(index)
     }
 
@@ -250,7 +275,7 @@ impl Engine {
         old: Phase,
         new: Phase,
     ) -> Option<FaultKind> {
-        let (fault, phase) = self.plan.get_mut(index as usize)?;
+        let PlanEntry { fault, phase } = self.plan.get_mut(index as usize)?;
         if *phase != old {
             return None;
         }
@@ -259,9 +284,12 @@ impl Engine {
     }
 
     /// Draws a number in `0..bound` from the scenario's own stream.
-    pub(crate) fn script_number(&mut self, bound: u64) -> u64 {
-        self.script_draws += 1;
-        below(self.draws.at(Purpose::Script, 0, self.script_draws), bound)
+    pub(crate) fn draw_for_scenario(&mut self, bound: u64) -> u64 {
+        self.scenario_draws += 1;
+        below(
+            self.draws.at(Purpose::Script, 0, self.scenario_draws),
+            bound,
+        )
     }
 
     pub(crate) fn is_recorded(&self) -> bool {
@@ -283,7 +311,7 @@ impl Engine {
         self.ledger.advance(at);
         self.steps += 1;
         rerun::heartbeat();
-        self.last = node;
+        self.last_stepped = node;
 
         let bound = RUNAWAY_LIMIT + 2 * self.nodes * self.nodes;
         if self.instant.steps > bound {

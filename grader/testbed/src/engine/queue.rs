@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use crate::process::NodeId;
+use crate::process::{NO_NODE, NodeId};
 use crate::time::Time;
 
 /// Identifies a pending event, and breaks ties between simultaneous events. From the highest bit
@@ -19,7 +19,7 @@ impl Tag {
 
     /// Creates the tag of an event without a sender, such as a timer or an input.
     pub(crate) fn local(node: NodeId, nth: u32) -> Self {
-        Self::message(0, node, nth)
+        Self::message(NO_NODE, node, nth)
     }
 
     pub(crate) fn message(from: NodeId, to: NodeId, nth: u32) -> Self {
@@ -34,16 +34,25 @@ impl Tag {
         Tag(self.0 | Self::COPY)
     }
 
+    pub(crate) fn is_message(self) -> bool {
+        self.from() != NO_NODE
+    }
+
+    /// Whether the event is the beginning or the end of a planned fault.
+    pub(crate) fn is_planned_fault(self) -> bool {
+        self.node() == NO_NODE
+    }
+
     pub(crate) fn is_copy(self) -> bool {
         self.0 & Self::COPY != 0
     }
 
-    /// Returns the node at which the event happens, or 0 for a planned fault.
+    /// Returns the node at which the event happens, or [`NO_NODE`] for a planned fault.
     pub(crate) fn node(self) -> NodeId {
         self.0 >> 48
     }
 
-    /// The sender; 0 for a local event.
+    /// Returns the sender, or [`NO_NODE`] for a local event.
     pub(crate) fn from(self) -> NodeId {
         self.0 >> 32 & 0xffff
     }
@@ -102,7 +111,7 @@ impl Queue {
     /// Moves every message that is due after `latest` to that time, keeping each link's send order.
     pub(crate) fn hasten_messages(&mut self, latest: Time) {
         for mut ticket in self.drain() {
-            if ticket.tag.from() != 0 {
+            if ticket.tag.is_message() {
                 ticket.at = ticket.at.min(latest);
             }
             self.push(ticket);

@@ -21,7 +21,7 @@ pub(crate) enum Sent {
 impl Engine {
     /// Counts a message from `from` to `to`, and decides whether and when it arrives.
     pub(crate) fn send(&mut self, from: NodeId, to: NodeId, text: Option<&str>) -> Sent {
-        self.ledger.of(from).sent += 1;
+        self.ledger.traffic_mut(from).sent += 1;
         if !self.exists(to) {
             return self.lose(from, Cause::NoSuchNode);
         }
@@ -43,7 +43,7 @@ impl Engine {
         let occurrence = text.map(|text| self.count_occurrence(from, to, text));
         let fate = self
             .fault_source
-            .of(&self.draws, &network, (from, to, nth), occurrence);
+            .fate(&self.draws, &network, (from, to, nth), occurrence);
         if self.links.is_cut(from, to) {
             return self.lose(from, Cause::Cut);
         }
@@ -57,8 +57,8 @@ impl Engine {
         }
 
         let soonest = self.now.after(network.delay_min_us);
-        let at = self.in_order(&network, (from, to), soonest.after(fate.late_us));
-        self.ledger.of(from).duplicated += u64::from(fate.copy_late_us.is_some());
+        let at = self.reserve_arrival(from, to, soonest.after(fate.late_us));
+        self.ledger.traffic_mut(from).duplicated += u64::from(fate.copy_late_us.is_some());
         Sent::Underway {
             tag,
             at,
@@ -78,14 +78,8 @@ impl Engine {
     }
 
     pub(crate) fn lose(&mut self, from: NodeId, cause: Cause) -> Sent {
-        self.ledger.of(from).lost += 1;
+        self.ledger.traffic_mut(from).lost += 1;
         Sent::Lost(cause)
-    }
-
-    /// Returns the arrival time of a message that is due `at`. On an ordered link, it must wait for
-    /// earlier messages.
-    pub(crate) fn keep_order(&mut self, from: NodeId, to: NodeId, at: Time) -> Time {
-        self.in_order(&self.network_of(from, to), (from, to), at)
     }
 
     /// Makes every message in flight arrive within the network's maximum delay.
@@ -97,8 +91,10 @@ impl Engine {
         }
     }
 
-    fn in_order(&mut self, network: &Network, (from, to): (NodeId, NodeId), at: Time) -> Time {
-        if !network.in_order {
+    /// Returns when a message that is due `at` will arrive. On an ordered link it waits for earlier
+    /// messages, and its time is recorded so that later ones wait for it.
+    pub(crate) fn reserve_arrival(&mut self, from: NodeId, to: NodeId, at: Time) -> Time {
+        if !self.network_of(from, to).in_order {
             return at;
         }
         let row = &mut self.arrivals[from as usize];
@@ -127,7 +123,7 @@ impl Engine {
     }
 
     /// Makes the network reliable, and removes the settings of individual links.
-    pub(crate) fn reliable(&mut self) {
+    pub(crate) fn make_network_reliable(&mut self) {
         self.network = self.network.reliable();
         self.link_overrides.clear();
     }

@@ -61,7 +61,7 @@ impl Fault {
     ];
 
     /// Returns the name under which a handout allows a planned fault.
-    pub(crate) fn of(kind: &FaultKind) -> Self {
+    pub(crate) fn from_kind(kind: &FaultKind) -> Self {
         match kind {
             FaultKind::Crash(_) | FaultKind::Stop(_) | FaultKind::PowerFailure => Self::Crash,
             FaultKind::Partition(_) | FaultKind::PartialPartition(..) | FaultKind::Cut(..) => {

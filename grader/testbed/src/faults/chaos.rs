@@ -55,37 +55,37 @@ impl Chaos {
     /// Sets how often a node crashes and later restarts from its disk.
     #[must_use]
     pub fn crashes(self, count: u32) -> Self {
-        self.with(Purpose::Crash, count)
+        self.with_count(Purpose::Crash, count)
     }
 
     /// Sets how often the cluster splits in two.
     #[must_use]
     pub fn partitions(self, count: u32) -> Self {
-        self.with(Purpose::Partition, count)
+        self.with_count(Purpose::Partition, count)
     }
 
     /// Sets how often a link fails in one direction.
     #[must_use]
     pub fn cuts(self, count: u32) -> Self {
-        self.with(Purpose::Cut, count)
+        self.with_count(Purpose::Cut, count)
     }
 
     /// Sets how often a node is paused.
     #[must_use]
     pub fn pauses(self, count: u32) -> Self {
-        self.with(Purpose::Pause, count)
+        self.with_count(Purpose::Pause, count)
     }
 
     /// Sets how often a clock jumps, by up to a second.
     #[must_use]
     pub fn skews(self, count: u32) -> Self {
-        self.with(Purpose::Skew, count)
+        self.with_count(Purpose::Skew, count)
     }
 
     /// Sets how often a clock drifts, by up to 10% in either direction.
     #[must_use]
     pub fn drifts(self, count: u32) -> Self {
-        self.with(Purpose::Drift, count)
+        self.with_count(Purpose::Drift, count)
     }
 
     /// Returns the total number of faults.
@@ -94,7 +94,7 @@ impl Chaos {
         self.counts.values().sum()
     }
 
-    fn with(mut self, kind: Purpose, count: u32) -> Self {
+    fn with_count(mut self, kind: Purpose, count: u32) -> Self {
         self.counts.insert(kind, count);
         self.counts.retain(|_, count| *count > 0);
         self
@@ -118,18 +118,44 @@ impl Chaos {
                     batch,
                     nth,
                 };
-                plan.push(self.fault(&random, nodes, now));
+                plan.push(self.draw_fault(&random, nodes, now));
             }
         }
         plan
     }
 
-    fn fault(&self, random: &FaultDraws<'_>, nodes: u64, now: Time) -> PlannedFault {
-        let begins = now.after(random.draw(0, micros(self.window)));
+    fn draw_fault(&self, random: &FaultDraws<'_>, nodes: u64, now: Time) -> PlannedFault {
+        let begins = now.after(random.draw(Parameter::Start, micros(self.window)));
         let shortest = micros(self.lasting.0);
         let longest = micros(self.lasting.1);
-        let ends = begins.after(shortest + random.draw(1, longest - shortest + 1));
+        let ends = begins.after(shortest + random.draw(Parameter::Length, longest - shortest + 1));
         PlannedFault::new(begins.since_start(), ends.since_start(), random.kind(nodes))
+    }
+}
+
+/// What a draw decides about a fault.
+#[derive(Clone, Copy)]
+enum Parameter {
+    Start,
+    Length,
+    Node,
+    OtherNode,
+    ClockError,
+    /// Which side of a partition this node is on.
+    SideOf(NodeId),
+}
+
+impl Parameter {
+    /// Returns the number of the parameter's draw. Stored seeds depend on these numbers.
+    fn number(self) -> u64 {
+        match self {
+            Self::Start => 0,
+            Self::Length => 1,
+            Self::Node => 2,
+            Self::OtherNode => 3,
+            Self::ClockError => 4,
+            Self::SideOf(node) => 9 + node,
+        }
     }
 }
 
@@ -142,46 +168,46 @@ struct FaultDraws<'a> {
 }
 
 impl FaultDraws<'_> {
-    /// Draws a number in `0..bound`. Each parameter of the fault uses its own value of `which`.
-    fn draw(&self, which: u64, bound: u64) -> u64 {
-        let bits = self
-            .draws
-            .at(self.purpose, self.batch, u64::from(self.nth) << 32 | which);
-        below(bits, bound)
+    /// Draws a number in `0..bound`. The same parameter always gets the same random bits.
+    fn draw(&self, parameter: Parameter, bound: u64) -> u64 {
+        let position = u64::from(self.nth) << 32 | parameter.number();
+        below(self.draws.at(self.purpose, self.batch, position), bound)
     }
 
-    fn node(&self, which: u64, nodes: u64) -> NodeId {
-        1 + self.draw(which, nodes)
+    fn node(&self, nodes: u64) -> NodeId {
+        1 + self.draw(Parameter::Node, nodes)
     }
 
     fn kind(&self, nodes: u64) -> FaultKind {
-        let node = self.node(2, nodes);
+        let node = self.node(nodes);
         match self.purpose {
-            Purpose::Partition => FaultKind::Partition(self.side(nodes)),
-            Purpose::Cut => FaultKind::Cut(node, self.other(node, nodes)),
+            Purpose::Partition => FaultKind::Partition(self.partition_side(nodes)),
+            Purpose::Cut => FaultKind::Cut(node, self.other_node(node, nodes)),
             Purpose::Pause => FaultKind::Pause(node),
-            Purpose::Skew => FaultKind::Skew(node, self.around_zero(1_000)),
-            Purpose::Drift => FaultKind::Drift(node, self.around_zero(100_000)),
+            Purpose::Skew => FaultKind::Skew(node, self.clock_error(1_000)),
+            Purpose::Drift => FaultKind::Drift(node, self.clock_error(100_000)),
             _ => FaultKind::Crash(node),
         }
     }
 
     /// Draws one side of a partition. Neither side is empty, unless there is only one node.
-    fn side(&self, nodes: u64) -> Vec<NodeId> {
-        let alone = self.node(2, nodes);
-        let apart = self.other(alone, nodes);
-        let joins = |id: &NodeId| *id == alone || (*id != apart && self.draw(9 + id, 2) == 1);
+    fn partition_side(&self, nodes: u64) -> Vec<NodeId> {
+        let alone = self.node(nodes);
+        let apart = self.other_node(alone, nodes);
+        let joins = |id: &NodeId| {
+            *id == alone || (*id != apart && self.draw(Parameter::SideOf(*id), 2) == 1)
+        };
         (1..=nodes).filter(joins).collect()
     }
 
     /// Draws a node other than `node`, unless the cluster has no other.
-    fn other(&self, node: NodeId, nodes: u64) -> NodeId {
-        let step = 1 + self.draw(3, nodes.saturating_sub(1));
+    fn other_node(&self, node: NodeId, nodes: u64) -> NodeId {
+        let step = 1 + self.draw(Parameter::OtherNode, nodes.saturating_sub(1));
         1 + (node - 1 + step) % nodes
     }
 
-    fn around_zero(&self, max: u64) -> i64 {
-        self.draw(4, 2 * max + 1) as i64 - max as i64
+    fn clock_error(&self, max: u64) -> i64 {
+        self.draw(Parameter::ClockError, 2 * max + 1) as i64 - max as i64
     }
 }
 

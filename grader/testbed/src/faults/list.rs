@@ -19,6 +19,7 @@ pub(crate) struct Occurrence<'a> {
 /// The fates of individual messages, and the indices of the planned faults and choices to keep.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct FaultList {
+    /// The key is the sender, the receiver, the [`hash`] of the text, and [`Occurrence::nth`].
     messages: BTreeMap<(NodeId, NodeId, u64, u32), Fate>,
     planned: Vec<u32>,
 }
@@ -34,7 +35,7 @@ impl FaultList {
                     message,
                     nth,
                 } => {
-                    list.at((*from, *to), message, *nth).lost = true;
+                    list.fate_mut((*from, *to), message, *nth).lost = true;
                 }
                 Fault::Delayed {
                     from,
@@ -43,7 +44,7 @@ impl FaultList {
                     nth,
                     by,
                 } => {
-                    list.at((*from, *to), message, *nth).late_us = micros(*by);
+                    list.fate_mut((*from, *to), message, *nth).late_us = micros(*by);
                 }
                 Fault::Duplicated {
                     from,
@@ -52,7 +53,7 @@ impl FaultList {
                     nth,
                     late,
                 } => {
-                    list.at((*from, *to), message, *nth).copy_late_us = Some(micros(*late));
+                    list.fate_mut((*from, *to), message, *nth).copy_late_us = Some(micros(*late));
                 }
                 Fault::Planned(planned) => list.planned.push(planned.index),
             }
@@ -99,7 +100,7 @@ impl FaultList {
         }
     }
 
-    fn at(&mut self, (from, to): (NodeId, NodeId), text: &str, nth: u32) -> &mut Fate {
+    fn fate_mut(&mut self, (from, to): (NodeId, NodeId), text: &str, nth: u32) -> &mut Fate {
         self.messages
             .entry((from, to, hash(text), nth))
             .or_default()
@@ -110,7 +111,7 @@ impl FaultList {
     }
 
     /// Whether the list includes the planned fault `index`.
-    pub(crate) fn plans(&self, index: u32) -> bool {
+    pub(crate) fn includes_planned(&self, index: u32) -> bool {
         self.planned.contains(&index)
     }
 
@@ -211,23 +212,24 @@ mod tests {
         assert_eq!(faults.len(), 5);
         let written = FaultList::new(&faults).to_text();
         let listed = FaultSource::Listed(FaultList::from_text(&written));
-        let of = |link, occurrence| listed.of(&Draws::new(0), &Network::new(), link, occurrence);
+        let fate_of =
+            |link, occurrence| listed.fate(&Draws::new(0), &Network::new(), link, occurrence);
         for (nth, fate) in (1..).zip(fates) {
-            assert_eq!(of((3, 4, 99), Some(say(nth))), fate);
+            assert_eq!(fate_of((3, 4, 99), Some(say(nth))), fate);
         }
-        let calm = Fate::default();
-        assert_eq!(of((4, 3, 1), Some(say(1))), calm);
+        let fault_free = Fate::default();
+        assert_eq!(fate_of((4, 3, 1), Some(say(1))), fault_free);
         assert_eq!(
-            of(
+            fate_of(
                 (3, 4, 1),
                 Some(Occurrence {
                     text: "hallo",
                     nth: 1
                 })
             ),
-            calm
+            fault_free
         );
-        assert_eq!(of((3, 4, 1), None), calm);
+        assert_eq!(fate_of((3, 4, 1), None), fault_free);
         assert!(
             listed.needs_message_text()
                 && !FaultSource::Listed(FaultList::new(&[])).needs_message_text()

@@ -22,7 +22,9 @@ use crate::time::{micros, ms};
 pub struct FaultMix {
     pub(crate) window: Duration,
     pub(crate) kinds: Vec<Fault>,
+    /// If set, crashes are permanent, and a run has at most this many.
     pub(crate) max_stopped: Option<usize>,
+    /// The nodes that may crash, unless all may.
     nodes: Option<Vec<NodeId>>,
     pub(crate) busy_times: Vec<Duration>,
     is_aimed: bool,
@@ -135,7 +137,7 @@ impl FaultMix {
         if self.kinds.is_empty() {
             return Vec::new();
         }
-        let mut draw = Draw {
+        let mut planner = Planner {
             mix: self,
             nodes,
             moments: Vec::new(),
@@ -143,28 +145,32 @@ impl FaultMix {
         };
 
         // Choose the few moments around which the faults gather.
-        for _ in 0..2 + draw.random.below(3) {
-            let moment = if self.busy_times.is_empty() || draw.random.below(4) == 0 {
-                draw.any_time()
+        for _ in 0..2 + planner.random.below(3) {
+            let moment = if self.busy_times.is_empty() || planner.random.below(4) == 0 {
+                planner.any_time()
             } else {
-                draw.random.pick(&self.busy_times)
+                planner.random.pick(&self.busy_times)
             };
-            draw.moments.push(moment);
+            planner.moments.push(moment);
         }
 
         // Draw the faults, and skip any that would stop a node that is already stopped.
         let mut faults: Vec<PlannedFault> = Vec::new();
-        let mut stopped = Vec::new();
+        let mut stop_count = 0;
         let counts: &[usize] = if self.is_aimed {
             &[1, 1, 2]
         } else {
             &[1, 2, 3, 3, 4, 4, 5, 6, 8, 12]
         };
-        for _ in 0..draw.random.pick(counts) {
-            let mut begins = if self.is_aimed { ms(0) } else { draw.start() };
-            let kind = draw.random.pick(&self.kinds);
-            let mut ends = draw.end(begins);
-            let Some(mut kind) = draw.fault(kind, begins, &mut ends) else {
+        for _ in 0..planner.random.pick(counts) {
+            let mut begins = if self.is_aimed {
+                ms(0)
+            } else {
+                planner.start_time()
+            };
+            let category = planner.random.pick(&self.kinds);
+            let mut ends = planner.end_time(begins);
+            let Some(mut kind) = planner.fault(category, begins, &mut ends) else {
                 continue;
             };
             match (&mut kind, self.max_stopped) {
@@ -172,15 +178,15 @@ impl FaultMix {
                     if let Effect::Burst { at, is_copy, .. } = &mut fault.effect {
                         // Half of the replays repeat all that their route has carried since the
                         // window began.
-                        if *is_copy && !self.is_aimed && draw.random.below(2) == 0 {
+                        if *is_copy && !self.is_aimed && planner.random.below(2) == 0 {
                             (begins, ends) = (Duration::ZERO, *at);
                         }
                         *at += now;
                     }
                 }
-                (FaultKind::Crash(_), Some(max)) if stopped.len() == max => continue,
+                (FaultKind::Crash(_), Some(max)) if stop_count == max => continue,
                 (&mut FaultKind::Crash(node), Some(_)) => {
-                    stopped.push(node);
+                    stop_count += 1;
                     kind = FaultKind::Stop(node);
                 }
                 _ => {}
@@ -191,8 +197,8 @@ impl FaultMix {
             }
         }
 
-        if !self.is_aimed && draw.random.below(3) == 0 {
-            faults.extend(draw.noise(now));
+        if !self.is_aimed && planner.random.below(3) == 0 {
+            faults.extend(planner.noise(now));
         }
         faults.sort_by_key(|fault| fault.begins);
         faults
@@ -200,7 +206,7 @@ impl FaultMix {
 }
 
 /// The state that is shared while the faults of one run are drawn.
-struct Draw<'a> {
+struct Planner<'a> {
     mix: &'a FaultMix,
     random: Random,
     nodes: u64,
@@ -208,7 +214,7 @@ struct Draw<'a> {
     moments: Vec<Duration>,
 }
 
-impl Draw<'_> {
+impl Planner<'_> {
     fn any_time(&mut self) -> Duration {
         Duration::from_micros(self.random.next() % micros(self.mix.window).max(1))
     }
@@ -220,7 +226,7 @@ impl Draw<'_> {
         Duration::from_micros((micros(self.mix.window) as f64 * share) as u64)
     }
 
-    fn near(&mut self, moment: Duration) -> Duration {
+    fn time_near(&mut self, moment: Duration) -> Duration {
         let offset = self.span(0.000_2, 0.02);
         match self.random.below(3) {
             0 => moment.saturating_sub(offset).min(self.mix.window),
@@ -228,22 +234,22 @@ impl Draw<'_> {
         }
     }
 
-    fn start(&mut self) -> Duration {
+    fn start_time(&mut self) -> Duration {
         if self.random.below(4) == 0 {
             return self.any_time();
         }
         let moment = self.random.pick(&self.moments);
-        self.near(moment)
+        self.time_near(moment)
     }
 
-    fn end(&mut self, begins: Duration) -> Duration {
+    fn end_time(&mut self, begins: Duration) -> Duration {
         let mut later = self.moments.clone();
         later.retain(|moment| *moment > begins);
         let ends = match self.random.below(6) {
             0 => self.mix.window,
             1..4 if !later.is_empty() => {
                 let moment = self.random.pick(&later);
-                self.near(moment)
+                self.time_near(moment)
             }
             _ => begins + self.span(0.01, 1.0),
         };
@@ -251,7 +257,7 @@ impl Draw<'_> {
     }
 
     /// Draws a node other than `node`, unless the cluster has no other.
-    fn other(&mut self, node: NodeId) -> NodeId {
+    fn other_node(&mut self, node: NodeId) -> NodeId {
         1 + (node + self.random.next() % (self.nodes - 1).max(1)) % self.nodes
     }
 
@@ -300,7 +306,7 @@ impl Draw<'_> {
         };
 
         // Choose which messages it affects.
-        let other = self.other(node);
+        let other = self.other_node(node);
         let route = self.random.pick(&[
             Route::Any,
             Route::From(node),
@@ -401,7 +407,7 @@ impl Draw<'_> {
 
     /// Cuts off `node`, alone or with some of the other nodes.
     fn partition(&mut self, node: NodeId) -> FaultKind {
-        let apart = self.other(node);
+        let apart = self.other_node(node);
         let is_alone = self.random.below(3) > 0;
         let mut side: Vec<_> = (1..=self.nodes).collect();
         side.retain(|id| *id == node || (*id != apart && !is_alone && self.random.below(2) == 0));

@@ -1,8 +1,8 @@
 //! Decides the fate of each message, either at random or from a list of faults.
 
 use crate::faults::list::{FaultList, Occurrence};
-use crate::network::Network;
 use crate::network::fate::Fate;
+use crate::network::{Chance, Network};
 use crate::process::NodeId;
 use crate::random::draws::{Draws, Purpose, below};
 
@@ -18,7 +18,7 @@ pub(crate) enum FaultSource {
 impl FaultSource {
     /// Returns the fate of the `nth` message from `from` to `to`. Only a list needs its
     /// `occurrence`.
-    pub(crate) fn of(
+    pub(crate) fn fate(
         &self,
         draws: &Draws,
         network: &Network,
@@ -26,7 +26,7 @@ impl FaultSource {
         occurrence: Option<Occurrence<'_>>,
     ) -> Fate {
         match self {
-            FaultSource::Drawn => draw(draws, network, from << 16 | to, u64::from(nth)),
+            FaultSource::Drawn => draw_fate(draws, network, from << 16 | to, u64::from(nth)),
             FaultSource::Listed(list) => list.find((from, to), occurrence).unwrap_or_default(),
         }
     }
@@ -40,13 +40,13 @@ impl FaultSource {
     pub(crate) fn happens(&self, index: u32) -> bool {
         match self {
             FaultSource::Drawn => true,
-            FaultSource::Listed(list) => list.plans(index),
+            FaultSource::Listed(list) => list.includes_planned(index),
         }
     }
 }
 
-fn draw(draws: &Draws, network: &Network, link: u64, nth: u64) -> Fate {
-    let strikes = |chance: crate::network::Chance, purpose| {
+fn draw_fate(draws: &Draws, network: &Network, link: u64, nth: u64) -> Fate {
+    let strikes = |chance: Chance, purpose| {
         !chance.is_never() && chance.strikes(draws.at(purpose, link, nth))
     };
     let spread = network.delay_max_us - network.delay_min_us;
@@ -82,7 +82,7 @@ mod tests {
     fn drawn(network: Network, count: u32) -> Vec<Fate> {
         let draws = Draws::new(11);
         (1..=count)
-            .map(|nth| FaultSource::Drawn.of(&draws, &network, (1, 2, nth), None))
+            .map(|nth| FaultSource::Drawn.fate(&draws, &network, (1, 2, nth), None))
             .collect()
     }
 
@@ -168,12 +168,12 @@ mod tests {
     fn each_link_has_its_own_random_stream() {
         let draws = Draws::new(3);
         let on = |from, to| -> Vec<u64> {
-            let of = |nth| {
+            let delay = |nth| {
                 FaultSource::Drawn
-                    .of(&draws, &Network::new(), (from, to, nth), None)
+                    .fate(&draws, &Network::new(), (from, to, nth), None)
                     .late_us
             };
-            (0..20).map(of).collect()
+            (0..20).map(delay).collect()
         };
         assert_ne!(on(1, 2), on(2, 1));
         assert_ne!(on(1, 2), on(1, 3));

@@ -9,7 +9,7 @@ pub(crate) struct NodeSet {
 }
 
 impl NodeSet {
-    pub(crate) fn of(ids: &[NodeId]) -> Self {
+    pub(crate) fn new(ids: &[NodeId]) -> Self {
         let mut words = Vec::new();
         for id in ids {
             let word = (*id / 64) as usize;
@@ -21,7 +21,7 @@ impl NodeSet {
         Self { words }
     }
 
-    pub(crate) fn has(&self, id: NodeId) -> bool {
+    pub(crate) fn contains(&self, id: NodeId) -> bool {
         let word = self.words.get((id / 64) as usize).copied().unwrap_or(0);
         word & (1 << (id % 64)) != 0
     }
@@ -39,8 +39,8 @@ struct Barrier {
 
 impl Barrier {
     fn blocks(&self, from: NodeId, to: NodeId) -> bool {
-        (self.from.has(from) && self.to.has(to))
-            || (self.both_ways && self.from.has(to) && self.to.has(from))
+        (self.from.contains(from) && self.to.contains(to))
+            || (self.both_ways && self.from.contains(to) && self.to.contains(from))
     }
 }
 
@@ -64,8 +64,8 @@ impl Links {
         both_ways: bool,
         planned: Option<u32>,
     ) {
-        let from = NodeSet::of(from);
-        let to = NodeSet::of(to);
+        let from = NodeSet::new(from);
+        let to = NodeSet::new(to);
         self.barriers.push(Barrier {
             from,
             to,
@@ -82,10 +82,10 @@ impl Links {
 
     /// Removes the one-way cuts that cover exactly this link.
     pub(crate) fn mend(&mut self, from: NodeId, to: NodeId) {
-        let from = NodeSet::of(&[from]);
-        let to = NodeSet::of(&[to]);
+        let from = NodeSet::new(&[from]);
+        let to = NodeSet::new(&[to]);
         self.barriers
-            .retain(|b| b.both_ways || b.from != from || b.to != to);
+            .retain(|cut| cut.both_ways || cut.from != from || cut.to != to);
     }
 
     pub(crate) fn mend_all(&mut self) {
@@ -117,8 +117,8 @@ mod tests {
 
     #[test]
     fn a_set_contains_exactly_the_given_nodes() {
-        let set = NodeSet::of(&[1, 64, 200]);
-        let members: Vec<u64> = (0..300).filter(|id| set.has(*id)).collect();
+        let set = NodeSet::new(&[1, 64, 200]);
+        let members: Vec<u64> = (0..300).filter(|id| set.contains(*id)).collect();
         assert_eq!(members, [1, 64, 200]);
     }
 

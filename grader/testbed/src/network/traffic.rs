@@ -94,11 +94,11 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn of(&mut self, node: u64) -> &mut Traffic {
+    pub(crate) fn traffic_mut(&mut self, node: u64) -> &mut Traffic {
         &mut self.totals[node as usize]
     }
 
-    pub(crate) fn read(&self, node: u64) -> Traffic {
+    pub(crate) fn traffic(&self, node: u64) -> Traffic {
         self.totals[node as usize]
     }
 
@@ -144,7 +144,7 @@ impl Ledger {
             return Traffic::default();
         };
         let at_start = |round: usize| rounds.starts.get(round).map(|totals| totals[node as usize]);
-        let end = at_start(round + 1).unwrap_or(self.read(node));
+        let end = at_start(round + 1).unwrap_or(self.traffic(node));
         at_start(round).map_or(Traffic::default(), |start| end - start)
     }
 }
@@ -182,22 +182,22 @@ mod tests {
     #[test]
     fn the_total_is_over_all_nodes() {
         let mut ledger = Ledger::new(3);
-        *ledger.of(1) += ONE_OF_EACH;
-        *ledger.of(3) += ONE_OF_EACH;
+        *ledger.traffic_mut(1) += ONE_OF_EACH;
+        *ledger.traffic_mut(3) += ONE_OF_EACH;
         assert_eq!(ledger.total().sent, 2);
-        assert_eq!((ledger.read(1).lost, ledger.read(2).lost), (3, 0));
+        assert_eq!((ledger.traffic(1).lost, ledger.traffic(2).lost), (3, 0));
     }
 
     #[test]
     fn a_round_counts_what_happened_between_its_ends() {
         let mut ledger = Ledger::new(1);
-        ledger.of(1).sent = 7;
+        ledger.traffic_mut(1).sent = 7;
         ledger.count_rounds(Time::from_micros(500), ms(1));
         ledger.advance(Time::from_micros(1_499));
-        ledger.of(1).sent += 1;
+        ledger.traffic_mut(1).sent += 1;
         assert_eq!((ledger.rounds_ended(), ledger.round(0, 1).sent), (0, 1));
         ledger.advance(Time::from_micros(1_500));
-        ledger.of(1).sent += 2;
+        ledger.traffic_mut(1).sent += 2;
         assert_eq!((ledger.rounds_ended(), ledger.round(0, 1).sent), (1, 1));
         assert_eq!(ledger.round(1, 1).sent, 2);
         ledger.advance(Time::from_micros(3_500));

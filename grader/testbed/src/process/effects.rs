@@ -9,8 +9,8 @@ use crate::time::Time;
 /// An action that a process has requested during a step.
 pub(crate) enum Effect<P: Process> {
     Send(NodeId, P::Message),
-    Set(P::Timer, Duration),
-    Cancel(P::Timer),
+    SetTimer(P::Timer, Duration),
+    CancelTimer(P::Timer),
     Note(String),
 }
 
@@ -93,12 +93,12 @@ impl<P: Process> Effects<P> {
     /// Sets `timer` to fire once `after` has passed on this node's clock. It replaces an equal
     /// timer that is pending.
     pub fn set_timer(&mut self, timer: P::Timer, after: Duration) {
-        self.list.push(Effect::Set(timer, after));
+        self.list.push(Effect::SetTimer(timer, after));
     }
 
     /// Cancels `timer`, if it is pending.
     pub fn cancel_timer(&mut self, timer: &P::Timer) {
-        self.list.push(Effect::Cancel(timer.clone()));
+        self.list.push(Effect::CancelTimer(timer.clone()));
     }
 
     /// This node's number.

@@ -10,6 +10,10 @@ pub(crate) use effects::{Effect, NodeContext};
 /// A node's number. The nodes of a cluster of `n` are `1..=n`.
 pub type NodeId = u64;
 
+/// Takes the place of a node where there is none: for the sender of a timer, for a client, and for
+/// an event of the whole cluster.
+pub(crate) const NO_NODE: NodeId = 0;
+
 /// A sans-io process: inputs come in through its methods, effects go out through [`Effects`].
 ///
 /// The simulator never clones or compares a process, so it can wrap any type. To be repeatable, a

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::faults::instance::is_or_are;
 use crate::network::cause::Cause;
-use crate::process::NodeId;
+use crate::process::{NO_NODE, NodeId};
 use crate::time::Millis;
 
 /// One line of a schedule.
@@ -163,7 +163,7 @@ impl fmt::Display for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:>6}. {:>14}  ", self.step, Millis(self.at).to_string())?;
         match self.node {
-            0 => f.write_str("cluster: ")?,
+            NO_NODE => f.write_str("cluster: ")?,
             node => write!(f, "node {node}: ")?,
         }
         self.what.fmt(f)

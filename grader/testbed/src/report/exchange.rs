@@ -59,7 +59,10 @@ impl Sample {
 
     /// Returns the shortest exchange in the sample.
     pub(crate) fn exchange(&self) -> Option<Exchange> {
-        let cycles = self.arrivals.keys().filter_map(|it| self.cycle_from(it));
+        let cycles = self
+            .arrivals
+            .keys()
+            .filter_map(|start| self.cycle_from(start));
         let cycle = cycles.min_by_key(Vec::len)?;
         let with_text = |shape: &Shape| (shape.clone(), self.arrivals[shape].latest_text.clone());
         Some(Exchange(cycle.into_iter().map(with_text).collect()))

@@ -231,7 +231,7 @@ impl Failure {
     /// Draws the steps that led to a broken rule. After a timeout, it lists the nodes' states
     /// instead.
     fn write_picture(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let run = picture::of(&self.schedule, &self.marks, self.is_sim);
+        let run = picture::diagram(&self.schedule, &self.marks, self.is_sim);
         if run.is_none() || (self.is_sim && self.kind == Kind::Panic) {
             let when = if run.is_some() {
                 " before this step"
@@ -261,8 +261,10 @@ impl Failure {
         }
         // The very last event is the failure itself.
         let before = self.schedule.split_last().map_or(&[][..], |(_, rest)| rest);
-        let mut last = before[before.len().saturating_sub(MAX_STALL_EVENTS)..].iter();
-        last.try_for_each(|event| writeln!(f, "{event}"))
+        for event in &before[before.len().saturating_sub(MAX_STALL_EVENTS)..] {
+            writeln!(f, "{event}")?;
+        }
+        Ok(())
     }
 
     fn write_faults(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

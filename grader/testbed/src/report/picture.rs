@@ -31,13 +31,17 @@ type Steps<'a> = BTreeMap<u64, Step<'a>>;
 
 /// Builds a diagram of what led to the steps in `marks`. Returns `None` if no step is marked, as
 /// after a timeout.
-pub(crate) fn of(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run> {
-    let steps = steps(schedule);
-    let select = if is_sim { select_changes } else { select };
+pub(crate) fn diagram(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run> {
+    let steps = collect_steps(schedule);
+    let select = if is_sim {
+        select_changes
+    } else {
+        select_causes
+    };
     let kept: Vec<u64> = select(&steps, marks).into_iter().collect();
     let first = *kept.first()?;
 
-    let mut after = first;
+    let mut previous = first;
     let mut rows = Vec::new();
     for &number in &kept {
         let step = &steps[&number];
@@ -53,14 +57,13 @@ pub(crate) fn of(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run>
             cause: step.cause.clone(),
             state: step.state.map(str::to_owned),
             is_marked: marks.contains(&number),
-            faults: faults(schedule, after..number, is_sim),
+            faults: recent_faults(schedule, previous..number, is_sim),
         });
-        after = number;
+        previous = number;
     }
     rows[0].faults = last_cut(schedule, first);
-    let steps = schedule.last().map_or(0, |event| event.step);
     Some(Run {
-        steps,
+        steps: schedule.last().map_or(0, |event| event.step),
         rows,
         lanes: Vec::new(),
     })
@@ -84,7 +87,7 @@ pub(crate) fn last_states(schedule: &[Event]) -> BTreeMap<NodeId, &str> {
     noted.collect()
 }
 
-fn steps(schedule: &[Event]) -> Steps<'_> {
+fn collect_steps(schedule: &[Event]) -> Steps<'_> {
     let mut steps = Steps::new();
     for event in schedule {
         let (from, cause) = match &event.what {
@@ -116,7 +119,7 @@ fn steps(schedule: &[Event]) -> Steps<'_> {
 }
 
 /// Selects the marked steps and their causes, and fills the gaps between them if there is room.
-fn select(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
+fn select_causes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
     let mut kept = BTreeSet::new();
     for &mark in marks {
         keep_with_causes(steps, &mut kept, step_that_set_role(steps, mark));
@@ -130,8 +133,8 @@ fn select(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
     // Add what the marked nodes did in between, with its causes.
     let chains = kept.clone();
     for node in marks.iter().filter_map(|mark| Some(steps.get(mark)?.node)) {
-        for heard in steps_between(steps, &kept, node) {
-            keep_with_causes(steps, &mut kept, heard);
+        for number in steps_between(steps, &kept, node) {
+            keep_with_causes(steps, &mut kept, number);
         }
     }
     if kept.len() > MAX_ROWS {
@@ -171,13 +174,16 @@ fn select_changes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
     let mut extra = Vec::new();
     let nodes: BTreeSet<_> = kept.iter().map(|number| steps[number].node).collect();
     for node in nodes {
-        let latest = steps.iter().rev();
-        let own = latest.filter(|(number, step)| step.node == node && !kept.contains(number));
+        let own = steps
+            .iter()
+            .rev()
+            .filter(|(number, step)| step.node == node && !kept.contains(number));
         let (changes, mut others): (Vec<_>, Vec<_>) =
             own.partition(|(_, step)| step.state.is_some());
         extra.extend((0..).zip(changes.into_iter().filter(|(_, step)| !step.is_first_boot)));
         let is_marked = marked.iter().any(|(_, step)| step.node == node);
         others.retain(|(_, step)| is_marked && step.from.is_some());
+        // These ranks come after those of all the changes that could fit.
         extra.extend((MAX_ROWS..MAX_ROWS + MAX_OTHER_MESSAGES).zip(others));
     }
     extra.sort_by_key(|(rank, _)| *rank);
@@ -196,7 +202,8 @@ fn keep_with_causes(steps: &Steps<'_>, kept: &mut BTreeSet<u64>, mut number: u64
     }
 }
 
-/// Finds the step in which the node of step `number` took on its current role.
+/// Finds the step in which the node of step `number` took on its current role. By convention, the
+/// role is the part of a node's state before the first comma.
 fn step_that_set_role(steps: &Steps<'_>, number: u64) -> u64 {
     let role = |state: &str| state.split(',').next().unwrap_or_default().to_owned();
     let Some(node) = steps.get(&number).map(|step| step.node) else {
@@ -230,7 +237,7 @@ fn steps_between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u
 }
 
 /// Describes the most recent faults within a range of steps.
-fn faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) -> Vec<String> {
+fn recent_faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) -> Vec<String> {
     // In a `Sim`, late messages that have no row of their own would crowd out the crashes.
     let is_clutter = |event: &Event| {
         is_sim && matches!(event.what, What::Late { .. }) && event.step + 1 < steps.end

@@ -34,6 +34,7 @@ pub struct Recording {
     rows: Vec<Row>,
     /// For each row, the row before it on the same node.
     previous: Vec<Option<usize>>,
+    /// The latest row of each node.
     last: HashMap<NodeId, usize>,
     /// The row in which a node last sent a message.
     sent: HashMap<(NodeId, String), usize>,
@@ -143,28 +144,26 @@ impl Recording {
     }
 
     /// Builds a diagram from the most important rows that fit.
-    fn run(&self) -> Run {
+    fn diagram(&self) -> Run {
         let mut nodes = BTreeSet::new();
-        let has_lanes = |index: &usize| {
-            let row = &self.rows[*index];
-            let mut more = nodes.clone();
-            more.extend(row.from.into_iter().chain([row.node]));
-            let fits = more.len() <= MAX_NODES;
-            if fits {
-                nodes = more;
+        let mut kept = Vec::new();
+        for index in self.ranking() {
+            let row = &self.rows[index];
+            let mut needed_nodes = nodes.clone();
+            needed_nodes.insert(row.node);
+            needed_nodes.extend(row.from);
+            if needed_nodes.len() <= MAX_NODES {
+                nodes = needed_nodes;
+                kept.push(index);
             }
-            fits
-        };
-        let mut kept: Vec<usize> = self
-            .ranking()
-            .into_iter()
-            .filter(has_lanes)
-            .take(MAX_ROWS)
-            .collect();
+            if kept.len() == MAX_ROWS {
+                break;
+            }
+        }
 
         // Faults take up lines too, so drop the least important rows until everything fits.
         loop {
-            let run = self.run_of(kept.clone());
+            let run = self.diagram_of_rows(kept.clone());
             let lines: usize = run.rows.iter().map(|row| 1 + row.faults.len()).sum();
             if lines <= MAX_LINES {
                 return run;
@@ -173,7 +172,7 @@ impl Recording {
         }
     }
 
-    fn run_of(&self, mut kept: Vec<usize>) -> Run {
+    fn diagram_of_rows(&self, mut kept: Vec<usize>) -> Run {
         kept.sort_unstable();
         let mut run = Run {
             steps: self.rows.len() as u64,
@@ -209,7 +208,7 @@ impl fmt::Display for Recording {
         if self.rows.is_empty() {
             return Ok(());
         }
-        picture::write(&self.run(), f)
+        picture::write(&self.diagram(), f)
     }
 }
 
@@ -246,7 +245,7 @@ node   C   P1  P2
        │   │   │   participant 2 crashes
     3. │══▶✗   │   C to P1: Abort: Committed (breaks the rule)
 3 of 3 steps led there. ✗: the rule breaks here. ●: a new state.";
-        assert_eq!(format!("\n{}", run.run().text()), expected);
+        assert_eq!(format!("\n{}", run.diagram().text()), expected);
     }
 
     #[test]
@@ -258,7 +257,7 @@ node   C   P1  P2
                 run.step(2, "unrelated");
             }
         });
-        let rows = run.run().rows;
+        let rows = run.diagram().rows;
         let steps: Vec<u64> = rows.iter().map(|row| row.step).collect();
         let last_timeouts = (22..=60).step_by(2);
         assert_eq!(steps, [vec![1], last_timeouts.collect(), vec![62]].concat());
@@ -273,7 +272,7 @@ node   C   P1  P2
                 run.mark(node);
             }
         });
-        assert_eq!(crowd.run().nodes(), [0, 1, 95, 96, 97, 98, 99]);
+        assert_eq!(crowd.diagram().nodes(), [0, 1, 95, 96, 97, 98, 99]);
         let faulty = ignored_abort(|run| {
             for _ in 0..50 {
                 run.fault("a message is lost");
@@ -281,7 +280,7 @@ node   C   P1  P2
                 run.set_state(1, "Ready");
             }
         });
-        let run = faulty.run();
+        let run = faulty.diagram();
         let faults: usize = run.rows.iter().map(|row| row.faults.len()).sum();
         assert_eq!((run.rows.len(), faults), (13, 13));
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::network::LATENCY;
-use crate::process::NodeId;
+use crate::process::{NO_NODE, NodeId};
 use crate::report::event::{Event, What};
 
 /// The space in a report for the steps before the retries.
@@ -91,27 +91,27 @@ pub fn describe(steps: &[Step], window_start: Duration) -> String {
     let (earlier, retries) = steps.split_at(last_other.map_or(0, |place| place + 1));
 
     let mut seen = BTreeSet::new();
-    let mut earlier: Vec<_> = earlier.iter().collect();
-    earlier.retain(|step| seen.insert((&step.nodes, &step.text)));
-    let mut earlier = lines_that_fit(earlier.into_iter().rev(), MAX_EARLIER_CHARS);
-    earlier.reverse();
+    let mut distinct: Vec<_> = earlier.iter().collect();
+    distinct.retain(|step| seen.insert((&step.nodes, &step.text)));
+    let mut earlier_lines = lines_that_fit(distinct.into_iter().rev(), MAX_EARLIER_CHARS);
+    earlier_lines.reverse();
     let mut text = String::new();
     let mut since = "From the start";
-    if !earlier.is_empty() {
+    if !earlier_lines.is_empty() {
         text = format!(
             "The last steps that did something new:\n{}",
-            earlier.concat()
+            earlier_lines.concat()
         );
         since = "After that";
     }
 
     let mut seen = BTreeSet::new();
-    let retries = retries.iter().filter(|step| seen.insert(step.shape()));
-    let retries = lines_that_fit(retries, MAX_RETRY_CHARS).concat();
-    if retries.is_empty() {
+    let distinct = retries.iter().filter(|step| seen.insert(step.shape()));
+    let retry_text = lines_that_fit(distinct, MAX_RETRY_CHARS).concat();
+    if retry_text.is_empty() {
         text += &format!("{since}, no node sends anything.\n");
     } else {
-        text += &format!("{since}, only steps like these repeat:\n{retries}");
+        text += &format!("{since}, only steps like these repeat:\n{retry_text}");
     }
     text
 }
@@ -136,7 +136,7 @@ fn lines_that_fit<'a>(steps: impl Iterator<Item = &'a Step>, max_chars: usize) -
 /// facts.
 pub(crate) fn describe_sim(schedule: &[Event]) -> String {
     let name = |node| match node {
-        0 => "the network".to_owned(),
+        NO_NODE => "the network".to_owned(),
         node => format!("node {node}"),
     };
     let mut steps = Vec::new();

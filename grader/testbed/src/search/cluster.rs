@@ -15,7 +15,7 @@ use crate::report::failure::{Broken, Check, Failure};
 use crate::rerun::{self, Search, Task};
 use crate::search::description::{decode_run, encode_run};
 use crate::search::exhaust::{self, Bounds, Coverage};
-use crate::search::shrink::{RunOutcome, diagnose, recorded_failure, unshrunk};
+use crate::search::shrink::{RunOutcome, diagnose, recorded_failure, unshrunk_failure};
 use crate::world::{Factory, World};
 
 /// A fixed number of nodes, each made by the same factory. Every run starts from a new [`World`]. A
@@ -190,7 +190,7 @@ impl<P: Process> Cluster<P> {
         bounds: &Bounds,
         prepare: impl Fn(&mut World<P>) -> Check,
     ) -> Result<Coverage, Box<Failure>> {
-        let make = |recorded| {
+        let make_world = |recorded| {
             let settings = Settings {
                 seed: 0,
                 fault_source: FaultSource::Listed(Default::default()),
@@ -198,7 +198,7 @@ impl<P: Process> Cluster<P> {
             };
             World::new(self.nodes, self.factory.clone(), settings)
         };
-        exhaust::run(bounds, &make, &prepare)
+        exhaust::run(bounds, &make_world, &prepare)
     }
 
     /// Makes one run of a [campaign](crate::campaign). The scenario calls [`World::inject`] to
@@ -213,11 +213,11 @@ impl<P: Process> Cluster<P> {
         scenario: impl Fn(&mut World<P>) -> Check,
     ) -> Result<(), String> {
         let settings = Settings::drawn(injector.seed(), injector.is_reported());
-        let report = self.run(settings, &scenario);
-        let Some(broken) = report.broken else {
+        let outcome = self.run(settings, &scenario);
+        let Some(broken) = outcome.broken else {
             return Ok(());
         };
-        let failure = recorded_failure(broken, injector.seed(), report.trace.unwrap_or_default());
+        let failure = recorded_failure(broken, injector.seed(), outcome.trace.unwrap_or_default());
         Err(failure.without_faults().to_string())
     }
 
@@ -239,12 +239,12 @@ impl<P: Process> Cluster<P> {
         seed: u64,
         scenario: &dyn Fn(&mut World<P>) -> Check,
     ) -> Option<BeforeFailure<P>> {
-        let report = self.run(Settings::drawn(seed, true), scenario);
-        let broken = report.broken?;
-        let events = report.trace?.events;
-        let next = events.into_iter().find(|event| event.step == report.steps);
+        let outcome = self.run(Settings::drawn(seed, true), scenario);
+        let broken = outcome.broken?;
+        let events = outcome.trace?.events;
+        let next = events.into_iter().find(|event| event.step == outcome.steps);
         let mut world = self.steer(seed);
-        world.run_up_to_step(report.steps, scenario);
+        world.run_up_to_step(outcome.steps, scenario);
         Some(BeforeFailure {
             world,
             next,
@@ -259,39 +259,41 @@ impl<P: Process> Cluster<P> {
     ) -> Result<Explored, Box<Failure>> {
         let search = Search::begin();
         let mut explored = Explored::default();
-        let outcome = match search.task() {
+        let result = match search.task() {
             Task::Search => (1..).zip(seeds).try_for_each(|(number, seed)| {
-                let report = self.run_or_fail(seed, scenario)?;
+                let outcome = self.run_and_shrink(seed, scenario)?;
                 explored.runs = number;
-                explored.steps += report.steps;
-                explored.delivered += report.delivered;
+                explored.steps += outcome.steps;
+                explored.delivered += outcome.delivered;
                 Ok(())
             }),
             Task::Skip => Ok(()),
             Task::Only(run) => {
                 let settings = decode_run(run);
                 let seed = settings.seed;
-                let broken = self.run(settings, scenario).broken;
-                broken.map_or(Ok(()), |broken| Err(Box::new(unshrunk(broken, seed))))
+                match self.run(settings, scenario).broken {
+                    Some(broken) => Err(Box::new(unshrunk_failure(broken, seed))),
+                    None => Ok(()),
+                }
             }
         };
-        search.end(outcome.is_err());
-        outcome.map(|()| explored)
+        search.end(result.is_err());
+        result.map(|()| explored)
     }
 
-    fn run_or_fail(
+    fn run_and_shrink(
         &self,
         seed: u64,
         scenario: &dyn Fn(&mut World<P>) -> Check,
     ) -> Result<RunOutcome, Box<Failure>> {
-        let report = self.run(Settings::drawn(seed, false), scenario);
-        let Some(broken) = report.broken else {
-            return Ok(report);
+        let outcome = self.run(Settings::drawn(seed, false), scenario);
+        let Some(broken) = outcome.broken else {
+            return Ok(outcome);
         };
         // Without its delays and losses, an exchange can take a hundred times as many steps.
         let limited = |world: &mut World<P>| {
             if !world.engine.is_recorded() {
-                world.limit_exchanges(2 * report.steps);
+                world.limit_exchanges(2 * outcome.steps);
             }
             scenario(world)
         };
@@ -305,7 +307,7 @@ impl<P: Process> Cluster<P> {
                 &limited,
             )
         };
-        Err(Box::new(diagnose(seed, broken, report.steps, &mut rerun)))
+        Err(Box::new(diagnose(seed, broken, outcome.steps, &mut rerun)))
     }
 
     /// Makes one run without shrinking, and returns the rule that it broke.
@@ -322,9 +324,9 @@ impl<P: Process> Cluster<P> {
         rerun::start_run(&|| encode_run(&settings));
         let guard = PrintSeedOnPanic(settings.seed);
         let mut world = World::new(self.nodes, self.factory.clone(), settings);
-        let outcome = catch_unwind(AssertUnwindSafe(|| scenario(&mut world)));
-        let outcome = outcome.unwrap_or_else(|panic| world.fail_by_panic(panic));
-        let broken = match outcome {
+        let result = catch_unwind(AssertUnwindSafe(|| scenario(&mut world)))
+            .unwrap_or_else(|panic| world.fail_by_panic(panic));
+        let broken = match result {
             Ok(()) => world.end().err(),
             Err(broken) => world.fail::<()>(broken).err(),
         };

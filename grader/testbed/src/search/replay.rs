@@ -14,7 +14,7 @@ const DEFAULT_SEED_COUNT: u64 = 20;
 type Run = Box<dyn Fn(u64) -> Result<(), Box<Failure>>>;
 
 /// Parses the seed in `words`, or returns the default seeds if there is none.
-fn seeds(words: &[String]) -> Option<Vec<u64>> {
+fn parse_seeds(words: &[String]) -> Option<Vec<u64>> {
     let usual = |run| seed_for(&format!("replay {run}")).as_u64();
     match words {
         [] => Some((0..DEFAULT_SEED_COUNT).map(usual).collect()),
@@ -58,25 +58,23 @@ impl Replay {
         let shows_schedule = arguments.iter().any(|argument| argument == "--all");
         let mut words = arguments.to_vec();
         words.retain(|argument| argument != "--all");
-        let Some(seeds) = seeds(&words) else {
+        let Some(seeds) = parse_seeds(&words) else {
             let typed = arguments.join(" ");
             let remedy = "copy it from your report, such as 0x5f3c9a10d2e4b687";
             return (2, format!("error: `{typed}` is not a seed; {remedy}"));
         };
 
         for seed in &seeds {
-            let text = self.failures(*seed, shows_schedule);
+            let text = self.run_scenarios(*seed, shows_schedule);
             if !text.is_empty() {
                 return (1, text);
             }
         }
 
         let count = self.scenarios.len();
-        let seeds = seeds.len();
-        let from = if seeds == 1 {
-            "this seed".to_owned()
-        } else {
-            format!("{seeds} seeds")
+        let from = match seeds.len() {
+            1 => "this seed".to_owned(),
+            seed_count => format!("{seed_count} seeds"),
         };
         (
             0,
@@ -85,7 +83,7 @@ impl Replay {
     }
 
     /// Runs every scenario with `seed`, and reports each distinct failure once.
-    fn failures(&self, seed: u64, shows_schedule: bool) -> String {
+    fn run_scenarios(&self, seed: u64, shows_schedule: bool) -> String {
         let mut reported = Vec::new();
         let mut text = String::new();
         for (name, run) in &self.scenarios {

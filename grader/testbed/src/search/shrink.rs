@@ -46,7 +46,7 @@ pub(crate) type Rerun<'a> = &'a mut dyn FnMut(FaultSource, bool) -> RunOutcome;
 /// Shrinks the run of `seed` that broke a rule, and records it.
 pub(crate) fn diagnose(seed: u64, first: Broken, steps: u64, rerun: Rerun<'_>) -> Failure {
     if first.exchange.is_some() && steps > MAX_EXCHANGE_STEPS / 2 {
-        return unshrunk(first, seed);
+        return unshrunk_failure(first, seed);
     }
 
     // Repeat the run to record its faults. It can be shrunk only if it fails in the same way.
@@ -59,7 +59,7 @@ pub(crate) fn diagnose(seed: u64, first: Broken, steps: u64, rerun: Rerun<'_>) -
     if !repeatable {
         return Failure {
             repeatable,
-            ..unshrunk(first, seed)
+            ..unshrunk_failure(first, seed)
         };
     }
 
@@ -83,7 +83,7 @@ pub(crate) fn diagnose(seed: u64, first: Broken, steps: u64, rerun: Rerun<'_>) -
 }
 
 /// Creates a failure that has no trace.
-pub(crate) fn unshrunk(broken: Broken, seed: u64) -> Failure {
+pub(crate) fn unshrunk_failure(broken: Broken, seed: u64) -> Failure {
     recorded_failure(broken, seed, Trace::default())
 }
 
@@ -148,12 +148,12 @@ fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<
         if !has_budget(runs, steps) || exchange_steps > MAX_EXCHANGE_STEPS {
             return None;
         }
-        let report = rerun(listed_faults(kept), false);
+        let outcome = rerun(listed_faults(kept), false);
         runs += 1;
-        steps += report.steps;
-        Some(report.broken.is_some_and(|broken| {
+        steps += outcome.steps;
+        Some(outcome.broken.is_some_and(|broken| {
             if broken.exchange.is_some() {
-                exchange_steps += report.steps;
+                exchange_steps += outcome.steps;
             }
             // All panics break the same rule, so only their messages tell them apart.
             broken.rule == first.rule

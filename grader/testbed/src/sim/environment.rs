@@ -54,11 +54,11 @@ impl<S: Service> Environment<S> {
         }
     }
 
-    pub(super) fn timer_is_set(&self, timer: &S::Timer) {
+    pub(super) fn record_timer_set(&self, timer: &S::Timer) {
         self.timers.borrow_mut().entry(timer.clone()).or_default();
     }
 
-    pub(super) fn timer_fires(&self, timer: &S::Timer) {
+    pub(super) fn record_timer_fired(&self, timer: &S::Timer) {
         self.timers.borrow_mut().insert(timer.clone(), true);
     }
 

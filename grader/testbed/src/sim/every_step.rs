@@ -42,7 +42,7 @@ impl<S: Service> Sim<S> {
 
         let mut plans = vec![plan(0, None)];
         for fault in targets.faults(self.every_step_window(), self.faults.max_stopped) {
-            if kinds.contains(&Fault::of(&fault.kind)) {
+            if kinds.contains(&Fault::from_kind(&fault.kind)) {
                 plans.push(plan(plans.len(), Some(fault)));
             }
         }

@@ -112,7 +112,9 @@ impl<S: Service> History<S> {
             for ((id, first), (next_id, second)) in responses.iter().zip(responses.iter().skip(1)) {
                 if id == next_id
                     && first != second
-                    && self.get(*id).is_some_and(|it| it.retries.is_empty())
+                    && self
+                        .get(*id)
+                        .is_some_and(|operation| operation.retries.is_empty())
                 {
                     hosted
                         .environment

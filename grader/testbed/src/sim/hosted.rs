@@ -104,7 +104,7 @@ impl<S: Service> Hosted<S> {
                 self.responses.get_mut().push((id, response));
             }
             Command::SetTimer(timer, after) => {
-                environment.timer_is_set(&timer);
+                environment.record_timer_set(&timer);
                 let due = fx.elapsed().saturating_add(after);
                 let lateness = environment.timer_lateness(self.id, due);
                 fx.set_timer(Timer::Own(timer), after.saturating_add(lateness));
@@ -158,7 +158,7 @@ impl<S: Service> Process for Hosted<S> {
     fn on_timer(&mut self, timer: Self::Timer, fx: &mut Effects<Self>) {
         match timer {
             Timer::Own(timer) => {
-                self.environment.timer_fires(&timer);
+                self.environment.record_timer_fired(&timer);
                 self.step("on_timer", fx, |service, io| service.on_timer(timer, io));
             }
             Timer::Sync => {

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::thread;
 
 use super::Sim;
-use super::search::{Search, announce};
+use super::search::{Search, print_summary};
 use super::service::Service;
 use super::summary::Summary;
 use super::watchdog::{Activity, Watchdog};
@@ -89,6 +89,6 @@ pub fn search_in_parallel<S: Service>(
                 .skip(failed.number as usize);
             Err(own.report(*failed, &mut later, activity))
         }
-        None => Ok(announce(search, &own.judge(search, summary)?)),
+        None => Ok(print_summary(search, &own.check_coverage(search, summary)?)),
     }
 }

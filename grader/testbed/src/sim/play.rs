@@ -55,7 +55,7 @@ impl<S: Service> Sim<S> {
         let activity = Activity::default();
         let mut plan = self.plan_of(seed, &activity);
         self.stop_at_violation(&mut plan, &activity);
-        let report = Run::new(
+        let outcome = Run::new(
             self,
             Plan {
                 is_recorded: true,
@@ -64,20 +64,20 @@ impl<S: Service> Sim<S> {
             &activity,
         )
         .execute();
-        let broken = report.broken?;
-        let next = report
+        let broken = outcome.broken?;
+        let next = outcome
             .trace
             .unwrap_or_default()
             .events
             .into_iter()
-            .find(|event| event.step == report.steps);
+            .find(|event| event.step == outcome.steps);
 
         // The user takes over in the last step, and from then on every response is checked.
-        plan.check_from = Some(report.steps);
+        plan.check_from = Some(outcome.steps);
         let run = RefCell::new(Run::new(self, plan, &activity));
         let mut world = run.borrow().new_world();
         let play = |world: &mut World<Hosted<S>>| run.borrow_mut().play(world);
-        world.run_up_to_step(report.steps, &play);
+        world.run_up_to_step(outcome.steps, &play);
         Some(BeforeFailure {
             world,
             next,

@@ -12,9 +12,12 @@ use crate::faults::instance::Fault;
 use crate::report::failure::{Broken, Failure};
 use crate::rerun;
 use crate::search::description::{decode_run, encode_run};
-use crate::search::shrink::{self, diagnose, is_same_violation, recorded_failure, unshrunk};
+use crate::search::shrink::{
+    self, diagnose, is_same_violation, recorded_failure, unshrunk_failure,
+};
 
-/// The [size](ShrunkRun::size) of a run with three faults and four requests.
+/// The search for a simpler failure ends at this [size](ShrunkRun::size), which is that of a run
+/// with three faults and four requests.
 const SIMPLE_SIZE: usize = 10;
 /// The search for a simpler failure ends after this many runs.
 const MAX_LATER_RUNS: usize = 1_000;
@@ -166,8 +169,9 @@ impl<S: Service> Sim<S> {
         plan.save_for_replay();
         let seed = plan.seed.to_u64();
         let mut run = Run::new(self, plan, activity);
-        let report = run.execute();
-        let mut failure = recorded_failure(report.broken?, seed, report.trace.unwrap_or_default());
+        let outcome = run.execute();
+        let mut failure =
+            recorded_failure(outcome.broken?, seed, outcome.trace.unwrap_or_default());
         let history = run.history.borrow();
 
         if run.plan.check_from.is_some()
@@ -177,9 +181,14 @@ impl<S: Service> Sim<S> {
             failure.explanation = Timeline::new(&history.operations, &violation).to_string();
 
             // The diagram also marks the latest response that the failing one contradicts.
-            let conflicting = violation.conflict.calls.iter();
-            let steps = conflicting.filter_map(|index| history.operations[*index].finished);
-            if let Some(earlier) = steps.filter(|step| *step < violation.step).max() {
+            let contradicted = violation
+                .conflict
+                .calls
+                .iter()
+                .filter_map(|index| history.operations[*index].finished)
+                .filter(|step| *step < violation.step)
+                .max();
+            if let Some(earlier) = contradicted {
                 failure.marks.insert(0, earlier);
             }
         }
@@ -195,7 +204,11 @@ impl<S: Service> Sim<S> {
         }
 
         // Some services never respond, and then a missing response is not worth mentioning.
-        if self.retry_after.is_some() || history.operations.iter().any(|it| it.response.is_some()) {
+        let has_response = history
+            .operations
+            .iter()
+            .any(|operation| operation.response.is_some());
+        if self.retry_after.is_some() || has_response {
             let lines = run
                 .clients
                 .iter()
@@ -224,7 +237,7 @@ impl<S: Service> Sim<S> {
             ..self.plan_of(seed, activity)
         };
         match Run::new(self, plan, activity).execute().broken {
-            Some(broken) => Err(Box::new(unshrunk(broken, seed))),
+            Some(broken) => Err(Box::new(unshrunk_failure(broken, seed))),
             None => Ok(()),
         }
     }

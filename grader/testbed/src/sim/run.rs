@@ -88,6 +88,7 @@ pub(super) struct Run<'a, S: Service> {
     goals: Vec<Progress<'a, S>>,
     /// The time by which the faults have ended, and every client has made its request.
     quiet_from: Duration,
+    /// Whether the run goes on long after the recovery; see [`LONG_RUN_ODDS`].
     is_long: bool,
     /// Whether the run has reached each of the situations that `sometimes` names.
     pub(super) reached: Vec<bool>,
@@ -145,9 +146,11 @@ impl<'a, S: Service> Run<'a, S> {
         };
         prepare(&mut world);
 
-        let result = match catch(&activity, || {
-            self.play(&mut world).and_then(|()| world.end())
-        }) {
+        let played = catch(&activity, || {
+            self.play(&mut world)?;
+            world.end()
+        });
+        let result = match played {
             Ok(result) => result.or_else(|broken| world.fail(broken)),
             Err(panic) => {
                 // The diagram needs an event for the step that did not finish.
@@ -161,23 +164,25 @@ impl<'a, S: Service> Run<'a, S> {
         let mut broken = result.err();
 
         // A violation in the history happened before whatever else has ended the run.
-        if self.plan.check_from.is_none() {
-            broken = self
-                .check_history(world.steps(), broken.as_ref())
-                .err()
-                .or(broken);
+        if self.plan.check_from.is_none()
+            && let Err(violation) = self.check_history(world.steps(), broken.as_ref())
+        {
+            broken = Some(violation);
         }
 
-        let struck = world
+        self.faults = world
             .engine
             .plan
             .iter()
-            .filter(|(_, phase)| *phase != Phase::Waiting);
-        self.faults = struck.map(|(fault, _)| Fault::of(&fault.kind)).collect();
+            .filter(|entry| entry.phase != Phase::Waiting)
+            .map(|entry| Fault::from_kind(&entry.fault.kind))
+            .collect();
 
         // Drop the nodes one by one, because a second panic during the first would abort.
         for node in world.ids() {
-            broken = broken.or(catch(&activity, || world.kill(node)).err());
+            if let Err(panic) = catch(&activity, || world.drop_process(node)) {
+                broken.get_or_insert(panic);
+            }
         }
         RunOutcome {
             broken,
@@ -252,7 +257,7 @@ impl<'a, S: Service> Run<'a, S> {
             self.clients = sim.draw_clients(seed, self.quiet_from);
             self.is_long =
                 seed.generation != Generation::First && world.random_below(LONG_RUN_ODDS) == 0;
-            let times: Vec<Duration> = self.clients.iter().map(|it| it.first.at).collect();
+            let times: Vec<Duration> = self.clients.iter().map(|client| client.first.at).collect();
             self.aimed_faults = sim.plan_random_faults(world, &times, &self.environment);
         }
         if let Some(last) = self.clients.last() {
@@ -351,7 +356,7 @@ impl<'a, S: Service> Run<'a, S> {
             && let Some(client) = self
                 .clients
                 .iter()
-                .find(|it| history.response(it.id()).is_none())
+                .find(|client| history.response(client.id()).is_none())
         {
             return Some((
                 ANSWERED,

@@ -50,9 +50,10 @@ pub(super) fn number_keys<S: Service, K: Ord>(
     key: impl Fn(&S::Request) -> K,
 ) -> Vec<usize> {
     let mut numbers = BTreeMap::new();
-    let operations = operations.iter().enumerate();
     operations
-        .map(|(index, it)| *numbers.entry(key(&it.request)).or_insert(index))
+        .iter()
+        .enumerate()
+        .map(|(index, operation)| *numbers.entry(key(&operation.request)).or_insert(index))
         .collect()
 }
 
@@ -107,10 +108,11 @@ impl<S: Service> Linearizability<S> {
         world: &World<Hosted<S>>,
     ) -> Result<(), String> {
         let step = world.steps();
-        if history
+        let has_response = history
             .operations
             .iter()
-            .any(|it| it.finished == Some(step))
+            .any(|operation| operation.finished == Some(step));
+        if has_response
             && self.check(history, step) == Verdict::Violation
             && let Some(culprit) = self.culprit(history, step)
             && let operation @ Operation {
@@ -131,7 +133,7 @@ impl<S: Service> Linearizability<S> {
         let mut steps: Vec<u64> = history
             .operations
             .iter()
-            .filter_map(|it| it.finished)
+            .filter_map(|operation| operation.finished)
             .collect();
         steps.sort_unstable();
         let first = steps.partition_point(|step| self.check(history, *step) != Verdict::Violation);
@@ -181,7 +183,7 @@ impl<S: Service> Sim<S> {
         activity: &Activity,
     ) {
         let observed = history.clone();
-        world.observer(move |world| observed.borrow_mut().observe(world));
+        world.set_observer(move |world| observed.borrow_mut().observe(world));
 
         for guarantee in &self.safety {
             let history = history.clone();

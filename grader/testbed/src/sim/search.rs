@@ -11,13 +11,13 @@ use super::seed::RunSeed;
 use super::service::Service;
 use super::summary::Summary;
 use super::warning::Warning;
-use super::watchdog::{Activity, Watchdog, label, print_uncaptured};
+use super::watchdog::{Activity, Watchdog, print_uncaptured, test_name_prefix};
 use crate::random::Random;
 use crate::random::seed::seed_for;
 use crate::report::failure::{Broken, Failure, Origin};
 use crate::rerun::{self, Task};
 use crate::search::cluster::Explored;
-use crate::search::shrink::unshrunk;
+use crate::search::shrink::unshrunk_failure;
 
 const DEFAULT_RUNS: u32 = 3_000;
 /// One run in this many is made twice, to check that it depends only on its seed.
@@ -79,7 +79,7 @@ impl<S: Service> Sim<S> {
     /// linearizability.
     pub fn search(&self, search: Search) -> Result<Explored, Box<Failure>> {
         self.search_quietly(search)
-            .map(|summary| announce(search, &summary))
+            .map(|summary| print_summary(search, &summary))
     }
 
     /// Makes the same search as [`search`](Self::search), but returns the summary instead of
@@ -110,7 +110,7 @@ impl<S: Service> Sim<S> {
         let has_searched = replay.task() == Task::Search;
         replay.end(result.is_err());
         if has_searched {
-            self.judge(search, result?)
+            self.check_coverage(search, result?)
         } else {
             result
         }
@@ -143,13 +143,15 @@ impl<S: Service> Sim<S> {
     /// Returns the run that a printed seed stands for.
     pub(super) fn plan_of(&self, seed: u64, activity: &Activity) -> Plan {
         let seed = RunSeed::from_u64(seed);
-        seed.fault_number
-            .and_then(|number| {
-                self.every_step_plans(seed, activity)
-                    .into_iter()
-                    .nth(number)
-            })
-            .unwrap_or_else(|| Plan::new(seed))
+        if let Some(number) = seed.fault_number
+            && let Some(plan) = self
+                .every_step_plans(seed, activity)
+                .into_iter()
+                .nth(number)
+        {
+            return plan;
+        }
+        Plan::new(seed)
     }
 
     /// Makes runs until one fails. Each plan comes with its number in the search, counted from 1.
@@ -166,33 +168,33 @@ impl<S: Service> Sim<S> {
 
             plan.save_for_replay();
             let mut run = Run::new(self, plan.clone(), activity);
-            let mut report = run.execute();
+            let mut outcome = run.execute();
 
             // The repeats begin with run 2, so that a single seed prints its output only once.
-            if report.broken.is_none() && number % REPEAT_INTERVAL == 2 {
+            if outcome.broken.is_none() && number % REPEAT_INTERVAL == 2 {
                 let mut second = Run::new(self, plan.clone(), activity);
-                report = second.execute();
+                outcome = second.execute();
                 if !second.is_same_as(&run) {
                     run.environment.warn(Warning::Unrepeatable);
                 }
             }
 
-            if let Some(broken) = report.broken {
+            if let Some(broken) = outcome.broken {
                 return Err(Box::new(FailedRun {
                     number,
                     plan,
                     broken,
-                    steps: report.steps,
+                    steps: outcome.steps,
                 }));
             }
-            summary.add_run(&run, &report);
+            summary.add_run(&run, &outcome);
             activity.count_passed_run();
         }
         Ok(summary)
     }
 
     /// Decides whether a search in which no run failed has tested enough to pass.
-    pub(super) fn judge(
+    pub(super) fn check_coverage(
         &self,
         search: Search,
         mut summary: Summary,
@@ -220,7 +222,7 @@ impl<S: Service> Sim<S> {
             origin: Origin::Search,
             runs: Some(runs),
             explanation: format!("what the search tried:\n{summary}"),
-            ..unshrunk(Broken::of_kind(Kind::Unreached, rule, message), 0)
+            ..unshrunk_failure(Broken::of_kind(Kind::Unreached, rule, message), 0)
         }))
     }
 
@@ -250,9 +252,11 @@ impl<S: Service> Sim<S> {
 
 /// Prints the summary of a passing search, and returns its figures. A single seed is worth a
 /// summary only if it has warnings.
-pub(super) fn announce(search: Search, summary: &Summary) -> Explored {
+pub(super) fn print_summary(search: Search, summary: &Summary) -> Explored {
     if !matches!(search, Search::Seed(_)) || !summary.warnings().is_empty() {
-        print_uncaptured(format!("{}no failure was found\n{summary}", label()).trim_end());
+        print_uncaptured(
+            format!("{}no failure was found\n{summary}", test_name_prefix()).trim_end(),
+        );
     }
     summary.explored
 }

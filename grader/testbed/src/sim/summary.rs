@@ -73,16 +73,16 @@ impl Summary {
             warnings: sim
                 .check_settings()
                 .into_iter()
-                .map(|it| (it, None))
+                .map(|warning| (warning, None))
                 .collect(),
             ..Self::default()
         }
     }
 
-    pub(super) fn add_run<S: Service>(&mut self, run: &Run<'_, S>, report: &RunOutcome) {
+    pub(super) fn add_run<S: Service>(&mut self, run: &Run<'_, S>, outcome: &RunOutcome) {
         self.explored.runs += 1;
-        self.explored.steps += report.steps;
-        self.explored.delivered += report.delivered;
+        self.explored.steps += outcome.steps;
+        self.explored.delivered += outcome.delivered;
         self.explored.undecided += u32::from(run.verdict == Verdict::Undecided);
 
         let history = run.history.borrow();
@@ -206,13 +206,13 @@ impl fmt::Display for Summary {
 
         let requests = self
             .request_kinds()
-            .map(|(kind, it)| format!("{} of {} {kind}", it.answered, it.sent));
-        writeln!(f, "  answered:  {}", list(requests))?;
+            .map(|(kind, count)| format!("{} of {} {kind}", count.answered, count.sent));
+        writeln!(f, "  answered:  {}", list_kinds(requests))?;
         let faults = self
             .faults
             .iter()
             .map(|(fault, count)| format!("{fault} {count}"));
-        writeln!(f, "  faults:    {}", list(faults))?;
+        writeln!(f, "  faults:    {}", list_kinds(faults))?;
 
         if self.checks_linearizability {
             writeln!(
@@ -231,7 +231,7 @@ impl fmt::Display for Summary {
     }
 }
 
-fn list(mut items: impl Iterator<Item = String>) -> String {
+fn list_kinds(mut items: impl Iterator<Item = String>) -> String {
     let shown: Vec<String> = items.by_ref().take(MAX_KINDS).collect();
     match items.count() {
         _ if shown.is_empty() => "none".to_owned(),

@@ -131,7 +131,7 @@ impl<S: Service> fmt::Display for Timeline<'_, S> {
         let legal = &self.violation.conflict.legal_responses;
         if !legal.is_empty() {
             let id = self.operations[self.violation.culprit].id;
-            let responses = list(legal.iter().map(|it| format!("{it:?}")), "or");
+            let responses = join_with(legal.iter().map(|response| format!("{response:?}")), "or");
             writeln!(f, "  #{id} could have returned {responses}.")?;
         }
         for index in &self.rows {
@@ -147,7 +147,9 @@ fn marks<S: Service>(operation: &Operation<S>) -> Vec<(u64, Mark)> {
     for retry in operation.retries.iter().take(MAX_ITEMS) {
         marks.push((retry.step, Mark::Retry));
     }
-    marks.extend(operation.finished.map(|step| (step, Mark::Response)));
+    if let Some(step) = operation.finished {
+        marks.push((step, Mark::Response));
+    }
     marks
 }
 
@@ -156,7 +158,7 @@ fn marks<S: Service>(operation: &Operation<S>) -> Vec<(u64, Mark)> {
 fn write_retries<S: Service>(f: &mut fmt::Formatter<'_>, operation: &Operation<S>) -> fmt::Result {
     let id = operation.id;
     if !operation.retries.is_empty() {
-        let nodes = list(
+        let nodes = join_with(
             operation
                 .retries
                 .iter()
@@ -165,9 +167,11 @@ fn write_retries<S: Service>(f: &mut fmt::Formatter<'_>, operation: &Operation<S
         );
         writeln!(f, "  #{id} was retried (┼) at {nodes}.")?;
     }
-    let mut ignored = operation.ignored_responses.iter();
-    if let Some((node, response)) = ignored.find(|(_, it)| Some(it) != operation.response.as_ref())
-    {
+    let unseen = operation
+        .ignored_responses
+        .iter()
+        .find(|(_, response)| Some(response) != operation.response.as_ref());
+    if let Some((node, response)) = unseen {
         writeln!(
             f,
             "  Node {node} answered #{id} with {response:?}, which its client did not see."
@@ -177,7 +181,7 @@ fn write_retries<S: Service>(f: &mut fmt::Formatter<'_>, operation: &Operation<S
 }
 
 /// Joins items as in "1, 2 or 3".
-fn list(items: impl Iterator<Item = String>, conjunction: &str) -> String {
+fn join_with(items: impl Iterator<Item = String>, conjunction: &str) -> String {
     let mut items: Vec<String> = items.collect();
     if items.len() > MAX_ITEMS {
         items.truncate(MAX_ITEMS);

@@ -104,7 +104,7 @@ impl Watchdog {
     pub(super) fn start(activities: Vec<Activity>) -> Self {
         let (stop, stopped) = mpsc::channel();
         let limit = limit_in_seconds();
-        let label = label();
+        let label = test_name_prefix();
 
         // Counting wake-ups instead of reading a clock leaves out the time spent at a breakpoint.
         let watch = move || {
@@ -153,10 +153,16 @@ fn exit_if_stuck(status: &mut Status, limit: u64, label: &str) {
 }
 
 fn show_progress(activities: &[Activity], seconds: u64, label: &str) {
-    let state = if activities.iter().any(|it| lock(&it.0).is_shrinking) {
+    let state = if activities
+        .iter()
+        .any(|activity| lock(&activity.0).is_shrinking)
+    {
         "a run has failed, and is being shrunk".to_owned()
     } else {
-        let runs: u64 = activities.iter().map(|it| lock(&it.0).passed_runs).sum();
+        let runs: u64 = activities
+            .iter()
+            .map(|activity| lock(&activity.0).passed_runs)
+            .sum();
         format!("{runs} runs have passed so far")
     };
     print_uncaptured(&format!(
@@ -165,7 +171,7 @@ fn show_progress(activities: &[Activity], seconds: u64, label: &str) {
 }
 
 /// Returns the name of the current test with a colon, or nothing outside a test.
-pub(super) fn label() -> String {
+pub(super) fn test_name_prefix() -> String {
     match std::thread::current().name() {
         None | Some("main") => String::new(),
         Some(test) => format!("{test}: "),

@@ -14,7 +14,7 @@ impl<T: Clone + Debug + 'static> Strategy for Just<T> {
     type Value = T;
 
     fn boxed(self) -> BoxedStrategy<T> {
-        typed(Untyped::just(Box::new(move || Value::of(self.0.clone()))))
+        typed(Untyped::just(Box::new(move || Value::new(self.0.clone()))))
     }
 }
 
@@ -92,8 +92,8 @@ macro_rules! tuples {
             fn boxed(self) -> BoxedStrategy<Self::Value> {
                 let ($first, $($rest),*) = self;
                 let parts = vec![$first.boxed().0, $($rest.boxed().0),*];
-                typed(Untyped::all(parts, |values| {
-                    Value::of((next::<$first::Value>(values), $(next::<$rest::Value>(values)),*))
+                typed(Untyped::combine(parts, |values| {
+                    Value::new((next::<$first::Value>(values), $(next::<$rest::Value>(values)),*))
                 }))
             }
         }
@@ -108,8 +108,8 @@ impl<S: Strategy, const N: usize> Strategy for [S; N] {
 
     fn boxed(self) -> BoxedStrategy<Self::Value> {
         let parts = self.map(|part| part.boxed().0).into();
-        typed(Untyped::all(parts, |values| {
-            Value::of::<Self::Value>(std::array::from_fn(|_| next(values)))
+        typed(Untyped::combine(parts, |values| {
+            Value::new::<Self::Value>(std::array::from_fn(|_| next(values)))
         }))
     }
 }
@@ -119,7 +119,7 @@ impl<S: Strategy> Strategy for Vec<S> {
 
     fn boxed(self) -> BoxedStrategy<Self::Value> {
         let parts = self.into_iter().map(|part| part.boxed().0).collect();
-        typed(Untyped::all(parts, list_of::<S::Value>))
+        typed(Untyped::combine(parts, list_of::<S::Value>))
     }
 }
 
@@ -130,5 +130,5 @@ pub(super) fn list_of<T: 'static>(values: Values<'_>) -> Value {
     for value in values {
         list.push(value.take());
     }
-    Value::of(list)
+    Value::new(list)
 }

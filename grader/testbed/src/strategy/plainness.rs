@@ -15,34 +15,34 @@ pub(crate) const FULL: usize = usize::MAX;
 
 thread_local! {
     static LEVEL: Cell<usize> = const { Cell::new(FULL) };
-    static LEVELS_BELOW: Cell<usize> = const { Cell::new(0) };
+    static PLAINER_LEVELS: Cell<usize> = const { Cell::new(0) };
 }
 
 pub(crate) fn at_level<T>(level: usize, search: &dyn Fn() -> T) -> T {
     let outer = LEVEL.replace(level);
-    LEVELS_BELOW.set(0);
+    PLAINER_LEVELS.set(0);
     let result = search();
     LEVEL.set(outer);
     result
 }
 
-/// How many plainer levels there are for the value that was made since the last call; 0 if nothing
-/// in it is unusual.
-pub(crate) fn levels_below_last_value() -> usize {
-    LEVELS_BELOW.take()
+/// Returns how many plainer levels there are for the value that was made since the last call, and
+/// resets the count. It is 0 if nothing in the value is unusual.
+pub(crate) fn take_plainer_levels() -> usize {
+    PLAINER_LEVELS.take()
 }
 
 /// Marks `values` as unusual, and as having this many plainer `levels`.
 pub(super) fn unusual(values: Untyped, levels: usize) -> Untyped {
     values.map(Box::new(move |value| {
-        LEVELS_BELOW.set(LEVELS_BELOW.get().max(levels));
+        PLAINER_LEVELS.set(PLAINER_LEVELS.get().max(levels));
         value
     }))
 }
 
 /// Draws from the strategy of the current level, or from the last one.
 pub(super) fn by_level(levels: Vec<Untyped>) -> Untyped {
-    Untyped::of_untyped(ByLevel(levels))
+    Untyped::new(ByLevel(levels))
 }
 
 #[derive(Debug)]

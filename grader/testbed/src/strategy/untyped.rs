@@ -15,7 +15,7 @@ use crate::strategy::swarm::{self, Varied};
 pub(super) struct Value(Box<dyn Any>);
 
 impl Value {
-    pub(super) fn of<T: 'static>(value: T) -> Self {
+    pub(super) fn new<T: 'static>(value: T) -> Self {
         Self(Box::new(value))
     }
 
@@ -36,11 +36,11 @@ pub(super) type Values<'a> = &'a mut dyn Iterator<Item = Value>;
 pub(super) struct Untyped(BoxedStrategy<Value>);
 
 impl Untyped {
-    pub(super) fn of<S: Strategy + 'static>(strategy: S) -> Self {
-        Self(strategy.prop_map(Value::of).boxed())
+    pub(super) fn erase<S: Strategy + 'static>(strategy: S) -> Self {
+        Self(strategy.prop_map(Value::new).boxed())
     }
 
-    pub(super) fn of_untyped(strategy: impl Strategy<Value = Value> + 'static) -> Self {
+    pub(super) fn new(strategy: impl Strategy<Value = Value> + 'static) -> Self {
         Self(strategy.boxed())
     }
 
@@ -85,7 +85,7 @@ impl Untyped {
     }
 
     /// Draws a value from each of the `parts`, and combines them with `join`.
-    pub(super) fn all(parts: Vec<Self>, join: fn(Values<'_>) -> Value) -> Self {
+    pub(super) fn combine(parts: Vec<Self>, join: fn(Values<'_>) -> Value) -> Self {
         // Nested pairs draw and shrink as one tuple does: from left to right.
         let none = Just(()).prop_map(|()| Vec::new()).boxed();
         let all = parts.into_iter().fold(none, |earlier, part| {
@@ -103,9 +103,12 @@ impl Untyped {
         Self(optional.prop_map(wrap).boxed())
     }
 
+    /// Draws from one of the weighted `choices`. A swarm run keeps each with a chance of 3 in 5.
     pub(super) fn one_of(choices: Vec<(u32, Self)>) -> Self {
-        let choices = choices.into_iter().map(|(weight, one)| (weight, one.0));
-        let choices: Vec<_> = choices.collect();
+        let choices: Vec<_> = choices
+            .into_iter()
+            .map(|(weight, choice)| (weight, choice.0))
+            .collect();
         let all = Union::new_weighted(choices.clone()).boxed();
         let subset = move |random: &mut Random| loop {
             let mut kept = choices.clone();
@@ -130,6 +133,6 @@ impl Untyped {
     /// Generates a sorted `Vec<usize>` of `size` distinct indices below `length`.
     pub(super) fn indices(length: usize, size: SizeRange) -> Self {
         let all: Vec<usize> = (0..length).collect();
-        Self::of(proptest::sample::subsequence(all, size))
+        Self::erase(proptest::sample::subsequence(all, size))
     }
 }

@@ -127,7 +127,7 @@ fn each_call_of_chaos_draws_different_faults() {
             .engine
             .plan
             .iter()
-            .map(|(fault, _)| fault.clone())
+            .map(|entry| entry.fault.clone())
             .collect();
         let begins = |index: usize| plan[index].begins;
         assert!((0..4).all(|index| begins(index) != begins(index + 4)));

@@ -209,7 +209,7 @@ fn every_kind_of_fault_has_a_description() {
             .engine
             .plan
             .iter()
-            .filter(|(_, phase)| *phase == Phase::Active);
+            .filter(|entry| entry.phase == Phase::Active);
         assert_eq!(active.count(), 5);
         Ok(())
     });

@@ -22,7 +22,7 @@ impl<P: Process> World<P> {
     }
 
     /// Duplicates the message of `ticket`, and returns the copy's ticket without queueing it.
-    pub(crate) fn copy_of(&mut self, ticket: &Ticket) -> Option<Ticket> {
+    pub(crate) fn duplicate_message(&mut self, ticket: &Ticket) -> Option<Ticket> {
         let Pending::Message {
             message,
             sent_at,
@@ -35,7 +35,7 @@ impl<P: Process> World<P> {
         let sent_at = *sent_at;
         let sent_in = *sent_in;
         let from = ticket.tag.from();
-        self.engine.ledger.of(from).duplicated += 1;
+        self.engine.ledger.traffic_mut(from).duplicated += 1;
         self.record_duplicate(from, ticket.tag.node(), &message);
         let tag = ticket.tag.copy();
         let slot = self.slab.put(

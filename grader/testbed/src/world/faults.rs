@@ -8,7 +8,7 @@ use crate::faults::instance::{Fault, FaultKind, PlannedFault};
 use crate::faults::messages::{Effect, MessageFault};
 use crate::faults::mix::FaultMix;
 use crate::network::Network;
-use crate::process::{NodeId, Process};
+use crate::process::{NO_NODE, NodeId, Process};
 use crate::random::draws::Purpose;
 use crate::report::event::What;
 use crate::report::failure::Check;
@@ -63,7 +63,7 @@ impl<P: Process> World<P> {
     /// Removes all current cuts and partitions, including those of a [`Chaos`].
     pub fn heal(&mut self) {
         self.engine.links.mend_all();
-        self.engine.record(0, What::Healed);
+        self.engine.record(NO_NODE, What::Healed);
     }
 
     /// Holds back the messages from `from` to `to` until [`World::release`].
@@ -100,7 +100,7 @@ impl<P: Process> World<P> {
     /// disk, and messages to it are lost until it restarts.
     pub fn crash(&mut self, id: NodeId) {
         if self.is_up(id) {
-            self.kill(id);
+            self.drop_process(id);
             self.engine.record(id, What::Crashed);
             self.engine.set_paused(id, false);
             self.engine.release_parked();
@@ -113,8 +113,8 @@ impl<P: Process> World<P> {
         if self.is_up(id) {
             return Ok(());
         }
-        self.revive(id);
-        self.start(id)
+        self.recreate_process(id);
+        self.start_node(id)
     }
 
     /// Erases the disk of a crashed node.
@@ -168,7 +168,7 @@ impl<P: Process> World<P> {
     /// descriptions of those that the failure needs. Choices are known by their order, so whether
     /// the scenario asks must not depend on earlier answers.
     pub fn keeps(&mut self, describe: impl FnOnce() -> String) -> bool {
-        self.engine.keeps(describe)
+        self.engine.register_choice(describe)
     }
 
     pub(super) fn draw_faults(&self, mix: &FaultMix) -> Vec<PlannedFault> {
@@ -194,17 +194,17 @@ impl<P: Process> World<P> {
         if let Some(trace) = &mut self.engine.trace {
             trace.record_fault(Fault::Planned(fault.clone()));
         }
-        self.engine.plan[index as usize].0 = fault;
+        self.engine.plan[index as usize].fault = fault;
         self.schedule_fault(index);
     }
 
     fn schedule_fault(&mut self, index: u32) {
-        let PlannedFault { begins, ends, .. } = self.engine.plan[index as usize].0;
+        let PlannedFault { begins, ends, .. } = self.engine.plan[index as usize].fault;
         for (at, event) in [
-            (begins, Pending::Begins(index)),
-            (ends, Pending::Ends(index)),
+            (begins, Pending::FaultBegins(index)),
+            (ends, Pending::FaultEnds(index)),
         ] {
-            let tag = self.engine.local_tag(0);
+            let tag = self.engine.next_local_tag(NO_NODE);
             self.schedule(tag, Time::from_micros(micros(at)), event);
         }
     }
@@ -219,7 +219,7 @@ impl<P: Process> World<P> {
         if self.engine.has_message_faults {
             self.engine.hasten_messages();
         }
-        self.engine.reliable();
+        self.engine.make_network_reliable();
         self.lose_nothing();
         self.heal();
         self.engine.links.release_all();
@@ -252,7 +252,7 @@ impl<P: Process> World<P> {
         match kind {
             FaultKind::Crash(id) | FaultKind::Stop(id) => self.crash(id),
             FaultKind::PowerFailure => self.ids().for_each(|id| self.crash(id)),
-            FaultKind::Messages(fault) => self.announce(&fault, "from here on"),
+            FaultKind::Messages(fault) => self.announce_losses(&fault, "from here on"),
             FaultKind::Pause(id) => self.pause(id),
             // A `Sim` applies these two itself.
             FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => {}
@@ -277,7 +277,7 @@ impl<P: Process> World<P> {
         match kind {
             FaultKind::Crash(id) if !self.is_up(id) => self.reboot(id),
             FaultKind::Crash(_) | FaultKind::Stop(_) => {}
-            FaultKind::Messages(fault) => self.announce(&fault, "up to here"),
+            FaultKind::Messages(fault) => self.announce_losses(&fault, "up to here"),
             FaultKind::PowerFailure => {
                 let down: Vec<_> = self.ids().filter(|id| !self.is_up(*id)).collect();
                 for id in down {
@@ -290,22 +290,23 @@ impl<P: Process> World<P> {
             FaultKind::Drift(id, _) => self.drift(id, 0),
             FaultKind::Cut(..) | FaultKind::Partition(_) | FaultKind::PartialPartition(..) => {
                 self.engine.links.end_planned(index);
-                self.engine.record(0, What::CutEnded { planned: index });
+                self.engine
+                    .record(NO_NODE, What::CutEnded { planned: index });
             }
         }
     }
 
     /// Records that losses begin or end. A late message is recorded when it arrives.
-    fn announce(&mut self, fault: &MessageFault, when: &str) {
+    fn announce_losses(&mut self, fault: &MessageFault, when: &str) {
         if fault.effect == Effect::Lose && fault.waits_for.is_none() && self.engine.is_recorded() {
             let text = format!("{when}, {} are lost", fault.subject(|id| id.to_string()));
-            self.engine.record(0, What::Announced { text });
+            self.engine.record(NO_NODE, What::Announced { text });
         }
     }
 
     /// Restarts a node as part of the current step.
     pub(crate) fn reboot(&mut self, id: NodeId) {
-        self.revive(id);
-        self.boot_up(id);
+        self.recreate_process(id);
+        self.call_on_start(id);
     }
 }

@@ -14,6 +14,7 @@ pub(super) enum Pending<P: Process> {
     Message {
         message: P::Message,
         sent_at: Time,
+        /// The step that sent the message.
         sent_in: u64,
     },
     Timer {
@@ -24,10 +25,10 @@ pub(super) enum Pending<P: Process> {
         due: Time,
     },
     Input(P::Input),
-    /// A planned fault begins.
-    Begins(u32),
-    /// A planned fault ends.
-    Ends(u32),
+    /// The planned fault with this index begins.
+    FaultBegins(u32),
+    /// The planned fault with this index ends.
+    FaultEnds(u32),
 }
 
 /// The simulated machine on which a process runs.
@@ -101,7 +102,7 @@ impl<P: Process> World<P> {
     }
 
     pub(super) fn schedule_timer(&mut self, id: NodeId, timer: P::Timer, set_at: Time, due: Time) {
-        let tag = self.engine.local_tag(id);
+        let tag = self.engine.next_local_tag(id);
         let slot = self.schedule(
             tag,
             due,
@@ -124,7 +125,7 @@ impl<P: Process> World<P> {
     }
 
     /// Drops the node's process and timers, and keeps what it has persisted.
-    pub(crate) fn kill(&mut self, id: NodeId) {
+    pub(crate) fn drop_process(&mut self, id: NodeId) {
         let host = self.host_mut(id);
         let Some(process) = host.process.take() else {
             return;
@@ -136,7 +137,7 @@ impl<P: Process> World<P> {
     }
 
     /// Makes a new process from the disk.
-    pub(super) fn revive(&mut self, id: NodeId) {
+    pub(super) fn recreate_process(&mut self, id: NodeId) {
         let factory = self.factory.clone();
         let draws = self.engine.draws;
         let nodes = self.engine.nodes();

@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use super::World;
 use super::host::Pending;
-use crate::engine::{Phase, Sent};
+use crate::engine::{PlanEntry, Sent};
 use crate::faults::category::Fault;
 use crate::faults::injector::{Injection, Injector};
 use crate::faults::instance::{FaultKind, PlannedFault};
 use crate::faults::mix::FaultMix;
 use crate::network::cause::Cause;
-use crate::process::{NodeId, Process};
+use crate::process::{NO_NODE, NodeId, Process};
 use crate::time::{micros, ms};
 
 const MESSAGE_FAULTS: [Fault; 3] = [Fault::Loss, Fault::Delay, Fault::Duplication];
@@ -30,9 +30,9 @@ type Condition<P> = Box<dyn Fn(&World<P>, NodeId, Fault) -> bool>;
 
 /// The limits that a handout sets for its faults.
 pub struct FaultLimits<P: Process> {
-    longest: Duration,
-    longest_delay: Option<Duration>,
-    drift_ppm: u32,
+    max_duration: Duration,
+    max_delay: Option<Duration>,
+    max_drift_ppm: u32,
     condition: Condition<P>,
 }
 
@@ -42,9 +42,9 @@ impl<P: Process> FaultLimits<P> {
     #[must_use]
     pub fn lasting_up_to(longest: Duration) -> Self {
         Self {
-            longest,
-            longest_delay: None,
-            drift_ppm: 100_000,
+            max_duration: longest,
+            max_delay: None,
+            max_drift_ppm: 100_000,
             condition: Box::new(|_, _, _| true),
         }
     }
@@ -52,7 +52,7 @@ impl<P: Process> FaultLimits<P> {
     /// Limits the extra delay of messages and their copies, to model a synchronous network.
     #[must_use]
     pub fn delays_up_to(mut self, longest: Duration) -> Self {
-        self.longest_delay = Some(longest);
+        self.max_delay = Some(longest);
         self
     }
 
@@ -60,7 +60,7 @@ impl<P: Process> FaultLimits<P> {
     /// (10%).
     #[must_use]
     pub fn drift_up_to(mut self, ppm: u32) -> Self {
-        self.drift_ppm = ppm;
+        self.max_drift_ppm = ppm;
         self
     }
 
@@ -75,14 +75,16 @@ impl<P: Process> FaultLimits<P> {
         self
     }
 
-    fn lasting(&self, injection: &mut Injection) -> Duration {
-        injection.lasting(ms(1), self.longest).unwrap_or(UNTIL_CALM)
+    fn draw_duration(&self, injection: &mut Injection) -> Duration {
+        injection
+            .lasting(ms(1), self.max_duration)
+            .unwrap_or(UNTIL_CALM)
     }
 
-    fn delay(&self, injection: &mut Injection) -> Duration {
-        match self.longest_delay {
+    fn draw_delay(&self, injection: &mut Injection) -> Duration {
+        match self.max_delay {
             Some(longest) => injection.duration(longest.min(ms(1)), longest),
-            None => self.lasting(injection),
+            None => self.draw_duration(injection),
         }
     }
 }
@@ -96,40 +98,43 @@ impl<P: Process> World<P> {
     pub fn inject(&mut self, injector: &Injector, limits: FaultLimits<P>) {
         // Some runs take their faults from a mix, which cannot respect a bound on delays.
         let mut kinds = FaultMix::DEFAULT_KINDS.to_vec();
-        let is_bounded = limits.longest_delay.is_some();
+        let is_bounded = limits.max_delay.is_some();
         kinds.retain(|kind| {
             injector.allows(*kind)
                 && !(is_bounded && matches!(kind, Fault::Delay | Fault::Duplication))
         });
-        let mix = FaultMix::new(limits.longest)
+        let mix = FaultMix::new(limits.max_duration)
             .kinds(kinds)
             .crash_only(self.ids());
 
         // Number the faults uniquely across calls, so that a replay can name the ones to keep.
-        let mut numbers = self.engine.fault_batches << 8..;
-        let mut faults = self.draw_faults(&mix);
-        faults.retain(|fault| numbers.next().is_some_and(|nth| injector.keeps(nth, fault)));
+        let numbers = self.engine.fault_batches << 8..;
+        let mut faults = Vec::new();
+        for (nth, fault) in numbers.zip(self.draw_faults(&mix)) {
+            if injector.offer_planned(nth, &fault) {
+                faults.push(fault);
+            }
+        }
         self.plan_faults(faults);
         self.injecting = Some((injector.clone(), limits));
     }
 
     /// Whether the limits of a campaign, if there is one, allow a planned fault to begin now.
     pub(super) fn is_within_limits(&self, kind: &FaultKind) -> bool {
+        let Some((_, limits)) = &self.injecting else {
+            return true;
+        };
         let nodes = match kind {
             // The end of this crash would restart a node that the scenario has stopped.
-            FaultKind::Crash(node) if self.injecting.is_some() && !self.is_up(*node) => {
-                return false;
-            }
+            FaultKind::Crash(node) if !self.is_up(*node) => return false,
             FaultKind::Crash(node) | FaultKind::Pause(node) => std::slice::from_ref(node),
             FaultKind::Partition(side) => side,
             _ => &[],
         };
-        let allows = |node| {
-            self.injecting
-                .as_ref()
-                .is_none_or(|(_, limits)| (limits.condition)(self, node, Fault::of(kind)))
-        };
-        nodes.iter().copied().all(allows)
+        let fault = Fault::from_kind(kind);
+        nodes
+            .iter()
+            .all(|node| (limits.condition)(self, *node, fault))
     }
 
     /// Applies the planned faults that strike messages, as far as the limits of a campaign allow
@@ -147,7 +152,7 @@ impl<P: Process> World<P> {
             .injecting
             .as_ref()
             .map(|_| self.possible_faults(link.0, &MESSAGE_FAULTS));
-        self.engine.strike(
+        self.engine.apply_message_faults(
             link,
             message,
             sent,
@@ -198,11 +203,11 @@ impl<P: Process> World<P> {
         if injection.fault == Fault::Loss {
             return self.engine.lose(from, Cause::Network);
         }
-        let delay = limits.delay(&mut injection);
+        let delay = limits.draw_delay(&mut injection);
         note_duration(injector, delay);
         let late = at.after(micros(delay));
         let (at, copy_at) = match injection.fault {
-            Fault::Delay => (self.engine.keep_order(from, to, late), copy_at),
+            Fault::Delay => (self.engine.reserve_arrival(from, to, late), copy_at),
             _ => (at, Some(late)),
         };
         Sent::Underway { tag, at, copy_at }
@@ -211,17 +216,16 @@ impl<P: Process> World<P> {
     /// Offers a fault to the node that has just made a step, and to one other node in rotation, so
     /// that idle nodes can fail too.
     pub(super) fn inject_into_nodes(&mut self, stepped: NodeId) {
-        if self
-            .injecting
-            .as_ref()
-            .is_some_and(|(injector, _)| !injector.is_mixed())
-            && stepped != 0
-        {
-            self.inject_into_node(stepped);
-            let other = self.steps() % self.engine.nodes() + 1;
-            if other != stepped {
-                self.inject_into_node(other);
-            }
+        let Some((injector, _)) = &self.injecting else {
+            return;
+        };
+        if injector.is_mixed() || stepped == NO_NODE {
+            return;
+        }
+        self.inject_into_node(stepped);
+        let other = self.steps() % self.engine.nodes() + 1;
+        if other != stepped {
+            self.inject_into_node(other);
         }
     }
 
@@ -240,7 +244,7 @@ impl<P: Process> World<P> {
             return;
         };
 
-        let lasting = limits.lasting(&mut injection);
+        let lasting = limits.draw_duration(&mut injection);
         note_duration(injector, lasting);
         let sign = [1, -1][injection.below(2)];
         let kind = match injection.fault {
@@ -248,11 +252,11 @@ impl<P: Process> World<P> {
             Fault::Pause => FaultKind::Pause(node),
             Fault::Partition => self.draw_partition(node, injector, &mut injection),
             Fault::ClockJump => {
-                let jump = injection.duration(ms(1), limits.longest);
+                let jump = injection.duration(ms(1), limits.max_duration);
                 FaultKind::Skew(node, sign * jump.as_millis() as i64)
             }
             _ => {
-                let ppm = injection.below(limits.drift_ppm as usize + 1);
+                let ppm = injection.below(limits.max_drift_ppm as usize + 1);
                 FaultKind::Drift(node, sign * ppm as i64)
             }
         };
@@ -294,13 +298,13 @@ impl<P: Process> World<P> {
             ends: self.now() + lasting,
             kind,
         };
-        self.engine.plan.push((fault, Phase::Waiting));
+        self.engine.plan.push(PlanEntry::new(fault));
         // The limits have allowed this fault already.
         let injecting = self.injecting.take();
         self.begin_planned(index);
         self.injecting = injecting;
-        let tag = self.engine.local_tag(0);
-        self.schedule(tag, self.after(lasting), Pending::Ends(index));
+        let tag = self.engine.next_local_tag(NO_NODE);
+        self.schedule(tag, self.time_after(lasting), Pending::FaultEnds(index));
     }
 }
 

@@ -90,18 +90,18 @@ impl<P: Process> World<P> {
     /// fault.
     #[must_use]
     pub fn last_stepped(&self) -> Option<NodeId> {
-        self.engine.last
+        self.engine.last_stepped
     }
 
     /// Draws a number in `0..bound` from the scenario's own stream. Returns 0 if `bound` is 0.
     pub fn random_below(&mut self, bound: u64) -> u64 {
-        self.engine.script_number(bound)
+        self.engine.draw_for_scenario(bound)
     }
 
     /// Returns the traffic of the node `id` since the start.
     #[must_use]
     pub fn traffic(&self, id: NodeId) -> Traffic {
-        self.engine.ledger.read(id)
+        self.engine.ledger.traffic(id)
     }
 
     /// Returns the traffic of all nodes together.

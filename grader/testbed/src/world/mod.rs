@@ -21,7 +21,7 @@ use crate::engine::slab::Slab;
 use crate::engine::{Engine, Sent, Settings};
 use crate::faults::injector::Injector;
 use crate::network::cause::Cause;
-use crate::process::{Boot, Effect, Effects, NodeContext, NodeId, Process};
+use crate::process::{Boot, Effect, Effects, NO_NODE, NodeContext, NodeId, Process};
 use crate::report::event::What;
 use crate::report::failure::{Broken, Check};
 use crate::time::Time;
@@ -53,7 +53,8 @@ pub struct World<P: Process> {
     rules: Rules<P>,
     filters: Vec<Filter<P>>,
     router: Option<Router<P>>,
-    buffer: Vec<Effect<P>>,
+    /// An empty list that each step borrows for its effects, to save an allocation.
+    effect_buffer: Vec<Effect<P>>,
     broken: Option<Broken>,
     sampler: Sampler,
     /// The steps that a rule has marked.
@@ -80,7 +81,7 @@ impl<P: Process> World<P> {
             rules: Rules::default(),
             filters: Vec::new(),
             router: None,
-            buffer: Vec::new(),
+            effect_buffer: Vec::new(),
             broken: None,
             sampler: Sampler::default(),
             marks: RefCell::default(),
@@ -109,7 +110,7 @@ impl<P: Process> World<P> {
         self.check_rules()?;
         for id in self.ids() {
             if self.is_up(id) {
-                self.start(id)?;
+                self.start_node(id)?;
             }
         }
         Ok(())
@@ -126,7 +127,7 @@ impl<P: Process> World<P> {
             self.explain_stall(&mut broken);
             let rule = broken.rule.clone();
             let message = broken.message.clone();
-            self.engine.record(0, What::Broken { rule, message });
+            self.engine.record(NO_NODE, What::Broken { rule, message });
             if let Some(trace) = &mut self.engine.trace {
                 trace.marks = self.marks.take();
             }
@@ -143,10 +144,10 @@ impl<P: Process> World<P> {
                 return None;
             }
             let ticket = self.engine.queue.pop()?;
-            if self.slab.get(ticket.slot, ticket.tag).is_none() {
+            if !self.is_pending(&ticket) {
                 continue; // a timer that was replaced, cancelled or lost in a crash
             }
-            if ticket.tag.node() != 0 && self.engine.is_held_back(&ticket) {
+            if !ticket.tag.is_planned_fault() && self.engine.is_held_back(&ticket) {
                 self.engine.queue.park(ticket);
                 continue;
             }
@@ -177,7 +178,7 @@ impl<P: Process> World<P> {
             self.engine.record(node, what);
         }
 
-        self.begin_step((node != 0).then_some(node), ticket.at)?;
+        self.begin_step((node != NO_NODE).then_some(node), ticket.at)?;
         match pending {
             Pending::Message {
                 message,
@@ -186,8 +187,8 @@ impl<P: Process> World<P> {
             } => self.arrive(ticket.tag, message, sent_at, sent_in),
             Pending::Timer { timer, set_in, .. } => self.fire(node, timer, set_in),
             Pending::Input(input) => self.deliver_input(node, input),
-            Pending::Begins(index) => self.begin_planned(index),
-            Pending::Ends(index) => self.end_planned(index),
+            Pending::FaultBegins(index) => self.begin_planned(index),
+            Pending::FaultEnds(index) => self.end_planned(index),
         }
         self.check_rules()?;
         self.inject_into_nodes(node);
@@ -220,7 +221,7 @@ impl<P: Process> World<P> {
             return;
         }
 
-        self.engine.ledger.of(to).delivered += 1;
+        self.engine.ledger.traffic_mut(to).delivered += 1;
         if self.engine.is_recorded() {
             let sent_at = sent_at.since_start();
             let message = format!("{message:?}");
@@ -236,7 +237,7 @@ impl<P: Process> World<P> {
 
     fn fire(&mut self, node: NodeId, timer: P::Timer, set_in: u64) {
         self.host_mut(node).timers.remove(&timer);
-        self.engine.ledger.of(node).timers += 1;
+        self.engine.ledger.traffic_mut(node).timers += 1;
         if self.engine.is_recorded() {
             let what = What::TimerFired {
                 timer: format!("{timer:?}"),
@@ -261,14 +262,14 @@ impl<P: Process> World<P> {
         self.act(node, |process, fx| process.on_input(input, fx));
     }
 
-    /// Boots the process of `id`, as a step of its own.
-    fn start(&mut self, id: NodeId) -> Check {
+    /// Calls [`Process::on_start`] on the node `id`, as a step of its own.
+    fn start_node(&mut self, id: NodeId) -> Check {
         self.begin_step(Some(id), self.engine.now)?;
-        self.boot_up(id);
+        self.call_on_start(id);
         self.check_rules()
     }
 
-    fn boot_up(&mut self, id: NodeId) {
+    fn call_on_start(&mut self, id: NodeId) {
         let restarts = self.host(id).restarts;
         self.engine.record(id, What::Started { restarts });
         self.act(id, Process::on_start);
@@ -285,7 +286,7 @@ impl<P: Process> World<P> {
             drawn: self.host(id).drawn,
             is_recorded: self.engine.is_recorded(),
         };
-        let mut fx = Effects::new(context, std::mem::take(&mut self.buffer));
+        let mut fx = Effects::new(context, std::mem::take(&mut self.effect_buffer));
 
         // If the process panics, the flag stays set, and tells `fail_by_panic` whom to blame.
         self.is_acting = true;
@@ -299,12 +300,12 @@ impl<P: Process> World<P> {
         for effect in effects.drain(..) {
             match effect {
                 Effect::Send(to, message) => self.send(id, to, message),
-                Effect::Set(timer, after) => self.set_timer(id, timer, after),
-                Effect::Cancel(timer) => self.cancel_timer(id, &timer),
+                Effect::SetTimer(timer, after) => self.set_timer(id, timer, after),
+                Effect::CancelTimer(timer) => self.cancel_timer(id, &timer),
                 Effect::Note(text) => self.engine.record(id, What::Noted { text }),
             }
         }
-        self.buffer = effects;
+        self.effect_buffer = effects;
         value
     }
 
@@ -315,7 +316,7 @@ impl<P: Process> World<P> {
             .needs_message_text()
             .then(|| format!("{message:?}"));
         let sent = match self.engine.send(from, to, text.as_deref()) {
-            Sent::Underway { .. } if self.is_filtered(from, to, &message) => {
+            Sent::Underway { .. } if self.apply_filters(from, to, &message) => {
                 self.engine.lose(from, Cause::Filter)
             }
             sent => {
@@ -332,14 +333,14 @@ impl<P: Process> World<P> {
                     if !self.engine.past_cuts.contains(&tag.copy()) {
                         self.record_duplicate(from, to, &message);
                     }
-                    self.dispatch(tag.copy(), copy_at, message.clone());
+                    self.schedule_message(tag.copy(), copy_at, message.clone());
                 }
-                self.dispatch(tag, at, message);
+                self.schedule_message(tag, at, message);
             }
         }
     }
 
-    fn dispatch(&mut self, tag: Tag, at: Time, message: P::Message) {
+    fn schedule_message(&mut self, tag: Tag, at: Time, message: P::Message) {
         let pending = Pending::Message {
             message,
             sent_at: self.engine.now,

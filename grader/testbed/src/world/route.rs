@@ -39,7 +39,7 @@ impl<P: Process> World<P> {
     pub fn step_until(&mut self, deadline: Duration) -> Check<bool> {
         self.begin()?;
         let left = deadline.saturating_sub(self.now());
-        match self.next_ticket(Some(self.after(left))) {
+        match self.next_ticket(Some(self.time_after(left))) {
             Some(ticket) => self.execute(ticket).map(|()| true),
             None => self.run_for(left).map(|()| false),
         }
@@ -62,8 +62,8 @@ impl<P: Process> World<P> {
         };
         Sent::Underway {
             tag,
-            at: self.after(delay),
-            copy_at: copy.map(|copy| self.after(copy)),
+            at: self.time_after(delay),
+            copy_at: copy.map(|copy| self.time_after(copy)),
         }
     }
 }

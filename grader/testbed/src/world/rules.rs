@@ -57,7 +57,7 @@ impl<P: Process> World<P> {
         });
     }
 
-    pub(crate) fn observer(&mut self, observe: impl Fn(&World<P>) + 'static) {
+    pub(crate) fn set_observer(&mut self, observe: impl Fn(&World<P>) + 'static) {
         self.rules.observer = Some(Box::new(observe));
     }
 
@@ -88,7 +88,7 @@ impl<P: Process> World<P> {
     /// Fails the run, and marks the last step unless the rule has marked others.
     pub(crate) fn fail_by_step(&mut self, broken: Broken) -> Check {
         let marks = self.marks.get_mut();
-        if marks.is_empty() && self.engine.last.is_some() {
+        if marks.is_empty() && self.engine.last_stepped.is_some() {
             marks.push(self.engine.steps);
         }
         self.fail(broken)
@@ -112,7 +112,7 @@ impl<P: Process> World<P> {
             return Ok(());
         }
         let mut rules = std::mem::take(&mut self.rules.always);
-        let outcome = first_broken(&mut rules, self);
+        let outcome = check_each(&mut rules, self);
         self.rules.always = rules;
         outcome.or_else(|broken| self.fail_by_step(broken))
     }
@@ -122,7 +122,7 @@ impl<P: Process> World<P> {
         self.check_not_broken()?;
         self.check_rules()?;
         let mut rules = std::mem::take(&mut self.rules.finally);
-        let outcome = first_broken(&mut rules, self);
+        let outcome = check_each(&mut rules, self);
         self.rules.finally = rules;
         outcome.or_else(|broken| self.fail(broken))
     }
@@ -138,14 +138,15 @@ impl<P: Process> World<P> {
         self.filters.clear();
     }
 
-    pub(super) fn is_filtered(&mut self, from: NodeId, to: NodeId, message: &P::Message) -> bool {
+    /// Shows a message to the filters, which may keep state, and returns whether one drops it.
+    pub(super) fn apply_filters(&mut self, from: NodeId, to: NodeId, message: &P::Message) -> bool {
         self.filters
             .iter_mut()
             .any(|filter| filter(from, to, message))
     }
 }
 
-fn first_broken<P: Process>(rules: &mut [Rule<P>], world: &World<P>) -> Result<(), Broken> {
+fn check_each<P: Process>(rules: &mut [Rule<P>], world: &World<P>) -> Result<(), Broken> {
     for rule in rules {
         (rule.holds)(world).map_err(|message| Broken::new(&rule.name, message))?;
     }

@@ -20,6 +20,7 @@ const IS_ENABLED: bool = !cfg!(target_family = "wasm");
 const SAMPLE_STEPS: u64 = 512;
 /// A run that is not recorded gets its first sample after this many steps.
 const FIRST_SAMPLE: u64 = 4_096;
+/// With fewer messages than this for each timer, the timers explain the traffic.
 const MIN_MESSAGES_PER_TIMER: u64 = 10;
 /// The grader hears of an exchange once a test has spent this many steps in exchanges.
 const STEPS_BEFORE_WARNING: u64 = 100 * SAMPLE_STEPS;

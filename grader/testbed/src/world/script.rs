@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::host::Pending;
 use super::{Answer, World};
-use crate::process::{Effects, NodeId, Process};
+use crate::process::{Effects, NO_NODE, NodeId, Process};
 use crate::report::event::What;
 use crate::report::failure::{Broken, Check};
 use crate::time::{Millis, Time, micros};
@@ -12,7 +12,8 @@ use crate::time::{Millis, Time, micros};
 impl<P: Process> World<P> {
     /// Executes events until `time` has passed.
     pub fn run_for(&mut self, time: Duration) -> Check {
-        self.run_to(self.after(time), &mut |_| false).map(|_| ())
+        self.run_to(self.time_after(time), &mut |_| false)
+            .map(|_| ())
     }
 
     /// Runs until `condition` is met, and returns its value. The condition is checked at the start
@@ -28,7 +29,7 @@ impl<P: Process> World<P> {
         mut condition: impl FnMut(&World<P>) -> A,
     ) -> Check<A::Value> {
         let mut found = None;
-        self.run_to(self.after(within), &mut |world| {
+        self.run_to(self.time_after(within), &mut |world| {
             found = condition(world).reached();
             found.is_some()
         })?;
@@ -70,7 +71,7 @@ impl<P: Process> World<P> {
         rule: &str,
         mut condition: impl FnMut(&World<P>) -> bool,
     ) -> Check {
-        let broken = self.run_to(self.after(time), &mut |world| !condition(world))?;
+        let broken = self.run_to(self.time_after(time), &mut |world| !condition(world))?;
         if broken {
             let message = format!("it no longer holds at {}", Millis(self.engine.elapsed()));
             return self.fail_by_step(Broken::new(rule, message));
@@ -97,8 +98,8 @@ impl<P: Process> World<P> {
     /// every point instead.
     pub fn input_after(&mut self, time: Duration, id: NodeId, input: P::Input) {
         self.assert_known(&[id]);
-        let tag = self.engine.local_tag(id);
-        self.schedule(tag, self.after(time), Pending::Input(input));
+        let tag = self.engine.next_local_tag(id);
+        self.schedule(tag, self.time_after(time), Pending::Input(input));
     }
 
     /// Calls the process of `id` directly, and applies its effects. This counts as a step.
@@ -144,10 +145,10 @@ impl<P: Process> World<P> {
 
     fn record_reached(&mut self, rule: &str) {
         let rule = rule.to_string();
-        self.engine.record(0, What::Reached { rule });
+        self.engine.record(NO_NODE, What::Reached { rule });
     }
 
-    pub(super) fn after(&self, time: Duration) -> Time {
+    pub(super) fn time_after(&self, time: Duration) -> Time {
         self.engine.now.after(micros(time))
     }
 }

@@ -125,7 +125,7 @@ impl<P: Process> World<P> {
 
     /// Moves the clock without firing a timer.
     pub fn advance_clock(&mut self, time: Duration) {
-        self.engine.now = self.after(time);
+        self.engine.now = self.time_after(time);
     }
 
     /// Forgets all rules, and that one was broken, so that the run can go on and show the
@@ -141,7 +141,7 @@ impl<P: Process> World<P> {
         // The interruption ends the scenario with an error.
         let _ = scenario(self);
         self.stop_before = None;
-        self.engine.reliable();
+        self.engine.make_network_reliable();
         self.lose_nothing();
         self.heal();
     }

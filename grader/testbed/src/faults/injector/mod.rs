@@ -15,12 +15,15 @@ use crate::faults::list::hash;
 use crate::panics::lock;
 use crate::random::{Random, log_uniform};
 
+/// The key under which planned faults are listed, since they belong to no step.
+const PLANNED_FAULT_KEY: u64 = u64::MAX;
+
 /// Chooses the faults of one run. A scenario consults it at every step at which something could go
 /// wrong. Clones share their state.
 #[derive(Clone)]
 pub struct Injector {
     seed: u64,
-    model: Arc<[Fault]>,
+    allowed_faults: Arc<[Fault]>,
     is_reported: bool,
     state: Arc<Mutex<State>>,
 }
@@ -28,7 +31,8 @@ pub struct Injector {
 struct State {
     plan: Plan,
     is_stopped: bool,
-    counts: BTreeMap<u64, u64>,
+    /// The number of steps so far with each key.
+    step_counts: BTreeMap<u64, u64>,
     history: History,
 }
 
@@ -50,16 +54,21 @@ pub(crate) enum Line {
 }
 
 impl Injector {
-    pub(crate) fn new(seed: u64, model: Arc<[Fault]>, plan: Plan, is_reported: bool) -> Self {
+    pub(crate) fn new(
+        seed: u64,
+        allowed_faults: Arc<[Fault]>,
+        plan: Plan,
+        is_reported: bool,
+    ) -> Self {
         let state = State {
             plan,
             is_stopped: false,
-            counts: BTreeMap::new(),
+            step_counts: BTreeMap::new(),
             history: History::default(),
         };
         Self {
             seed,
-            model,
+            allowed_faults,
             is_reported,
             state: Arc::new(Mutex::new(state)),
         }
@@ -94,7 +103,7 @@ impl Injector {
             return None;
         }
 
-        let count = state.counts.entry(key).or_default();
+        let count = state.step_counts.entry(key).or_default();
         *count += 1;
         let name = StepName { key, nth: *count };
 
@@ -102,7 +111,7 @@ impl Injector {
         let mut possible = possible.to_vec();
         possible.retain(|fault| self.allows(*fault));
         let position = state.history.steps.len();
-        let strike = state.plan.strike(name, position, &possible);
+        let strike = state.plan.choose_strike(name, position, &possible);
         state.history.steps.push((name, possible));
 
         let strike = strike?;
@@ -125,11 +134,14 @@ impl Injector {
     }
 
     /// Decides whether to inject the `nth` fault that a [`FaultMix`](crate::FaultMix) has drawn for
-    /// this run. A replay injects only the faults that it lists.
-    pub(crate) fn keeps(&self, nth: u64, planned: &PlannedFault) -> bool {
+    /// this run, and records it if so. A replay injects only the faults that it lists.
+    pub(crate) fn offer_planned(&self, nth: u64, planned: &PlannedFault) -> bool {
         let strike = Strike {
-            step: StepName { key: u64::MAX, nth },
-            fault: Fault::of(&planned.kind),
+            step: StepName {
+                key: PLANNED_FAULT_KEY,
+                nth,
+            },
+            fault: Fault::from_kind(&planned.kind),
             seed: UNTIL_THE_END,
         };
         let mut state = lock(&self.state);
@@ -152,7 +164,7 @@ impl Injector {
     /// Whether the handout lists this fault.
     #[must_use]
     pub fn allows(&self, fault: Fault) -> bool {
-        self.model.contains(&fault)
+        self.allowed_faults.contains(&fault)
     }
 
     /// Stops injecting faults. The scenario should now end any that are still active, and check

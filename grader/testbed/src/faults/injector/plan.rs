@@ -34,7 +34,7 @@ pub(crate) enum Plan {
 
 impl Plan {
     /// The fault of the step at `position` in the run, if it has one.
-    pub(crate) fn strike(
+    pub(crate) fn choose_strike(
         &mut self,
         step: StepName,
         position: usize,
@@ -45,7 +45,7 @@ impl Plan {
                 .iter()
                 .find(|strike| strike.step == step && possible.contains(&strike.fault))
                 .copied(),
-            Plan::Random(faults) => faults.strike(step, position, possible),
+            Plan::Random(faults) => faults.choose_strike(step, position, possible),
         }
     }
 }
@@ -61,8 +61,10 @@ pub(crate) struct RandomFaults {
     pub(super) is_mixed: bool,
 }
 
-/// The bounds on the expected number of faults of one kind in a run.
-const FAULTS_PER_RUN: (f64, f64) = (0.7, 40.0);
+/// The least expected number of faults in a run, for each kind that the run uses.
+const MIN_EXPECTED_FAULTS: f64 = 0.7;
+/// The greatest expected number of faults of one kind in a run.
+const MAX_EXPECTED_FAULTS: f64 = 40.0;
 
 impl RandomFaults {
     /// Draws the fault rates for one run. `baseline` lists the faults that were possible at each
@@ -81,13 +83,16 @@ impl RandomFaults {
         };
 
         // Enable two thirds of the kinds on average, each with its own rate.
-        let max = log_uniform(&mut random, FAULTS_PER_RUN.0, FAULTS_PER_RUN.1);
+        let max = log_uniform(&mut random, MIN_EXPECTED_FAULTS, MAX_EXPECTED_FAULTS);
         let mut chances = BTreeMap::new();
         for (fault, _) in Fault::ALL {
             if random.below(3) > 0 {
-                let occasions = baseline.iter().filter(|step| step.1.contains(&fault));
-                let occasions = occasions.count().max(1) as f64 * share;
-                let expected = log_uniform(&mut random, FAULTS_PER_RUN.0, max);
+                let eligible_steps = baseline
+                    .iter()
+                    .filter(|(_, possible)| possible.contains(&fault))
+                    .count();
+                let occasions = eligible_steps.max(1) as f64 * share;
+                let expected = log_uniform(&mut random, MIN_EXPECTED_FAULTS, max);
                 chances.insert(fault, (expected / occasions).min(0.5));
             }
         }
@@ -99,7 +104,12 @@ impl RandomFaults {
         }
     }
 
-    fn strike(&mut self, step: StepName, position: usize, possible: &[Fault]) -> Option<Strike> {
+    fn choose_strike(
+        &mut self,
+        step: StepName,
+        position: usize,
+        possible: &[Fault],
+    ) -> Option<Strike> {
         if !self.stretch.contains(&position) {
             return None;
         }

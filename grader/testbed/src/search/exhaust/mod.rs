@@ -8,7 +8,7 @@ mod subject;
 use crate::process::Process;
 use crate::report::failure::{Broken, Check, Failure, Origin};
 use crate::rerun::{self, Task};
-use crate::search::shrink::{has_budget, minimise, recorded_failure, unshrunk};
+use crate::search::shrink::{has_budget, minimise, recorded_failure, unshrunk_failure};
 use crate::world::World;
 
 pub use bounds::{Bounds, Coverage};
@@ -19,11 +19,11 @@ use subject::Subject;
 /// Implements [`Cluster::exhaust`](crate::Cluster::exhaust).
 pub(crate) fn run<P: Process>(
     bounds: &Bounds,
-    make: &dyn Fn(bool) -> World<P>,
+    make_world: &dyn Fn(bool) -> World<P>,
     prepare: &dyn Fn(&mut World<P>) -> Check,
 ) -> Result<Coverage, Box<Failure>> {
     let search = rerun::Search::begin();
-    let subject = || Subject::new(*bounds, make, prepare);
+    let subject = || Subject::new(*bounds, make_world, prepare);
     let outcome = match search.task() {
         Task::Search => search_and_shrink(bounds, subject()),
         Task::Skip => Ok(Coverage::default()),
@@ -33,7 +33,7 @@ pub(crate) fn run<P: Process>(
                 .filter_map(Choice::from_word)
                 .collect();
             match follow(&mut subject(), &choices) {
-                Some(broken) => Err(Box::new(unshrunk(broken, 0))),
+                Some(broken) => Err(Box::new(unshrunk_failure(broken, 0))),
                 None => Ok(Coverage::default()),
             }
         }
@@ -88,7 +88,7 @@ fn follow(system: &mut dyn System, choices: &[Choice]) -> Option<Broken> {
     }
     let mut enabled = Vec::new();
     for choice in choices {
-        system.enabled(&mut enabled);
+        system.list_enabled(&mut enabled);
         if !enabled.contains(choice) {
             continue;
         }
@@ -96,7 +96,7 @@ fn follow(system: &mut dyn System, choices: &[Choice]) -> Option<Broken> {
             return Some(broken);
         }
     }
-    system.enabled(&mut enabled);
+    system.list_enabled(&mut enabled);
     if enabled.is_empty() {
         system.end().err()
     } else {

@@ -15,7 +15,7 @@ pub(crate) trait System {
     /// Returns to the initial state.
     fn reset(&mut self) -> Check;
     /// Replaces `choices` with the possible next steps, in ascending order.
-    fn enabled(&self, choices: &mut Vec<Choice>);
+    fn list_enabled(&self, choices: &mut Vec<Choice>);
     /// Makes a step, and checks the invariants.
     fn take(&mut self, choice: Choice) -> Check;
     /// Checks the rules that must hold when no step remains.
@@ -82,7 +82,7 @@ impl Search {
     fn descend(&mut self, system: &mut dyn System) -> Check {
         let mut enabled = Vec::new();
         loop {
-            system.enabled(&mut enabled);
+            system.list_enabled(&mut enabled);
             let depth = self.path.len();
             self.coverage.deepest = self.coverage.deepest.max(depth);
             if enabled.is_empty() {

@@ -20,38 +20,45 @@ use crate::world::World;
 /// clock therefore reveals nothing about the order of steps on other nodes.
 pub(super) struct Subject<'a, P: Process> {
     bounds: Bounds,
-    make: &'a dyn Fn(bool) -> World<P>,
+    /// Creates a world. The flag says whether it records a trace.
+    make_world: &'a dyn Fn(bool) -> World<P>,
     prepare: &'a dyn Fn(&mut World<P>) -> Check,
     recorded: bool,
     world: World<P>,
+    /// The pending events, sorted by tag.
     pool: Vec<Ticket>,
-    times: Vec<Time>,
-    fired: Vec<u32>,
-    /// Which nodes a step of the schedule crashed; only these restart.
-    has_crashed: Vec<bool>,
+    /// Indexed by node id, so index 0 is unused.
+    nodes: Vec<NodeState>,
     drops: u32,
     duplicates: u32,
     crashes: u32,
 }
 
+/// What the current schedule has done to one node.
+#[derive(Clone, Default)]
+struct NodeState {
+    time: Time,
+    timers_fired: u32,
+    /// Whether a step of the schedule has crashed the node. Only then may it restart.
+    has_crashed: bool,
+}
+
 impl<'a, P: Process> Subject<'a, P> {
     pub(super) fn new(
         bounds: Bounds,
-        make: &'a dyn Fn(bool) -> World<P>,
+        make_world: &'a dyn Fn(bool) -> World<P>,
         prepare: &'a dyn Fn(&mut World<P>) -> Check,
     ) -> Self {
-        let world = make(false);
+        let world = make_world(false);
         let slots = world.engine.nodes() as usize + 1;
         Self {
             bounds,
-            make,
+            make_world,
             prepare,
             recorded: false,
             world,
             pool: Vec::new(),
-            times: vec![Time::ZERO; slots],
-            fired: vec![0; slots],
-            has_crashed: vec![false; slots],
+            nodes: vec![NodeState::default(); slots],
             drops: 0,
             duplicates: 0,
             crashes: 0,
@@ -66,7 +73,7 @@ impl<'a, P: Process> Subject<'a, P> {
     }
 
     /// Moves newly scheduled events into the pool, and drops cancelled ones.
-    fn collect(&mut self) {
+    fn refresh_pool(&mut self) {
         self.pool.extend(self.world.engine.queue.drain());
         let world = &self.world;
         self.pool.retain(|ticket| world.is_pending(ticket));
@@ -93,11 +100,11 @@ impl<'a, P: Process> Subject<'a, P> {
     fn add_message_choices(&self, choices: &mut Vec<Choice>) {
         for ticket in &self.pool {
             let tag = ticket.tag;
-            let held = tag.node() == 0 || self.world.engine.is_held_back(ticket);
+            let held = tag.is_planned_fault() || self.world.engine.is_held_back(ticket);
             if held || self.world.is_timer(ticket) {
                 continue;
             }
-            if tag.from() == 0 {
+            if !tag.is_message() {
                 choices.push(Choice::Take(tag));
                 continue;
             }
@@ -121,7 +128,7 @@ impl<'a, P: Process> Subject<'a, P> {
 
     fn add_node_choices(&self, node: NodeId, choices: &mut Vec<Choice>) {
         if !self.world.is_up(node) {
-            if self.has_crashed[node as usize] {
+            if self.nodes[node as usize].has_crashed {
                 choices.push(Choice::Restart(node));
             }
             return;
@@ -129,9 +136,12 @@ impl<'a, P: Process> Subject<'a, P> {
         if self.crashes < self.bounds.crashes {
             choices.push(Choice::Crash(node));
         }
-        let may_fire = self.fired[node as usize] < self.bounds.timers_per_node;
-        if may_fire && !self.world.engine.is_paused(node) {
-            choices.extend(self.earliest_timer(node).map(Choice::Take));
+        let may_fire = self.nodes[node as usize].timers_fired < self.bounds.timers_per_node;
+        if may_fire
+            && !self.world.engine.is_paused(node)
+            && let Some(timer) = self.earliest_timer(node)
+        {
+            choices.push(Choice::Take(timer));
         }
     }
 
@@ -142,11 +152,11 @@ impl<'a, P: Process> Subject<'a, P> {
         let ticket = self.pool.remove(index);
         let node = tag.node();
         if self.world.is_timer(&ticket) {
-            self.fired[node as usize] += 1;
+            self.nodes[node as usize].timers_fired += 1;
         }
         if is_duplicated {
             self.duplicates += 1;
-            self.pool.extend(self.world.copy_of(&ticket));
+            self.pool.extend(self.world.duplicate_message(&ticket));
         }
         let at = self.advance_time(node, ticket.at);
         self.world.execute(Ticket { at, ..ticket })
@@ -164,7 +174,7 @@ impl<'a, P: Process> Subject<'a, P> {
 
     /// Advances the time of `node` to at least `at`, and returns it.
     fn advance_time(&mut self, node: NodeId, at: Time) -> Time {
-        let time = &mut self.times[node as usize];
+        let time = &mut self.nodes[node as usize].time;
         *time = at.max(*time);
         *time
     }
@@ -172,7 +182,7 @@ impl<'a, P: Process> Subject<'a, P> {
 
 impl<P: Process> System for Subject<'_, P> {
     fn reset(&mut self) -> Check {
-        self.world = (self.make)(self.recorded);
+        self.world = (self.make_world)(self.recorded);
         rerun::start_run(&String::new);
         let prepared = catch_unwind(AssertUnwindSafe(|| {
             (self.prepare)(&mut self.world).or_else(|broken| self.world.fail(broken))?;
@@ -180,17 +190,18 @@ impl<P: Process> System for Subject<'_, P> {
         }));
         prepared.unwrap_or_else(|panic| self.world.fail_by_panic(panic))?;
         self.pool.clear();
-        self.times.fill(self.world.engine.now);
-        self.fired.fill(0);
-        self.has_crashed.fill(false);
+        self.nodes.fill(NodeState {
+            time: self.world.engine.now,
+            ..NodeState::default()
+        });
         self.drops = 0;
         self.duplicates = 0;
         self.crashes = 0;
-        self.collect();
+        self.refresh_pool();
         Ok(())
     }
 
-    fn enabled(&self, choices: &mut Vec<Choice>) {
+    fn list_enabled(&self, choices: &mut Vec<Choice>) {
         choices.clear();
         self.add_message_choices(choices);
         for node in self.world.ids() {
@@ -207,16 +218,16 @@ impl<P: Process> System for Subject<'_, P> {
             Choice::Drop(tag) => self.drop_ticket(tag),
             Choice::Crash(node) => {
                 self.crashes += 1;
-                self.has_crashed[node as usize] = true;
-                let at = self.times[node as usize];
+                self.nodes[node as usize].has_crashed = true;
+                let at = self.nodes[node as usize].time;
                 self.world.crash_step(node, at)
             }
             Choice::Restart(node) => {
-                self.world.engine.now = self.times[node as usize];
+                self.world.engine.now = self.nodes[node as usize].time;
                 self.world.restart(node)
             }
         }));
-        self.collect();
+        self.refresh_pool();
         outcome.unwrap_or_else(|panic| self.world.fail_by_panic(panic))
     }
 

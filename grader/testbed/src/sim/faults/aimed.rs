@@ -106,7 +106,7 @@ impl AimedFaults {
             let collides = engine
                 .plan
                 .iter()
-                .any(|(other, _)| other.collides_with(&fault))
+                .any(|entry| entry.fault.collides_with(&fault))
                 || faults.iter().any(|(_, other)| other.collides_with(&fault));
             if begins < ends && !collides {
                 faults.push((index, fault));

@@ -56,7 +56,7 @@ impl<S: Service> Sim<S> {
 
         let (faults, aimed_faults) = recipes::draw(&mix, self.nodes, world.seed());
         for index in world.plan_faults(faults) {
-            let (fault, _) = &world.engine.plan[index as usize];
+            let fault = &world.engine.plan[index as usize].fault;
             if matches!(
                 fault.kind,
                 FaultKind::SlowDisk(..) | FaultKind::LateTimers(_)

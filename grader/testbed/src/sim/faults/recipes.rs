@@ -21,6 +21,7 @@ use crate::random::{Random, log_uniform};
 use crate::time::micros;
 
 const DEFAULT_WINDOW_MS: f64 = 2_000.0;
+/// The most messages that an [`Effect::Echo`] copies in one run.
 const MAX_COPIES: u32 = 400;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -56,7 +57,7 @@ pub(super) fn draw(
     nodes: u64,
     seed: u64,
 ) -> (Vec<PlannedFault>, Vec<AimedFault>) {
-    let mut draw = Draw {
+    let mut planner = Planner {
         allowed,
         nodes,
         window: allowed.window,
@@ -64,28 +65,28 @@ pub(super) fn draw(
         faults: Vec::new(),
         aimed_faults: Vec::new(),
     };
-    let recipe = draw.recipe();
+    let recipe = planner.choose_recipe();
     match recipe {
-        Recipe::LongFaults => draw.long_faults(allowed),
-        Recipe::Bridge => draw.bridge(),
-        Recipe::ShiftingPartitions => draw.shifting_partitions(),
-        Recipe::Isolations => draw.isolations(),
-        Recipe::Crashes => draw.crashes(),
-        Recipe::Reordering => draw.reordering(),
+        Recipe::LongFaults => planner.add_long_faults(allowed),
+        Recipe::Bridge => planner.add_bridge(),
+        Recipe::ShiftingPartitions => planner.add_shifting_partitions(),
+        Recipe::Isolations => planner.add_isolations(),
+        Recipe::Crashes => planner.add_crashes(),
+        Recipe::Reordering => planner.add_reordering(),
     }
-    if matches!(recipe, Recipe::ShiftingPartitions | Recipe::Reordering) && draw.one_in(2) {
-        draw.crashes();
+    if matches!(recipe, Recipe::ShiftingPartitions | Recipe::Reordering) && planner.one_in(2) {
+        planner.add_crashes();
     }
     // Long faults bring their own noise and clock faults.
     if recipe != Recipe::LongFaults {
-        draw.noise();
-        draw.clock_faults();
+        planner.add_noise();
+        planner.add_clock_faults();
     }
-    draw.slowdowns();
-    (draw.faults, draw.aimed_faults)
+    planner.add_slowdowns();
+    (planner.faults, planner.aimed_faults)
 }
 
-struct Draw<'a> {
+struct Planner<'a> {
     allowed: &'a FaultMix,
     nodes: u64,
     window: Duration,
@@ -95,8 +96,8 @@ struct Draw<'a> {
 }
 
 /// The recipes.
-impl Draw<'_> {
-    fn recipe(&mut self) -> Recipe {
+impl Planner<'_> {
+    fn choose_recipe(&mut self) -> Recipe {
         let mut choices = Vec::new();
         for (recipe, weight, needs) in RECIPES {
             if needs.is_none_or(|kind| self.allows(kind)) {
@@ -106,14 +107,14 @@ impl Draw<'_> {
         self.random.pick(&choices)
     }
 
-    fn long_faults(&mut self, mix: &FaultMix) {
+    fn add_long_faults(&mut self, mix: &FaultMix) {
         self.faults
             .extend(mix.draw(self.random.next(), self.nodes, Duration::ZERO));
     }
 
-    fn bridge(&mut self) {
+    fn add_bridge(&mut self) {
         let restarts_per_window = self.random.pick(&[10, 50, 50]);
-        for phase in self.phases(500.0..4_000.0) {
+        for phase in self.draw_phases(500.0..4_000.0) {
             let (middle, cut) = self.bridged_cut();
             self.add(phase.clone(), cut);
 
@@ -130,10 +131,10 @@ impl Draw<'_> {
         }
     }
 
-    fn shifting_partitions(&mut self) {
+    fn add_shifting_partitions(&mut self) {
         let lengths = self.random.pick(&[30.0..200.0, 200.0..700.0]);
         let are_bridged = self.one_in(2);
-        for phase in self.phases(lengths) {
+        for phase in self.draw_phases(lengths) {
             let cut = if are_bridged {
                 self.bridged_cut().1
             } else {
@@ -143,9 +144,9 @@ impl Draw<'_> {
         }
     }
 
-    fn isolations(&mut self) {
+    fn add_isolations(&mut self) {
         let cue = self.random.pick(&[Cue::Broadcast, Cue::Response]);
-        for phase in self.phases(150.0..600.0) {
+        for phase in self.draw_phases(150.0..600.0) {
             let fault = if self.one_in(5) {
                 FaultKind::Pause
             } else {
@@ -159,7 +160,7 @@ impl Draw<'_> {
         }
     }
 
-    fn crashes(&mut self) {
+    fn add_crashes(&mut self) {
         let count = match self.allowed.max_stopped {
             Some(max) => max.min(self.nodes as usize),
             None => self.random.pick(&[8, 30, 60]),
@@ -178,28 +179,28 @@ impl Draw<'_> {
                 .pick(&[Cue::Reply, Cue::Broadcast, Cue::Response, Cue::Unsynced]);
             let crash = AimedFault {
                 // A crash of the receiver loses the messages that are on their way to it.
-                victim: self.one_in(3).then(|| self.node()),
+                victim: self.one_in(3).then(|| self.draw_node()),
                 ..self.aim(cue, downtimes.clone(), fault)
             };
             self.add_aimed(crash);
         }
     }
 
-    fn reordering(&mut self) {
-        let max = self.time(60.0..500.0);
+    fn add_reordering(&mut self) {
+        let max = self.draw_time(60.0..500.0);
         self.strike_messages(&[1, 2, 2, 4], max, Effect::Jitter(max));
     }
 }
 
 /// The lighter faults, each of which lasts for the whole window.
-impl Draw<'_> {
-    fn noise(&mut self) {
+impl Planner<'_> {
+    fn add_noise(&mut self) {
         if !self.one_in(3) {
-            let max = self.time(15.0..300.0);
+            let max = self.draw_time(15.0..300.0);
             self.strike_messages(&[1, 2, 2, 4], max, Effect::Jitter(max));
         }
         if self.one_in(2) {
-            let max_delay = self.time(10.0..600.0);
+            let max_delay = self.draw_time(10.0..600.0);
             self.strike_messages(
                 &[1, 2],
                 max_delay,
@@ -214,27 +215,27 @@ impl Draw<'_> {
         }
     }
 
-    fn clock_faults(&mut self) {
+    fn add_clock_faults(&mut self) {
         if self.one_in(2) {
             let mut clocks = self.allowed.clone();
             clocks
                 .kinds
                 .retain(|kind| matches!(kind, Fault::ClockJump | Fault::ClockDrift));
-            self.long_faults(&clocks);
+            self.add_long_faults(&clocks);
         }
     }
 
-    fn slowdowns(&mut self) {
+    fn add_slowdowns(&mut self) {
         if self.one_in(2) {
-            let max = self.time(0.5..20.0);
+            let max = self.draw_time(0.5..20.0);
             self.add(
                 Duration::ZERO..self.window - max,
                 FaultKind::LateTimers(max),
             );
         }
         if self.one_in(4) {
-            let node = self.node();
-            let max = self.time(20.0..300.0);
+            let node = self.draw_node();
+            let max = self.draw_time(20.0..300.0);
             self.add(
                 Duration::ZERO..self.window - max,
                 FaultKind::SlowDisk(node, max),
@@ -242,8 +243,8 @@ impl Draw<'_> {
         }
     }
 
-    /// Strikes one in `odds` messages on all links, and stops in time for those that are late by
-    /// `max_delay`.
+    /// Strikes one in `n` messages on all links, where `n` is one of the `odds`. The fault ends
+    /// `max_delay` before the window does, so that late messages still arrive within it.
     fn strike_messages(&mut self, odds: &[u64], max_delay: Duration, effect: Effect) {
         let share = match self.random.pick(odds) {
             1 => Share::All,
@@ -253,7 +254,7 @@ impl Draw<'_> {
         let earlier = self
             .faults
             .iter()
-            .filter(|it| matches!(it.kind, FaultKind::Messages(_)));
+            .filter(|fault| matches!(fault.kind, FaultKind::Messages(_)));
         let begins = INSTANT * earlier.count() as u32;
         let fault = MessageFault::new(Route::Any, share, effect);
         self.add(begins..self.window - max_delay, FaultKind::Messages(fault));
@@ -261,14 +262,14 @@ impl Draw<'_> {
 }
 
 /// The parts from which faults are made.
-impl Draw<'_> {
+impl Planner<'_> {
     fn allows(&self, kind: Fault) -> bool {
         self.allowed.kinds.contains(&kind) && (kind != Fault::Partition || self.nodes > 1)
     }
 
     /// Adds a fault, unless the settings rule it out.
     fn add(&mut self, time: Range<Duration>, kind: FaultKind) {
-        if self.allows(Fault::of(&kind)) {
+        if self.allows(Fault::from_kind(&kind)) {
             self.faults
                 .push(PlannedFault::new(time.start, time.end, kind));
         }
@@ -279,7 +280,7 @@ impl Draw<'_> {
         let example = (aimed.fault)(1);
         let is_forbidden_restart =
             self.allowed.max_stopped.is_some() && matches!(example, FaultKind::Crash(_));
-        if self.allows(Fault::of(&example)) && !is_forbidden_restart {
+        if self.allows(Fault::from_kind(&example)) && !is_forbidden_restart {
             self.aimed_faults.push(aimed);
         }
     }
@@ -292,7 +293,7 @@ impl Draw<'_> {
             watches: None,
             skips: self.random.below(3),
             victim: None,
-            length: self.time(lengths),
+            length: self.draw_time(lengths),
             fault,
         }
     }
@@ -300,21 +301,21 @@ impl Draw<'_> {
     /// Draws a node, and a cut between two halves of the others.
     fn bridged_cut(&mut self) -> (NodeId, FaultKind) {
         let mut others: Vec<NodeId> = (1..=self.nodes).collect();
-        let middle = self.take(&mut others, 1)[0];
+        let middle = self.take_nodes(&mut others, 1)[0];
         // A model without loss assumes that a partition is complete.
         if others.len() < 2 || !self.allows(Fault::Loss) {
             return (middle, self.minority_cut());
         }
-        let half = self.take(&mut others, (self.nodes - 1) / 2);
+        let half = self.take_nodes(&mut others, (self.nodes - 1) / 2);
         (middle, FaultKind::PartialPartition(half, others))
     }
 
     fn minority_cut(&mut self) -> FaultKind {
-        FaultKind::Partition(self.take(&mut (1..=self.nodes).collect(), self.nodes / 2))
+        FaultKind::Partition(self.take_nodes(&mut (1..=self.nodes).collect(), self.nodes / 2))
     }
 
     /// Removes `count` random nodes from a list, and returns them in order.
-    fn take(&mut self, nodes: &mut Vec<NodeId>, count: u64) -> Vec<NodeId> {
+    fn take_nodes(&mut self, nodes: &mut Vec<NodeId>, count: u64) -> Vec<NodeId> {
         let mut taken: Vec<NodeId> = (0..count)
             .map(|_| nodes.remove(self.random.below(nodes.len())))
             .collect();
@@ -322,16 +323,16 @@ impl Draw<'_> {
         taken
     }
 
-    fn node(&mut self) -> NodeId {
+    fn draw_node(&mut self) -> NodeId {
         1 + self.random.next() % self.nodes
     }
 
     /// Divides the window into phases with these lengths in milliseconds.
-    fn phases(&mut self, lengths: Range<f64>) -> Vec<Range<Duration>> {
+    fn draw_phases(&mut self, lengths: Range<f64>) -> Vec<Range<Duration>> {
         let mut phases = Vec::new();
         let mut start = Duration::ZERO;
         while start < self.window {
-            let end = self.window.min(start + self.time(lengths.clone()));
+            let end = self.window.min(start + self.draw_time(lengths.clone()));
             phases.push(start..end);
             start = end;
         }
@@ -350,7 +351,7 @@ impl Draw<'_> {
     }
 
     /// Draws a time from a range of milliseconds. Each order of magnitude is equally likely.
-    fn time(&mut self, millis: Range<f64>) -> Duration {
+    fn draw_time(&mut self, millis: Range<f64>) -> Duration {
         let share = log_uniform(&mut self.random, millis.start, millis.end) / DEFAULT_WINDOW_MS;
         Duration::from_micros((micros(self.window) as f64 * share) as u64).max(INSTANT)
     }

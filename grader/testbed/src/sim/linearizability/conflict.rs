@@ -27,10 +27,12 @@ impl<R: PartialEq> Conflict<R> {
             .unzip();
         let culprit = indices.partition_point(|index| *index < culprit);
 
-        // Make one call after the other optional, as long as the violation remains.
+        // The verdict is known. This search only adds states to the graph, for the responses below.
         let mut graph = model.graph(&calls, on_progress);
         let mut relaxed = spans(&calls);
         search(relaxed.clone(), &mut graph);
+
+        // Make one call after the other optional, as long as the violation remains.
         for call in (0..calls.len()).filter(|call| *call != culprit) {
             if relaxed[call].is_required {
                 relaxed[call].is_required = false;

@@ -82,7 +82,7 @@ impl<M: Clone + Ord, Q, R: PartialEq> Checker<Q, R> for Model<M, Q, R> {
         calls.sort_by_key(|call| call.key);
         let keys = calls.chunk_by(|one, other| one.key == other.key);
         decide(
-            keys.map(|calls| Key::new(spans(calls), self.graph(calls, on_progress)))
+            keys.map(|calls| KeyCheck::new(spans(calls), self.graph(calls, on_progress)))
                 .collect(),
         )
     }
@@ -102,13 +102,13 @@ fn spans<Q, R>(calls: &[&Call<'_, Q, R>]) -> Vec<Span> {
 }
 
 /// The check of the calls that have the same key.
-struct Key<'a> {
+struct KeyCheck<'a> {
     spans: Vec<Span>,
     model: Box<dyn Transitions + 'a>,
     search: Search,
 }
 
-impl<'a> Key<'a> {
+impl<'a> KeyCheck<'a> {
     fn new(spans: Vec<Span>, model: impl Transitions + 'a) -> Self {
         Self {
             search: Search::new(spans.clone()),
@@ -136,7 +136,7 @@ impl<'a> Key<'a> {
     }
 }
 
-fn decide(mut keys: Vec<Key<'_>>) -> Verdict {
+fn decide(mut keys: Vec<KeyCheck<'_>>) -> Verdict {
     for moves_per_call in MOVES_PER_CALL {
         for mut key in std::mem::take(&mut keys) {
             match key
@@ -151,7 +151,7 @@ fn decide(mut keys: Vec<Key<'_>>) -> Verdict {
     }
     if keys.is_empty() {
         Verdict::Linearizable
-    } else if keys.iter_mut().any(Key::has_smaller_violation) {
+    } else if keys.iter_mut().any(KeyCheck::has_smaller_violation) {
         Verdict::Violation
     } else {
         Verdict::Undecided

@@ -16,25 +16,30 @@ const MAX_STATES: usize = 300_000;
 pub(super) trait Transitions {
     /// Returns the state after `call`, or `None` if the model would give the call another
     /// response than its client got.
-    fn after(&mut self, state: StateId, call: usize) -> Option<StateId>;
+    fn next_state(&mut self, state: StateId, call: usize) -> Option<StateId>;
 
     /// Reports that the search is still at work, and returns whether there is room for more states.
     fn may_continue(&self) -> bool;
 
     /// Whether `call` gets the right response and leaves the state as it is.
-    fn keeps(&mut self, state: StateId, call: usize) -> bool {
-        self.after(state, call) == Some(state)
+    fn keeps_state(&mut self, state: StateId, call: usize) -> bool {
+        self.next_state(state, call) == Some(state)
     }
 
     /// Returns the state after `call`, if it gets the right response and changes the state.
-    fn changes(&mut self, state: StateId, call: usize) -> Option<StateId> {
-        self.after(state, call).filter(|next| *next != state)
+    fn changed_state(&mut self, state: StateId, call: usize) -> Option<StateId> {
+        self.next_state(state, call).filter(|next| *next != state)
     }
 
     /// Returns the state after `first`, if `second` then has the same result as without `first`.
-    fn overwritten(&mut self, state: StateId, first: usize, second: usize) -> Option<StateId> {
-        let between = self.after(state, first)?;
-        (self.after(between, second) == self.after(state, second)).then_some(between)
+    fn overwritten_state(
+        &mut self,
+        state: StateId,
+        first: usize,
+        second: usize,
+    ) -> Option<StateId> {
+        let between = self.next_state(state, first)?;
+        (self.next_state(between, second) == self.next_state(state, second)).then_some(between)
     }
 }
 
@@ -49,7 +54,7 @@ pub(super) struct StateGraph<'a, M, F> {
 
 struct State<M> {
     value: Rc<M>,
-    /// The known results of [`Transitions::after`], sorted by call.
+    /// The known results of [`Transitions::next_state`], sorted by call.
     edges: Vec<(usize, Option<StateId>)>,
 }
 
@@ -87,7 +92,7 @@ impl<M: Clone + Ord, F: Fn(&mut M, usize) -> bool> Transitions for StateGraph<'_
         self.states.len() < MAX_STATES
     }
 
-    fn after(&mut self, state: StateId, call: usize) -> Option<StateId> {
+    fn next_state(&mut self, state: StateId, call: usize) -> Option<StateId> {
         let State { value, edges } = &self.states[state as usize];
         let position = match edges.binary_search_by_key(&call, |(call, _)| *call) {
             Ok(known) => return edges[known].1,

@@ -140,7 +140,7 @@ impl Search {
                 self.skips_overwritten = false;
             } else if self.moves >= max_moves.min(MAX_MOVES) || !model.may_continue() {
                 return Verdict::Undecided;
-            } else if let Some(id) = self.next_open() {
+            } else if let Some(id) = self.pop_open() {
                 self.expand(id, model);
             } else {
                 return Verdict::Violation;
@@ -151,7 +151,11 @@ impl Search {
     /// Returns the call that is most likely to have a wrong response, once the search is stuck.
     pub(super) fn suspect(&self) -> usize {
         let deadline = &self.deadlines[self.furthest];
-        let is_unexplained = |call: &&usize| self.prefixes.iter().all(|it| self.lacks(it, **call));
+        let is_unexplained = |call: &&usize| {
+            self.prefixes
+                .iter()
+                .all(|prefix| self.lacks(prefix, **call))
+        };
         *deadline
             .in_progress
             .iter()
@@ -175,7 +179,7 @@ impl Search {
 
     /// Chooses where to go back to. The wrong choice was probably made shortly before the furthest
     /// deadline, so a deadline gets fewer turns the earlier it is.
-    fn next_open(&mut self) -> Option<PrefixId> {
+    fn pop_open(&mut self) -> Option<PrefixId> {
         let latest_first = self.deadlines[..=self.furthest].iter_mut().rev();
         let next = latest_first
             .filter(|deadline| !deadline.open.is_empty())
@@ -212,7 +216,8 @@ impl Search {
             let call = deadline.call;
             let next = if prefix.applied.contains(call) {
                 Move::Pass
-            } else if self.lacks(prefix, call) || model.changes(prefix.state, call).is_some() {
+            } else if self.lacks(prefix, call) || model.changed_state(prefix.state, call).is_some()
+            {
                 let open = &mut self.deadlines[prefix.deadline].open;
                 open.push((prefix.rating(), Reverse(id)));
                 Move::Apply(call)
@@ -265,7 +270,7 @@ impl Search {
             return None;
         }
         let mut longer = Prefix {
-            state: model.changes(prefix.state, call)?,
+            state: model.changed_state(prefix.state, call)?,
             ..prefix.clone()
         };
         longer.applied.insert(call);
@@ -277,7 +282,7 @@ impl Search {
         for &other in &self.deadlines[prefix.deadline].in_progress {
             if self.skips_overwritten
                 && self.lacks(&longer, other)
-                && model.overwritten(prefix.state, other, call).is_some()
+                && model.overwritten_state(prefix.state, other, call).is_some()
             {
                 longer.explained.insert(other);
             }
@@ -292,7 +297,7 @@ impl Search {
         if let Some(deadline) = self.deadlines.get(prefix.deadline) {
             // Rule 1.
             for &call in &deadline.in_progress {
-                if self.lacks(&prefix, call) && model.keeps(prefix.state, call) {
+                if self.lacks(&prefix, call) && model.keeps_state(prefix.state, call) {
                     prefix.explained.insert(call);
                 }
             }
@@ -335,10 +340,10 @@ impl Search {
             // The state after the overwritten calls that go directly before this move.
             let mut state = prefix.state;
             for &other in &self.deadlines[prefix.deadline].in_progress {
-                if !is_missing[other] || model.keeps(prefix.state, other) {
+                if !is_missing[other] || model.keeps_state(prefix.state, other) {
                     is_missing[other] = false;
                 } else if let Move::Apply(call) = next
-                    && let Some(between) = model.overwritten(state, other, call)
+                    && let Some(between) = model.overwritten_state(state, other, call)
                 {
                     state = between;
                     is_missing[other] = false;
