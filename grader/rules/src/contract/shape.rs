@@ -85,6 +85,19 @@ pub(super) enum Shape {
     Unknown,
 }
 
+impl Shape {
+    /// Counts this shape and all shapes inside it.
+    fn count_parts(&self) -> usize {
+        1 + match self {
+            Self::Named { arguments, .. } => arguments.iter().map(Self::count_parts).sum(),
+            Self::Tuple(elements) => elements.iter().map(Self::count_parts).sum(),
+            Self::Reference { to, .. } => to.count_parts(),
+            Self::Slice(element) | Self::Array(element) => element.count_parts(),
+            Self::Parameter | Self::Dyn | Self::Opaque | Self::Unknown => 0,
+        }
+    }
+}
+
 /// The context that is needed to interpret the names in a type.
 #[derive(Debug, Clone)]
 pub(super) struct Scope<'a> {
@@ -106,6 +119,23 @@ impl Scope<'_> {
         self.shape_within(ty, &BTreeMap::new(), 0)
     }
 
+    /// Takes `count` parts from the current type's budget, and returns whether it had that many.
+    fn spend_parts(&self, count: usize) -> bool {
+        let left = self.parts_left.get();
+        self.parts_left.set(left.saturating_sub(count));
+        count <= left
+    }
+
+    /// Copies `shape` into the current type. Copies count towards the budget, because otherwise
+    /// each use of `type Pair<T> = (T, T)` would double the size.
+    fn substitute(&self, shape: &Shape) -> Shape {
+        if self.spend_parts(shape.count_parts()) {
+            shape.clone()
+        } else {
+            Shape::Unknown
+        }
+    }
+
     /// Returns the shape of a type that was reached by expanding `depth` aliases. `alias_arguments`
     /// has the shape of each type parameter of the innermost one.
     fn shape_within(
@@ -114,10 +144,9 @@ impl Scope<'_> {
         alias_arguments: &BTreeMap<String, Shape>,
         depth: usize,
     ) -> Shape {
-        let Some(left) = self.parts_left.get().checked_sub(1) else {
+        if !self.spend_parts(1) {
             return Shape::Unknown;
-        };
-        self.parts_left.set(left);
+        }
         let inner = |ty: &Type| self.shape_within(ty, alias_arguments, depth);
         match ty {
             _ if depth > MAX_ALIAS_DEPTH => Shape::Unknown,
@@ -152,10 +181,10 @@ impl Scope<'_> {
         let is_single_segment = path.segments.len() == 1;
         if is_single_segment && last.arguments.is_none() {
             if let Some(shape) = alias_arguments.get(&name) {
-                return shape.clone();
+                return self.substitute(shape);
             }
             if name == "Self" {
-                return self.self_ty.clone().unwrap_or(Shape::Parameter);
+                return self.substitute(self.self_ty.as_ref().unwrap_or(&Shape::Parameter));
             }
             if self.parameters.contains(&name) {
                 return Shape::Parameter;
@@ -286,5 +315,36 @@ pub(super) fn differ(contract: &Shape, submitted: &Shape) -> bool {
         (Tuple(x), Tuple(y)) => x.len() != y.len() || any_differs(x, y),
         (Slice(x), Slice(y)) | (Array(x), Array(y)) => differ(x, y),
         _ => true,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_alias_that_doubles_its_argument_stays_within_the_budget() {
+        let mut aliases = Aliases::default();
+        aliases.add(&syn::parse_str("type Pair<T> = (T, T);").unwrap());
+        let no_names = BTreeSet::new();
+        let scope = Scope {
+            aliases: &aliases,
+            contract_names: &no_names,
+            reported: &no_names,
+            self_ty: None,
+            parameters: BTreeSet::new(),
+            parts_left: Cell::default(),
+        };
+        let parts_at = |depth| {
+            let nested = format!("{}u8{}", "Pair<".repeat(depth), ">".repeat(depth));
+            scope.shape(&syn::parse_str(&nested).unwrap()).count_parts()
+        };
+
+        assert_eq!(parts_at(2), 7);
+        let parts = parts_at(14);
+        assert!(
+            parts <= MAX_PARTS,
+            "expected at most {MAX_PARTS} parts, but got {parts}"
+        );
     }
 }
