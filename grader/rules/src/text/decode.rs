@@ -23,7 +23,6 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
     if is_utf_16(bytes) {
         return Err(Undecodable::Utf16);
     }
-    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     let text = std::str::from_utf8(bytes).map_err(|error| {
         let valid = &bytes[..error.valid_up_to()];
         Undecodable::NotUtf8 {
@@ -31,6 +30,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
             offset: error.valid_up_to(),
         }
     })?;
+    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     // Rustc converts line endings too, so this keeps our byte positions equal to those in its
     // diagnostics.
     let text = text.replace("\r\n", "\n");
@@ -73,6 +73,12 @@ mod tests {
         for text in ["\u{feff}fn a() {}", "fn a() {}"] {
             assert_eq!(decode(&utf_16(text)), Err(Undecodable::Utf16));
         }
+    }
+
+    #[test]
+    fn the_offset_of_a_bad_byte_includes_the_byte_order_mark() {
+        let expected = Undecodable::NotUtf8 { line: 1, offset: 7 };
+        assert_eq!(decode(b"\xef\xbb\xbf// f\xfcr\n"), Err(expected));
     }
 
     #[test]
