@@ -8,7 +8,7 @@ use starter::handout::{Handout, HandoutBreach};
 const ENDINGS: [&str; 4] = [".rs", ".md", ".json", ".toml"];
 
 /// The folders that students do not get.
-pub(crate) const WITHHELD: [&str; 3] = ["hidden", "mutants", "spec"];
+pub(crate) const WITHHELD: [&str; 4] = ["hidden", "honest", "mutants", "spec"];
 
 /// Checks that each file that the handout names exists, and that students get it.
 pub(super) fn check(handout: &Handout, folder: &Path, root: &Path) -> Vec<HandoutBreach> {
@@ -19,7 +19,7 @@ pub(super) fn check(handout: &Handout, folder: &Path, root: &Path) -> Vec<Handou
         let links = passage
             .links
             .iter()
-            .filter_map(|link| Some((relative(&link.target)?, link.line)));
+            .filter_map(|link| Some((local_path(&link.target)?, link.line)));
         for (path, line) in spans.chain(links) {
             breaches.extend(check_path(path, line, folder, root));
         }
@@ -35,7 +35,7 @@ pub(crate) fn is_path(text: &str) -> bool {
 }
 
 /// Returns the path of a link to a local file.
-fn relative(target: &str) -> Option<&str> {
+fn local_path(target: &str) -> Option<&str> {
     let path = target.split('#').next()?;
     let elsewhere = path.is_empty() || path.contains("://") || path.starts_with("mailto:");
     (!elsewhere).then_some(path)

@@ -299,6 +299,11 @@ fn a_path_that_does_not_exist_or_does_not_reach_the_student_is_a_breach() {
         "`LICENSE`, which does not exist",
     );
     check_edit("`src/lib.rs`", "`mutants/a.rs`", "students do not get");
+    check_edit(
+        "(Cargo.toml#top)",
+        "(honest/a.patch)",
+        "students do not get",
+    );
 }
 
 #[test]
