@@ -2,6 +2,7 @@
 //! screen reader would only read out the names of its characters.
 
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
 use std::path::Path;
 
 use rules::source::Files;
@@ -21,12 +22,17 @@ type Descriptions = BTreeMap<String, BTreeMap<String, String>>;
 pub(super) fn copy_drawings(course: &Path, sources: &Path) -> Result<(), BookError> {
     let to = sources.join("drawings");
     std::fs::create_dir_all(&to).map_err(file_error(&to))?;
-    let entries = std::fs::read_dir(course.join(DRAWINGS))
-        .into_iter()
-        .flatten();
-    for entry in entries.flatten().filter(|it| it.path().is_file()) {
-        std::fs::copy(entry.path(), to.join(entry.file_name()))
-            .map_err(file_error(&entry.path()))?;
+    let from = course.join(DRAWINGS);
+    let entries = match std::fs::read_dir(&from) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
+        entries => entries.map_err(file_error(&from))?,
+    };
+    for entry in entries {
+        let entry = entry.map_err(file_error(&from))?;
+        let path = entry.path();
+        if path.is_file() {
+            std::fs::copy(&path, to.join(entry.file_name())).map_err(file_error(&path))?;
+        }
     }
     Ok(())
 }
@@ -67,12 +73,14 @@ pub(super) fn describe(pages: &mut Files, course: &Path) -> Result<Vec<String>, 
             described = described + FENCE + part;
         }
         *page = described;
+    }
 
-        problems.extend(
-            descriptions
-                .keys()
-                .map(|key| format!("{FILE} describes `{key}`, which {name} does not have")),
-        );
+    for (name, descriptions) in &unused {
+        for key in descriptions.keys() {
+            problems.push(format!(
+                "{FILE} describes `{key}`, which {name} does not have"
+            ));
+        }
     }
     Ok(problems)
 }
@@ -96,6 +104,7 @@ mod tests {
     use verdict::course::Course;
 
     use super::super::{Edition, contents};
+    use crate::fixtures::write;
 
     #[test]
     fn every_drawing_of_the_course_has_its_description() {
@@ -105,5 +114,31 @@ mod tests {
         let problems = super::describe(&mut pages, course.root()).unwrap();
         assert!(problems.is_empty(), "{problems:#?}");
         assert!(pages["failed-runs.md"].contains("of the same term.</p>\n\n```text\n"));
+    }
+
+    #[test]
+    fn a_description_for_a_deleted_page_is_reported() {
+        let course = tempfile::tempdir().unwrap();
+        write(
+            course.path(),
+            super::FILE,
+            r#"{"gone.md": {"A B": "Two nodes."}}"#,
+        );
+        let problems = super::describe(&mut super::Files::new(), course.path()).unwrap();
+        assert_eq!(
+            problems,
+            ["docs/book/figures.json describes `A B`, which gone.md does not have"]
+        );
+    }
+
+    #[test]
+    fn the_folder_of_drawings_may_be_missing_but_not_unreadable() {
+        let course = tempfile::tempdir().unwrap();
+        let sources = course.path().join("src");
+        super::copy_drawings(course.path(), &sources).unwrap();
+
+        write(course.path(), super::DRAWINGS, "not a folder");
+        let error = super::copy_drawings(course.path(), &sources).unwrap_err();
+        assert!(error.to_string().contains(super::DRAWINGS), "{error}");
     }
 }

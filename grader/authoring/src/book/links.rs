@@ -36,7 +36,8 @@ pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
     // Pages are looked up by path, so their paths must not contain `.` or `..`.
     let html = &html.canonicalize().map_err(super::file_error(html))?;
     let mut pages = BTreeMap::new();
-    for entry in walkdir::WalkDir::new(html).into_iter().flatten() {
+    for entry in walkdir::WalkDir::new(html) {
+        let entry = entry.map_err(|error| super::file_error(html)(error.into()))?;
         if entry.path().extension().is_some_and(|end| end == "html") {
             // The 404 page's `base` is the book's path on its server, which is not a file.
             let text = super::read(entry.path())?.replace("<base href=", "<base ");
