@@ -35,12 +35,15 @@ pub fn unfilled(course: &Course, name: &str) -> Vec<Unfilled> {
         course.syllabus_path_of(name),
     ];
     let mut files: Vec<PathBuf> = in_crate.chain(in_spec).collect();
-    files.sort_by_key(|path| writing_order(path));
-    files.iter().flat_map(|path| places(path)).collect()
+    files.sort_by_key(|path| writing_order(path, course.root()));
+    files
+        .iter()
+        .flat_map(|path| placeholders_in(path))
+        .collect()
 }
 
 /// Ranks a file so that it comes after the files that it depends on.
-fn writing_order(path: &Path) -> usize {
+fn writing_order(path: &Path, root: &Path) -> usize {
     const ORDER: [&str; 7] = [
         "/src/",
         "contract.rs",
@@ -50,6 +53,8 @@ fn writing_order(path: &Path) -> usize {
         ".json",
         "README.md",
     ];
+    // The checkout itself may be in a folder called `src`.
+    let path = path.strip_prefix(root).unwrap_or(path);
     let path = path.to_string_lossy().replace('\\', "/");
     ORDER
         .iter()
@@ -57,7 +62,7 @@ fn writing_order(path: &Path) -> usize {
         .unwrap_or(ORDER.len())
 }
 
-fn places(path: &Path) -> Vec<Unfilled> {
+fn placeholders_in(path: &Path) -> Vec<Unfilled> {
     let text = rules::text::read(path).unwrap_or_default();
     let mut is_generated = false;
     text.lines()
@@ -74,4 +79,15 @@ fn places(path: &Path) -> Vec<Unfilled> {
             text: line.trim().to_owned(),
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_order_does_not_depend_on_where_the_checkout_is() {
+        let root = std::path::Path::new("/usr/src/course");
+        let rank = |path| super::writing_order(&root.join(path), root);
+        assert_eq!(rank("crates/quorum/src/lib.rs"), 0);
+        assert_eq!(rank("crates/quorum/README.md"), 6);
+    }
 }
