@@ -3,7 +3,6 @@
 pub(crate) mod browser;
 pub(crate) mod patches;
 
-use std::error::Error;
 use std::fs;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
@@ -29,6 +28,43 @@ const FLAGS: &str = if cfg!(target_os = "macos") {
 /// Each story with its frames.
 pub(crate) type Runs = Vec<(Narration, Vec<Frame>)>;
 
+/// Why a simulation could not be built or run.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SimulationError {
+    /// The machine failed to read a file or to start a program.
+    #[error(transparent)]
+    Io(#[from] std::io::Error),
+    #[error("cannot write {}: {error}", path.display())]
+    Write {
+        path: PathBuf,
+        error: std::io::Error,
+    },
+    #[error("the simulation does not build:\n{diagnostics}")]
+    Rejected { diagnostics: String },
+    /// Any other mistake in the exercise or the course.
+    #[error("{0}")]
+    Invalid(String),
+}
+
+impl SimulationError {
+    pub(crate) fn invalid(reason: impl ToString) -> Self {
+        Self::Invalid(reason.to_string())
+    }
+}
+
+/// A check that the simulation program runs on itself.
+#[derive(Clone, Copy)]
+pub(crate) enum Check<'a> {
+    /// Every story passes.
+    Stories,
+    /// Random moves break no guarantee.
+    RandomMoves,
+    /// No state crosses a link that is cut.
+    CutLinks,
+    /// The hunt of this story can be won with the page's buttons alone.
+    Buttons { story: &'a str },
+}
+
 /// A scratch workspace with the exercise and its simulation.
 pub(crate) struct Workspace<'a> {
     exercise: &'a Exercise,
@@ -46,7 +82,10 @@ pub(crate) struct Version {
 }
 
 impl<'a> Workspace<'a> {
-    pub(crate) fn open(exercise: &'a Exercise, work_folder: &Path) -> Result<Self, Box<dyn Error>> {
+    pub(crate) fn open(
+        exercise: &'a Exercise,
+        work_folder: &Path,
+    ) -> Result<Self, SimulationError> {
         let root = std::path::absolute(work_folder)?
             .join(FOLDER)
             .join(&exercise.name);
@@ -64,7 +103,10 @@ impl<'a> Workspace<'a> {
     }
 
     /// Builds the program that [`Self::reference`] and [`Self::version`] use.
-    pub(crate) fn fold(mut self, fold: impl FnOnce(&str) -> Files) -> Result<Self, Box<dyn Error>> {
+    pub(crate) fn fold(
+        mut self,
+        fold: impl FnOnce(&str) -> Files,
+    ) -> Result<Self, SimulationError> {
         self.folded = self.compile(&with_selector(fold), "folded")?;
         Ok(self)
     }
@@ -82,7 +124,7 @@ impl<'a> Workspace<'a> {
         &self,
         number: Option<u32>,
         sources: &Files,
-    ) -> Result<Version, Box<dyn Error>> {
+    ) -> Result<Version, SimulationError> {
         Ok(match number {
             Some(number) => Version {
                 number,
@@ -99,12 +141,12 @@ impl<'a> Workspace<'a> {
         self.root.join("crates").join(&self.exercise.name)
     }
 
-    fn lay_out(&self) -> Result<(), Box<dyn Error>> {
+    fn lay_out(&self) -> Result<(), SimulationError> {
         let original = std::path::absolute(&self.exercise.folder)?;
         let course = original
             .ancestors()
             .nth(2)
-            .ok_or("the exercise is not inside a course")?;
+            .ok_or_else(|| SimulationError::invalid("the exercise is not inside a course"))?;
         write_if_changed(
             &self.root.join("Cargo.toml"),
             root_manifest(course)?.as_bytes(),
@@ -122,19 +164,17 @@ impl<'a> Workspace<'a> {
             .iter()
             .flat_map(|part| walkdir::WalkDir::new(original.join(part)))
         {
-            let path = entry?.into_path();
+            let path = entry.map_err(SimulationError::invalid)?.into_path();
             if path.is_file() {
-                write_if_changed(
-                    &self.package().join(path.strip_prefix(&original)?),
-                    &fs::read(&path)?,
-                )?;
+                let relative = path.strip_prefix(&original).expect("the walk starts there");
+                write_if_changed(&self.package().join(relative), &fs::read(&path)?)?;
             }
         }
         Ok(())
     }
 
     /// Writes the sources, and returns the command that builds them.
-    fn cargo_build(&self, sources: &Files) -> Result<Command, Box<dyn Error>> {
+    fn cargo_build(&self, sources: &Files) -> Result<Command, SimulationError> {
         for (path, text) in sources {
             write_if_changed(&self.package().join(path), text.as_bytes())?;
         }
@@ -148,8 +188,8 @@ impl<'a> Workspace<'a> {
         Ok(cargo)
     }
 
-    pub(crate) fn compile(&self, sources: &Files, name: &str) -> Result<PathBuf, Box<dyn Error>> {
-        let built = executable_of(
+    pub(crate) fn compile(&self, sources: &Files, name: &str) -> Result<PathBuf, SimulationError> {
+        let built = build_executable(
             self.cargo_build(sources)?
                 .env("CARGO_ENCODED_RUSTFLAGS", FLAGS),
         )?;
@@ -179,22 +219,14 @@ pub(crate) fn with_selector(fold: impl FnOnce(&str) -> Files) -> Files {
     sources
 }
 
-#[derive(Debug, thiserror::Error)]
-enum BuildError {
-    #[error(transparent)]
-    Io(#[from] std::io::Error),
-    #[error("the simulation does not build:\n{diagnostics}")]
-    Rejected { diagnostics: String },
-}
-
-fn executable_of(cargo: &mut Command) -> Result<PathBuf, BuildError> {
+fn build_executable(cargo: &mut Command) -> Result<PathBuf, SimulationError> {
     let output = cargo.output()?;
     let messages =
         serde_json::Deserializer::from_slice(&output.stdout).into_iter::<serde_json::Value>();
     let built = messages
         .map_while(Result::ok)
         .find_map(|message| Some(PathBuf::from(message["executable"].as_str()?)));
-    built.ok_or_else(|| BuildError::Rejected {
+    built.ok_or_else(|| SimulationError::Rejected {
         diagnostics: String::from_utf8_lossy(&output.stderr).into_owned(),
     })
 }
@@ -206,39 +238,41 @@ impl Version {
         command
     }
 
-    pub(crate) fn record(&self) -> Result<Runs, Box<dyn Error>> {
+    pub(crate) fn record(&self) -> Result<Runs, SimulationError> {
         Self::read_json(&mut self.command("record"))
     }
 
-    pub(crate) fn vary(&self, seed: u64) -> Result<Variations, Box<dyn Error>> {
+    pub(crate) fn vary(&self, seed: u64) -> Result<Variations, SimulationError> {
         Self::read_json(self.command("vary").arg(seed.to_string()))
     }
 
-    pub(crate) fn trace(&self, scripts: &[String]) -> Result<Vec<Trace>, Box<dyn Error>> {
+    pub(crate) fn trace(&self, scripts: &[String]) -> Result<Vec<Trace>, SimulationError> {
         let mut input = tempfile::tempfile()?;
-        input.write_all(&serde_json::to_vec(scripts)?)?;
+        input.write_all(&serde_json::to_vec(scripts).expect("strings are JSON"))?;
         input.rewind()?;
         Self::read_json(self.command("trace").stdin(input))
     }
 
     fn read_json<T: serde::de::DeserializeOwned>(
         command: &mut Command,
-    ) -> Result<T, Box<dyn Error>> {
+    ) -> Result<T, SimulationError> {
         let output = command.output()?;
         if output.status.success() {
-            Ok(serde_json::from_slice(&output.stdout)?)
+            serde_json::from_slice(&output.stdout).map_err(SimulationError::invalid)
         } else {
-            Err(String::from_utf8_lossy(&output.stderr).trim().into())
+            let message = String::from_utf8_lossy(&output.stderr);
+            Err(SimulationError::invalid(message.trim()))
         }
     }
 
-    /// Runs `command`, and returns its output if it fails.
-    pub(crate) fn failure_of(
-        &self,
-        command: &str,
-        arguments: &[&str],
-    ) -> Result<Option<String>, Box<dyn Error>> {
-        let output = self.command(command).args(arguments).output()?;
+    /// Runs `check`, and returns its output if it fails.
+    pub(crate) fn failure_of(&self, check: Check<'_>) -> Result<Option<String>, SimulationError> {
+        let output = match check {
+            Check::Stories => self.command("test").output()?,
+            Check::RandomMoves => self.command("random").output()?,
+            Check::CutLinks => self.command("cuts").output()?,
+            Check::Buttons { story } => self.command("buttons").arg(story).output()?,
+        };
         let printed = [output.stdout, output.stderr].concat();
         let printed = String::from_utf8_lossy(&printed).trim().to_owned();
         Ok((!output.status.success()).then_some(printed))
@@ -247,8 +281,10 @@ impl Version {
 
 /// The course's manifest with other members. Its optimised dependencies would take longer to build
 /// than they save here.
-fn root_manifest(course: &Path) -> Result<String, Box<dyn Error>> {
-    let mut manifest: DocumentMut = fs::read_to_string(course.join("Cargo.toml"))?.parse()?;
+fn root_manifest(course: &Path) -> Result<String, SimulationError> {
+    let mut manifest: DocumentMut = fs::read_to_string(course.join("Cargo.toml"))?
+        .parse()
+        .map_err(SimulationError::invalid)?;
     manifest.remove("profile");
     manifest["workspace"]["members"] = value(Array::from_iter([format!("crates/*/{SIMULATION}")]));
     if let Some(workspace) = manifest["workspace"].as_table_like_mut() {
@@ -267,7 +303,7 @@ fn root_manifest(course: &Path) -> Result<String, Box<dyn Error>> {
 }
 
 /// Writes the file unless it already has these contents, so that cargo does not compile it again.
-pub(crate) fn write_if_changed(path: &Path, bytes: &[u8]) -> Result<(), String> {
+pub(crate) fn write_if_changed(path: &Path, bytes: &[u8]) -> Result<(), SimulationError> {
     if fs::read(path).is_ok_and(|old| old == bytes) {
         return Ok(());
     }
@@ -275,5 +311,8 @@ pub(crate) fn write_if_changed(path: &Path, bytes: &[u8]) -> Result<(), String> 
         .parent()
         .map_or(Ok(()), fs::create_dir_all)
         .and_then(|()| fs::write(path, bytes));
-    written.map_err(|error| format!("cannot write {}: {error}", path.display()))
+    written.map_err(|error| SimulationError::Write {
+        path: path.to_owned(),
+        error,
+    })
 }

@@ -51,10 +51,12 @@ impl Workspace<'_> {
         cargo
             .env_remove("RUSTFLAGS")
             .env_remove("CARGO_ENCODED_RUSTFLAGS");
-        match super::executable_of(&mut cargo) {
+        match super::build_executable(&mut cargo) {
             Ok(module) => Ok(std::fs::read(module)?),
             // The code of "can't find crate for `core`".
-            Err(super::BuildError::Rejected { diagnostics }) if diagnostics.contains("E0463") => {
+            Err(super::SimulationError::Rejected { diagnostics })
+                if diagnostics.contains("E0463") =>
+            {
                 Err(MissingTarget.into())
             }
             Err(error) => Err(error.into()),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::report::{Breach, Counts, ExerciseReport};
+use crate::report::{Breach, Counts, ExerciseReport, Law};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Outcome {
@@ -26,6 +26,11 @@ pub(super) struct Observations {
 }
 
 impl Outcome {
+    /// Notes a breach of `law` by `culprit`.
+    pub(super) fn breach(&mut self, law: Law, culprit: impl Into<String>, message: String) {
+        self.breaches.push(Breach::new(law, culprit, message));
+    }
+
     /// Merges this outcome into the results of its exercise.
     pub(super) fn add_to(self, report: &mut ExerciseReport, observations: &mut Observations) {
         report.breaches.extend(self.breaches);

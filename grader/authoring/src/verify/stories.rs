@@ -2,16 +2,14 @@
 
 mod files;
 
-use std::error::Error;
-
-use spacetime::story::{FOLDER, Finding, Recording, main_finding};
+use spacetime::story::{FOLDER, Finding, Narration, Recording, main_finding};
 
 use super::outcome::Outcome;
 use crate::handout::Handout;
 use crate::mutant::STORIES_FILE;
-use crate::report::{Breach, ExerciseReport, Law};
+use crate::report::{ExerciseReport, Law};
 use crate::simulation::patches::mutant_names;
-use crate::simulation::{Version, Workspace, write_if_changed};
+use crate::simulation::{Check, SimulationError, Version, Workspace, write_if_changed};
 use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 use verdict::course::SIMULATION;
 
@@ -22,52 +20,61 @@ pub(super) fn check(exercise: &ExerciseUnderTest, write: bool) -> Outcome {
     if exercise.kit.exercise.folder.join(FOLDER).is_dir()
         && let Err(error) = check_all(exercise, write, &mut outcome)
     {
-        if error.is::<std::io::Error>() {
-            outcome.fault = Some(format!("cannot build or start the simulation: {error}"));
-        } else {
-            outcome
-                .breaches
-                .push(Breach::new(Law::Agreement, FOLDER, error.to_string()));
-        }
+        report_error(&error, &mut outcome);
     }
     outcome
 }
 
-/// Plays all stories on the `mutants` that are not yet in `seen`, and adds those that fail one.
+/// Records `error` as a failure of the machine or as a mistake in the exercise.
+fn report_error(error: &SimulationError, outcome: &mut Outcome) {
+    match error {
+        SimulationError::Io(_) => {
+            outcome.fault = Some(format!("cannot build or start the simulation: {error}"));
+        }
+        SimulationError::Write { .. } => outcome.fault = Some(error.to_string()),
+        SimulationError::Rejected { .. } | SimulationError::Invalid(_) => {
+            outcome.breach(Law::Agreement, FOLDER, error.to_string());
+        }
+    }
+}
+
+/// Plays all stories on the `mutants` that are not yet in `caught`, and adds those that fail one.
 pub(super) fn add_rejected(
     exercise: &ExerciseUnderTest,
     mut mutants: Vec<&PreparedMutant>,
-    seen: &mut Vec<String>,
+    caught: &mut Vec<String>,
     report: &mut ExerciseReport,
 ) {
-    mutants.retain(|mutant| !seen.contains(&mutant.name));
-    match rejected(exercise, &mutants) {
-        Ok(rejected) => seen.extend(rejected),
-        // `check` has already reported this error as a breach.
-        Err(_) if !report.breaches.is_empty() => {}
+    mutants.retain(|mutant| !caught.contains(&mutant.name));
+    match rejected_by_stories(exercise, &mutants) {
+        Ok(rejected) => caught.extend(rejected),
+        // The exercise fails already, and the cause is probably among its breaches: a broken story,
+        // or a mutant that does not compile.
+        Err(SimulationError::Rejected { .. } | SimulationError::Invalid(_))
+            if !report.breaches.is_empty() => {}
         Err(error) => report.fault = Some(format!("cannot run the stories: {error}")),
     }
 }
 
-fn rejected(
+fn rejected_by_stories(
     exercise: &ExerciseUnderTest,
     mutants: &[&PreparedMutant],
-) -> Result<Vec<String>, Box<dyn Error>> {
+) -> Result<Vec<String>, SimulationError> {
     let mut rejected = Vec::new();
     if mutants.is_empty() || !exercise.kit.exercise.folder.join(FOLDER).is_dir() {
         return Ok(rejected);
     }
-    let workspace = open(exercise)?;
+    let workspace = build_simulation(exercise)?;
     for mutant in mutants {
         let version = workspace.version(mutant.number, &mutant.files)?;
-        if version.failure_of("test", &[])?.is_some() {
+        if version.failure_of(Check::Stories)?.is_some() {
             rejected.push(mutant.name.clone());
         }
     }
     Ok(rejected)
 }
 
-fn open(exercise: &ExerciseUnderTest) -> Result<Workspace<'_>, Box<dyn Error>> {
+fn build_simulation(exercise: &ExerciseUnderTest) -> Result<Workspace<'_>, SimulationError> {
     let workspace = Workspace::open(&exercise.kit.exercise, &exercise.kit.work_folder)?;
     workspace.fold(|selector| exercise.fold_with_selector(selector))
 }
@@ -76,65 +83,61 @@ fn check_all(
     exercise: &ExerciseUnderTest,
     write: bool,
     outcome: &mut Outcome,
-) -> Result<(), Box<dyn Error>> {
+) -> Result<(), SimulationError> {
     let folder = &exercise.kit.exercise.folder;
-    let workspace = open(exercise)?;
-    let version = |it: &PreparedMutant| workspace.version(it.number, &it.files);
+    let workspace = build_simulation(exercise)?;
 
     // The stories must pass on the reference and on the correct variants.
     let runs = workspace.reference().record()?;
     check_correct(&workspace.reference(), Law::Reference, "src", outcome)?;
-    if let Some(leak) = workspace.reference().failure_of("cuts", &[])? {
+    if let Some(leak) = workspace.reference().failure_of(Check::CutLinks)? {
         let message = format!(
             "lets state cross a cut link; nodes that share their state must implement \
              `Playable::links`. {leak}"
         );
-        outcome
-            .breaches
-            .push(Breach::new(Law::Agreement, SIMULATION, message));
+        outcome.breach(Law::Agreement, SIMULATION, message);
     }
     for variant in exercise.variants.iter().take(exercise.options.variants) {
-        check_correct(&version(variant)?, Law::Variants, &variant.file, outcome)?;
+        let version = workspace.version(variant.number, &variant.files)?;
+        check_correct(&version, Law::Variants, &variant.file, outcome)?;
     }
 
     // Each story must fail on its own mutant. Record both runs.
-    let handout = Handout::read(&exercise.kit.exercise.handout_path())?;
+    let handout =
+        Handout::read(&exercise.kit.exercise.handout_path()).map_err(SimulationError::invalid)?;
     let mut recordings = Vec::new();
     for (index, (narration, with_rule)) in runs.into_iter().enumerate() {
-        let mutant = mutant_of(exercise, &narration.name)?;
+        let mutant = mutant_of(exercise, &narration.name).map_err(SimulationError::Invalid)?;
+        let version = workspace.version(mutant.number, &mutant.files)?;
+        let (_, without_rule) = version.record()?.swap_remove(index);
         let mut recording = Recording::default();
-        let mistaken = version(mutant)?;
-        recording.without_rule = mistaken.record()?.swap_remove(index).1;
-        (recording.narration, recording.with_rule) = (narration, with_rule);
-        let file = format!("{FOLDER}/{}.story", recording.narration.name);
-        match fault_on_mutant(&recording) {
-            Some(fault) => outcome.breaches.push(Breach::new(
-                Law::Mutants,
-                &file,
-                format!("on {}, {fault}", mutant.file),
-            )),
-            None => {
-                outcome
-                    .observations
-                    .caught_publicly
-                    .push(mutant.name.clone());
-                if let Some(fault) = mistaken.failure_of("buttons", &[&recording.narration.name])? {
-                    let message = format!("must show how its hunt is won by clicks. {fault}");
-                    outcome
-                        .breaches
-                        .push(Breach::new(Law::Agreement, &file, message));
-                }
+        recording.narration = narration;
+        recording.with_rule = with_rule;
+        recording.without_rule = without_rule;
+
+        let story = &recording.narration.name;
+        let file = format!("{FOLDER}/{story}.story");
+        if let Some(problem) = problem_on_mutant(&recording) {
+            let message = format!("on {}, {problem}", mutant.file);
+            outcome.breach(Law::Mutants, &file, message);
+        } else {
+            outcome
+                .observations
+                .caught_publicly
+                .push(mutant.name.clone());
+            if let Some(failure) = version.failure_of(Check::Buttons { story })? {
+                let message = format!("must show how its hunt is won by clicks. {failure}");
+                outcome.breach(Law::Agreement, &file, message);
             }
         }
-        let fault = fault_in_texts(&recording, &handout);
-        outcome
-            .breaches
-            .extend(fault.map(|fault| Breach::new(Law::Handout, file, fault)));
+        if let Some(problem) = problem_in_narration(&recording.narration, &handout) {
+            outcome.breach(Law::Handout, file, problem);
+        }
         recordings.push(recording);
     }
 
     // The stored recordings and the lesson's figures must match these runs.
-    for (path, text) in files::derive(folder, &recordings)? {
+    for (path, text) in files::derive(folder, &recordings).map_err(SimulationError::Invalid)? {
         if write {
             write_if_changed(&folder.join(path), text.as_bytes())?;
         } else if !rules::text::read(&folder.join(&path))
@@ -144,9 +147,7 @@ fn check_all(
                 "differs from what the stories show; run `cargo xtask mutants {} --public --write`",
                 exercise.name()
             );
-            outcome
-                .breaches
-                .push(Breach::new(Law::Agreement, path, message));
+            outcome.breach(Law::Agreement, path, message);
         }
     }
     Ok(())
@@ -159,16 +160,15 @@ fn check_correct(
     law: Law,
     culprit: &str,
     outcome: &mut Outcome,
-) -> Result<(), Box<dyn Error>> {
-    for (command, what) in [("test", "a story"), ("random", "a run of random moves")] {
-        let failure = version.failure_of(command, &[])?;
-        outcome.breaches.extend(failure.map(|report| {
-            Breach::new(
-                law,
-                culprit,
-                format!("is correct, but fails {what}:\n{report}"),
-            )
-        }));
+) -> Result<(), SimulationError> {
+    for (check, what) in [
+        (Check::Stories, "a story"),
+        (Check::RandomMoves, "a run of random moves"),
+    ] {
+        if let Some(failure) = version.failure_of(check)? {
+            let message = format!("is correct, but fails {what}:\n{failure}");
+            outcome.breach(law, culprit, message);
+        }
     }
     Ok(())
 }
@@ -191,7 +191,8 @@ fn mutant_of<'a>(
          its extension"))
 }
 
-fn fault_on_mutant(recording: &Recording) -> Option<String> {
+/// Says why the run without the rule fails to show the mistake, if it does.
+fn problem_on_mutant(recording: &Recording) -> Option<String> {
     let mut findings = recording
         .without_rule
         .iter()
@@ -199,21 +200,22 @@ fn fault_on_mutant(recording: &Recording) -> Option<String> {
     if let Some(end) = findings.find(|finding| finding.ends_the_run()) {
         return Some(format!("it does not reach its end. {end}"));
     }
-    let is_broken = main_finding(&recording.without_rule).is_some_and(Finding::is_broken_guarantee);
-    (!is_broken).then(|| {
-        "it breaks no guarantee; continue the story until the mistake does damage".to_owned()
-    })
+    if main_finding(&recording.without_rule).is_some_and(Finding::is_broken_guarantee) {
+        return None;
+    }
+    Some("it breaks no guarantee; continue the story until the mistake does damage".to_owned())
 }
 
-fn fault_in_texts(Recording { narration, .. }: &Recording, handout: &Handout) -> Option<String> {
+/// Returns a message if a text is missing, or if the story names a section that the handout lacks.
+fn problem_in_narration(narration: &Narration, handout: &Handout) -> Option<String> {
     let mut texts = [&narration.title, &narration.mistake, &narration.rule]
         .into_iter()
-        .chain(narration.scenes.iter().map(|it| &it.text));
-    let asks = narration
+        .chain(narration.scenes.iter().map(|scene| &scene.text));
+    let has_question = narration
         .scenes
         .iter()
-        .any(|it| !it.question.is_empty() && !it.answer.is_empty());
-    if texts.any(String::is_empty) || narration.sections.is_empty() || !asks {
+        .any(|scene| !scene.question.is_empty() && !scene.answer.is_empty());
+    if texts.any(String::is_empty) || narration.sections.is_empty() || !has_question {
         return Some(
             "needs `title:`, `sections:`, `mistake:`, `rule:`, a text (`>`) for each scene, and a \
              question (`?`) with its answer (`!`)"
@@ -235,17 +237,27 @@ mod tests {
 
     #[test]
     fn a_story_must_break_a_guarantee_on_its_mutant_and_reach_its_end() {
-        let fault = |kinds: &[fn(String) -> Finding]| {
+        let problem = |kinds: &[fn(String) -> Finding]| {
             let mut recording = Recording::default();
             let mut frame = Frame::default();
             frame.findings = kinds.iter().map(|kind| kind(String::new())).collect();
             recording.without_rule.push(frame);
-            super::fault_on_mutant(&recording).unwrap_or_default()
+            super::problem_on_mutant(&recording).unwrap_or_default()
         };
-        assert_eq!(fault(&[Finding::Unmet, Finding::Broken]), "");
-        assert!(fault(&[]).contains("breaks no guarantee"));
-        assert!(fault(&[Finding::Unmet]).contains("breaks no guarantee"));
-        assert!(fault(&[Finding::Stalled]).contains("The plot stalls"));
-        assert!(fault(&[Finding::Broken, Finding::Panicked]).contains("does not reach its end"));
+        assert_eq!(problem(&[Finding::Unmet, Finding::Broken]), "");
+        assert!(problem(&[]).contains("breaks no guarantee"));
+        assert!(problem(&[Finding::Unmet]).contains("breaks no guarantee"));
+        assert!(problem(&[Finding::Stalled]).contains("The plot stalls"));
+        assert!(problem(&[Finding::Broken, Finding::Panicked]).contains("does not reach its end"));
+    }
+
+    #[test]
+    fn a_file_that_cannot_be_written_is_not_blamed_on_the_exercise() {
+        let folder = tempfile::tempdir().unwrap();
+        let error = super::write_if_changed(folder.path(), b"text").unwrap_err();
+        let mut outcome = super::Outcome::default();
+        super::report_error(&error, &mut outcome);
+        assert_eq!(outcome.breaches, []);
+        assert!(outcome.fault.unwrap().starts_with("cannot write"));
     }
 }
