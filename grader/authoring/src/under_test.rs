@@ -29,6 +29,10 @@ pub(crate) const PUBLIC: &str = "public";
 /// The name of the suite with the handout's example.
 pub(crate) const HANDOUT: &str = "handout";
 
+/// The number that switches no mutant on. A binary then runs the sources that it was built from:
+/// the reference in a shared binary, and the mutant in a binary of its own.
+pub(crate) const UNSWITCHED: u32 = 0;
+
 /// One exercise with its tests and mutants, ready to be built and run.
 pub(crate) struct ExerciseUnderTest {
     pub(crate) kit: BuildContext,
@@ -100,6 +104,19 @@ pub(crate) struct PreparedMutant {
     pub(crate) number: Option<u32>,
 }
 
+impl PreparedMutant {
+    /// Whether it shares a binary with the reference.
+    pub(crate) fn is_folded(&self) -> bool {
+        self.number.is_some()
+    }
+
+    /// Returns the number that runs this mutant: in the shared binary if it is folded, and
+    /// otherwise in its own.
+    pub(crate) fn selector(&self) -> u32 {
+        self.number.unwrap_or(UNSWITCHED)
+    }
+}
+
 /// Returns the path of a mutant's file, relative to the exercise's folder.
 fn file_of(mutant: &Mutant) -> String {
     let name = mutant.path.file_name().unwrap_or_default();
@@ -112,7 +129,7 @@ fn file_of(mutant: &Mutant) -> String {
 }
 
 impl ExerciseUnderTest {
-    /// Creates a case for each test on the mutant with this `number`. The reference is number 0.
+    /// Creates a case for each test on the mutant with this `number`.
     pub(crate) fn cases<'a>(
         &self,
         tests: impl IntoIterator<Item = &'a StagedTest>,
@@ -185,21 +202,24 @@ impl ExerciseUnderTest {
             }
         };
         let tree = complete.without_tests();
-        let public = public_suite(&prepared, report)?;
-        let example = example(&prepared, report);
+        let public = load_public_suite(&prepared, report)?;
+        let example = load_example(&prepared, report);
         let names = Names::fresh();
         check_module_cycles(&tree, report);
         let mut named = BTreeSet::new();
         let applicable = load_mutants(&prepared, &complete, &mut named, report);
         let mut numbers = 1..;
-        let mutants = prepared_mutants(&tree, applicable, &mut numbers);
-        let variants =
-            prepared_mutants(&tree, variants(&prepared, &complete, report), &mut numbers);
+        let mutants = prepare_mutants(&tree, applicable, &mut numbers);
+        let variants = prepare_mutants(
+            &tree,
+            load_variants(&prepared, &complete, report),
+            &mut numbers,
+        );
         report.counts.hidden_tests = prepared.kit.hidden.tests.len();
         report.counts.public_tests = public.tests.len();
         Some(Self {
             reference: admit(&prepared, &tree.texts(), &options.grading),
-            derived: derived(&prepared, &tree, &names, options, report),
+            derived: derive_empty_solutions(&prepared, &tree, &names, options, report),
             kit: prepared.kit,
             options: options.clone(),
             is_core,
@@ -257,7 +277,7 @@ fn check_module_cycles(tree: &SourceTree, report: &mut ExerciseReport) {
     }
 }
 
-fn derived(
+fn derive_empty_solutions(
     prepared: &Prepared,
     tree: &SourceTree,
     names: &Names,
@@ -292,7 +312,7 @@ fn derived(
         let message = format!("cannot be derived: {error}");
         report.breach(Law::Nothing, &names.join(" and "), message);
     }
-    let are_valid = each.len() == 2 && each.iter().all(|(_, one)| one.is_ok());
+    let are_valid = each.len() == 2 && each.iter().all(|(_, admitted)| admitted.is_ok());
     let both = are_valid.then(|| derive::starter_and_stub(tree, &kept, &names.mutant_selector()));
     Derived {
         each,
@@ -301,18 +321,24 @@ fn derived(
     }
 }
 
-fn public_suite(prepared: &Prepared, report: &mut ExerciseReport) -> Option<Suite> {
+fn load_public_suite(prepared: &Prepared, report: &mut ExerciseReport) -> Option<Suite> {
     let exercise = &prepared.kit.exercise;
-    let mut report_error =
-        |error: &dyn ToString| report.breach(Law::Agreement, PUBLIC, error.to_string());
-    let files = exercise
-        .public_files()
-        .map_err(|error| report_error(&error))
-        .ok()?;
-    let suite = Suite::read(&files, &exercise.folder.join(PUBLIC));
-    suite
-        .map_err(|errors| errors.iter().for_each(|error| report_error(error)))
-        .ok()
+    let files = match exercise.public_files() {
+        Ok(files) => files,
+        Err(error) => {
+            report.breach(Law::Agreement, PUBLIC, error.to_string());
+            return None;
+        }
+    };
+    match Suite::read(&files, &exercise.folder.join(PUBLIC)) {
+        Ok(suite) => Some(suite),
+        Err(errors) => {
+            for error in errors {
+                report.breach(Law::Agreement, PUBLIC, error.to_string());
+            }
+            None
+        }
+    }
 }
 
 /// Loads the mutants, reports faulty ones, and returns those that apply to the `reference`. The
@@ -329,7 +355,7 @@ fn load_mutants(
     for error in &errors {
         report.breach(Law::Mutants, "mutants", error.to_string());
         report.counts.mutants += usize::from(!matches!(error, MutantError::Letter { .. }));
-        named.extend(named_in(error, hidden));
+        named.extend(tests_named_in(error, hidden));
     }
     for mutant in &mutants {
         let culprit = file_of(mutant);
@@ -376,7 +402,7 @@ fn fit_all(
 
 /// Guesses which hidden tests a malformed mutant was meant for, so that they are not also reported
 /// as idle. An unreadable file could be meant for any of them.
-fn named_in(error: &MutantError, hidden: &Suite) -> Vec<String> {
+fn tests_named_in(error: &MutantError, hidden: &Suite) -> Vec<String> {
     let text = std::fs::read_to_string(error.path()).ok();
     let is_mentioned = |name: &&str| text.as_ref().is_none_or(|text| text.contains(name));
     hidden
@@ -395,7 +421,7 @@ fn unknown_test(test: &str, meant: Option<&str>) -> String {
 }
 
 /// Loads the correct variants, reports faulty ones, and returns those that apply.
-fn variants(
+fn load_variants(
     prepared: &Prepared,
     reference: &SourceTree,
     report: &mut ExerciseReport,
@@ -416,7 +442,7 @@ fn variants(
 }
 
 /// Applies each mutant, and numbers those that can share a binary.
-fn prepared_mutants(
+fn prepare_mutants(
     tree: &SourceTree,
     applicable: Vec<(Mutant, Fit)>,
     numbers: &mut impl Iterator<Item = u32>,
@@ -430,13 +456,17 @@ fn prepared_mutants(
             dies_by: mutant.dies_by,
             costs: mutant.costs,
             files: mutant::splice(tree, &fit),
-            number: fit.is_body_only().then(|| numbers.next()).flatten(),
+            number: if fit.is_body_only() {
+                numbers.next()
+            } else {
+                None
+            },
             fit,
         })
         .collect()
 }
 
-fn example(prepared: &Prepared, report: &mut ExerciseReport) -> Option<Example> {
+fn load_example(prepared: &Prepared, report: &mut ExerciseReport) -> Option<Example> {
     let exercise = &prepared.kit.exercise;
     let path = exercise.handout_path();
     // What is wrong with the handout itself is reported by the static checks.

@@ -84,7 +84,9 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
     let mut exercises = Vec::new();
     let mut reports = Vec::new();
     for (report, exercise) in open_all(course, &names, options) {
-        exercises.extend(exercise.map(|exercise| (reports.len(), exercise)));
+        if let Some(exercise) = exercise {
+            exercises.push((reports.len(), exercise));
+        }
         reports.push(report);
     }
 
@@ -98,7 +100,7 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
     for (index, exercise) in &exercises {
         let report = &mut reports[*index];
         let observed = &mut observations[*index];
-        mutants::no_idle_test(exercise, &observed.vacuous_tests, report);
+        mutants::check_idle_tests(exercise, &observed.vacuous_tests, report);
         let required = essential::must_be_caught(exercise);
         stories::add_rejected(exercise, required, &mut observed.caught_publicly, report);
         essential::check(exercise, observed, report);

@@ -35,6 +35,10 @@ pub(super) fn check(
     observed: &Observations,
     report: &mut ExerciseReport,
 ) {
+    // After a failure of the machine, some mutants may not have run.
+    if report.fault.is_some() {
+        return;
+    }
     // A public test that fails on the reference fails on the mutants for the same reason.
     if report.counts.tried == 0 || observed.reference_fails_public_test {
         return;
@@ -73,7 +77,7 @@ pub(super) fn check(
     let tried = report.counts.tried.saturating_sub(required.len());
     let unseen = report.counts.unseen_by_public;
     if unseen * 10 < tried * in_ten {
-        let caught = tried - unseen;
+        let caught_count = tried - unseen;
         let max_caught = tried - (tried * in_ten).div_ceil(10);
         let qualifier = if required.is_empty() {
             ""
@@ -81,9 +85,9 @@ pub(super) fn check(
             " that pass the exercise"
         };
         let message = format!(
-            "catch {caught} of {tried} mutants{qualifier}, but may catch at most {max_caught}: at \
-             least {in_ten} in ten must survive all public tests. Remove what only the hidden \
-             tests should check; {advice}"
+            "catch {caught_count} of {tried} mutants{qualifier}, but may catch at most \
+             {max_caught}: at least {in_ten} in ten must survive all public tests. Remove what \
+             only the hidden tests should check; {advice}"
         );
         report.breach(Law::Agreement, "the public tests", message);
     }

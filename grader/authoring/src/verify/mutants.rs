@@ -6,7 +6,7 @@ use super::second_run::{passes_in_time, run_once, run_with_retry};
 use crate::mutant::DiesBy;
 use crate::report::{Breach, ExerciseReport, Law};
 use crate::under_test::{
-    BuildError, ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, build_tests,
+    BuildError, ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
     build_tests_with_probes,
 };
 use rules::source::Place;
@@ -28,12 +28,12 @@ pub(super) struct Shared {
 /// Builds one binary with all mutants that change only function bodies, and checks the reference in
 /// it against the contract, the public tests and the handout's example. Parts that do not compile
 /// are reported and left out.
-pub(super) fn shared(exercise: &ExerciseUnderTest) -> (Outcome, Shared) {
+pub(super) fn prepare_shared(exercise: &ExerciseUnderTest) -> (Outcome, Shared) {
     let mut outcome = Outcome::default();
     let mut shared = Shared::default();
     match build_shared(exercise, &mut shared, &mut outcome) {
         Ok(binary) => {
-            on_the_reference(exercise, &binary, &mut outcome);
+            outcome.fault = check_reference(exercise, &binary, &mut outcome).err();
             shared.binary = Some(binary);
         }
         Err(BuildError::Internal(error)) => outcome.fault = Some(error),
@@ -52,14 +52,14 @@ fn build_shared(
     let mut suites = exercise.suites().to_vec();
     suites.extend(exercise.example.iter().map(|it| (HANDOUT, &it.suite)));
     let probes = Some(exercise.kit.probes.code.as_str());
-    let builds = |files, suites: &[_]| {
+    let build = |files, suites: &[_]| {
         build_tests_with_probes(exercise, files, suites, probes, &exercise.names)
     };
-    let numbered = exercise.mutants.iter().enumerate();
-    indices.extend(numbered.filter_map(|(index, mutant)| mutant.number.map(|_| index)));
+    indices
+        .extend((0..exercise.mutants.len()).filter(|&index| exercise.mutants[index].is_folded()));
 
     // Usually everything compiles together.
-    let failure = match builds(&exercise.folded, &suites) {
+    let failure = match build(&exercise.folded, &suites) {
         Err(BuildError::Rejected(failure, _)) => failure,
         built => {
             shared.has_variants = built.is_ok();
@@ -75,7 +75,7 @@ fn build_shared(
     // Otherwise, compile each suite and each mutant separately to find the culprits.
     let mut fitting = Vec::new();
     for (name, suite) in suites {
-        match builds(reference, &[(name, suite)]) {
+        match build(reference, &[(name, suite)]) {
             Ok(_) => fitting.push((name, suite)),
             Err(BuildError::Rejected(..)) if name == HIDDEN => return rejected,
             Err(BuildError::Rejected(failure, place)) => {
@@ -98,7 +98,7 @@ fn build_shared(
 
     // Build the binary again without them.
     let folded = exercise.fold(indices.iter().map(|index| &exercise.mutants[*index]));
-    let built = builds(&folded, &fitting);
+    let built = build(&folded, &fitting);
     if let Err(BuildError::Rejected(..)) = &built {
         let message = format!(
             "do not compile in one binary with the contract's conformance probes, the public \
@@ -141,7 +141,7 @@ fn broken_suite(
 }
 
 /// Checks the mutant at `index`, which is in the shared binary.
-pub(super) fn in_binary(
+pub(super) fn check_folded(
     exercise: &ExerciseUnderTest,
     index: usize,
     binary: &TestBinary,
@@ -149,13 +149,12 @@ pub(super) fn in_binary(
     let mut outcome = Outcome::default();
     let mutant = &exercise.mutants[index];
     outcome.counts.folded += 1;
-    let number = mutant.number.unwrap_or(0);
-    check(exercise, binary, mutant, number, &mut outcome);
+    outcome.fault = check(exercise, binary, mutant, &mut outcome).err();
     outcome
 }
 
 /// Builds one mutant alone and checks it.
-pub(super) fn spliced(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> Outcome {
+pub(super) fn check_alone(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> Outcome {
     let mut outcome = Outcome::default();
     // The compiler generates no code for the tests that are never called.
     let mut named = exercise.kit.hidden.clone();
@@ -164,7 +163,7 @@ pub(super) fn spliced(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> 
         .retain(|test| mutant.killed_by.contains(&test.name));
     let suites = [(HIDDEN, &named), (PUBLIC, &exercise.public)];
     match build_tests(exercise, &mutant.files, &suites, &Names::fresh()) {
-        Ok(binary) => check(exercise, &binary, mutant, 0, &mut outcome),
+        Ok(binary) => outcome.fault = check(exercise, &binary, mutant, &mut outcome).err(),
         Err(BuildError::Internal(error)) => outcome.fault = Some(error),
         Err(BuildError::Rejected(failure, _)) => {
             outcome.breaches.push(does_not_compile(mutant, &failure));
@@ -175,7 +174,7 @@ pub(super) fn spliced(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> 
 
 /// Reports the hidden tests that no mutant's header names (check 4). Check 3 proves that the named
 /// tests do kill the mutant.
-pub(super) fn no_idle_test(
+pub(super) fn check_idle_tests(
     exercise: &ExerciseUnderTest,
     vacuous_tests: &[String],
     report: &mut ExerciseReport,
@@ -204,11 +203,15 @@ fn does_not_compile(mutant: &PreparedMutant, failure: &str) -> Breach {
     Breach::new(Law::Mutants, &mutant.file, message)
 }
 
-/// The public tests and the handout's example, on the reference.
-fn on_the_reference(exercise: &ExerciseUnderTest, binary: &TestBinary, outcome: &mut Outcome) {
+/// Runs the public tests and the handout's example on the reference. Fails if the sandbox does.
+fn check_reference(
+    exercise: &ExerciseUnderTest,
+    binary: &TestBinary,
+    outcome: &mut Outcome,
+) -> Result<(), String> {
     let tests = binary.tests.iter().filter(|test| test.suite != HIDDEN);
-    let cases = exercise.cases(tests, 0);
-    let results = run_with_retry(exercise, binary, &cases, outcome);
+    let cases = exercise.cases(tests, UNSWITCHED);
+    let results = run_with_retry(exercise, binary, &cases)?;
     for (case, result) in cases.iter().zip(results) {
         if result.status == Status::Passed {
             continue;
@@ -224,6 +227,7 @@ fn on_the_reference(exercise: &ExerciseUnderTest, binary: &TestBinary, outcome: 
         };
         outcome.breaches.push(breach);
     }
+    Ok(())
 }
 
 /// Describes a public test that fails on the reference.
@@ -232,22 +236,21 @@ pub(super) fn failed_public_test(test: &str, failure: &str) -> Breach {
     Breach::new(Law::Reference, format!("public test {test}"), message)
 }
 
-/// Runs a mutant's own tests and the public ones.
+/// Runs a mutant's own tests and the public ones. Fails if the sandbox does.
 fn check(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     mutant: &PreparedMutant,
-    number: u32,
     outcome: &mut Outcome,
-) {
+) -> Result<(), String> {
     let named = binary
         .tests
         .iter()
         .filter(|test| test.suite == HIDDEN && mutant.killed_by.contains(&test.name));
-    let cases = exercise.cases(named, number);
+    let cases = exercise.cases(named, mutant.selector());
     let mut results = match mutant.dies_by {
-        DiesBy::Timeout => run_once(exercise, binary, &cases, outcome),
-        DiesBy::Assertion | DiesBy::Panic => run_with_retry(exercise, binary, &cases, outcome),
+        DiesBy::Timeout => run_once(exercise, binary, &cases)?,
+        DiesBy::Assertion | DiesBy::Panic => run_with_retry(exercise, binary, &cases)?,
     };
     results.retain(|result| !dies(mutant.dies_by, result));
     let survivals = results
@@ -255,17 +258,20 @@ fn check(
         .map(|result| describe_survival(mutant, result));
     outcome.breaches.extend(survivals);
     // It only matters whether any public test fails, so they all share one process.
-    let seen = (binary.wholes.iter().filter(|all| all.suite == PUBLIC))
-        .any(|all| !passes_in_time(exercise, binary, &exercise.kit.case(all, number), outcome));
+    let is_caught = match binary.wholes.iter().find(|whole| whole.suite == PUBLIC) {
+        Some(public_tests) => !passes_in_time(exercise, binary, public_tests, mutant)?,
+        None => false,
+    };
     outcome.counts.tried += 1;
     outcome.counts.killed += usize::from(results.is_empty());
-    outcome.counts.unseen_by_public += usize::from(!seen);
-    if seen {
+    outcome.counts.unseen_by_public += usize::from(!is_caught);
+    if is_caught {
         outcome
             .observations
             .caught_publicly
             .push(mutant.name.clone());
     }
+    Ok(())
 }
 
 /// Whether the test failed in a way that the mutant's header accepts as a kill.

@@ -5,7 +5,7 @@ use super::outcome::Outcome;
 use super::repeat;
 use super::second_run::run_with_longer_deadline;
 use crate::report::{Breach, Law};
-use crate::under_test::ExerciseUnderTest;
+use crate::under_test::{ExerciseUnderTest, UNSWITCHED};
 use verdict::grade::{HIDDEN, TestBinary, grade_ours};
 use verdict::score::{self, Status, Verdict};
 use verdict::stage::StagedTest;
@@ -23,8 +23,13 @@ pub(super) fn check(exercise: &ExerciseUnderTest, binary: Option<&TestBinary>) -
         return outcome;
     }
     // A timeout may only mean that the machine was busy with other tasks.
-    let only_late =
-        binary.is_some_and(|binary| has_only_late_tests(exercise, binary, &verdict, &mut outcome));
+    let mut only_late = false;
+    if let Some(binary) = binary {
+        match has_only_late_tests(exercise, binary, &verdict) {
+            Ok(passes_now) => only_late = passes_now,
+            Err(error) => outcome.fault = Some(error),
+        }
+    }
     if !only_late {
         outcome.breaches = lost_points(&verdict);
     }
@@ -46,18 +51,17 @@ fn has_only_late_tests(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     verdict: &Verdict,
-    outcome: &mut Outcome,
-) -> bool {
+) -> Result<bool, String> {
     let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     let failed: Vec<_> = tests.filter(|test| test.status != Status::Passed).collect();
     if failed.is_empty() || failed.iter().any(|test| test.status != Status::TimedOut) {
-        return false;
+        return Ok(false);
     }
     let is_late = |test: &&StagedTest| {
         test.suite == HIDDEN && failed.iter().any(|late| late.name == test.name)
     };
     let late = binary.tests.iter().filter(is_late);
-    let cases = exercise.cases(late, 0);
-    let results = run_with_longer_deadline(exercise, binary, &cases, outcome);
-    results.len() == cases.len() && results.iter().all(|result| result.status == Status::Passed)
+    let cases = exercise.cases(late, UNSWITCHED);
+    let results = run_with_longer_deadline(exercise, binary, &cases)?;
+    Ok(results.len() == cases.len() && results.iter().all(|result| result.passed()))
 }

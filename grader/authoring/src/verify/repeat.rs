@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::outcome::Outcome;
 use crate::report::{Breach, Law};
-use crate::under_test::ExerciseUnderTest;
+use crate::under_test::{ExerciseUnderTest, UNSWITCHED};
 use verdict::grade::{self, HIDDEN, TestBinary};
 use verdict::score::Status;
 
@@ -18,7 +18,7 @@ struct Failures {
 /// Runs the remaining rounds of hidden tests on the reference. Check 1 was the first round.
 pub(super) fn check(exercise: &ExerciseUnderTest, binary: &TestBinary, outcome: &mut Outcome) {
     let hidden = binary.tests.iter().filter(|test| test.suite == HIDDEN);
-    let cases = exercise.cases(hidden, 0);
+    let cases = exercise.cases(hidden, UNSWITCHED);
     let mut failures: BTreeMap<String, Failures> = BTreeMap::new();
     for _ in 1..exercise.options.repeat {
         let seed = uuid::Uuid::new_v4().to_string();
@@ -47,12 +47,12 @@ pub(super) fn check(exercise: &ExerciseUnderTest, binary: &TestBinary, outcome: 
     }
     let rounds = outcome.counts.rounds;
     for (test, failures) in &failures {
-        let breach = breach(exercise.name(), test, failures, rounds);
+        let breach = describe_flaky_test(exercise.name(), test, failures, rounds);
         outcome.breaches.push(breach);
     }
 }
 
-fn breach(exercise: &str, test: &str, failures: &Failures, rounds: u32) -> Breach {
+fn describe_flaky_test(exercise: &str, test: &str, failures: &Failures, rounds: u32) -> Breach {
     let Failures {
         count,
         seed,

@@ -1,9 +1,11 @@
 //! Retries tests that time out, so that a busy machine does not make `verify` fail.
+//!
+//! These functions return an error only if the sandbox fails.
 
-use super::outcome::Outcome;
-use crate::under_test::ExerciseUnderTest;
+use crate::under_test::{ExerciseUnderTest, PreparedMutant, UNSWITCHED};
 use verdict::grade::{Case, TestBinary};
 use verdict::score::{Status, TestResult};
+use verdict::stage::StagedTest;
 
 /// The factor by which the deadline grows for the second run.
 const RETRY_FACTOR: u32 = 4;
@@ -13,47 +15,42 @@ pub(super) fn run_with_retry(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     cases: &[Case],
-    outcome: &mut Outcome,
-) -> Vec<TestResult> {
-    let mut results = run_once(exercise, binary, cases, outcome);
+) -> Result<Vec<TestResult>, String> {
+    let mut results = run_once(exercise, binary, cases)?;
     for (case, result) in cases.iter().zip(&mut results) {
-        if result.status == Status::TimedOut
-            && let Some(second) =
-                run_with_longer_deadline(exercise, binary, std::slice::from_ref(case), outcome)
-                    .pop()
-        {
-            *result = second;
+        if result.status == Status::TimedOut {
+            *result = run_case(exercise, binary, with_longer_deadline(case))?;
         }
     }
-    results
+    Ok(results)
 }
 
-/// Whether a mutant passes `case`. If the mutant hangs, a second run only wastes time. So after a
+/// Whether `mutant` passes `test`. If the mutant hangs, a second run only wastes time. So after a
 /// timeout the reference runs first: if it needs at most a third of the deadline, the machine is
 /// not too busy, and the timeout counts.
 pub(super) fn passes_in_time(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
-    case: &Case,
-    outcome: &mut Outcome,
-) -> bool {
-    let mut status = |mutant, deadline| {
-        let case = Case {
-            mutant,
-            deadline,
-            ..case.clone()
-        };
-        let result = run_once(exercise, binary, &[case], outcome).pop();
-        result.map(|result| result.status)
-    };
-    let mut result = status(case.mutant, case.deadline);
-    // A mutant with a binary of its own has the number 0, and no reference beside it.
-    if result == Some(Status::TimedOut)
-        && (case.mutant == 0 || status(0, case.deadline / 3) != Some(Status::Passed))
-    {
-        result = status(case.mutant, case.deadline * RETRY_FACTOR);
+    test: &StagedTest,
+    mutant: &PreparedMutant,
+) -> Result<bool, String> {
+    let case = exercise.kit.case(test, mutant.selector());
+    let status = run_case(exercise, binary, case.clone())?.status;
+    if status != Status::TimedOut {
+        return Ok(status == Status::Passed);
     }
-    result == Some(Status::Passed)
+
+    // Only the shared binary contains the reference.
+    if mutant.is_folded() {
+        let on_reference = Case {
+            deadline: case.deadline / 3,
+            ..exercise.kit.case(test, UNSWITCHED)
+        };
+        if run_case(exercise, binary, on_reference)?.passed() {
+            return Ok(false);
+        }
+    }
+    Ok(run_case(exercise, binary, with_longer_deadline(&case))?.passed())
 }
 
 /// Runs cases that have timed out, with a later deadline.
@@ -61,13 +58,9 @@ pub(super) fn run_with_longer_deadline(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     cases: &[Case],
-    outcome: &mut Outcome,
-) -> Vec<TestResult> {
-    let late = cases.iter().map(|case| Case {
-        deadline: case.deadline * RETRY_FACTOR,
-        ..case.clone()
-    });
-    run_once(exercise, binary, &late.collect::<Vec<_>>(), outcome)
+) -> Result<Vec<TestResult>, String> {
+    let cases: Vec<Case> = cases.iter().map(with_longer_deadline).collect();
+    run_once(exercise, binary, &cases)
 }
 
 /// Runs the cases without retrying timeouts.
@@ -75,13 +68,22 @@ pub(super) fn run_once(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     cases: &[Case],
-    outcome: &mut Outcome,
-) -> Vec<TestResult> {
-    let options = exercise.options.for_mutants();
-    exercise
-        .run(binary, cases, &options)
-        .unwrap_or_else(|error| {
-            outcome.fault = Some(error);
-            Vec::new()
-        })
+) -> Result<Vec<TestResult>, String> {
+    exercise.run(binary, cases, &exercise.options.for_mutants())
+}
+
+fn run_case(
+    exercise: &ExerciseUnderTest,
+    binary: &TestBinary,
+    case: Case,
+) -> Result<TestResult, String> {
+    let result = run_once(exercise, binary, &[case])?.pop();
+    result.ok_or_else(|| "a test did not run".to_owned())
+}
+
+fn with_longer_deadline(case: &Case) -> Case {
+    Case {
+        deadline: case.deadline * RETRY_FACTOR,
+        ..case.clone()
+    }
 }

@@ -3,9 +3,11 @@
 
 use super::outcome::Outcome;
 use super::second_run::run_with_retry;
-use crate::report::{Breach, Law};
-use crate::under_test::{BuildError, ExerciseUnderTest, HANDOUT, PreparedMutant, build_tests};
-use verdict::grade::{Case, TestBinary};
+use crate::report::Law;
+use crate::under_test::{
+    BuildError, ExerciseUnderTest, HANDOUT, PreparedMutant, UNSWITCHED, build_tests,
+};
+use verdict::grade::TestBinary;
 use verdict::score::Status;
 use verdict::stage::Names;
 
@@ -18,32 +20,33 @@ pub(super) fn check(
 ) -> Outcome {
     let mut outcome = Outcome::default();
     if let (Some(binary), Some(number)) = (shared, variant.number) {
-        test(exercise, variant, binary, number, &mut outcome);
+        outcome.fault = run_tests(exercise, variant, binary, number, &mut outcome).err();
         return outcome;
     }
     let suites = exercise.suites();
     match build_tests(exercise, &variant.files, &suites, &Names::fresh()) {
-        Ok(binary) => test(exercise, variant, &binary, 0, &mut outcome),
+        Ok(binary) => {
+            outcome.fault = run_tests(exercise, variant, &binary, UNSWITCHED, &mut outcome).err();
+        }
         Err(BuildError::Internal(error)) => outcome.fault = Some(error),
         Err(BuildError::Rejected(error, _)) => {
             let message = format!("does not compile: {error}");
-            let breach = Breach::new(Law::Variants, variant.file.clone(), message);
-            outcome.breaches.push(breach);
+            outcome.breach(Law::Variants, &variant.file, message);
         }
     }
     outcome
 }
 
-fn test(
+/// Reports each test that fails on the variant. Fails if the sandbox does.
+fn run_tests(
     exercise: &ExerciseUnderTest,
     variant: &PreparedMutant,
     binary: &TestBinary,
     number: u32,
     outcome: &mut Outcome,
-) {
+) -> Result<(), String> {
     let tests = binary.tests.iter().filter(|test| test.suite != HANDOUT);
-    let cases: Vec<Case> = tests.map(|test| exercise.kit.case(test, number)).collect();
-    let results = run_with_retry(exercise, binary, &cases, outcome);
+    let results = run_with_retry(exercise, binary, &exercise.cases(tests, number))?;
     for result in results
         .iter()
         .filter(|result| result.status != Status::Passed)
@@ -54,7 +57,7 @@ fn test(
             result.name,
             result.message.as_deref().unwrap_or_default()
         );
-        let breach = Breach::new(Law::Variants, variant.file.clone(), message);
-        outcome.breaches.push(breach);
+        outcome.breach(Law::Variants, &variant.file, message);
     }
+    Ok(())
 }
