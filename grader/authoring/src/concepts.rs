@@ -37,18 +37,18 @@ impl Concepts {
     ///
     /// Fails if the file is unreadable or malformed, or lists a code twice for one package.
     pub fn load(path: &Path) -> Result<Self, ConceptsError> {
-        let fault = |fault: String| ConceptsError {
+        let unusable = |fault: String| ConceptsError {
             path: path.to_owned(),
             fault,
         };
-        let text =
-            rules::text::read(path).map_err(|error| fault(format!("cannot be read: {error}")))?;
+        let text = rules::text::read(path)
+            .map_err(|error| unusable(format!("cannot be read: {error}")))?;
         let codes: BTreeMap<String, Vec<String>> = rules::json::from_str(&text)
-            .map_err(|error| fault(format!("is not an object of lists of codes: {error}")))?;
+            .map_err(|error| unusable(format!("is not an object of lists of codes: {error}")))?;
         for (package, list) in &codes {
             let mut seen = BTreeSet::new();
             if let Some(code) = list.iter().find(|code| !seen.insert(*code)) {
-                return Err(fault(format!(
+                return Err(unusable(format!(
                     "lists `{code}` twice for `{package}`; remove one of the two"
                 )));
             }
@@ -81,7 +81,7 @@ impl Concepts {
 pub fn check(spec: &Spec, codes: &[String], known_exercises: &[&str]) -> Vec<String> {
     let mut messages: Vec<String> = codes
         .iter()
-        .filter(|code| binding(spec, code).is_empty() && covered_by(spec, code).is_none())
+        .filter(|code| criteria_binding(spec, code).is_empty() && covered_by(spec, code).is_none())
         .map(|code| {
             format!(
                 "no criterion of `{}` binds `{code}`; add it to the `concepts` of the criterion \
@@ -127,7 +127,7 @@ fn wrong_covers(spec: &Spec, codes: &[String], known_exercises: &[&str]) -> Vec<
                 "`covered_by` names `{code}`, which is not one of the codes of `{}`; remove it",
                 spec.package
             ));
-        } else if !binding(spec, code).is_empty() {
+        } else if !criteria_binding(spec, code).is_empty() {
             messages.push(format!(
                 "`{code}` is both bound by a criterion and listed in `covered_by`; remove one of \
                  the two"
@@ -149,7 +149,7 @@ fn wrong_covers(spec: &Spec, codes: &[String], known_exercises: &[&str]) -> Vec<
 }
 
 /// The criteria of `spec` that bind `code`.
-fn binding<'a>(spec: &'a Spec, code: &str) -> Vec<&'a str> {
+fn criteria_binding<'a>(spec: &'a Spec, code: &str) -> Vec<&'a str> {
     let binds = |concepts: &[String]| concepts.iter().any(|concept| concept == code);
     spec.criteria
         .iter()
@@ -194,13 +194,13 @@ pub fn overview(course: &Course, names: &[String]) -> Result<String, CourseError
 pub fn table(concepts: &Concepts, shown: &[Spec], written: &[Spec]) -> String {
     let mut page = String::new();
     for spec in shown {
-        exercise(&mut page, spec, concepts.of(&spec.package));
+        write_exercise(&mut page, spec, concepts.of(&spec.package));
     }
-    page.push_str(&counts(concepts, written));
+    page.push_str(&coverage_summary(concepts, written));
     page
 }
 
-fn exercise(page: &mut String, spec: &Spec, planned: &[String]) {
+fn write_exercise(page: &mut String, spec: &Spec, planned: &[String]) {
     let own = spec.criteria.iter().flat_map(|row| &row.concepts);
     let own: BTreeSet<&String> = own.filter(|code| !planned.contains(code)).collect();
     let codes: Vec<&String> = planned.iter().chain(own).collect();
@@ -211,7 +211,7 @@ fn exercise(page: &mut String, spec: &Spec, planned: &[String]) {
         .max()
         .unwrap_or(0);
     for code in codes {
-        let bound = binding(spec, code);
+        let bound = criteria_binding(spec, code);
         let status = match covered_by(spec, code) {
             _ if !bound.is_empty() => bound.join(", "),
             Some(other) => format!("covered by {other}"),
@@ -226,7 +226,7 @@ fn exercise(page: &mut String, spec: &Spec, planned: &[String]) {
 }
 
 /// Summarises the coverage. A shared code counts once, and is bound if any exercise binds it.
-fn counts(concepts: &Concepts, specs: &[Spec]) -> String {
+fn coverage_summary(concepts: &Concepts, specs: &[Spec]) -> String {
     let all = concepts.all();
     let mut bound = 0;
     let mut covered = 0;
@@ -234,7 +234,10 @@ fn counts(concepts: &Concepts, specs: &[Spec]) -> String {
     for code in &all {
         let planned = |spec: &&Spec| concepts.of(&spec.package).iter().any(|it| it == code);
         let written: Vec<&Spec> = specs.iter().filter(planned).collect();
-        if written.iter().any(|spec| !binding(spec, code).is_empty()) {
+        if written
+            .iter()
+            .any(|spec| !criteria_binding(spec, code).is_empty())
+        {
             bound += 1;
         } else if written.iter().any(|spec| covered_by(spec, code).is_some()) {
             covered += 1;

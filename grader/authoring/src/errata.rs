@@ -67,17 +67,18 @@ impl Errata {
     ///
     /// Fails if the file is unreadable or malformed, repeats an ID, or has an empty field.
     pub fn load(path: &Path) -> Result<Self, ErrataError> {
-        let fault = |fault: String| ErrataError {
+        let unusable = |fault: String| ErrataError {
             path: path.to_owned(),
             fault,
         };
-        let text =
-            rules::text::read(path).map_err(|error| fault(format!("cannot be read: {error}")))?;
+        let text = rules::text::read(path)
+            .map_err(|error| unusable(format!("cannot be read: {error}")))?;
         let errata: Self = rules::json::from_str(&text)
-            .map_err(|error| fault(format!("is not a valid list of errata: {error}")))?;
-        errata
-            .first_problem()
-            .map_or(Ok(errata), |found| Err(fault(found)))
+            .map_err(|error| unusable(format!("is not a valid list of errata: {error}")))?;
+        match errata.first_problem() {
+            Some(problem) => Err(unusable(problem)),
+            None => Ok(errata),
+        }
     }
 
     /// Reads the errata of one exercise from all files that may contain some.

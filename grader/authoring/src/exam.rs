@@ -64,15 +64,15 @@ impl Pool {
         let foldable = mutants
             .values()
             .chain(&variants)
-            .filter(|it| it.is_body_only());
+            .filter(|fit| fit.is_body_only());
         let folded: Vec<(u32, &Fit)> = (1..).zip(foldable).collect();
         let workspace = Workspace::open(exercise, &course.work_folder())?
             .fold(|selector| mutant::fold(&reference, &folded, selector))?;
         let version = |fit: &Fit| {
             let number = folded
                 .iter()
-                .find(|it| std::ptr::eq(it.1, fit))
-                .map(|it| it.0);
+                .find(|(_, other)| std::ptr::eq(*other, fit))
+                .map(|(number, _)| *number);
             workspace.version(number, &mutant::splice(&reference, fit))
         };
 
@@ -81,7 +81,7 @@ impl Pool {
         let scripts: Vec<_> = variations
             .stories
             .iter()
-            .flat_map(|it| it.1.clone())
+            .flat_map(|(_, scripts)| scripts.clone())
             .collect();
         let mut correct = vec![workspace.reference().trace(&scripts)?.into_iter()];
         for variant in &variants {

@@ -56,7 +56,7 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
     let mut stale = Vec::new();
     let mut files = schemas();
     for exercise in &readable {
-        files.extend(of_exercise(course, exercise));
+        files.extend(exercise_files(course, exercise));
     }
     if readable.len() == course.written().len() {
         files.extend(overview::files(course));
@@ -94,9 +94,10 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     let mut modules = Vec::new();
     let exercises: Vec<_> = exercises(course).collect::<Result<_, _>>()?;
     for exercise in &exercises {
-        files.extend(of_exercise(course, exercise));
-        let path = protobuf::out_of_date(course, exercise);
-        modules.extend(path.map(|path| (path, exercise)));
+        files.extend(exercise_files(course, exercise));
+        if let Some(path) = protobuf::out_of_date(course, exercise) {
+            modules.push((path, exercise));
+        }
     }
     files.extend(overview::files(course));
     files.extend(syllabus::files(course, &exercises)?);
@@ -155,7 +156,7 @@ fn schemas() -> Vec<Generated> {
 }
 
 /// Fills the generated regions in an exercise's handout and in each suite's `mod.rs`.
-fn of_exercise(course: &Course, exercise: &Exercise) -> Vec<Generated> {
+fn exercise_files(course: &Course, exercise: &Exercise) -> Vec<Generated> {
     let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
     let part = |kind: &str| match course.outline().placement(&exercise.name) {
         Some(place) if kind == "facts" && place.part.is_some() => {
@@ -163,24 +164,25 @@ fn of_exercise(course: &Course, exercise: &Exercise) -> Vec<Generated> {
         }
         _ => handout::part(kind, &exercise.spec, &contract),
     };
-    let suites = ["hidden", "public"].map(|suite| {
+    let mut files = Vec::new();
+    files.extend(fill_file(course, &exercise.handout_path(), part));
+    for suite in ["hidden", "public"] {
         let folder = exercise.folder.join(suite);
-        (folder.join("mod.rs"), folder)
-    });
-    let mut files = vec![(exercise.handout_path(), None)];
-    files.extend(suites.map(|(file, folder)| (file, Some(folder))));
-    let filled = files.into_iter().filter_map(|(path, suite)| {
-        let text = rules::text::read(&path).ok()?;
-        let filled = match suite {
-            None => marked::fill(&text, part),
-            Some(folder) => {
-                marked::fill(&text, |kind| (kind == "modules").then(|| modules(&folder)))
-            }
-        };
-        let path = path.strip_prefix(course.root()).unwrap_or(&path);
-        Some((path.display().to_string(), filled))
-    });
-    filled.collect()
+        let part = |kind: &str| (kind == "modules").then(|| modules(&folder));
+        files.extend(fill_file(course, &folder.join("mod.rs"), part));
+    }
+    files
+}
+
+/// Fills the generated regions of the file at `path`, or returns `None` if it cannot be read.
+fn fill_file(
+    course: &Course,
+    path: &Path,
+    part: impl Fn(&str) -> Option<String>,
+) -> Option<Generated> {
+    let text = rules::text::read(path).ok()?;
+    let relative = path.strip_prefix(course.root()).unwrap_or(path);
+    Some((relative.display().to_string(), marked::fill(&text, part)))
 }
 
 /// Returns a `mod` line for each file of a suite, except those that other files include.

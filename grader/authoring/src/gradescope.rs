@@ -84,14 +84,14 @@ impl Archive {
         // An overlay that collides with the hidden tests is refused here, and not after the upload.
         exercise.hidden_files()?;
         let workspace = Workspace::for_exercise(course, &exercise)?;
-        let mut contents = contents::of_course(course, &exercise, &workspace)?;
+        let mut contents = contents::read_course(course, &exercise, &workspace)?;
         workspace.rewrite_manifests(&mut contents.files)?;
         let overlay = match course.overlay() {
-            Some(folder) => contents::of_overlay(folder, &exercise)?,
+            Some(folder) => contents::read_overlay(folder, &exercise)?,
             None => Contents::default(),
         };
         Ok(Self {
-            scripts: scripts::all(course, &exercise, !overlay.files.is_empty(), settings),
+            scripts: scripts::render(course, &exercise, !overlay.files.is_empty(), settings),
             workspace,
             course: contents,
             overlay,

@@ -48,7 +48,11 @@ pub(crate) fn check(lesson: &Handout, course: &Course, exercise: &Exercise) -> V
         root: course.root(),
         folder: &exercise.folder,
         exercise: &exercise.name,
-        exercises: course.entries().iter().map(|it| &*it.package).collect(),
+        exercises: course
+            .entries()
+            .iter()
+            .map(|entry| &*entry.package)
+            .collect(),
         tests: names_of_tests(&exercise.public_files().unwrap_or_default()),
         starter: starter_files(exercise),
     };
@@ -128,9 +132,12 @@ fn commands(passage: &Passage) -> impl Iterator<Item = Command<'_>> {
     let lines = passage
         .blocks
         .iter()
-        .flat_map(|it| it.code.lines().zip(it.code_line..));
+        .flat_map(|block| block.code.lines().zip(block.code_line..));
     let typed = lines.filter_map(|(text, line)| Some((text.strip_prefix("$ ")?, line, true)));
-    let quoted = passage.code.iter().map(|it| (&*it.text, it.line, false));
+    let quoted = passage
+        .code
+        .iter()
+        .map(|span| (&*span.text, span.line, false));
     typed.chain(quoted).filter_map(|(text, line, has_prompt)| {
         let words = text.strip_prefix("cargo ")?.split_whitespace();
         let words = words.take_while(|word| !word.starts_with(['#', '|', '>', '&']));

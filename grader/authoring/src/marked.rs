@@ -15,7 +15,7 @@ pub(crate) fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String 
     while let Some(line) = rest.split_inclusive('\n').next() {
         filled.push_str(line);
         rest = &rest[line.len()..];
-        let Some((kind, end, gap)) = begins(line) else {
+        let Some((kind, end, gap)) = parse_opening(line) else {
             continue;
         };
         let found = rest
@@ -32,12 +32,12 @@ pub(crate) fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String 
 /// Whether `text` has a generated region of this `kind`.
 #[must_use]
 pub fn is_generated(text: &str, kind: &str) -> bool {
-    let mut lines = text.lines().filter_map(begins);
+    let mut lines = text.lines().filter_map(parse_opening);
     lines.any(|(found, ..)| found == kind)
 }
 
 /// Parses an opening marker, and returns the region's kind, end marker and padding.
-fn begins(line: &str) -> Option<(&str, String, &'static str)> {
+fn parse_opening(line: &str) -> Option<(&str, String, &'static str)> {
     FORMS.iter().find_map(|(before, behind, gap)| {
         let inner = line.trim_end().strip_prefix(before)?.strip_suffix(behind)?;
         let kind = inner.strip_prefix(BEGINS)?;

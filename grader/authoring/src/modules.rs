@@ -20,15 +20,15 @@ use rules::source::SourceTree;
 /// from `tree` first. No two cycles share a dependency.
 #[must_use]
 pub fn circles(tree: &SourceTree, root: &str) -> Vec<Circle> {
-    let map = Map::of(tree, root);
-    cycle::find(&edges::of(&map))
+    let map = Map::new(tree, root);
+    cycle::find(&edges::collect(&map))
 }
 
 /// Returns the dependencies between the crate's top-level modules, as `(from, to)` pairs.
 #[must_use]
 pub fn dependencies(tree: &SourceTree, root: &str) -> Vec<(String, String)> {
-    let map = Map::of(tree, root);
-    let edges = edges::of(&map);
+    let map = Map::new(tree, root);
+    let edges = edges::collect(&map);
     let at_the_root = edges.iter().filter(|edge| edge.parent.is_empty());
     at_the_root
         .map(|edge| (edge.from.clone(), edge.to.clone()))

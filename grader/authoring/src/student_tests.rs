@@ -123,7 +123,7 @@ impl TestsGrader {
         rules.dependencies.append(&mut rules.foreign_crates);
         let reference = SourceTree::parse(&exercise.sources).expect("it was parsed before");
         Ok(Self {
-            interface: Interface::of(&reference, &exercise.kit.recipe.crate_name),
+            interface: Interface::new(&reference, &exercise.kit.recipe.crate_name),
             exercise,
             rules,
             versions: OnceLock::new(),
@@ -135,20 +135,15 @@ impl TestsGrader {
     #[must_use]
     pub fn fingerprint(&self) -> String {
         let versions = self.exercise.mutants.iter().chain(&self.exercise.variants);
-        let each = versions.map(|it| {
-            (
-                it.file.clone(),
-                format!("{:?} {}", it.costs, digest_of(&it.files)),
-            )
-        });
+        let mut inputs = Files::new();
+        for version in versions {
+            let summary = format!("{:?} {}", version.costs, digest_of(&version.files));
+            inputs.insert(version.file.clone(), summary);
+        }
         let public = digest_of(&self.exercise.public.files);
-        let others = [("public".to_owned(), format!("{SCORING_VERSION} {public}"))];
-        digest_of(
-            &each
-                .chain(others)
-                .chain(self.exercise.sources.clone())
-                .collect(),
-        )
+        inputs.insert("public".to_owned(), format!("{SCORING_VERSION} {public}"));
+        inputs.extend(self.exercise.sources.clone());
+        digest_of(&inputs)
     }
 
     /// Scores the tests in a submission's `files` out of 100, with findings that explain lost
@@ -174,7 +169,7 @@ impl TestsGrader {
     /// Grades the tests in `files`, or returns `None` if there are none.
     fn grade(&self, files: &Files) -> Result<Option<GradedTests>, GradingError> {
         let mut left_out = Vec::new();
-        let crates = crates::of(
+        let crates = crates::assemble(
             files,
             &self.interface,
             &self.rules.dependencies,
@@ -191,14 +186,13 @@ impl TestsGrader {
                 rules: &self.rules,
             };
             let jobs = self.exercise.options.grading.jobs;
-            let suite = self
-                .versions()
-                .and_then(|it| Suite::new(builder, it, crates, jobs));
-            let mut suite = suite.map_err(GradingError::Ours)?;
+            let versions = self.versions().map_err(GradingError::Ours)?;
+            let mut suite =
+                Suite::new(builder, versions, crates, jobs).map_err(GradingError::Ours)?;
             suite.left_out.splice(..0, left_out);
             if !suite.tests.is_empty() {
                 let found = search::search(&mut suite).map_err(GradingError::Ours)?;
-                return Ok(Some(score::of(&self.exercise, &suite, &found)));
+                return Ok(Some(score::compute(&self.exercise, &suite, &found)));
             }
             left_out = suite.left_out;
         }
@@ -214,7 +208,7 @@ impl TestsGrader {
         if let Some(versions) = self.versions.get() {
             return Ok(versions);
         }
-        let versions = Versions::of(&self.exercise, &self.fingerprint())?;
+        let versions = Versions::build(&self.exercise, &self.fingerprint())?;
         Ok(self.versions.get_or_init(|| versions))
     }
 }

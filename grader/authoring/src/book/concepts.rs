@@ -13,11 +13,18 @@ use verdict::course::Course;
 /// reuses codes with different meanings.
 type Names = BTreeMap<String, Vec<String>>;
 
-/// Renders the page. `names` is the path of an optional file with the [`Names`] of each exercise.
-pub(super) fn page(course: &Course, units: &[Unit], names: &Path) -> Result<String, BookError> {
+/// Renders the page. `names_file` is an optional file with the [`Names`] of each exercise.
+pub(super) fn page(
+    course: &Course,
+    units: &[Unit],
+    names_file: &Path,
+) -> Result<String, BookError> {
     let concepts = Concepts::load(&course.concepts_path())?;
-    let names = names.exists().then(|| read_json(names)).transpose()?;
-    let mut names: BTreeMap<String, Names> = names.unwrap_or_default();
+    let mut names: BTreeMap<String, Names> = if names_file.exists() {
+        read_json(names_file)?
+    } else {
+        BTreeMap::new()
+    };
 
     let mut page =
         "# Concepts\n\nThe concepts of the syllabus, with their codes and the sections of the \
@@ -66,22 +73,21 @@ pub(super) fn page(course: &Course, units: &[Unit], names: &Path) -> Result<Stri
 /// codes is covered by the whole exercise.
 fn section_links(unit: &Unit, codes: &[String]) -> String {
     let spec = &unit.exercise.spec;
-    let criteria = spec
-        .criteria
-        .iter()
-        .filter(|it| codes.is_empty() || it.concepts.iter().any(|code| codes.contains(code)));
+    let criteria = spec.criteria.iter().filter(|criterion| {
+        codes.is_empty() || criterion.concepts.iter().any(|code| codes.contains(code))
+    });
     let mut places: Vec<_> = criteria
-        .map(|it| unit.section_link(&cell(&it.passage)))
+        .map(|criterion| unit.section_link(&cell(&criterion.passage)))
         .collect();
 
     let mut covers = spec
         .covered_by
         .iter()
-        .filter(|it| codes.contains(&it.concept));
+        .filter(|cover| codes.contains(&cover.concept));
     places.extend(
         covers
             .clone()
-            .map(|it| format!("[{0}]({0}.md)", it.exercise)),
+            .map(|cover| format!("[{0}]({0}.md)", cover.exercise)),
     );
     let mut seen = std::collections::BTreeSet::new();
     places.retain(|place| seen.insert(place.clone()));
@@ -89,6 +95,8 @@ fn section_links(unit: &Unit, codes: &[String]) -> String {
     if places.is_empty() {
         return format!("the quiz of the [handout]({})", unit.handout_page());
     }
-    let reason = covers.next().map(|it| format!("<br>{}", cell(&it.reason)));
+    let reason = covers
+        .next()
+        .map(|cover| format!("<br>{}", cell(&cover.reason)));
     places.join(", ") + &reason.unwrap_or_default()
 }

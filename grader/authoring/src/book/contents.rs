@@ -73,7 +73,7 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
         for step in outline.steps(places) {
             match step {
                 Step::Exercise(place) => {
-                    if let Some(unit) = find(&units, &place.package) {
+                    if let Some(unit) = find_unit(&units, &place.package) {
                         book.add_unit(unit, place.is_elective(), edition)?;
                     }
                 }
@@ -91,7 +91,7 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
 
     book.next_part = Some("Reference".to_owned());
     book.add_existing(&["paxos-rules.md", "raft-rules.md"])?;
-    let first_pages = units.iter().map(|it| (it.name(), it.first_page()));
+    let first_pages = units.iter().map(|unit| (unit.name(), unit.first_page()));
     let glossary = chapter::linked_glossary(book.read("glossary.md")?, first_pages);
     book.add("Glossary", "glossary.md", glossary);
     let concepts = concepts::page(course, &units, &folder.join("concepts.json"))?;
@@ -201,13 +201,13 @@ impl Contents<'_> {
 }
 
 fn part_title(number: usize, part: Option<&rules::outline::Part>) -> String {
-    part.map_or("Exercises".to_owned(), |it| {
-        format!("{number} · {}", it.title)
+    part.map_or("Exercises".to_owned(), |part| {
+        format!("{number} · {}", part.title)
     })
 }
 
-fn find<'a>(units: &'a [Unit], name: &str) -> Option<&'a Unit> {
-    units.iter().find(|it| it.name() == name)
+fn find_unit<'a>(units: &'a [Unit], name: &str) -> Option<&'a Unit> {
+    units.iter().find(|unit| unit.name() == name)
 }
 
 fn title_and_page(course: &Course, chapter: &Chapter) -> Result<(String, String), BookError> {
@@ -228,7 +228,7 @@ fn path_page(course: &Course, units: &[Unit]) -> Result<String, BookError> {
         page += &format!(
             "\n## {}\n\n{}\n\n| Exercise | Time | Builds on |\n|---|---|---|\n",
             part_title(number, part),
-            escaped(part.map_or("", |it| &it.summary))
+            escaped(part.map_or("", |part| &part.summary))
         );
         for step in course.outline().steps(places) {
             match step {
@@ -245,19 +245,26 @@ fn path_page(course: &Course, units: &[Unit]) -> Result<String, BookError> {
 
 /// Returns the table row of an exercise, or `None` if it has not been written yet.
 fn exercise_row(place: &Placement, units: &[Unit]) -> Option<String> {
-    let link = |it: &Unit| format!("[{}]({})", cell(&it.topic), it.first_page());
-    let unit = find(units, &place.package)?;
+    let link = |unit: &Unit| format!("[{}]({})", cell(&unit.topic), unit.first_page());
+    let unit = find_unit(units, &place.package)?;
     let spec = &unit.exercise.spec;
     let name = if place.is_elective() {
         format!("{} (elective)", link(unit))
     } else {
         format!("**{}**", link(unit))
     };
-    let earlier = place.prerequisites.iter().filter_map(|it| find(units, it));
+    let earlier = place
+        .prerequisites
+        .iter()
+        .filter_map(|package| find_unit(units, package));
     Some(format!(
         "| {name}<br>`{}`: {} | {} | {} |\n",
         unit.name(),
-        cell(spec.title.split_once(": ").map_or(&*spec.title, |it| it.1)),
+        cell(
+            spec.title
+                .split_once(": ")
+                .map_or(&*spec.title, |(_, subtitle)| subtitle)
+        ),
         working_time(spec, Some(place)),
         earlier.map(link).collect::<Vec<_>>().join(", ")
     ))

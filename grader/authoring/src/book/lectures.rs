@@ -101,7 +101,9 @@ fn decks(folder: &Path) -> io::Result<Files> {
     if folder.is_dir() {
         for entry in std::fs::read_dir(folder)? {
             let file = entry?.file_name().to_string_lossy().into_owned();
-            decks.extend(deck_page(&file).map(|page| (file, page)));
+            if let Some(page) = deck_page(&file) {
+                decks.insert(file, page);
+            }
         }
     }
     Ok(decks)

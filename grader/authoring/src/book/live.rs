@@ -124,7 +124,7 @@ impl Cluster {
             let exercise = unit.name();
             let story = &narration.name;
             let names = |frame: &Frame| {
-                let names: Vec<_> = frame.nodes.iter().map(|it| it.name.as_str()).collect();
+                let names: Vec<_> = frame.nodes.iter().map(|node| node.name.as_str()).collect();
                 names.join(" ")
             };
             self.rules.push(Rule {
@@ -214,19 +214,19 @@ impl Live {
             return Ok(());
         }
         begins(name);
-        let mut cluster = cluster(course, &exercise)?;
+        let mut cluster = compile_cluster(course, &exercise)?;
         cluster.add_rules(&Unit::load(course.exercise(name)?)?);
         if has_hunts {
             cluster.hunts = hunt::all(&exercise)
                 .into_iter()
-                .map(|it| it.story)
+                .map(|hunt| hunt.story)
                 .collect();
         }
         if self.files.is_empty() {
             let package = course
                 .find_package(FOLDER)?
                 .ok_or("the course has no package `stories`")?;
-            self.files = page(&package.join("page"))?;
+            self.files = bundle_page(&package.join("page"))?;
         }
         let script = format!(
             "(globalThis.liveClusters ??= {{}})[{name:?}] = {};\n",
@@ -240,7 +240,7 @@ impl Live {
 
 /// Compiles an exercise's modules. The first has the reference and every mistake that changes only
 /// function bodies. Each other mistake gets a module of its own.
-fn cluster(course: &Course, exercise: &Exercise) -> Result<Cluster, Box<dyn Error>> {
+fn compile_cluster(course: &Course, exercise: &Exercise) -> Result<Cluster, Box<dyn Error>> {
     let reference = exercise.reference()?;
     let mut cluster = Cluster::default();
     let mut folded = Vec::new();
@@ -279,8 +279,10 @@ fn cluster(course: &Course, exercise: &Exercise) -> Result<Cluster, Box<dyn Erro
 /// comments would make up a quarter of the download.
 fn is_needed(line: &&str) -> bool {
     let text = line.trim_start();
-    let comment_end = text.split_once("*/").map_or("", |it| it.1);
-    let is_in_comment = ["/**", "* ", "*/"].iter().any(|it| text.starts_with(it));
+    let comment_end = text.split_once("*/").map_or("", |(_, rest)| rest);
+    let is_in_comment = ["/**", "* ", "*/"]
+        .iter()
+        .any(|start| text.starts_with(start));
     !(line.starts_with("import ")
         || text.starts_with("//")
         || text == "*"
@@ -289,7 +291,7 @@ fn is_needed(line: &&str) -> bool {
 
 /// Bundles the page's modules into one plain script with a single scope, because browsers refuse to
 /// load modules in a page that is opened from a folder.
-fn page(folder: &Path) -> Result<Files, Box<dyn Error>> {
+fn bundle_page(folder: &Path) -> Result<Files, Box<dyn Error>> {
     let mut script = "(() => {\n\"use strict\";\n".to_owned();
     for module in MODULES {
         let text = super::read(&folder.join(format!("{module}.js")))?;

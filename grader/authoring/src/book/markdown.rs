@@ -56,7 +56,7 @@ fn linkable(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usize>)> {
 pub(super) fn with_links(text: &str, folder: &Path, units: &[Unit]) -> String {
     let edit = |event, source: &str| match event {
         Event::Code(code) => {
-            let unit = units.iter().find(|it| it.name() == &*code)?;
+            let unit = units.iter().find(|unit| unit.name() == &*code)?;
             (unit.exercise.folder != folder).then(|| format!("[{source}]({})", unit.first_page()))
         }
         Event::Start(Tag::Link { dest_url, .. }) if !dest_url.starts_with('#') => {
@@ -86,7 +86,9 @@ pub(super) fn with_links(text: &str, folder: &Path, units: &[Unit]) -> String {
 pub(super) fn page_of(path: &Path, units: &[Unit]) -> Option<String> {
     let folder = path.parent()?;
     let file = path.file_name()?.to_str()?;
-    let unit = units.iter().find(|it| plain(&it.exercise.folder) == folder);
+    let unit = units
+        .iter()
+        .find(|unit| plain(&unit.exercise.folder) == folder);
     match (unit, file) {
         (Some(unit), lesson::FILE) => Some(unit.first_page()),
         (Some(unit), "README.md") => Some(unit.handout_page()),

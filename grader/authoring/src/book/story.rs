@@ -18,8 +18,11 @@ pub(super) fn embed(lesson: &str, unit: &Unit) -> String {
         let story = unit
             .stories
             .iter()
-            .find(|it| it.narration.name == shown.name)?;
-        let caption = format!("<figcaption>{}</figcaption>", html(&story.narration.title));
+            .find(|story| story.narration.name == shown.name)?;
+        let caption = format!(
+            "<figcaption>{}</figcaption>",
+            sentence_html(&story.narration.title)
+        );
         Some((shown.place?, figure(unit, story, &caption)))
     });
     replaced(lesson, edits.collect())
@@ -28,17 +31,20 @@ pub(super) fn embed(lesson: &str, unit: &Unit) -> String {
 /// Renders the page with all stories of an exercise.
 pub(super) fn page(unit: &Unit) -> String {
     let exercise = unit.name();
-    let topic = html(&unit.topic);
+    let topic = sentence_html(&unit.topic);
     let mut page = format!(
         "# {topic}: stories\n\nEach story takes one rule away, and shows what goes wrong. Both \
          of its runs come from real code.\n"
     );
     for story @ Recording { narration, .. } in &unit.stories {
-        let sections = narration.sections.iter().map(|it| unit.section_link(it));
+        let sections = narration
+            .sections
+            .iter()
+            .map(|section| unit.section_link(section));
         page += &format!(
             "\n## {} {{#{name}}}\n\nIn the handout: {}. In a terminal: `cargo xtask why \
              {exercise} {name}`.\n\n{}",
-            html(&narration.title),
+            sentence_html(&narration.title),
             sections.collect::<Vec<_>>().join(", "),
             figure(unit, story, ""),
             name = narration.name
@@ -49,7 +55,7 @@ pub(super) fn page(unit: &Unit) -> String {
 
 /// Renders the page with a figure for each hunt. It does not say which story a hunt comes from.
 pub(super) fn hunts_page(unit: &Unit, count: usize) -> String {
-    let topic = html(&unit.topic);
+    let topic = sentence_html(&unit.topic);
     let mut page = format!(
         "# {topic}: hunts\n\nIn each hunt, the nodes run a solution with one mistake. You are \
          the network: make them break a guarantee of the [handout]({}), and then say which rule \
@@ -86,7 +92,7 @@ pub(super) fn drawings(unit: &Unit) -> Files {
     for story in &unit.stories {
         for (run, frames) in runs(story) {
             for (number, frame) in (1..).zip(frames) {
-                let stem = stem(unit, story, run, number);
+                let stem = drawing_stem(unit, story, run, number);
                 files.insert(format!("{stem}.svg"), svg([("", frame)]));
                 files.insert(format!("{stem}-narrow.svg"), narrow_svg([("", frame)]));
             }
@@ -99,7 +105,7 @@ fn runs(story: &Recording) -> [(&str, &[Frame]); 2] {
     [(WITHOUT, &story.without_rule), (WITH, &story.with_rule)]
 }
 
-fn stem(unit: &Unit, story: &Recording, run: &str, scene: usize) -> String {
+fn drawing_stem(unit: &Unit, story: &Recording, run: &str, scene: usize) -> String {
     format!(
         "drawings/{}/{}-{run}-{scene}",
         unit.name(),
@@ -144,12 +150,12 @@ fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
                     );
                 }
                 text += &step("step asks", question);
-                let question = html(&scene.question);
-                let reply = html(&scene.answer);
+                let question = sentence_html(&scene.question);
+                let reply = sentence_html(&scene.answer);
                 answer = format!("<p class=\"answer\"><b>{question}</b> {reply}</p>");
             }
 
-            drawing = picture(&stem(unit, story, run, number), frame);
+            drawing = picture(&drawing_stem(unit, story, run, number), frame);
             text += &step("step", answer + &drawing);
         }
         text += "</div>\n";
@@ -158,7 +164,10 @@ fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
 }
 
 pub(super) fn paragraph(class: &str, label: &str, text: &str) -> String {
-    format!("<p class=\"{class}\"><b>{label}:</b> {}</p>", html(text))
+    format!(
+        "<p class=\"{class}\"><b>{label}:</b> {}</p>",
+        sentence_html(text)
+    )
 }
 
 fn picture(stem: &str, frame: &Frame) -> String {
@@ -190,7 +199,10 @@ fn in_words(frame: &Frame) -> String {
             .collect();
         format!("State of {}: {}", node.label(), facts.join(", "))
     });
-    let broken = frame.findings.iter().filter(|it| it.is_broken_guarantee());
+    let broken = frame
+        .findings
+        .iter()
+        .filter(|finding| finding.is_broken_guarantee());
     let sentences: Vec<_> = events
         .chain(states)
         .chain(broken.map(Finding::to_string))
@@ -199,7 +211,7 @@ fn in_words(frame: &Frame) -> String {
 }
 
 /// Converts a story's sentence, in which backticks mark code, to HTML.
-fn html(text: &str) -> String {
+fn sentence_html(text: &str) -> String {
     let parts = text.split('`').map(escape_html).enumerate();
     parts
         .map(|(index, part)| {

@@ -97,8 +97,9 @@ impl Unit {
         let mut guarantees: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
         for story in &self.stories {
             for section in &story.narration.sections {
-                let anchor = self.anchors.get(section_number(section));
-                sections.extend(anchor.map(|anchor| (section, format!("{page}#{anchor}"))));
+                if let Some(anchor) = self.anchors.get(section_number(section)) {
+                    sections.insert(section, format!("{page}#{anchor}"));
+                }
             }
             if let Some(guarantee) = main_finding(&story.without_rule).and_then(Finding::guarantee)
             {

@@ -26,19 +26,24 @@ pub(super) fn read(lesson: &str) -> Vec<OpenQuestion> {
     let (questions, answers) = section
         .and_then(|it| it.split_once("<details>"))
         .unwrap_or_default();
-    let pairs = items(questions).into_iter().zip(items(answers));
+    let pairs = list_items(questions).into_iter().zip(list_items(answers));
     pairs
-        .filter(|((question, _), _)| !question.contains(NOT_EXAMINED))
-        .map(|((question, links), (answer, _))| OpenQuestion {
-            question,
-            answer,
-            links,
+        .filter(|(question, _)| !question.text.contains(NOT_EXAMINED))
+        .map(|(question, answer)| OpenQuestion {
+            question: question.text,
+            answer: answer.text,
+            links: question.links,
         })
         .collect()
 }
 
-/// The text and the links of each item of a list.
-fn items(markdown: &str) -> Vec<(String, Vec<String>)> {
+struct ListItem {
+    text: String,
+    links: Vec<String>,
+}
+
+/// Returns the items of the outermost lists in `markdown`.
+fn list_items(markdown: &str) -> Vec<ListItem> {
     let mut items = Vec::new();
     let mut text = String::new();
     let mut links = Vec::new();
@@ -50,7 +55,10 @@ fn items(markdown: &str) -> Vec<(String, Vec<String>)> {
             Event::End(TagEnd::Item) => {
                 depth -= 1;
                 if depth == 0 {
-                    items.push((take(&mut text), take(&mut links)));
+                    items.push(ListItem {
+                        text: take(&mut text),
+                        links: take(&mut links),
+                    });
                 }
             }
             Event::Start(Tag::Link { dest_url, .. }) => links.push(dest_url.into_string()),

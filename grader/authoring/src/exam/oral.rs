@@ -9,7 +9,7 @@
 //! A function counts as deciding something if it has two comparisons. If it changes state, one
 //! comparison or branch is enough.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quote::ToTokens;
 use rules::source::{Files, SourceFile, SourceTree};
@@ -20,6 +20,11 @@ use crate::syntax::functions_of;
 
 const MAX_PLACES: usize = 3;
 const LINES_QUOTED: usize = 12;
+const MAX_LINE_LEN: usize = 160;
+/// How many consecutive lines are compared with a mutant's change, to choose what to quote.
+const WINDOW_LINES: usize = 4;
+/// How many lines a quotation shows above the best window.
+const CONTEXT_LINES: usize = 3;
 /// The cosine similarity that a function needs to count as implementing a rule.
 const MIN_SIMILARITY: f64 = 0.2;
 
@@ -69,16 +74,16 @@ impl Landmark {
             place, words: all, ..
         } in functions(&changed)
         {
-            let lines: Vec<_> = place.lines.iter().map(|it| it.1.as_str()).collect();
+            let lines: Vec<_> = place.lines.iter().map(|(_, text)| text.as_str()).collect();
             let mutated = mutant
                 .get(&place.path)
-                .map_or(String::new(), |it| it.replace('\r', ""));
+                .map_or(String::new(), |text| text.replace('\r', ""));
             if !mutated.contains(&lines.join("\n")) {
                 landmark.functions.push(all);
                 landmark.lines.extend(
                     lines
                         .into_iter()
-                        .filter(|it| !mutated.contains(it))
+                        .filter(|line| !mutated.contains(line))
                         .flat_map(words),
                 );
             }
@@ -90,7 +95,7 @@ impl Landmark {
 fn words(code: &str) -> Words {
     let words = code.split(|it: char| !it.is_alphabetic());
     words
-        .filter(|it| it.len() > 2)
+        .filter(|word| word.len() > 2)
         .map(str::to_lowercase)
         .collect()
 }
@@ -102,18 +107,18 @@ fn functions(files: &Files) -> Vec<Function> {
     for tree in each.flat_map(|file| SourceTree::parse(&file)) {
         for file in tree.without_tests().without_test_functions().files() {
             let all = functions_of(&file.ast).into_iter();
-            found.extend(all.filter_map(|(signature, body)| function(file, signature, body)));
+            found.extend(all.filter_map(|(signature, body)| analyse(file, signature, body)));
         }
     }
     found
 }
 
 /// Analyses a function, unless it still contains `todo!`.
-fn function(file: &SourceFile, signature: &syn::Signature, body: &syn::Block) -> Option<Function> {
+fn analyse(file: &SourceFile, signature: &syn::Signature, body: &syn::Block) -> Option<Function> {
     let first = signature.ident.span().start().line;
     let last = body.brace_token.span.close().end().line;
     let lines = (1..).zip(file.text.lines()).take(last).skip(first - 1);
-    let lines = lines.map(|(number, text)| (number, text.chars().take(160).collect()));
+    let lines = lines.map(|(number, text)| (number, text.chars().take(MAX_LINE_LEN).collect()));
     let code = format!("{} {}", signature.to_token_stream(), body.to_token_stream());
     (!code.contains("todo !")).then(|| Function {
         place: Place {
@@ -127,67 +132,120 @@ fn function(file: &SourceFile, signature: &syn::Signature, body: &syn::Block) ->
     })
 }
 
+/// How much each word says about a function of one submission. A rare word says more than `self`,
+/// and a word that the student never uses says nothing.
+struct WordWeights<'a>(BTreeMap<&'a String, f64>);
+
+impl<'a> WordWeights<'a> {
+    fn new(functions: &'a [Function]) -> Self {
+        let mut uses: BTreeMap<&String, f64> = BTreeMap::new();
+        for word in functions.iter().flat_map(|function| &function.words) {
+            *uses.entry(word).or_default() += 1.0;
+        }
+        // This is the inverse document frequency, squared because it only occurs in dot products.
+        let weight = |count: f64| (1.0 + functions.len() as f64 / count).ln().powi(2);
+        Self(
+            uses.into_iter()
+                .map(|(word, count)| (word, weight(count)))
+                .collect(),
+        )
+    }
+
+    /// Returns the total weight of the words that are in both sets.
+    fn overlap(&self, one: &Words, other: &Words) -> f64 {
+        one.intersection(other)
+            .map(|word| self.0.get(word).copied().unwrap_or(0.0))
+            .sum()
+    }
+
+    fn cosine(&self, one: &Words, other: &Words) -> f64 {
+        self.overlap(one, other) / (self.overlap(one, one) * self.overlap(other, other)).sqrt()
+    }
+}
+
+/// A function of the submission, and the rule that it resembles, if any.
+struct Candidate<'a> {
+    function: &'a Function,
+    landmark: Option<&'a Landmark>,
+    similarity: f64,
+}
+
+impl Candidate<'_> {
+    /// Quotes the lines with a decision that best match the mutant's change, with some context.
+    fn quote(&self, weights: &WordWeights<'_>) -> Place {
+        let Function {
+            place, decisions, ..
+        } = self.function;
+        let score = |window: &[(usize, String)]| {
+            let found = window.iter().flat_map(|(_, text)| words(text)).collect();
+            self.landmark
+                .map_or(0.0, |landmark| weights.overlap(&found, &landmark.lines))
+        };
+        // `max_by` returns the last of equals, so reversing makes the earliest window win a tie.
+        let best = place
+            .lines
+            .windows(WINDOW_LINES)
+            .enumerate()
+            .filter(|(_, window)| window.iter().any(|(number, _)| decisions.contains(number)))
+            .rev()
+            .max_by(|(_, one), (_, other)| score(one).total_cmp(&score(other)));
+        let first = best
+            .map_or(0, |(start, _)| start.saturating_sub(CONTEXT_LINES))
+            .min(place.lines.len().saturating_sub(LINES_QUOTED));
+        Place {
+            lines: place.lines[first..]
+                .iter()
+                .take(LINES_QUOTED)
+                .cloned()
+                .collect(),
+            story: self.landmark.map(|landmark| landmark.story.clone()),
+            ..place.clone()
+        }
+    }
+}
+
 pub(super) fn places(landmarks: &[Landmark], submission: &Files) -> Vec<Place> {
     let mut functions = functions(submission);
-    functions.sort_by_key(|it| std::cmp::Reverse(it.decisions.len()));
-    let deciding = || functions.iter().filter(|it| !it.decisions.is_empty());
-    let mut uses = std::collections::BTreeMap::new();
-    for word in functions.iter().flat_map(|it| &it.words) {
-        *uses.entry(word).or_insert(0.0) += 1.0;
-    }
-    // A rare word says more than `self`, and a word that the student never uses says nothing.
-    let weight = |word: &String| {
-        uses.get(word).map_or(0.0, |uses| {
-            (1.0 + functions.len() as f64 / uses).ln().powi(2)
-        })
-    };
-    let shared = |one: &Words, other: &Words| one.intersection(other).map(weight).sum::<f64>();
+    functions.sort_by_key(|function| std::cmp::Reverse(function.decisions.len()));
+    let deciding: Vec<&Function> = functions
+        .iter()
+        .filter(|function| !function.decisions.is_empty())
+        .collect();
+    let weights = WordWeights::new(&functions);
 
     // Find the most similar function for each rule.
-    let mut matches = Vec::new();
+    let mut candidates = Vec::new();
     for landmark in landmarks {
-        let pairs =
-            deciding().flat_map(|own| landmark.functions.iter().map(move |model| (own, model)));
-        let scored = pairs.map(|(own, model)| {
-            let cosine = shared(&own.words, model)
-                / (shared(&own.words, &own.words) * shared(model, model)).sqrt();
-            (cosine, own, Some(landmark))
-        });
-        matches.extend(
-            scored
-                .filter(|it| it.0 >= MIN_SIMILARITY)
-                .max_by(|one, other| one.0.total_cmp(&other.0)),
-        );
+        let mut best: Option<Candidate<'_>> = None;
+        for function in &deciding {
+            for model in &landmark.functions {
+                let similarity = weights.cosine(&function.words, model);
+                if similarity >= best.as_ref().map_or(MIN_SIMILARITY, |best| best.similarity) {
+                    best = Some(Candidate {
+                        function,
+                        landmark: Some(landmark),
+                        similarity,
+                    });
+                }
+            }
+        }
+        candidates.extend(best);
     }
 
     // Take the best matches first, and fill up with the functions that decide the most.
-    matches.sort_by(|one, other| other.0.total_cmp(&one.0));
-    matches.extend(deciding().map(|it| (0.0, it, None)));
+    candidates.sort_by(|one, other| other.similarity.total_cmp(&one.similarity));
+    candidates.extend(deciding.iter().map(|function| Candidate {
+        function,
+        landmark: None,
+        similarity: 0.0,
+    }));
     let mut seen = BTreeSet::new();
-    matches.retain(|it| seen.insert(std::ptr::from_ref(it.1)));
-    let quote = |(_, function, landmark): (f64, &Function, Option<&Landmark>)| {
-        let all = &function.place.lines;
-        let score = |lines: &[(usize, String)]| {
-            let found = lines.iter().flat_map(|it| words(&it.1)).collect();
-            landmark.map_or(0.0, |it| shared(&found, &it.lines))
-        };
-        // Quote the lines with a decision that best match the mutant's change, with some context.
-        let best = all
-            .windows(4)
-            .enumerate()
-            .filter(|(_, lines)| lines.iter().any(|it| function.decisions.contains(&it.0)))
-            .rev()
-            .max_by(|one, other| score(one.1).total_cmp(&score(other.1)));
-        let first = best
-            .map_or(0, |it| it.0.saturating_sub(3))
-            .min(all.len().saturating_sub(LINES_QUOTED));
-        Place {
-            lines: all[first..].iter().take(LINES_QUOTED).cloned().collect(),
-            story: landmark.map(|it| it.story.clone()),
-            ..function.place.clone()
-        }
-    };
-    matches.into_iter().take(MAX_PLACES).map(quote).collect()
+    candidates.retain(|candidate| seen.insert(std::ptr::from_ref(candidate.function)));
+    candidates
+        .iter()
+        .take(MAX_PLACES)
+        .map(|candidate| candidate.quote(&weights))
+        .collect()
 }
 
 #[cfg(test)]

@@ -29,12 +29,15 @@ pub fn reaction(trace: &Trace, index: usize) -> String {
     let step = &trace.steps[index];
     let before = trace.before(index);
     let mut parts = Vec::new();
-    let names_nodes = step.changed.iter().any(|it| Some(it.0) != step.node());
+    let names_nodes = step
+        .changed
+        .iter()
+        .any(|(node, _)| Some(*node) != step.node());
     for (at, node) in &step.changed {
         let new = node
             .facts
             .iter()
-            .filter(|it| !before[*at].facts.contains(it));
+            .filter(|fact| !before[*at].facts.contains(fact));
         let facts = new
             .map(|(name, value)| format!("{name} = {value}"))
             .collect::<Vec<_>>()
@@ -49,7 +52,10 @@ pub fn reaction(trace: &Trace, index: usize) -> String {
         }
     }
     for equal in step.sent.chunk_by(|one, other| one.1 == other.1) {
-        let receivers: Vec<_> = equal.iter().map(|it| before[it.0].name.as_str()).collect();
+        let receivers: Vec<_> = equal
+            .iter()
+            .map(|(receiver, _)| before[*receiver].name.as_str())
+            .collect();
         parts.push(format!("to {}: “{}”", receivers.join(", "), equal[0].1));
     }
     if parts.is_empty() {
@@ -90,7 +96,7 @@ fn differences<'a>(
         .zip(other.before(other_step + 1))
         .enumerate()
     {
-        let facts = own.facts.iter().filter(|it| !theirs.facts.contains(it));
+        let facts = own.facts.iter().filter(|fact| !theirs.facts.contains(fact));
         found.extend(facts.map(|(name, _)| Difference::Fact { node: index, name }));
     }
     if BTreeSet::from_iter(&one.steps[step].sent)
@@ -107,7 +113,7 @@ fn first_difference(wrong: &Trace, reference: &Trace) -> Option<usize> {
 }
 
 /// Classifies an event by whether it delivers a message, and by the first word of its description.
-fn kind(event: &Event) -> (bool, Option<&str>) {
+fn event_kind(event: &Event) -> (bool, Option<&str>) {
     match event {
         Event::Delivered(.., text) => (true, text.split([' ', '(']).next()),
         Event::Local(_, text) => (false, text.split(' ').next()),
@@ -130,7 +136,7 @@ fn counterparts<'a>(
     })
 }
 
-fn case(wrong: &Trace, step: usize, correct: &[Trace]) -> Case {
+fn case_at(wrong: &Trace, step: usize, correct: &[Trace]) -> Case {
     let mut allowed = vec![reaction(&correct[0], step)];
     // Only a variant that has had the same events is surely in the same situation.
     let events = |trace: &Trace| {
@@ -138,19 +144,18 @@ fn case(wrong: &Trace, step: usize, correct: &[Trace]) -> Case {
             .steps
             .iter()
             .take(step + 1)
-            .map(|it| it.event.clone())
+            .map(|step| step.event.clone())
             .collect::<Vec<_>>()
     };
-    for variant in correct
-        .iter()
-        .filter(|it| events(it) == events(wrong) && it.before(step) == wrong.before(step))
-    {
+    for variant in correct.iter().filter(|variant| {
+        events(variant) == events(wrong) && variant.before(step) == wrong.before(step)
+    }) {
         let text = reaction(variant, step);
         if !allowed.contains(&text) {
             allowed.push(text);
         }
     }
-    let forbidden = Some(reaction(wrong, step)).filter(|it| !allowed.contains(it));
+    let forbidden = Some(reaction(wrong, step)).filter(|text| !allowed.contains(text));
     Case {
         trace: wrong.clone(),
         step,
@@ -177,7 +182,7 @@ fn wrong_step<'a>(
         && wrong.steps[step].event == correct[0].steps[step].event
         && correct
             .iter()
-            .all(|it| it.finding.is_none() && !does_the_same(it));
+            .all(|trace| trace.finding.is_none() && !does_the_same(trace));
     is_proven.then(|| (step, deviations.iter().map(Difference::fact_name).collect()))
 }
 
@@ -191,18 +196,22 @@ pub(super) fn select(runs: Vec<(Trace, Vec<Trace>)>) -> (Vec<Case>, Vec<Case>) {
         return (breaches, near_misses);
     };
     for (wrong, correct) in &runs[1..] {
-        let is_alike =
-            |step: &usize| kind(&wrong.steps[*step].event) == kind(&story.steps[decisive].event);
+        let is_alike = |step: &usize| {
+            event_kind(&wrong.steps[*step].event) == event_kind(&story.steps[decisive].event)
+        };
         if wrong.steps == correct[0].steps {
-            let step = (decisive.saturating_sub(2).max(2)..wrong.steps.len()).find(is_alike);
-            near_misses.extend(step.map(|step| case(wrong, step, correct)));
+            // Look from shortly before the story's decisive step, but skip the first two steps.
+            let first = decisive.saturating_sub(2).max(2);
+            if let Some(step) = (first..wrong.steps.len()).find(is_alike) {
+                near_misses.push(case_at(wrong, step, correct));
+            }
         } else if let Some((step, deviations)) = wrong_step(wrong, correct)
             && deviations == expected
             && is_alike(&step)
             // Students know the story itself from the lesson.
             && wrong.steps[..=step] != story.steps[..=decisive]
         {
-            breaches.push(case(wrong, step, correct));
+            breaches.push(case_at(wrong, step, correct));
         }
     }
     (breaches, near_misses)

@@ -31,7 +31,7 @@ impl Scope {
             let known = outline.plan_names().join(", ");
             format!("unknown plan `{plan}`; the course has: {known}")
         })?;
-        let place = taught.iter().position(|it| *it == exercise).ok_or_else(|| {
+        let place = taught.iter().position(|package| *package == exercise).ok_or_else(|| {
             format!(
                 "the plan `{plan}` does not have {exercise}; without `--plan`, the exam assumes \
                  only its prerequisites")
@@ -51,11 +51,11 @@ impl Scope {
         }
         let names = |are_taught: bool| {
             let places = outline.exercises.iter();
-            let places = places.filter(|it| taught.contains(&*it.package) == are_taught);
-            let names = |it: &'a Placement| it.subjects.iter().chain([&it.package]);
+            let places = places.filter(|place| taught.contains(&*place.package) == are_taught);
+            let names = |place: &'a Placement| place.subjects.iter().chain([&place.package]);
             places
                 .flat_map(names)
-                .map(|it| spaced(it))
+                .map(|name| spaced(name))
                 .collect::<BTreeSet<_>>()
         };
         let mut foreign = &names(false) - &names(true);
@@ -83,7 +83,7 @@ impl Scope {
 fn spaced(text: &str) -> String {
     let words = text.split(|it: char| !it.is_alphanumeric());
     words
-        .filter(|it| !it.is_empty())
+        .filter(|word| !word.is_empty())
         .fold(" ".to_owned(), |all, word| {
             all + word.to_lowercase().trim_end_matches('s') + " "
         })

@@ -11,10 +11,10 @@ const PAGES: [&str; 3] = ["README.md", "docs/reference/plans.md", mutant_counts:
 pub(super) fn files(course: &Course) -> Vec<(String, String)> {
     let read = |path: &str| rules::text::read(&course.root().join(path)).ok();
     let block = |kind: &str| match kind {
-        "exercises" => Some(table(course)),
+        "exercises" => Some(exercises_table(course)),
         "mutants" => Some(mutant_counts::table(course)),
-        "parts" => Some(parts(course.outline())),
-        _ => plan(course.outline(), kind.strip_prefix("plan ")?),
+        "parts" => Some(parts_table(course.outline())),
+        _ => plan_table(course.outline(), kind.strip_prefix("plan ")?),
     };
     let fill = |path: &str| Some((path.to_owned(), marked::fill(&read(path)?, block)));
     let pages = PAGES.into_iter().filter_map(fill);
@@ -24,50 +24,53 @@ pub(super) fn files(course: &Course) -> Vec<(String, String)> {
 }
 
 /// Links to the handouts of `packages`. `root` is the path from the page to the checkout's root.
-fn links<'a>(root: &str, packages: impl Iterator<Item = &'a String>) -> String {
+fn handout_links<'a>(root: &str, packages: impl Iterator<Item = &'a String>) -> String {
     let links = packages.map(|name| format!("[{name}]({root}crates/{name}/README.md)"));
     links.collect::<Vec<_>>().join(", ")
 }
 
-fn total<'a>(exercises: impl Iterator<Item = &'a Placement> + Clone) -> String {
-    let hours: Hours = exercises.clone().filter_map(|it| it.hours).sum();
+fn describe_workload<'a>(exercises: impl Iterator<Item = &'a Placement> + Clone) -> String {
+    let hours: Hours = exercises
+        .clone()
+        .filter_map(|exercise| exercise.hours)
+        .sum();
     format!("{} exercises take an estimated {hours}", exercises.count())
 }
 
-fn parts(outline: &Outline) -> String {
+fn parts_table(outline: &Outline) -> String {
     let mut text = String::from("| Part | Core | Electives |\n|---|---|---|\n");
     for (number, (part, exercises)) in (1..).zip(outline.by_part()) {
-        let part = part.map_or("**Further exercises**".to_owned(), |it| {
-            format!("**{number}. {}.** {}", it.title, it.summary)
+        let part = part.map_or("**Further exercises**".to_owned(), |part| {
+            format!("**{number}. {}.** {}", part.title, part.summary)
         });
         let [core, electives] = [true, false].map(|core| {
-            links(
+            handout_links(
                 "",
                 exercises
                     .iter()
-                    .filter(|it| it.core == core)
-                    .map(|it| &it.package),
+                    .filter(|exercise| exercise.core == core)
+                    .map(|exercise| &exercise.package),
             )
         });
         text += &format!("| {part} | {core} | {electives} |\n");
     }
-    let core = total(outline.exercises.iter().filter(|it| it.core));
+    let core = describe_workload(outline.exercises.iter().filter(|exercise| exercise.core));
     format!("{text}\nThe core's {core}.")
 }
 
-fn plan(outline: &Outline, name: &str) -> Option<String> {
-    let weeks = &outline.plans.iter().find(|it| it.name == name)?.weeks;
+fn plan_table(outline: &Outline, name: &str) -> Option<String> {
+    let weeks = &outline.plans.iter().find(|plan| plan.name == name)?.weeks;
     // An exercise of several weeks gives each an equal share of its hours.
     let share = |package: &String| {
         let Hours(least, most) = outline.placement(package)?.hours?;
         let count = weeks
             .iter()
-            .filter(|it| it.exercises.contains(package))
+            .filter(|week| week.exercises.contains(package))
             .count();
         let count = u16::try_from(count).ok()?;
         Some(Hours(least.div_ceil(count), most.div_ceil(count)))
     };
-    let has_chapters = weeks.iter().any(|it| !it.chapters.is_empty());
+    let has_chapters = weeks.iter().any(|week| !week.chapters.is_empty());
     let mut text = String::from(if has_chapters {
         "| Week | Lecture | Exercises | Work | Chapters to read |\n|---|---|---|---|---|\n"
     } else {
@@ -75,7 +78,7 @@ fn plan(outline: &Outline, name: &str) -> Option<String> {
     });
     for (number, week) in (1..).zip(weeks) {
         let hours: Hours = week.exercises.iter().filter_map(share).sum();
-        let exercises = links("../../", week.exercises.iter());
+        let exercises = handout_links("../../", week.exercises.iter());
         let lecture = match &week.slides {
             Some(deck) => format!("[{}](../lectures/{deck}.md)", week.topic),
             None => week.topic.clone(),
@@ -91,12 +94,16 @@ fn plan(outline: &Outline, name: &str) -> Option<String> {
         text.push('\n');
     }
     let packages = outline.exercises_of(name)?;
-    let all = total(packages.iter().filter_map(|it| outline.placement(it)));
+    let all = describe_workload(
+        packages
+            .iter()
+            .filter_map(|package| outline.placement(package)),
+    );
     Some(format!("{text}\nThese {all}."))
 }
 
 /// Lists all exercises in one table, for a course that has no parts.
-fn table(course: &Course) -> String {
+fn exercises_table(course: &Course) -> String {
     let mut table =
         String::from("| | Exercise | Difficulty | Time | State |\n|---|---|---|---|---|\n");
     for entry in course.entries() {
@@ -133,7 +140,7 @@ mod tests {
                 {"id": "2", "crate": "b", "title": "", "part": "Votes", "hours": [4, 8]}],
         });
         let outline = serde_json::from_value(outline).unwrap();
-        let plan = super::plan(&outline, "short").unwrap();
+        let plan = super::plan_table(&outline, "short").unwrap();
         let end = "| 3 to 6 hours |\n| 2 | Two | [b](../../crates/b/README.md) | 2 to 4 hours |\n\n\
                    These 2 exercises take an estimated 5 to 10 hours.";
         assert!(plan.ends_with(end), "{plan}");
@@ -142,6 +149,6 @@ mod tests {
             "{plan}"
         );
         let row = "| **1. Votes.** Agree. | [a](crates/a/README.md) | [b](crates/b/README.md) |";
-        assert_eq!(super::parts(&outline).lines().nth(2), Some(row));
+        assert_eq!(super::parts_table(&outline).lines().nth(2), Some(row));
     }
 }

@@ -29,7 +29,7 @@ pub(super) struct Contents {
     pub(super) left_out: Vec<String>,
 }
 
-pub(super) fn of_course(
+pub(super) fn read_course(
     course: &Course,
     exercise: &Exercise,
     workspace: &Workspace,
@@ -57,7 +57,10 @@ pub(super) fn of_course(
     collect(root, is_needed)
 }
 
-pub(super) fn of_overlay(folder: &Path, exercise: &Exercise) -> Result<Contents, GradescopeError> {
+pub(super) fn read_overlay(
+    folder: &Path,
+    exercise: &Exercise,
+) -> Result<Contents, GradescopeError> {
     collect(folder, |path| {
         path.split(['/', '.']).next() == Some(&exercise.name)
     })

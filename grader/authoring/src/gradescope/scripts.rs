@@ -16,7 +16,7 @@ const RUN: &str = include_str!("run_autograder");
 const MARGIN_SECONDS: u32 = 30;
 
 /// Returns the name and text of each script.
-pub(super) fn all(
+pub(super) fn render(
     course: &Course,
     exercise: &Exercise,
     has_overlay: bool,

@@ -58,8 +58,11 @@ impl Workspace {
         let metadata = metadata(course.root(), &manifest).map_err(unusable)?;
         let root = &metadata.workspace_root;
         let folder_of = |name: &str| {
-            let package = metadata.packages.iter().find(|it| it.name == name);
-            let folder = package.and_then(|it| it.manifest_path.parent());
+            let package = metadata
+                .packages
+                .iter()
+                .find(|package| package.name == name);
+            let folder = package.and_then(|package| package.manifest_path.parent());
             folder.map(Path::to_owned).ok_or_else(|| {
                 unusable(format!(
                     "has no member `{name}`, which an autograder is built from; export from a \
@@ -70,7 +73,7 @@ impl Workspace {
         let relative = |folder: &Path| {
             let inner = folder.strip_prefix(root).ok();
             let inner = inner.map(|inner| inner.to_string_lossy().replace('\\', "/"));
-            inner.filter(|it| !it.starts_with("../")).ok_or_else(|| {
+            inner.filter(|inner| !inner.starts_with("../")).ok_or_else(|| {
                 unusable(format!(
                     "needs the package in {}, which is outside the course and cannot be packed; \
                      move it into the course",
@@ -93,15 +96,16 @@ impl Workspace {
             let name = relative(&folder)?;
             let manifest = folder.join(MANIFEST);
             let mut packages = metadata.packages.iter();
-            let Some(package) = packages.find(|it| it.manifest_path == manifest) else {
+            let Some(package) = packages.find(|package| package.manifest_path == manifest) else {
                 workspace.vendored.insert(name);
                 continue;
             };
             let is_tested = name == workspace.exercise;
             if workspace.members.insert(name) {
                 let all = package.dependencies.iter();
-                let used = all.filter(|it| is_tested || it.kind.as_deref() != Some("dev"));
-                next.extend(used.filter_map(|it| it.path.clone()));
+                let used =
+                    all.filter(|dependency| is_tested || dependency.kind.as_deref() != Some("dev"));
+                next.extend(used.filter_map(|dependency| dependency.path.clone()));
             }
         }
         Ok(workspace)
@@ -124,7 +128,11 @@ impl Workspace {
             }
         })?;
         // Cargo loads the dev-dependencies of every member, but only the exercise is tested.
-        for member in self.members.iter().filter(|it| **it != self.exercise) {
+        for member in self
+            .members
+            .iter()
+            .filter(|member| **member != self.exercise)
+        {
             let path = format!("{member}/{MANIFEST}");
             self.edit(files, &path, remove_dev_dependencies)?;
         }

@@ -22,7 +22,7 @@ pub(super) fn check(handout: &Handout, spec: &Spec) -> Vec<HandoutBreach> {
     if is_generated(&handout.text, "facts") {
         return Vec::new();
     }
-    let Some(table) = table(handout) else {
+    let Some(table) = find_table(handout) else {
         return vec![HandoutBreach::missing(
             "there is no table of facts before section 1",
             format!(
@@ -32,12 +32,12 @@ pub(super) fn check(handout: &Handout, spec: &Spec) -> Vec<HandoutBreach> {
         )];
     };
     ROWS.iter()
-        .filter_map(|row| check_row(table, row, figure(spec, row)))
+        .filter_map(|row| check_row(table, row, number_in_spec(spec, row)))
         .collect()
 }
 
 /// The first table ahead of the first section.
-fn table(handout: &Handout) -> Option<&Table> {
+fn find_table(handout: &Handout) -> Option<&Table> {
     let starts_section = |passage: &&Passage| passage.has_heading(|heading| heading.level >= 2);
     handout
         .passages
@@ -47,7 +47,7 @@ fn table(handout: &Handout) -> Option<&Table> {
 }
 
 /// The number that the spec has for a row.
-fn figure(spec: &Spec, row: &str) -> Option<u32> {
+fn number_in_spec(spec: &Spec, row: &str) -> Option<u32> {
     match row {
         "Difficulty" => Some(spec.difficulty.into()),
         "Tier" => Some(spec.tier.into()),

@@ -18,13 +18,13 @@ pub(super) fn check(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> 
         .flat_map(|passage| passage.prose.lines())
         .map(plain)
         .collect();
-    let mut breaches = questions(&lines, quiz, first.line());
-    breaches.extend(answers(handout, quiz));
+    let mut breaches = check_questions(&lines, quiz, first.line());
+    breaches.extend(revealed_answers(handout, quiz));
     breaches
 }
 
 /// Checks that every question appears. `shown` has a line for each paragraph, list item and cell.
-fn questions(shown: &[String], quiz: &[Question], line: usize) -> Vec<HandoutBreach> {
+fn check_questions(shown: &[String], quiz: &[Question], line: usize) -> Vec<HandoutBreach> {
     if quiz.is_empty() {
         return vec![HandoutBreach::at(
             line,
@@ -56,13 +56,13 @@ fn questions(shown: &[String], quiz: &[Question], line: usize) -> Vec<HandoutBre
             .filter(|place| **place > start)
             .min();
         let own = &shown[start + 1..end.copied().unwrap_or(shown.len())];
-        breaches.extend(choices(own, question, line));
+        breaches.extend(check_choices(own, question, line));
     }
     breaches
 }
 
 /// Checks that the choices appear in order in `shown`, the lines below the question.
-fn choices(mut shown: &[String], question: &Question, line: usize) -> Option<HandoutBreach> {
+fn check_choices(mut shown: &[String], question: &Question, line: usize) -> Option<HandoutBreach> {
     for choice in &question.choices {
         let Some(at) = shown.iter().position(|line| is_choice(line, choice)) else {
             return Some(HandoutBreach::at(
@@ -88,9 +88,9 @@ fn is_choice(shown: &str, choice: &str) -> bool {
     shown == choice || unlabelled.is_some_and(|(_, rest)| rest == choice)
 }
 
-fn answers(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {
+fn revealed_answers(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {
     const REMEDY: &str = "take it out: the answers stay in the spec";
-    let mut breaches = explanations(handout, quiz);
+    let mut breaches = revealed_explanations(handout, quiz);
     for passage in handout.section(7) {
         for line in &passage.ticked {
             breaches.push(HandoutBreach::at(
@@ -121,7 +121,7 @@ fn answers(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {
     breaches
 }
 
-fn explanations(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {
+fn revealed_explanations(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {
     let whole: String = handout
         .passages
         .iter()

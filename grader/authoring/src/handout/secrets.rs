@@ -35,11 +35,14 @@ pub(crate) fn named(text: &str, spec: &Spec, public: &str, folder: &Path) -> Vec
             .filter(|name| is_sentence(name, public));
         let line =
             line_of_word(text, test).or_else(|| sentence.and_then(|name| line_of_word(text, name)));
-        found.extend(line.map(|line| (line, format!("the hidden test `{test}`"))));
+        if let Some(line) = line {
+            found.push((line, format!("the hidden test `{test}`")));
+        }
     }
-    for mutant in mutants(folder) {
-        let line = line_of_word(text, &mutant);
-        found.extend(line.map(|line| (line, format!("the mutant `{mutant}`"))));
+    for mutant in mutant_names(folder) {
+        if let Some(line) = line_of_word(text, &mutant) {
+            found.push((line, format!("the mutant `{mutant}`")));
+        }
     }
     found
 }
@@ -50,7 +53,7 @@ fn is_sentence(name: &str, contract_text: &str) -> bool {
 }
 
 /// The names of the mutants, as far as the folder can be read.
-fn mutants(folder: &Path) -> BTreeSet<String> {
+fn mutant_names(folder: &Path) -> BTreeSet<String> {
     let entries = std::fs::read_dir(folder.join("mutants")).into_iter();
     let name = |entry: std::fs::DirEntry| {
         let file = entry.file_name().into_string().ok()?;

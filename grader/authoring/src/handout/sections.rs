@@ -9,17 +9,16 @@ const CORRECTION: u8 = 4;
 
 /// Checks that all sections are present, in order and not empty.
 pub(super) fn check(handout: &Handout) -> Vec<HandoutBreach> {
-    let mut breaches = order(handout);
+    let mut breaches = check_order(handout);
     for (number, title) in SECTIONS {
         breaches.extend(check_section(handout, number, title));
     }
     breaches
 }
 
-fn check_section(handout: &Handout, number: u8, title: &str) -> Option<HandoutBreach> {
-    let section = handout.section(number);
-    let template = number;
-    let number = handout.number_here(number);
+fn check_section(handout: &Handout, template_number: u8, title: &str) -> Option<HandoutBreach> {
+    let section = handout.section(template_number);
+    let number = handout.number_here(template_number);
     let Some(first) = section.first() else {
         return Some(HandoutBreach::missing(
             format!("there is no section {number}"),
@@ -32,7 +31,7 @@ fn check_section(handout: &Handout, number: u8, title: &str) -> Option<HandoutBr
     };
     let has_drawing = section.iter().flat_map(|it| &it.blocks).any(is_drawing);
     let has_table = section.iter().any(|passage| !passage.tables.is_empty());
-    match template {
+    match template_number {
         _ if section.iter().all(Passage::is_empty) => lacks("is empty", "write it"),
         5 if !has_drawing => lacks(
             "has no drawing",
@@ -50,7 +49,7 @@ fn is_drawing(block: &Block) -> bool {
     block.language.first().is_none_or(|word| word == "text")
 }
 
-fn order(handout: &Handout) -> Vec<HandoutBreach> {
+fn check_order(handout: &Handout) -> Vec<HandoutBreach> {
     let mut breaches = Vec::new();
     let mut last = 0;
     for heading in handout.headings().filter(|heading| heading.level == 2) {

@@ -12,11 +12,11 @@ pub(super) fn check(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreac
     for passage in &lesson.passages {
         for span in passage.code.iter().filter(|span| is_path(&span.text)) {
             let problem = file_problem(&span.text, &[context.folder, context.root], context);
-            breaches.extend(problem.map(|problem| {
+            if let Some(problem) = problem {
                 let message = format!("the lesson names `{}`, which {problem}", span.text);
                 let remedy = "name a file that students get, or a new one without its folder";
-                HandoutBreach::at(span.line, message, remedy)
-            }));
+                breaches.push(HandoutBreach::at(span.line, message, remedy));
+            }
         }
     }
 
@@ -39,7 +39,7 @@ pub(super) fn dead_links(
     let local = links.filter(|link| !link.target.contains(':'));
     let dead = local.filter_map(|Link { target, line }| {
         let problem = link_problem(target, page, context)?;
-        let (verb, remedy) = if images.iter().any(|it| it.target == *target) {
+        let (verb, remedy) = if images.iter().any(|image| image.target == *target) {
             (
                 "shows",
                 "name a file in docs/book/drawings, by its path from this page",
@@ -54,7 +54,9 @@ pub(super) fn dead_links(
 }
 
 pub(super) fn undescribed_images(page: &Handout) -> impl Iterator<Item = HandoutBreach> {
-    let images = images(&page.text).into_iter().filter(|it| !it.is_described);
+    let images = images(&page.text)
+        .into_iter()
+        .filter(|image| !image.is_described);
     images.map(|image| {
         let message = format!("the image `{}` has no description", image.target);
         let remedy = "describe it between `![` and `]`, for people who cannot see it";
@@ -76,7 +78,8 @@ fn file_problem(path: &str, folders: &[&Path], context: &Context<'_>) -> Option<
         return (!starter.contains(inner)).then_some("the starter does not have");
     }
 
-    let exists = Path::new(path).is_relative() && folders.iter().any(|it| it.join(path).exists());
+    let exists =
+        Path::new(path).is_relative() && folders.iter().any(|folder| folder.join(path).exists());
     (!exists).then_some("does not exist")
 }
 

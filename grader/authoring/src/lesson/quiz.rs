@@ -8,7 +8,11 @@ use rules::spec::Question;
 /// Reports each guessing strategy that answers more than a third of the questions, rounded up.
 pub(crate) fn check(quiz: &[Question]) -> Vec<HandoutBreach> {
     // With only two options the limit is a half, since one of them must be right that often.
-    let options = quiz.iter().map(|it| it.choices.len()).max().unwrap_or(0);
+    let options = quiz
+        .iter()
+        .map(|question| question.choices.len())
+        .max()
+        .unwrap_or(0);
     let max_wins = quiz.len().div_ceil(options.clamp(1, 3));
 
     let mut breaches = Vec::new();
@@ -26,15 +30,15 @@ pub(crate) fn check(quiz: &[Question]) -> Vec<HandoutBreach> {
         }
     };
 
-    guess("the longest option", "reword", &|it| {
-        stands_out(it, Ordering::Greater)
+    guess("the longest option", "reword", &|question| {
+        stands_out(question, Ordering::Greater)
     });
-    guess("the shortest option", "reword", &|it| {
-        stands_out(it, Ordering::Less)
+    guess("the shortest option", "reword", &|question| {
+        stands_out(question, Ordering::Less)
     });
     for (position, letter) in (0..options).zip('A'..) {
-        guess(&format!("option {letter}"), "reorder", &|it| {
-            it.answer == position
+        guess(&format!("option {letter}"), "reorder", &|question| {
+            question.answer == position
         });
     }
     breaches
@@ -45,7 +49,7 @@ fn stands_out(question: &Question, ordering: Ordering) -> bool {
     let mut lengths: Vec<_> = question
         .choices
         .iter()
-        .map(|it| it.chars().count())
+        .map(|choice| choice.chars().count())
         .collect();
     if question.answer >= lengths.len() {
         return false;

@@ -19,7 +19,7 @@ pub(super) struct Edge {
 }
 
 /// All dependencies between siblings, each once.
-pub(super) fn of(map: &Map<'_>) -> Vec<Edge> {
+pub(super) fn collect(map: &Map<'_>) -> Vec<Edge> {
     let mut edges = Vec::new();
     for (path, module) in &map.modules {
         let mut reader = Reader {
@@ -48,7 +48,7 @@ struct Reader<'a, 'm> {
 }
 
 impl Reader<'_, '_> {
-    fn names(&mut self, path: &[syn::Ident]) {
+    fn record_path(&mut self, path: &[syn::Ident]) {
         let Some(first) = path.first() else { return };
         let names: Vec<String> = path.iter().map(plain).collect();
         let Some(target) = self.map.target(self.path, &names) else {
@@ -69,16 +69,16 @@ impl Reader<'_, '_> {
     }
 
     /// Scans a macro's input for paths, since it may not parse as Rust.
-    fn macro_input(&mut self, tokens: proc_macro2::TokenStream) {
-        let read = |input: ParseStream<'_>| self.tokens(input);
+    fn scan_macro_input(&mut self, tokens: proc_macro2::TokenStream) {
+        let read = |input: ParseStream<'_>| self.scan_tokens(input);
         read.parse2(tokens).expect("any tokens will do");
     }
 
-    fn tokens(&mut self, input: ParseStream<'_>) -> syn::Result<()> {
+    fn scan_tokens(&mut self, input: ParseStream<'_>) -> syn::Result<()> {
         while !input.is_empty() {
             if !input.peek(syn::Ident::peek_any) {
                 if let proc_macro2::TokenTree::Group(group) = input.parse()? {
-                    self.macro_input(group.stream());
+                    self.scan_macro_input(group.stream());
                 }
                 continue;
             }
@@ -88,7 +88,7 @@ impl Reader<'_, '_> {
                     path.push(input.call(syn::Ident::parse_any)?);
                 }
             }
-            self.names(&path);
+            self.record_path(&path);
         }
         Ok(())
     }
@@ -101,20 +101,20 @@ impl<'ast> Visit<'ast> for Reader<'_, '_> {
 
     fn visit_item_use(&mut self, item: &'ast syn::ItemUse) {
         for import in imports(&item.tree) {
-            self.names(&import.path);
+            self.record_path(&import.path);
         }
     }
 
     fn visit_path(&mut self, path: &'ast syn::Path) {
         let idents: Vec<syn::Ident> = path.segments.iter().map(|it| it.ident.clone()).collect();
         if path.leading_colon.is_none() {
-            self.names(&idents);
+            self.record_path(&idents);
         }
         visit::visit_path(self, path);
     }
 
     fn visit_macro(&mut self, call: &'ast syn::Macro) {
         self.visit_path(&call.path);
-        self.macro_input(call.tokens.clone());
+        self.scan_macro_input(call.tokens.clone());
     }
 }

@@ -50,8 +50,8 @@ pub fn fold(tree: &SourceTree, fits: &[(u32, &Fit)], selector: &str) -> Files {
 /// Returns the number of the mutant whose body contains `line` of a file that [`fold`] wrote, or
 /// `None` if the line belongs to the reference. This attributes compiler errors to mutants.
 pub(crate) fn number_at_line(folded: &str, line: usize) -> Option<u32> {
-    // Each arm is a complete body, so its tail expression, temporaries, `return` and `?` all behave
-    // as they did before.
+    // The arms that `fold` writes start in the first column, unlike those of formatted code. The
+    // last one up to `line` contains that line.
     let lines = folded.lines().take(line);
     let patterns = lines.filter_map(|line| line.split(" => ").next());
     let arms = patterns.filter(|pattern| *pattern == "_" || pattern.parse::<u32>().is_ok());

@@ -55,9 +55,10 @@ fn paths_in(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
 
 /// Returns the letter prefix of a mutant in the `.rs` format.
 fn letter(mutant: &Mutant) -> Option<&str> {
-    matches!(mutant.mistake, Mistake::Items(_))
-        .then(|| letter_of(&mutant.name))
-        .flatten()
+    match mutant.mistake {
+        Mistake::Items(_) => letter_of(&mutant.name),
+        Mistake::Patch(_) => None,
+    }
 }
 
 #[cfg(test)]

@@ -43,9 +43,9 @@ pub(super) struct Slot {
     /// The item's bytes after all attributes and documentation.
     pub(super) code: Range<usize>,
     /// Whether it has attributes other than documentation.
-    pub(super) attributes: bool,
+    pub(super) has_attributes: bool,
     /// Whether its attributes must be compared too, as with the derives of a type.
-    pub(super) attributes_count: bool,
+    pub(super) compares_attributes: bool,
     pub(super) function: Option<Function>,
     /// Whether the item can be copied into several function bodies without changing its meaning.
     /// That is not true of a new type or a static.

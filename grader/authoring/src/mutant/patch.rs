@@ -192,7 +192,7 @@ fn target_file<'t>(
 ) -> Result<(&'t str, &'t str), Vec<(usize, String)>> {
     let named = reference.file(&file.path);
     let why = match named {
-        Some(named) => misplaced(&file.patch, &named.text),
+        Some(named) => misplaced_hunks(&file.patch, &named.text),
         None => vec![(0, format!("the reference has no file `{}`", file.path))],
     };
     if let Some(named) = named
@@ -202,7 +202,7 @@ fn target_file<'t>(
     }
     let mut others = reference
         .files()
-        .filter(|other| misplaced(&file.patch, &other.text).is_empty());
+        .filter(|other| misplaced_hunks(&file.patch, &other.text).is_empty());
     match (others.next(), others.next()) {
         (Some(other), None) => Ok((&other.path, &other.text)),
         _ => Err(why),
@@ -210,11 +210,11 @@ fn target_file<'t>(
 }
 
 /// The hunks that do not fit `text` in exactly one place, each with the reason.
-fn misplaced(patch: &Patch<'_, str>, text: &str) -> Vec<(usize, String)> {
+fn misplaced_hunks(patch: &Patch<'_, str>, text: &str) -> Vec<(usize, String)> {
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
     let mut found = Vec::new();
     for (index, hunk) in patch.hunks().iter().enumerate() {
-        let before: Vec<&str> = hunk.lines().iter().filter_map(before).collect();
+        let before: Vec<&str> = hunk.lines().iter().filter_map(old_text).collect();
         let is_at = |at: usize| lines[at..].starts_with(&before);
         let recorded = hunk.old_range().start().saturating_sub(1);
         if recorded <= lines.len() && is_at(recorded) {
@@ -238,7 +238,7 @@ fn misplaced(patch: &Patch<'_, str>, text: &str) -> Vec<(usize, String)> {
 }
 
 /// The reference's side of a line of a hunk.
-fn before<'a>(line: &Line<'a, str>) -> Option<&'a str> {
+fn old_text<'a>(line: &Line<'a, str>) -> Option<&'a str> {
     match line {
         Line::Context(text) | Line::Delete(text) => Some(text),
         Line::Insert(_) => None,

@@ -28,7 +28,7 @@ pub(super) fn add_file(
         lexed,
         file,
     }
-    .items(&ast.items, module);
+    .add_items(&ast.items, module);
 }
 
 struct Walk<'w, 't> {
@@ -38,57 +38,57 @@ struct Walk<'w, 't> {
 }
 
 impl Walk<'_, '_> {
-    fn items(&mut self, items: &[syn::Item], module: &[String]) {
+    fn add_items(&mut self, items: &[syn::Item], module: &[String]) {
         for item in items {
-            self.item(item, module);
+            self.add_item(item, module);
         }
     }
 
-    fn item(&mut self, item: &syn::Item, module: &[String]) {
+    fn add_item(&mut self, item: &syn::Item, module: &[String]) {
         use syn::Item;
         let free = |kind, name: &syn::Ident| key_of(module, &Scope::Free, kind, name);
         match item {
             Item::Fn(item) => {
                 let function = Some(function_of(&item.sig, &item.block, &item.attrs));
-                self.slot(item, &item.attrs, free(Kind::Value, &item.sig.ident))
+                self.add_slot(item, &item.attrs, free(Kind::Value, &item.sig.ident))
                     .function = function;
             }
             Item::Const(i) => {
-                self.slot(i, &i.attrs, free(Kind::Value, &i.ident));
+                self.add_slot(i, &i.attrs, free(Kind::Value, &i.ident));
             }
             Item::Static(i) => {
-                self.slot(i, &i.attrs, free(Kind::Value, &i.ident))
+                self.add_slot(i, &i.attrs, free(Kind::Value, &i.ident))
                     .can_be_copied = false;
             }
             Item::Type(i) => {
-                self.slot(i, &i.attrs, free(Kind::Type, &i.ident));
+                self.add_slot(i, &i.attrs, free(Kind::Type, &i.ident));
             }
-            Item::Struct(i) => self.data(i, &i.attrs, free(Kind::Type, &i.ident)),
-            Item::Enum(i) => self.data(i, &i.attrs, free(Kind::Type, &i.ident)),
-            Item::Union(i) => self.data(i, &i.attrs, free(Kind::Type, &i.ident)),
-            Item::Trait(i) => self.trait_(i, module),
-            Item::Impl(i) => self.impl_(i, module),
-            Item::Use(i) => self.import(i, module),
-            Item::Mod(i) => self.module(i, module),
+            Item::Struct(i) => self.add_data_type(i, &i.attrs, free(Kind::Type, &i.ident)),
+            Item::Enum(i) => self.add_data_type(i, &i.attrs, free(Kind::Type, &i.ident)),
+            Item::Union(i) => self.add_data_type(i, &i.attrs, free(Kind::Type, &i.ident)),
+            Item::Trait(i) => self.add_trait(i, module),
+            Item::Impl(i) => self.add_impl(i, module),
+            Item::Use(i) => self.add_import(i, module),
+            Item::Mod(i) => self.add_module(i, module),
             Item::Macro(syn::ItemMacro {
                 ident: Some(ident),
                 attrs,
                 ..
             }) => {
-                self.slot(item, attrs, free(Kind::Macro, ident))
+                self.add_slot(item, attrs, free(Kind::Macro, ident))
                     .can_be_copied = false;
             }
             _ => self.outline.nameless.push(item.span().byte_range()),
         }
     }
 
-    fn data(&mut self, item: &impl ToTokens, attributes: &[syn::Attribute], key: Key) {
-        let slot = self.slot(item, attributes, key);
-        slot.attributes_count = true;
+    fn add_data_type(&mut self, item: &impl ToTokens, attributes: &[syn::Attribute], key: Key) {
+        let slot = self.add_slot(item, attributes, key);
+        slot.compares_attributes = true;
         slot.can_be_copied = false;
     }
 
-    fn module(&mut self, item: &syn::ItemMod, module: &[String]) {
+    fn add_module(&mut self, item: &syn::ItemMod, module: &[String]) {
         let Some((brace, items)) = &item.content else {
             return;
         };
@@ -106,57 +106,57 @@ impl Walk<'_, '_> {
             file: self.file.to_owned(),
             end,
         });
-        self.items(items, &path);
+        self.add_items(items, &path);
     }
 
-    fn impl_(&mut self, item: &syn::ItemImpl, module: &[String]) {
+    fn add_impl(&mut self, item: &syn::ItemImpl, module: &[String]) {
         let scope = scope_of(item);
         let start = self.code_start(item, &item.attrs);
-        self.block(item, start, &item.brace_token, scope.clone(), module);
+        self.add_block(item, start, &item.brace_token, scope.clone(), module);
         for member in &item.items {
             let key = |kind, name: &syn::Ident| key_of(module, &scope, kind, name);
             match member {
                 syn::ImplItem::Fn(f) => {
                     let function = Some(function_of(&f.sig, &f.block, &f.attrs));
-                    self.slot(f, &f.attrs, key(Kind::Value, &f.sig.ident))
+                    self.add_slot(f, &f.attrs, key(Kind::Value, &f.sig.ident))
                         .function = function;
                 }
                 syn::ImplItem::Const(c) => {
-                    self.slot(c, &c.attrs, key(Kind::Value, &c.ident));
+                    self.add_slot(c, &c.attrs, key(Kind::Value, &c.ident));
                 }
                 syn::ImplItem::Type(t) => {
-                    self.slot(t, &t.attrs, key(Kind::Type, &t.ident));
+                    self.add_slot(t, &t.attrs, key(Kind::Type, &t.ident));
                 }
                 other => self.outline.nameless.push(other.span().byte_range()),
             }
         }
     }
 
-    fn trait_(&mut self, item: &syn::ItemTrait, module: &[String]) {
+    fn add_trait(&mut self, item: &syn::ItemTrait, module: &[String]) {
         let scope = Scope::Trait(item.ident.to_string());
         let start = self.code_start(item, &item.attrs);
-        self.block(item, start, &item.brace_token, scope.clone(), module);
+        self.add_block(item, start, &item.brace_token, scope.clone(), module);
         for member in &item.items {
             let key = |kind, name: &syn::Ident| key_of(module, &scope, kind, name);
             match member {
                 syn::TraitItem::Fn(f) => {
                     let body = f.default.as_ref();
                     let function = body.map(|body| function_of(&f.sig, body, &f.attrs));
-                    self.slot(f, &f.attrs, key(Kind::Value, &f.sig.ident))
+                    self.add_slot(f, &f.attrs, key(Kind::Value, &f.sig.ident))
                         .function = function;
                 }
                 syn::TraitItem::Const(c) => {
-                    self.slot(c, &c.attrs, key(Kind::Value, &c.ident));
+                    self.add_slot(c, &c.attrs, key(Kind::Value, &c.ident));
                 }
                 syn::TraitItem::Type(t) => {
-                    self.slot(t, &t.attrs, key(Kind::Type, &t.ident));
+                    self.add_slot(t, &t.attrs, key(Kind::Type, &t.ident));
                 }
                 other => self.outline.nameless.push(other.span().byte_range()),
             }
         }
     }
 
-    fn block(
+    fn add_block(
         &mut self,
         item: &impl ToTokens,
         start: usize,
@@ -174,7 +174,7 @@ impl Walk<'_, '_> {
         });
     }
 
-    fn import(&mut self, item: &syn::ItemUse, module: &[String]) {
+    fn add_import(&mut self, item: &syn::ItemUse, module: &[String]) {
         let leaves = imports(&item.tree).iter().map(leaf).collect();
         let whole = item.span().byte_range();
         self.outline.imports.push(Import {
@@ -184,7 +184,12 @@ impl Walk<'_, '_> {
         });
     }
 
-    fn slot(&mut self, item: &impl ToTokens, attributes: &[syn::Attribute], key: Key) -> &mut Slot {
+    fn add_slot(
+        &mut self,
+        item: &impl ToTokens,
+        attributes: &[syn::Attribute],
+        key: Key,
+    ) -> &mut Slot {
         let whole = item.span().byte_range();
         let code = self.code_start(item, attributes)..whole.end;
         let mut real = attributes.iter().filter(|attribute| {
@@ -199,8 +204,8 @@ impl Walk<'_, '_> {
             attributed: first.unwrap_or(code.start)..whole.end,
             whole,
             code,
-            attributes: first.is_some(),
-            attributes_count: false,
+            has_attributes: first.is_some(),
+            compares_attributes: false,
             function: None,
             can_be_copied: true,
         });

@@ -20,14 +20,14 @@ pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String
         title: title(name),
     };
     let path = path(course);
-    let fault = |fault: String| ScaffoldError::Unreadable {
+    let unreadable = |fault: String| ScaffoldError::Unreadable {
         path: path.clone(),
         fault,
     };
     let text =
-        rules::text::read(&path).map_err(|error| fault(format!("cannot be read: {error}")))?;
+        rules::text::read(&path).map_err(|error| unreadable(format!("cannot be read: {error}")))?;
     let text = with_entry(&text, &entry).ok_or_else(|| {
-        fault(format!(
+        unreadable(format!(
             "cannot take a new entry at its end; add one for `{name}` by hand first"
         ))
     })?;

@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+/// The evidence that confirms a suspect: luck produces this much with a probability of 2^-24.
 const BITS_NEEDED: f64 = 24.0;
 /// A test for a race fails only sometimes, so we give up only after this many passes in a row.
 const MAX_PASSES_IN_A_ROW: u32 = 16;
@@ -67,7 +68,8 @@ impl Confirmation {
         if open.is_empty() {
             return Vec::new();
         }
-        // Run correct solutions as often as mutants, or more often if they are much faster.
+        // Run correct solutions as often as mutants, or more often if they are much faster: up to
+        // a quarter of the time that the suspects take.
         let time: Duration = open.iter().map(|at| self.suspects[*at].time).sum();
         let affordable = (time.div_duration_f64(self.time_when_correct) / 4.0) as usize;
         let tickets = affordable.min(MAX_TICKETS).max(open.len());

@@ -32,7 +32,7 @@ impl TestCrate {
             mixed_files: mixed.map(path).collect(),
             modules: walked
                 .iter()
-                .map(|it| (path(it), it.module.clone()))
+                .map(|file| (path(file), file.module.clone()))
                 .collect(),
         }
     }
@@ -71,8 +71,11 @@ impl TestCrate {
                 !rest[..*at].ends_with(is_in_a_word)
                     && !rest[at + name.len()..].starts_with(is_in_a_word)
             });
-            let is_declared =
-                |at: &usize| ["fn ", "mod "].iter().any(|it| rest[..*at].ends_with(it));
+            let is_declared = |at: &usize| {
+                ["fn ", "mod "]
+                    .iter()
+                    .any(|keyword| rest[..*at].ends_with(keyword))
+            };
             offset += whole_words.min_by_key(|at| !is_declared(at)).unwrap_or(0);
         }
         (file, text[..offset].matches('\n').count() + 1)
@@ -93,7 +96,7 @@ impl TestCrate {
 }
 
 /// Returns the crates that may contain tests, and adds unusable files to `left_out`.
-pub(super) fn of(
+pub(super) fn assemble(
     submitted: &Files,
     interface: &Interface,
     dependencies: &BTreeSet<String>,
@@ -101,10 +104,10 @@ pub(super) fn of(
 ) -> Vec<TestCrate> {
     let mut report = |walk: &Walk<'_>| {
         let errors = walk.broken.iter();
-        left_out.extend(errors.map(|it| {
+        left_out.extend(errors.map(|error| {
             format!(
                 "{}:{}: {} (the file is left out)",
-                it.path, it.line, it.message
+                error.path, error.line, error.message
             )
         }));
     };
@@ -120,15 +123,15 @@ pub(super) fn of(
     ));
 
     // Each top-level file in `tests/` is the root of another.
-    let mut roots: Vec<&String> = submitted.keys().filter(|it| is_a_root(it)).collect();
+    let mut roots: Vec<&String> = submitted.keys().filter(|path| is_a_root(path)).collect();
     let beyond = roots.split_off(roots.len().min(MAX_CRATES));
     let mut integration_tests = Vec::new();
     for root in roots {
         let mut walk = Walk::new(submitted);
         walk.enter(root, Vec::new(), true);
         report(&walk);
-        let sources = walk.files.iter().map(|it| &it.source);
-        let files = sources.map(|it| (it.path.clone(), it.text.clone()));
+        let sources = walk.files.iter().map(|file| &file.source);
+        let files = sources.map(|source| (source.path.clone(), source.text.clone()));
         let mut tests = TestCrate::new(root, &walk.files, files.collect());
         tests.append(&imports_for_crate_paths(&walk.files, interface));
         integration_tests.push(tests);
@@ -142,7 +145,13 @@ pub(super) fn of(
     let mut modules = BTreeSet::new();
     for tests in &integration_tests {
         if !modules.contains(&tests.root) {
-            modules.extend(tests.files.keys().filter(|it| **it != tests.root).cloned());
+            modules.extend(
+                tests
+                    .files
+                    .keys()
+                    .filter(|path| **path != tests.root)
+                    .cloned(),
+            );
         }
     }
     integration_tests.retain(|tests| !modules.contains(&tests.root));

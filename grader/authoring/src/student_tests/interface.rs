@@ -22,7 +22,7 @@ pub(super) struct Interface {
 }
 
 impl Interface {
-    pub(super) fn of(reference: &SourceTree, crate_name: &str) -> Self {
+    pub(super) fn new(reference: &SourceTree, crate_name: &str) -> Self {
         let items = modules_of(reference);
         let types = items.values().flatten().copied().filter_map(declaration);
         let mut interface = Self {

@@ -53,7 +53,9 @@ impl<'a> Libtest<'a> {
         only_ignored: bool,
     ) -> Result<Option<Vec<String>>, String> {
         let mut arguments = vec!["--list", "--format=terse"];
-        arguments.extend(only_ignored.then_some("--ignored"));
+        if only_ignored {
+            arguments.push("--ignored");
+        }
         let observation = self.run(program, 0, &arguments, Sandbox::Shared)?;
         let names = observation
             .stdout
@@ -107,24 +109,30 @@ impl<'a> Libtest<'a> {
             mutant: u64::from(mutant),
             deadline: Duration::from_millis(self.kit.spec().limits.test_timeout_ms),
         };
-        let idle = || self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+
         let run_in = |runner: Option<Runner>| {
             let mut runner = runner.map_or_else(|| self.open(program), Ok)?;
             let observation = runner.run_with_arguments(&ask, arguments)?;
             if sandbox == Sandbox::Shared {
-                let mut idle = idle();
+                let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
                 idle.push_front((program.path().to_owned(), runner));
                 idle.truncate(MAX_IDLE.max(self.options.jobs));
             }
             Ok(observation)
         };
-        let used = (sandbox == Sandbox::Shared).then(|| {
-            let mut idle = idle();
-            let place = idle.iter().position(|(path, _)| path == program.path())?;
-            idle.remove(place).map(|(_, runner)| runner)
-        });
-        let observation = run_in(used.flatten()).or_else(|_| run_in(None));
+        let used = match sandbox {
+            Sandbox::Shared => self.take_idle(program),
+            Sandbox::Fresh => None,
+        };
+        let observation = run_in(used).or_else(|_| run_in(None));
         observation.map_err(|error: sandbox::SandboxError| error.to_string())
+    }
+
+    /// Takes an idle sandbox that already holds `program`, if there is one.
+    fn take_idle(&self, program: &Binary) -> Option<Runner> {
+        let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        let index = idle.iter().position(|(path, _)| path == program.path())?;
+        idle.remove(index).map(|(_, runner)| runner)
     }
 
     fn open(&self, program: &Binary) -> Result<Runner, sandbox::SandboxError> {

@@ -80,7 +80,11 @@ impl<'a> Walk<'a> {
             for item in items {
                 self.follow(item, None, &stem, &module, for_tests);
             }
-        } else if let Some(attribute) = item.attrs.iter().find(|it| it.path().is_ident("path")) {
+        } else if let Some(attribute) = item
+            .attrs
+            .iter()
+            .find(|attribute| attribute.path().is_ident("path"))
+        {
             let target = top_of.and_then(|file| target_of(attribute, file));
             if let Some(path) = target.filter(|path| self.submitted.contains_key(path)) {
                 self.enter(&path, module, for_tests);
@@ -124,6 +128,8 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
 
 /// Guesses whether a file has tests, by looking for `test` outside comments and `cfg(test)`.
 pub(super) fn may_have_tests(text: &str) -> bool {
-    let mut code = text.lines().filter(|it| !it.trim_start().starts_with("//"));
+    let mut code = text
+        .lines()
+        .filter(|line| !line.trim_start().starts_with("//"));
     code.any(|line| words(&line.replace("cfg(test)", "")).any(|word| word == "test"))
 }

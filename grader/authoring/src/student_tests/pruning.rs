@@ -43,7 +43,7 @@ pub(super) fn prune(
     for CodeError { places, why } in errors.iter().take(MAX_ERRORS) {
         let Some((call, text)) = places
             .last()
-            .and_then(|it| Some((it, tests.files.get(&it.file)?)))
+            .and_then(|call| Some((call, tests.files.get(&call.file)?)))
         else {
             continue;
         };
@@ -56,7 +56,8 @@ pub(super) fn prune(
             continue;
         };
         // If the error is in one argument of a macro call, remove only that entry.
-        let is_inside = |it: &&Place| it.file == file && piece.range.contains(&offset(text, it));
+        let is_inside =
+            |place: &&Place| place.file == file && piece.range.contains(&offset(text, place));
         let place = places.iter().find(is_inside).unwrap_or(call);
         let piece = smallest_around(pieces, offset(text, place)).unwrap_or(piece);
         if !cuts.contains(&(file, piece.range.clone())) {
@@ -116,7 +117,7 @@ fn add_module(
     };
     let inner = attributes
         .iter()
-        .filter(|it| matches!(it.style, syn::AttrStyle::Inner(_)));
+        .filter(|attribute| matches!(attribute.style, syn::AttrStyle::Inner(_)));
     pieces.extend(inner.map(|it| {
         piece(
             (it.span().byte_range(), "the attribute".to_owned()),
@@ -134,7 +135,7 @@ fn add_module(
             }
             syn::Item::Use(item) => add_imports(&mut parts, &item.tree),
             syn::Item::Impl(block) if block.trait_.is_none() => {
-                let members = block.items.iter().map(|it| it.span().byte_range());
+                let members = block.items.iter().map(|member| member.span().byte_range());
                 parts.extend(members.map(|range| (range, "this part of the `impl`".to_owned())));
             }
             syn::Item::Macro(call) if is_a_call => parts.extend(entries(&call.mac)),
@@ -199,7 +200,7 @@ fn entries(call: &syn::Macro) -> Vec<Part> {
     let part = |entry: &[TokenTree]| {
         let first = &entry[0];
         let last = &entry[entry.len() - 1];
-        let description = match entry.iter().skip_while(|it| !is_fn(it)).nth(1) {
+        let description = match entry.iter().skip_while(|token| !is_fn(token)).nth(1) {
             Some(name) => format!("the test `{name}`"),
             None => format!("the case `{first}`"),
         };

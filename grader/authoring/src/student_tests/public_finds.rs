@@ -4,7 +4,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::under_test::{BuildError, ExerciseUnderTest, PUBLIC, PreparedMutant, build_tests};
+use crate::under_test::{
+    BuildError, ExerciseUnderTest, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
+};
 use rules::source::Files;
 use verdict::cache::Cache;
 use verdict::grade::{Case, TestBinary};
@@ -18,7 +20,7 @@ const TIME_FOR_REPEATS_MS: u64 = 2_000;
 
 /// Returns the names of the mutants that the public tests reject. They are cached under
 /// `fingerprint`, a digest of the reference, the mutants and the public tests.
-pub(super) fn of(
+pub(super) fn rejected_mutants(
     exercise: &ExerciseUnderTest,
     fingerprint: &str,
 ) -> Result<BTreeSet<String>, String> {
@@ -27,24 +29,30 @@ pub(super) fn of(
     if let Some(names) = cache.get(exercise.name(), &fingerprint) {
         return Ok(names);
     }
-    let names = find(exercise)?;
+    let names = try_mutants(exercise)?;
     // If the cache cannot be written, the next grade just repeats the search.
     let _ = cache.put(exercise.name(), &fingerprint, &names);
     Ok(names)
 }
 
-fn find(exercise: &ExerciseUnderTest) -> Result<BTreeSet<String>, String> {
+fn try_mutants(exercise: &ExerciseUnderTest) -> Result<BTreeSet<String>, String> {
     let shared = build(exercise, &exercise.fold(exercise.mutants.iter()))?;
     let for_one_test = Duration::from_millis(exercise.kit.spec().limits.test_timeout_ms);
     let for_all_tests = for_one_test * (exercise.public.tests.len() as u32 + 1);
-    let on_the_reference = run(exercise, &shared, 0, for_all_tests, 1)?.remove(0);
+    let on_the_reference = run(exercise, &shared, UNSWITCHED, for_all_tests, 1)?.remove(0);
     if !on_the_reference.passed() {
         return Err(unusable(exercise, "the public tests fail on the reference"));
     }
+    // A mutant counts as hanging only if it is far slower than the reference.
     let deadline = for_one_test + Duration::from_millis(on_the_reference.elapsed_ms) * 10;
     let is_found = |mutant: &PreparedMutant| match mutant.number {
         Some(number) => rejects(exercise, &shared, number, deadline),
-        None => rejects(exercise, &build(exercise, &mutant.files)?, 0, deadline),
+        None => rejects(
+            exercise,
+            &build(exercise, &mutant.files)?,
+            UNSWITCHED,
+            deadline,
+        ),
     };
     let jobs = exercise.options.grading.jobs;
     let found = parallel::map(jobs, &exercise.mutants, |mutant| {
@@ -61,14 +69,15 @@ fn rejects(
     mutant: u32,
     deadline: Duration,
 ) -> Result<bool, String> {
-    let is_late = |it: &TestResult| it.status == Status::TimedOut;
-    let has_failed = |it: &TestResult| !it.passed() && !is_late(it);
+    let is_late = |result: &TestResult| result.status == Status::TimedOut;
+    let has_failed = |result: &TestResult| !result.passed() && !is_late(result);
     let mut results = run(exercise, binary, mutant, deadline, 1)?;
     if !has_failed(&results[0]) {
         let repeats = (TIME_FOR_REPEATS_MS / results[0].elapsed_ms.max(1)).clamp(1, MAX_REPEATS);
         results.extend(run(exercise, binary, mutant, deadline, repeats as usize)?);
     }
-    Ok(results.iter().any(has_failed) || results.iter().filter(|it| is_late(it)).count() > 1)
+    Ok(results.iter().any(has_failed)
+        || results.iter().filter(|result| is_late(result)).count() > 1)
 }
 
 /// Runs the whole public suite several `times`, each time in a single process.

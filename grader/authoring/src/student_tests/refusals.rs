@@ -51,7 +51,7 @@ pub(super) fn inspect(
         Err(errors) => {
             let errors = errors.into_iter();
             return errors
-                .map(|it| error(&it.path, it.line, it.column, it.message))
+                .map(|syntax| error(&syntax.path, syntax.line, syntax.column, syntax.message))
                 .collect();
         }
     };
@@ -68,18 +68,21 @@ pub(super) fn inspect(
     }
 
     // Then apply the policy for solutions, without those exceptions.
-    let counts = |it: &Refusal| {
-        it.path != DECLARATIONS
-            && !LIFTED_RULES.contains(&it.rule)
-            && !HARMLESS.contains(&it.found.as_str())
-            && !permitted.contains(&(it.rule, Place::new(&it.path, it.line, it.column)))
+    let counts = |refusal: &Refusal| {
+        refusal.path != DECLARATIONS
+            && !LIFTED_RULES.contains(&refusal.rule)
+            && !HARMLESS.contains(&refusal.found.as_str())
+            && !permitted.contains(&(
+                refusal.rule,
+                Place::new(&refusal.path, refusal.line, refusal.column),
+            ))
     };
-    for it in policy::inspect(&tree, rules).into_iter().filter(counts) {
+    for refusal in policy::inspect(&tree, rules).into_iter().filter(counts) {
         let why = format!(
             "`{}` is refused ({}): {}; {}",
-            it.found, it.rule, it.reason, it.instead
+            refusal.found, refusal.rule, refusal.reason, refusal.instead
         );
-        errors.push(error(&it.path, it.line, it.column, why));
+        errors.push(error(&refusal.path, refusal.line, refusal.column, why));
     }
     if errors.is_empty() {
         tests.files = policy::neutralise(&tree);
@@ -100,13 +103,13 @@ fn permit(rule: &'static str, file: &SourceFile, code: &impl Spanned) -> Permitt
 fn mounted_files(file: &SourceFile, tests: &TestCrate) -> Vec<Permitted> {
     let declarations = file.ast.items.iter();
     let declarations =
-        declarations.filter(|it| matches!(it, syn::Item::Mod(it) if it.content.is_none()));
+        declarations.filter(|item| matches!(item, syn::Item::Mod(item) if item.content.is_none()));
     let is_inspected = |attribute: &&syn::Attribute| {
         target_of(attribute, &file.path).is_some_and(|path| tests.files.contains_key(&path))
     };
     let attributes = declarations.flat_map(attributes_of).filter(is_inspected);
     attributes
-        .map(|it| permit("module-path", file, it))
+        .map(|attribute| permit("module-path", file, attribute))
         .collect()
 }
 
@@ -120,8 +123,8 @@ fn add_permitted(
     for item in items {
         let conditional = attributes_of(item)
             .iter()
-            .filter(|it| only_marks_a_test(it));
-        permitted.extend(conditional.map(|it| permit("cfg-attr", file, it)));
+            .filter(|attribute| only_marks_a_test(attribute));
+        permitted.extend(conditional.map(|attribute| permit("cfg-attr", file, attribute)));
         match item {
             syn::Item::ExternCrate(item)
                 if item.rename.is_none() && is_linked(&item.ident.to_string()) =>
@@ -140,10 +143,10 @@ fn add_permitted(
 fn only_marks_a_test(attribute: &syn::Attribute) -> bool {
     let arguments =
         attribute.parse_args_with(Punctuated::<syn::Meta, syn::Token![,]>::parse_terminated);
-    let is_a_mark = |it: &syn::Meta| {
+    let is_a_mark = |meta: &syn::Meta| {
         ["ignore", "should_panic", "test"]
             .iter()
-            .any(|name| it.path().is_ident(name))
+            .any(|name| meta.path().is_ident(name))
     };
     arguments.is_ok_and(|arguments| arguments.iter().skip(1).all(is_a_mark))
 }
@@ -153,7 +156,7 @@ fn measures(file: &SourceFile) -> Vec<CodeError> {
     let lexed = Lexed::new(&file.text);
     let tokens = lexed.tokens().iter();
     let words: Vec<&str> = tokens
-        .map(|it| file.text[it.range.clone()].trim_start_matches("r#"))
+        .map(|token| file.text[token.range.clone()].trim_start_matches("r#"))
         .collect();
     let is_refused = |at: &usize| match &words[*at..] {
         [_, ":", ":", "<", of, ">", ..] if NUMBERS.contains(of) => false,

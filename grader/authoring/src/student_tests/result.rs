@@ -58,26 +58,28 @@ impl GradedTests {
                 )
             })
             .collect();
-        let missed = (!missed.is_empty()).then(|| {
-            finding(
+        let mut findings = Vec::new();
+        if !missed.is_empty() {
+            findings.push(finding(
                 format!("they pass on wrong solutions: {}", missed.join(", ")),
                 "add tests for the rules in these sections of the handout; mistakes that the \
                  public tests already find earn no points",
-            )
-        });
-        let wrong = self.tests.iter().filter_map(|test| {
-            let message = format!(
-                "`{}` counts for nothing, since it {}",
-                test.name,
-                test.wrong.as_ref()?.trim_end()
-            );
-            Some(finding(
-                message,
-                "a test must pass on every correct solution, every time",
-            ))
-        });
-        let left_out = self.left_out.iter().map(|why| not_graded(why));
-        missed.into_iter().chain(left_out).chain(wrong).collect()
+            ));
+        }
+        findings.extend(self.left_out.iter().map(|why| not_graded(why)));
+        for test in &self.tests {
+            if let Some(why) = &test.wrong {
+                findings.push(finding(
+                    format!(
+                        "`{}` counts for nothing, since it {}",
+                        test.name,
+                        why.trim_end()
+                    ),
+                    "a test must pass on every correct solution, every time",
+                ));
+            }
+        }
+        findings
     }
 
     /// Formats the result as JSON.

@@ -14,14 +14,14 @@ const MAX_NAMED: usize = 50;
 const MAX_REASON_LEN: usize = 600;
 
 /// Computes the result. `found` maps each rejected mutant to the index of the test that found it.
-pub(super) fn of(
+pub(super) fn compute(
     exercise: &ExerciseUnderTest,
     suite: &Suite<'_>,
     found: &BTreeMap<Version, usize>,
 ) -> GradedTests {
     let spec = exercise.kit.spec();
     let mut found_weight = 0;
-    let mut all = 0;
+    let mut total_weight = 0;
     let mut sections: Vec<Section> = Vec::new();
     for row in &spec.criteria {
         if sections
@@ -41,7 +41,7 @@ pub(super) fn of(
         let mutant = &exercise.mutants[*index];
         let weight = weight(mutant.costs.unwrap_or_default());
         let is_found = found.contains_key(version);
-        all += weight;
+        total_weight += weight;
         found_weight += if is_found { weight } else { 0 };
         let about = mutant
             .killed_by
@@ -66,7 +66,7 @@ pub(super) fn of(
         });
     GradedTests {
         exercise: exercise.name().to_owned(),
-        points: 100 * found_weight / all.max(1),
+        points: 100 * found_weight / total_weight.max(1),
         tests: tests.collect(),
         sections,
         left_out: for_the_report(&suite.left_out),

@@ -33,7 +33,7 @@ pub(super) fn search(suite: &mut Suite<'_>) -> Result<BTreeMap<Version, usize>, 
             search.run_on_mutants(test, is_folded)?;
         }
     }
-    search.repeat()?;
+    search.repeat_quick_tests()?;
     if search.suite.is_cut_short {
         let why = format!(
             "the tests did not run on all wrong solutions within {}",
@@ -56,13 +56,15 @@ impl Search<'_, '_> {
     fn right_tests(&self) -> Vec<usize> {
         let tests = &self.suite.tests;
         (0..tests.len())
-            .filter(|it| tests[*it].wrong.is_none())
+            .filter(|test| tests[*test].wrong.is_none())
             .collect()
     }
 
     fn open_mutants(&self) -> Vec<Version> {
         let mutants = self.mutants.iter().copied();
-        mutants.filter(|it| !self.found.contains_key(it)).collect()
+        mutants
+            .filter(|mutant| !self.found.contains_key(mutant))
+            .collect()
     }
 
     fn disqualify(&mut self, test: usize, why: String) {
@@ -83,13 +85,13 @@ impl Search<'_, '_> {
         let tests = self.right_tests();
         let crates: Vec<usize> = tests
             .iter()
-            .map(|it| self.suite.tests[*it].crate_index)
+            .map(|test| self.suite.tests[*test].crate_index)
             .collect();
         self.suite
-            .build(crates.into_iter().map(|it| (it, version.library)))?;
+            .build(crates.into_iter().map(|index| (index, version.library)))?;
         let (tests, unbuilt): (Vec<_>, Vec<_>) = tests
             .iter()
-            .partition(|it| self.suite.can_run(**it, version));
+            .partition(|test| self.suite.can_run(**test, version));
         for test in unbuilt {
             let why = if self.suite.is_cut_short {
                 out_of_time.clone()
@@ -105,7 +107,7 @@ impl Search<'_, '_> {
             // Retry once after a timeout, since the machine may have been busy.
             if observation
                 .as_ref()
-                .is_some_and(|it| it.ending == Ending::TimedOut)
+                .is_some_and(|observation| observation.ending == Ending::TimedOut)
             {
                 observation = self
                     .suite
@@ -143,13 +145,13 @@ impl Search<'_, '_> {
         rebuilt: Version,
         time: Duration,
     ) -> Result<(), String> {
-        let are_some_apart = self.mutants.iter().any(|it| it.library != FOLDED);
+        let are_some_apart = self.mutants.iter().any(|mutant| mutant.library != FOLDED);
         if are_some_apart
             && !self
-                .confirmed(test, &[(rebuilt, time)], &[REFERENCE])?
+                .confirm(test, &[(rebuilt, time)], &[REFERENCE])?
                 .is_empty()
         {
-            self.mutants.retain(|it| it.library == FOLDED);
+            self.mutants.retain(|mutant| mutant.library == FOLDED);
             self.suite.left_out.push(format!(
                 "`{}` tells two builds of the same solution apart, so wrong solutions that need a \
                  build of their own are not tried",
@@ -161,26 +163,29 @@ impl Search<'_, '_> {
 
     fn run_on_mutants(&mut self, test: usize, is_folded: bool) -> Result<(), String> {
         let mut mutants = self.open_mutants();
-        mutants.retain(|it| (it.library == FOLDED) == is_folded);
+        mutants.retain(|mutant| (mutant.library == FOLDED) == is_folded);
         let crate_index = self.suite.tests[test].crate_index;
         self.suite
-            .build(mutants.iter().map(|it| (crate_index, it.library)))?;
-        mutants.retain(|it| self.suite.can_run(test, *it));
+            .build(mutants.iter().map(|mutant| (crate_index, mutant.library)))?;
+        mutants.retain(|mutant| self.suite.can_run(test, *mutant));
         let runs: Vec<_> = mutants.iter().map(|mutant| (test, *mutant)).collect();
-        let observation = mutants
-            .into_iter()
-            .zip(self.suite.run(&runs, Sandbox::Shared)?);
-        let failed = observation.filter_map(|(mutant, observation)| {
-            Some((mutant, observation.filter(|it| !has_passed(it))?.elapsed))
-        });
-        self.credit(test, &failed.collect::<Vec<_>>())
+        let observations = self.suite.run(&runs, Sandbox::Shared)?;
+        let mut suspects = Vec::new();
+        for (mutant, observation) in mutants.into_iter().zip(observations) {
+            if let Some(observation) = observation
+                && !has_passed(&observation)
+            {
+                suspects.push((mutant, observation.elapsed));
+            }
+        }
+        self.credit(test, &suspects)
     }
 
-    fn repeat(&mut self) -> Result<(), String> {
+    fn repeat_quick_tests(&mut self) -> Result<(), String> {
         let mut time_left = TIME_FOR_REPEATS;
         for _ in 0..MAX_REPEATS {
             let mut tests = self.right_tests();
-            tests.retain(|it| self.suite.tests[*it].time <= MAX_QUICK_TEST_TIME);
+            tests.retain(|test| self.suite.tests[*test].time <= MAX_QUICK_TEST_TIME);
             let began = Instant::now();
             let failing = self
                 .suite
@@ -206,9 +211,9 @@ impl Search<'_, '_> {
         let is_folded = suspects.iter().all(|(it, _)| it.library == FOLDED);
         let correct = self.suite.versions.correct();
         let correct: Vec<Version> = correct
-            .filter(|it| !is_folded || it.library == FOLDED)
+            .filter(|version| !is_folded || version.library == FOLDED)
             .collect();
-        for mutant in self.confirmed(test, suspects, &correct)? {
+        for mutant in self.confirm(test, suspects, &correct)? {
             self.found.insert(mutant, test);
         }
         Ok(())
@@ -216,7 +221,7 @@ impl Search<'_, '_> {
 
     /// Returns the `suspects` that the test rejects too reliably for luck. If it fails on a
     /// `correct` version meanwhile, it is disqualified.
-    fn confirmed(
+    fn confirm(
         &mut self,
         test: usize,
         suspects: &[(Version, Duration)],
@@ -238,8 +243,8 @@ impl Search<'_, '_> {
                 Subject::Suspect(at) => (test, suspects[*at].0),
                 Subject::Correct => (test, correct[secret_draw(correct.len())]),
             });
-            let observation = self.suite.run(&runs.collect::<Vec<_>>(), sandbox)?;
-            for (subject, observation) in round.into_iter().zip(observation) {
+            let observations = self.suite.run(&runs.collect::<Vec<_>>(), sandbox)?;
+            for (subject, observation) in round.into_iter().zip(observations) {
                 match (subject, observation) {
                     (Subject::Suspect(at), Some(observation)) => {
                         confirmation.record(at, !has_passed(&observation))

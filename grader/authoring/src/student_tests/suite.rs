@@ -110,7 +110,7 @@ impl<'a> Suite<'a> {
             .collect();
         pairs.sort_unstable();
         pairs.dedup();
-        let built = self.in_time(&pairs, |suite, &(index, library)| {
+        let built = self.run_until_time_limit(&pairs, |suite, &(index, library)| {
             let mut sources = suite.crates[index].clone();
             let mut left_out = Vec::new();
             let library = &suite.versions.libraries[library];
@@ -157,7 +157,7 @@ impl<'a> Suite<'a> {
         runs: &[(usize, Version)],
         sandbox: Sandbox,
     ) -> Result<Vec<Option<Observation>>, String> {
-        self.in_time(runs, |suite, &(test, version)| {
+        self.run_until_time_limit(runs, |suite, &(test, version)| {
             let test = &suite.tests[test];
             let program = suite
                 .program(test.crate_index, version.library)
@@ -190,7 +190,7 @@ impl<'a> Suite<'a> {
             };
             let paths: Vec<&str> = tests
                 .iter()
-                .map(|it| self.tests[*it].path.as_str())
+                .map(|test| self.tests[*test].path.as_str())
                 .collect();
             let failed = self
                 .builder
@@ -198,7 +198,7 @@ impl<'a> Suite<'a> {
                 .failing(&program.binary, version.number, &paths)?;
             let failed = tests
                 .iter()
-                .filter(|it| failed.contains(&self.tests[**it].path));
+                .filter(|test| failed.contains(&self.tests[**test].path));
             Ok(failed.map(|test| (*test, version)).collect())
         });
         let failing: Result<Vec<Vec<_>>, String> = failing.into_iter().collect();
@@ -210,12 +210,14 @@ impl<'a> Suite<'a> {
         let test = &self.tests[test];
         let sources = &self.crates[test.crate_index];
         let (file, line) = sources.place_of(&test.path);
-        let is_own =
-            |file: &str| resolve_path("", file).is_some_and(|it| sources.files.contains_key(&it));
+        let is_own = |file: &str| {
+            resolve_path("", file).is_some_and(|path| sources.files.contains_key(&path))
+        };
         explain(seen, is_own, &format!("{file}:{line}"))
     }
 
-    fn in_time<T: Sync, R: Send>(
+    /// Runs `work` on the `tasks` in parallel. A task that could not start in time yields `None`.
+    fn run_until_time_limit<T: Sync, R: Send>(
         &mut self,
         tasks: &[T],
         work: impl Fn(&Self, &T) -> Result<R, String> + Sync,

@@ -16,10 +16,10 @@ pub use clock::{Clock, View};
 /// Prunes `files` until the policy accepts them, and returns the crates and what was removed.
 fn admitted(files: &[(&str, &str)]) -> (Vec<TestCrate>, Vec<String>) {
     let rules = Rules::new(&quorum_spec(), []);
-    let interface = Interface::of(&tree(&[("src/lib.rs", REFERENCE)]), "quorum");
+    let interface = Interface::new(&tree(&[("src/lib.rs", REFERENCE)]), "quorum");
     let files = files.iter().map(|&(path, text)| (path.into(), text.into()));
     let mut left_out = Vec::new();
-    let mut crates = crates::of(
+    let mut crates = crates::assemble(
         &files.collect(),
         &interface,
         &rules.dependencies,

@@ -48,12 +48,13 @@ pub(super) fn without_solution(
     keep_needed_items(&mut items, &mut needed, interface);
     let is_needed = |import: &Import| {
         let path = import.segments();
-        let is_a_crate = |it: &String| matches!(it.as_str(), "std" | "core") || crates.contains(it);
+        let is_a_crate =
+            |name: &String| matches!(name.as_str(), "std" | "core") || crates.contains(name);
         // Traits are used without being named.
         let may_be_a_trait = path.first().is_some_and(is_a_crate)
             || path
                 .last()
-                .is_some_and(|it| interface.path_of(it, &[]).is_some());
+                .is_some_and(|name| interface.path_of(name, &[]).is_some());
         may_be_a_trait || import.name.is_none() || needed.contains(&import.label())
     };
 
@@ -62,7 +63,7 @@ pub(super) fn without_solution(
         let source = &file.source;
         let removed = items
             .iter()
-            .filter(|it| it.file == source.path && !it.stays);
+            .filter(|placed| placed.file == source.path && !placed.stays);
         let edits = removed.map(|placed| {
             let range = placed.item.span().byte_range();
             let stand_in = match placed.item {
@@ -86,7 +87,7 @@ pub(super) fn is_test_code(item: &syn::Item) -> bool {
 pub(super) fn is_a_test(item: &syn::Item) -> bool {
     let mut names = attributes_of(item)
         .iter()
-        .map(|it| it.path().segments.last());
+        .map(|attribute| attribute.path().segments.last());
     names.any(|name| name.is_some_and(|name| name.ident == "test"))
 }
 
@@ -101,8 +102,9 @@ fn collect<'a>(
         // The course's own suites are mounted in `lib.rs`.
         let mut targets = attributes_of(item)
             .iter()
-            .flat_map(|it| target_of(it, path));
-        let is_given = targets.any(|it| it.starts_with("public/") || it.starts_with("hidden/"));
+            .flat_map(|attribute| target_of(attribute, path));
+        let is_given =
+            targets.any(|target| target.starts_with("public/") || target.starts_with("hidden/"));
         match item {
             syn::Item::Mod(inner) if !is_given && !is_test_code(item) => {
                 let module = [module, &[inner.ident.to_string()]].concat();
@@ -148,17 +150,18 @@ fn keep_needed_items(
     needed: &mut BTreeSet<String>,
     interface: &Interface,
 ) {
-    let staying = items.iter().filter(|it| it.stays);
-    needed.extend(staying.flat_map(|it| it.words.iter().cloned()));
+    let staying = items.iter().filter(|placed| placed.stays);
+    needed.extend(staying.flat_map(|placed| placed.words.iter().cloned()));
     let mut kept = BTreeSet::new();
     for _ in 0..MAX_STEPS {
         let known = (needed.len(), kept.len());
-        for placed in items.iter_mut().filter(|it| !it.stays) {
+        for placed in items.iter_mut().filter(|placed| !placed.stays) {
             let name = match placed.item {
                 syn::Item::Use(item) => {
                     let renamed = imports(&item.tree).into_iter();
-                    let renamed: Vec<_> =
-                        renamed.filter(|it| needed.contains(&it.label())).collect();
+                    let renamed: Vec<_> = renamed
+                        .filter(|import| needed.contains(&import.label()))
+                        .collect();
                     needed.extend(renamed.iter().flat_map(Import::segments));
                     None
                 }
@@ -212,6 +215,8 @@ fn kept_imports(item: &syn::ItemUse, is_needed: impl Fn(&Import) -> bool) -> Str
             import.segments().join("::")
         )
     };
-    let needed = imports(&item.tree).into_iter().filter(|it| is_needed(it));
+    let needed = imports(&item.tree)
+        .into_iter()
+        .filter(|import| is_needed(import));
     needed.map(statement).collect()
 }

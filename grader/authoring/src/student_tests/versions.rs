@@ -33,8 +33,8 @@ pub(super) struct Versions {
 }
 
 impl Versions {
-    pub(super) fn of(exercise: &ExerciseUnderTest, fingerprint: &str) -> Result<Self, String> {
-        let given_away = public_finds::of(exercise, fingerprint)?;
+    pub(super) fn build(exercise: &ExerciseUnderTest, fingerprint: &str) -> Result<Self, String> {
+        let given_away = public_finds::rejected_mutants(exercise, fingerprint)?;
         let mutants = exercise.mutants.iter().enumerate();
         let mutants: Vec<_> = mutants
             .filter(|(_, it)| !given_away.contains(&it.name))

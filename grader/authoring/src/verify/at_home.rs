@@ -11,7 +11,7 @@ use super::{costs, essential};
 use crate::mutant::Cost;
 use crate::report::{ExerciseReport, Law};
 use crate::under_test::{
-    BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, build_tests,
+    BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
 };
 use rules::source::Files;
 use verdict::course::{Course, CourseError};
@@ -41,11 +41,12 @@ pub fn at_home(
     options: &Options,
     write: bool,
 ) -> Result<Vec<AtHome>, CourseError> {
-    let of_exercise = |name: &String| {
+    let mut results = Vec::new();
+    for name in &resolve_names(course, names)? {
         let mut report = ExerciseReport::new(name);
         let mut text = format!("{name}\n");
         if let Some(exercise) = open(course, name, options, &mut report) {
-            match find(&exercise, write, &mut report) {
+            match try_mutants(&exercise, write, &mut report) {
                 Ok(found) => text += &render(&exercise, &found, &report),
                 Err(BuildError::Internal(error)) => report.fault = Some(error),
                 Err(BuildError::Rejected(why, _)) => report.breach(
@@ -60,12 +61,9 @@ pub fn at_home(
             let law = breach.law.number();
             text += &format!("check {law}: {}: {}\n", breach.culprit, breach.message);
         }
-        AtHome { text, report }
-    };
-    Ok(resolve_names(course, names)?
-        .iter()
-        .map(of_exercise)
-        .collect())
+        results.push(AtHome { text, report });
+    }
+    Ok(results)
 }
 
 /// What caught each rejected mutant, by the mutant's name.
@@ -76,7 +74,7 @@ enum CaughtBy {
     Story,
 }
 
-fn find(
+fn try_mutants(
     exercise: &ExerciseUnderTest,
     write: bool,
     report: &mut ExerciseReport,
@@ -85,13 +83,13 @@ fn find(
     let build = |files: &Files| build_tests(exercise, files, &suites, &exercise.names);
     let shared = build(&exercise.folded)?;
     let failures_on = |mutant: &PreparedMutant| match mutant.number {
-        Some(number) => failures(exercise, &shared, number),
-        None => failures(exercise, &build(&mutant.files)?, 0),
+        Some(number) => failing_tests(exercise, &shared, number),
+        None => failing_tests(exercise, &build(&mutant.files)?, UNSWITCHED),
     };
 
     // The reference and the correct variants must pass every public test.
     let mut observed = Observations::default();
-    for failed in failures(exercise, &shared, 0)? {
+    for failed in failing_tests(exercise, &shared, UNSWITCHED)? {
         let failure = failed.message.unwrap_or_default();
         report
             .breaches
@@ -110,7 +108,9 @@ fn find(
     let mut found = Found::new();
     let mut unseen = Vec::new();
     let jobs = exercise.options.grading.jobs;
-    for (mutant, failed) in parallel::map(jobs, &exercise.mutants, |it| (it, failures_on(it))) {
+    for (mutant, failed) in parallel::map(jobs, &exercise.mutants, |mutant| {
+        (mutant, failures_on(mutant))
+    }) {
         match failed?.as_slice() {
             [] => unseen.push(mutant),
             [first, others @ ..] => {
@@ -139,7 +139,7 @@ fn find(
 }
 
 /// Returns the failing tests. To save time, they run separately only if the whole suite fails.
-fn failures(
+fn failing_tests(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     number: u32,
@@ -160,7 +160,9 @@ fn failures(
 
 fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) -> String {
     let share = |mutants: Vec<&PreparedMutant>| {
-        let seen = mutants.iter().filter(|it| found.contains_key(&it.name));
+        let seen = mutants
+            .iter()
+            .filter(|mutant| found.contains_key(&mutant.name));
         format!("{} of {}", seen.count(), mutants.len())
     };
     let mut text = String::new();
@@ -181,7 +183,7 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
             rule.rule
         );
     }
-    let fails = |it: &&PreparedMutant| it.costs == Some(Cost::Fails);
+    let fails = |mutant: &&PreparedMutant| mutant.costs == Some(Cost::Fails);
     let failing = share(exercise.mutants.iter().filter(fails).collect());
     let unseen = report.counts.unseen_by_public;
     let all = report.counts.tried;

@@ -15,7 +15,7 @@ pub(super) fn breaches(course: &Course) -> Vec<Breach> {
         return Vec::new();
     }
     let mut breaches = Vec::new();
-    let mut tell = |path: &str, found: Vec<HandoutBreach>| {
+    let mut report = |path: &str, found: Vec<HandoutBreach>| {
         breaches.extend(found.into_iter().map(|it| {
             let line = it.line.map_or(String::new(), |line| format!(":{line}"));
             let message = format!("{}; {}", it.message, it.remedy);
@@ -24,11 +24,11 @@ pub(super) fn breaches(course: &Course) -> Vec<Breach> {
     };
     let quizzes = chapter::quizzes(course).unwrap_or_else(|error| {
         let remedy = "give each chapter's name a list of questions, as in a spec's `quiz`";
-        tell(QUIZZES, unreadable(&error, remedy));
+        report(QUIZZES, unreadable(&error, remedy));
         Default::default()
     });
     for (name, quiz) in &quizzes {
-        tell(QUIZZES, check_quiz(course, name, quiz));
+        report(QUIZZES, check_quiz(course, name, quiz));
     }
     for chapter in &outline.chapters {
         let found = match chapter::read(course, chapter) {
@@ -36,18 +36,21 @@ pub(super) fn breaches(course: &Course) -> Vec<Breach> {
                 let command = format!("cargo xtask quiz {}", chapter.name);
                 let unmentioned = quizzes.contains_key(&chapter.name) && !text.contains(&command);
                 let mut found = check_page(course, &chapter.path(), text);
-                found.extend(unmentioned.then(|| {
+                if unmentioned {
                     let remedy = format!("end it with a sentence that names `{command}`");
-                    HandoutBreach::missing("the chapter does not mention its quiz", remedy)
-                }));
+                    found.push(HandoutBreach::missing(
+                        "the chapter does not mention its quiz",
+                        remedy,
+                    ));
+                }
                 found
             }
             Err(error) => unreadable(&error, "write it, or correct its name in spec/course.json"),
         };
-        tell(&chapter.path(), found);
+        report(&chapter.path(), found);
     }
     if let Ok(text) = rules::text::read(&course.root().join(GLOSSARY)) {
-        tell(GLOSSARY, check_page(course, GLOSSARY, text));
+        report(GLOSSARY, check_page(course, GLOSSARY, text));
     }
     breaches
 }

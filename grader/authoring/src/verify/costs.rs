@@ -21,7 +21,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     for mutant in exercise
         .mutants
         .iter()
-        .filter(|it| !it.killed_by.is_empty())
+        .filter(|mutant| !mutant.killed_by.is_empty())
     {
         let costs = mutant.costs.unwrap_or_default();
         let left = points_left(spec, &mutant.killed_by);
@@ -49,8 +49,8 @@ pub(super) fn mutants_of<'a>(
     let failing = exercise
         .mutants
         .iter()
-        .filter(|it| it.costs == Some(Cost::Fails));
-    failing.filter(|it| it.killed_by.iter().any(|test| tests.contains(test)))
+        .filter(|mutant| mutant.costs == Some(Cost::Fails));
+    failing.filter(|mutant| mutant.killed_by.iter().any(|test| tests.contains(test)))
 }
 
 /// Whether a score of `left` is low enough for a mistake with these `costs`.

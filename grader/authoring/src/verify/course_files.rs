@@ -11,11 +11,15 @@ use rules::text::nearest;
 use verdict::course::Course;
 
 pub(super) fn check(course: &Course) -> Vec<Breach> {
-    let mut breaches = errata(course, &course.errata_path(), None);
+    let mut breaches = check_errata(course, &course.errata_path(), None);
     for name in course.written() {
-        breaches.extend(errata(course, &course.errata_path_of(name), Some(name)));
+        breaches.extend(check_errata(
+            course,
+            &course.errata_path_of(name),
+            Some(name),
+        ));
     }
-    breaches.extend(concepts(course));
+    breaches.extend(check_concepts(course));
     breaches.extend(super::chapters::breaches(course));
     let problems = super::outline::problems(course.outline()).into_iter();
     breaches.extend(problems.map(|error| Breach::new(Law::Agreement, "spec/course.json", error)));
@@ -30,34 +34,38 @@ pub(super) fn check(course: &Course) -> Vec<Breach> {
 }
 
 /// Checks the errata file at `path`. `owner` is its exercise, or `None` for the shared file.
-fn errata(course: &Course, path: &Path, owner: Option<&str>) -> Vec<Breach> {
+fn check_errata(course: &Course, path: &Path, owner: Option<&str>) -> Vec<Breach> {
     if !path.exists() {
         return Vec::new();
     }
     let culprit = path.strip_prefix(course.root()).unwrap_or(path);
     let breach = |message| Breach::new(Law::Errata, culprit.display().to_string(), message);
-    match Errata::load(path) {
-        Ok(errata) => {
-            let strangers = errata.entries.iter().filter_map(|entry| {
-                let name = &entry.exercise;
-                let is_misplaced = owner.is_some_and(|owner| owner != name);
-                let about = unknown(course, name).or_else(|| {
-                    is_misplaced.then(|| format!("`{name}`; move it to spec/{name}/errata.json"))
-                })?;
-                Some(breach(format!("erratum `{}` is about {about}", entry.id)))
-            });
-            strangers.collect()
-        }
-        Err(error) => vec![breach(error.fault)],
+    let errata = match Errata::load(path) {
+        Ok(errata) => errata,
+        Err(error) => return vec![breach(error.fault)],
+    };
+
+    let mut breaches = Vec::new();
+    for entry in &errata.entries {
+        let name = &entry.exercise;
+        let about = if let Some(unknown) = describe_if_unknown(course, name) {
+            unknown
+        } else if owner.is_some_and(|owner| owner != name) {
+            format!("`{name}`; move it to spec/{name}/errata.json")
+        } else {
+            continue;
+        };
+        breaches.push(breach(format!("erratum `{}` is about {about}", entry.id)));
     }
+    breaches
 }
 
-fn concepts(course: &Course) -> Vec<Breach> {
+fn check_concepts(course: &Course) -> Vec<Breach> {
     let breach = |message| Breach::new(Law::Agreement, "spec/concepts.json", message);
     match Concepts::load(&course.concepts_path()) {
         Ok(concepts) => {
             let strangers = concepts.packages().filter_map(|name| {
-                let unknown = unknown(course, name)?;
+                let unknown = describe_if_unknown(course, name)?;
                 Some(breach(format!("gives codes to {unknown}")))
             });
             strangers.collect()
@@ -67,7 +75,7 @@ fn concepts(course: &Course) -> Vec<Breach> {
 }
 
 /// Returns the end of an error message if the course has no exercise called `name`.
-fn unknown(course: &Course, name: &str) -> Option<String> {
+fn describe_if_unknown(course: &Course, name: &str) -> Option<String> {
     let known = || course.entries().iter().map(|entry| entry.package.as_str());
     if known().any(|other| other == name) {
         return None;

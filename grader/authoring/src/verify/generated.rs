@@ -118,7 +118,7 @@ fn try_exercises(
     let names = resolve_names(course, names)?;
     Ok(names
         .iter()
-        .map(|name| of_exercise(course, name, options, survivors))
+        .map(|name| try_exercise(course, name, options, survivors))
         .collect())
 }
 
@@ -134,7 +134,7 @@ pub fn write_record(course: &Course, generated: &Generated) -> io::Result<Option
     }
 }
 
-fn of_exercise(course: &Course, name: &str, options: &Options, survivors: Survivors) -> Generated {
+fn try_exercise(course: &Course, name: &str, options: &Options, survivors: Survivors) -> Generated {
     let mut report = ExerciseReport::new(name);
     let exercise = open(course, name, options, &mut report);
     let mut generated = Generated {

@@ -25,7 +25,7 @@ pub fn matrix(
     options: &Options,
 ) -> Result<Vec<Matrix>, CourseError> {
     let names = resolve_names(course, names)?;
-    let of_all = |name: &String| of_exercise(course, name, &Selection::All, options);
+    let of_all = |name: &String| compute(course, name, &Selection::All, options);
     Ok(names.iter().map(of_all).collect())
 }
 
@@ -43,7 +43,7 @@ pub fn matrix_for_headers(
     options: &Options,
 ) -> Result<Vec<Matrix>, CourseError> {
     let names = resolve_names(course, names)?;
-    let of_headers = |name: &String| of_exercise(course, name, &Selection::Headers, options);
+    let of_headers = |name: &String| compute(course, name, &Selection::Headers, options);
     Ok(names.iter().map(of_headers).collect())
 }
 
@@ -60,7 +60,7 @@ pub fn matrix_of(
 ) -> Result<Matrix, CourseError> {
     let names = resolve_names(course, &[exercise.to_owned()])?;
     let selection = Selection::Mutant(mutant);
-    Ok(of_exercise(course, &names[0], &selection, options))
+    Ok(compute(course, &names[0], &selection, options))
 }
 
 enum Selection<'a> {
@@ -72,12 +72,7 @@ enum Selection<'a> {
     Headers,
 }
 
-fn of_exercise(
-    course: &Course,
-    name: &str,
-    selection: &Selection<'_>,
-    options: &Options,
-) -> Matrix {
+fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Options) -> Matrix {
     let mut report = ExerciseReport::new(name);
     let exercise = open(course, name, options, &mut report);
     let mut matrix = Matrix {
@@ -99,28 +94,37 @@ fn of_exercise(
         exercise.folded = exercise.fold(exercise.mutants.iter());
         matrix.hidden = exercise.kit.hidden.names().map(str::to_owned).collect();
         let only_headers = matches!(selection, Selection::Headers);
-        fill(&exercise, only_headers, &mut matrix);
+        add_rows(&exercise, only_headers, &mut matrix);
         // Restore the mutants' order, since those in the shared binary ran first.
-        let place = |row: &MatrixRow| exercise.mutants.iter().position(|it| it.name == row.mutant);
+        let place = |row: &MatrixRow| {
+            exercise
+                .mutants
+                .iter()
+                .position(|mutant| mutant.name == row.mutant)
+        };
         matrix.rows.sort_by_key(place);
     }
     matrix
 }
 
-fn fill(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
+fn add_rows(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
     let add = |binary: &TestBinary, mutant: &PreparedMutant, matrix: &mut Matrix| {
-        if !only_headers || !is_header_right(exercise, binary, mutant, matrix) {
+        if !only_headers || !add_row_if_header_holds(exercise, binary, mutant, matrix) {
             add_row(exercise, binary, mutant, &|_| true, matrix);
         }
     };
-    let (folded, apart): (Vec<_>, Vec<_>) =
-        exercise.mutants.iter().partition(|it| it.number.is_some());
+    let (folded, apart): (Vec<_>, Vec<_>) = exercise
+        .mutants
+        .iter()
+        .partition(|mutant| mutant.is_folded());
     let build = |files, names: &Names| {
         build_tests(exercise, files, &exercise.suites(), names).map_err(BuildError::into_message)
     };
     if !folded.is_empty() {
         match build(&exercise.folded, &exercise.names) {
-            Ok(binary) => folded.iter().for_each(|it| add(&binary, it, matrix)),
+            Ok(binary) => folded
+                .iter()
+                .for_each(|mutant| add(&binary, mutant, matrix)),
             Err(why) => matrix
                 .troubles
                 .push(format!("the folded mutants do not build: {why}")),
@@ -138,7 +142,7 @@ fn fill(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
 
 /// Runs the tests that the mutant names and those that no mutant names. If they confirm its header,
 /// this adds the row and returns `true`.
-fn is_header_right(
+fn add_row_if_header_holds(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     mutant: &PreparedMutant,
@@ -171,7 +175,7 @@ fn add_row(
     matrix: &mut Matrix,
 ) {
     let wanted = binary.tests.iter().filter(|test| is_wanted(test));
-    let cases = exercise.cases(wanted, mutant.number.unwrap_or(0));
+    let cases = exercise.cases(wanted, mutant.selector());
     let options = Grading {
         shrink: false,
         ..exercise.options.grading.clone()

@@ -32,7 +32,8 @@ pub fn messages(
     names: &[String],
     options: &Options,
 ) -> Result<Vec<Messages>, CourseError> {
-    let of_exercise = |name: &String| {
+    let mut listings = Vec::new();
+    for name in &resolve_names(course, names)? {
         let mut report = ExerciseReport::new(name);
         let mut text = format!("# {name}\n");
         let outcome = match open(course, name, options, &mut report) {
@@ -43,15 +44,12 @@ pub fn messages(
             // Writing to a string cannot fail.
             let _ = writeln!(text, "\nnot all messages can be shown: {why}");
         }
-        Messages {
+        listings.push(Messages {
             text,
             is_complete: outcome.is_ok(),
-        }
-    };
-    Ok(resolve_names(course, names)?
-        .iter()
-        .map(of_exercise)
-        .collect())
+        });
+    }
+    Ok(listings)
 }
 
 fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), String> {
@@ -66,12 +64,12 @@ fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), Stri
         let mutants = exercise.mutants.iter();
         let mutants = mutants.filter(|mutant| mutant.killed_by.iter().any(|name| name == test));
         // Prefer a mutant that needs no extra build, and then the one most specific to this test.
-        let mutant = mutants.min_by_key(|mutant| (mutant.number.is_none(), mutant.killed_by.len()));
+        let mutant = mutants.min_by_key(|mutant| (!mutant.is_folded(), mutant.killed_by.len()));
         let shown = match mutant {
-            Some(mutant) if mutant.number.is_some() => message(exercise, &shared, test, mutant)?,
+            Some(mutant) if mutant.is_folded() => failure_entry(exercise, &shared, test, mutant)?,
             Some(mutant) => {
                 let own = build(&mutant.files, &Names::fresh())?;
-                message(exercise, &own, test, mutant)?
+                failure_entry(exercise, &own, test, mutant)?
             }
             None => None,
         };
@@ -87,14 +85,15 @@ fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), Stri
     Err(format!("no mutant that was tried fails {silent}"))
 }
 
-fn message(
+/// Runs `test` on `mutant`, and returns its entry in the listing, or `None` if it passes.
+fn failure_entry(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     test: &str,
     mutant: &PreparedMutant,
 ) -> Result<Option<String>, String> {
     let staged = binary.tests.iter().filter(|staged| staged.name == test);
-    let cases = exercise.cases(staged, mutant.number.unwrap_or(0));
+    let cases = exercise.cases(staged, mutant.selector());
     let options = verdict::grade::Options {
         shrink: true,
         ..exercise.options.grading.clone()

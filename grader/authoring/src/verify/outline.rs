@@ -6,7 +6,7 @@ pub(super) fn problems(outline: &Outline) -> Vec<String> {
     let all: Vec<&str> = outline
         .exercises
         .iter()
-        .map(|it| it.package.as_str())
+        .map(|exercise| exercise.package.as_str())
         .collect();
     let mut problems = order_problems(outline, "the course", &all);
     for name in outline.plan_names() {
@@ -17,8 +17,12 @@ pub(super) fn problems(outline: &Outline) -> Vec<String> {
             &packages,
         ));
     }
-    let listed: Vec<&String> = outline.parts.iter().map(|it| &it.title).collect();
-    let mut named: Vec<&String> = outline.exercises.iter().flat_map(|it| &it.part).collect();
+    let listed: Vec<&String> = outline.parts.iter().map(|part| &part.title).collect();
+    let mut named: Vec<&String> = outline
+        .exercises
+        .iter()
+        .flat_map(|exercise| &exercise.part)
+        .collect();
     named.dedup();
     if named != listed {
         problems.push(format!(
@@ -27,7 +31,7 @@ pub(super) fn problems(outline: &Outline) -> Vec<String> {
         ));
     }
     for exercise in &outline.exercises {
-        if let Some(hours) = exercise.hours.filter(|it| it.0 > it.1) {
+        if let Some(hours) = exercise.hours.filter(|hours| hours.0 > hours.1) {
             problems.push(format!(
                 "`{}` takes {hours}; put the lower estimate first",
                 exercise.package
@@ -55,7 +59,9 @@ fn chapter_problems(outline: &Outline) -> Vec<String> {
                  `before` or `after`"
             ));
         }
-        let is_repeated = outline.chapters[..index].iter().any(|it| it.name == *name);
+        let is_repeated = outline.chapters[..index]
+            .iter()
+            .any(|earlier| earlier.name == *name);
         if is_repeated || outline.placement(name).is_some() {
             problems.push(format!(
                 "the chapter `{name}` has the name of an exercise or of another chapter; rename it"
@@ -71,10 +77,11 @@ fn reading_problems(outline: &Outline, plan: &Plan) -> Vec<String> {
         let package = package.as_ref()?;
         plan.weeks
             .iter()
-            .position(|it| it.exercises.contains(package))
+            .position(|week| week.exercises.contains(package))
     };
     let weeks = plan.weeks.iter().enumerate();
-    let readings = weeks.flat_map(|(index, week)| week.chapters.iter().map(move |it| (index, it)));
+    let readings =
+        weeks.flat_map(|(index, week)| week.chapters.iter().map(move |name| (index, name)));
     let problems = readings.filter_map(|(week, name)| {
         let problem = match outline.chapter(name) {
             None => "which is not a chapter; correct the name",

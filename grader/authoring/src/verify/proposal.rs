@@ -30,7 +30,9 @@ fn proposals(matrix: &Matrix, spec: &Spec) -> Vec<Proposal> {
         .iter()
         .filter(|row| !is_complete(matrix, row, spec))
     {
-        wanted.extend(proposal(matrix, row, spec).map(|it| (row.mutant.as_str(), it)));
+        if let Some(proposal) = proposal(matrix, row, spec) {
+            wanted.insert(&row.mutant, proposal);
+        }
     }
     if matrix.rows.len() == 1 {
         // With a single row, we cannot know which tests the other mutants name.
@@ -67,9 +69,10 @@ fn proposals(matrix: &Matrix, spec: &Spec) -> Vec<Proposal> {
 pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<String>> {
     let mut written = Vec::new();
     // Without a spec there was nothing to try.
-    let exercise = course.exercise(&matrix.exercise).ok();
-    let spec = exercise.as_ref().map(|exercise| &exercise.spec);
-    for proposal in spec.map_or(Vec::new(), |spec| proposals(matrix, spec)) {
+    let Ok(exercise) = course.exercise(&matrix.exercise) else {
+        return Ok(written);
+    };
+    for proposal in proposals(matrix, &exercise.spec) {
         let named = |ending| {
             let name = &proposal.mutant;
             format!("crates/{}/mutants/{name}.{ending}", matrix.exercise)

@@ -17,9 +17,9 @@ const QUIET: Style = AnsiColor::BrightBlack.on_default();
 pub fn render(report: &Report) -> String {
     let mut out = String::new();
     for exercise in &report.exercises {
-        out.push_str(&of_exercise(exercise));
+        out.push_str(&render_exercise(exercise));
     }
-    out.push_str(&by_law(&report.course));
+    out.push_str(&render_breaches(&report.course));
     let exercises = || report.exercises.iter();
     let breaches = report.course.len() + exercises().map(|it| it.breaches.len()).sum::<usize>();
     let faults = exercises().filter(|it| it.fault.is_some()).count();
@@ -41,7 +41,7 @@ pub fn render(report: &Report) -> String {
     out
 }
 
-fn of_exercise(report: &ExerciseReport) -> String {
+fn render_exercise(report: &ExerciseReport) -> String {
     let sound = report.breaches.is_empty() && report.fault.is_none();
     let mark = if sound {
         format!("{GOOD}ok  {GOOD:#}")
@@ -51,16 +51,16 @@ fn of_exercise(report: &ExerciseReport) -> String {
     let mut out = format!(
         "{mark} {:<22} {QUIET}{}{QUIET:#}\n",
         report.exercise,
-        facts(&report.counts)
+        render_counts(&report.counts)
     );
-    out.push_str(&by_law(&report.breaches));
+    out.push_str(&render_breaches(&report.breaches));
     if let Some(fault) = &report.fault {
         let _ = writeln!(out, "     {BAD}fault{BAD:#}  {}", indented(fault));
     }
     out
 }
 
-fn facts(counts: &Counts) -> String {
+fn render_counts(counts: &Counts) -> String {
     if counts.hidden_tests == 0 {
         return "not tried".to_owned();
     }
@@ -75,7 +75,7 @@ fn facts(counts: &Counts) -> String {
 }
 
 /// Lists sorted breaches, with a heading for each check.
-fn by_law(breaches: &[Breach]) -> String {
+fn render_breaches(breaches: &[Breach]) -> String {
     let mut out = String::new();
     for law in breaches.chunk_by(|one, other| one.law == other.law) {
         let number = law[0].law.number();

@@ -17,7 +17,7 @@ const PARALLEL_TESTS: usize = 12;
 /// Tries the starter and the default-value stub, and finds every test that either passes.
 pub(super) fn check(exercise: &ExerciseUnderTest) -> Outcome {
     let mut outcome = Outcome::default();
-    let found = match find(exercise) {
+    let found = match try_empty_solutions(exercise) {
         Ok(found) => found,
         Err(error) => {
             outcome.fault = Some(error);
@@ -70,23 +70,23 @@ fn remedy(exercise: &ExerciseUnderTest, test: &str, found_on: usize) -> String {
 
 /// The problems found, each with the names of the empty solutions that have it.
 #[derive(Default)]
-struct Found {
+struct Problems {
     /// The tests that pass.
     passed: BTreeMap<String, Vec<&'static str>>,
     /// The reasons why a solution could not be graded.
     unusable: BTreeMap<String, Vec<&'static str>>,
 }
 
-impl Found {
-    fn passes(&mut self, name: &'static str, test: &str) {
+impl Problems {
+    fn record_pass(&mut self, name: &'static str, test: &str) {
         self.passed.entry(test.to_owned()).or_default().push(name);
     }
 }
 
-fn find(exercise: &ExerciseUnderTest) -> Result<Found, String> {
+fn try_empty_solutions(exercise: &ExerciseUnderTest) -> Result<Problems, String> {
     let Ok(reference) = &exercise.reference else {
         // Check 1 reports the broken reference, from which both solutions are derived.
-        return Ok(Found::default());
+        return Ok(Problems::default());
     };
     // Most of the time goes to the compiler, so it runs once for both.
     if let Some(both) = &exercise.derived.both
@@ -98,7 +98,7 @@ fn find(exercise: &ExerciseUnderTest) -> Result<Found, String> {
     if !found.unusable.is_empty()
         && !matches!(build_as_submission(exercise, reference)?, Built::Ready(_))
     {
-        return Ok(Found::default());
+        return Ok(Problems::default());
     }
     Ok(found)
 }
@@ -117,8 +117,8 @@ fn build_as_submission(exercise: &ExerciseUnderTest, files: &Files) -> Result<Bu
 }
 
 /// Runs every hidden test on each of the two in their shared binary.
-fn run_together(exercise: &ExerciseUnderTest, binary: &TestBinary) -> Result<Found, String> {
-    let mut found = Found::default();
+fn run_together(exercise: &ExerciseUnderTest, binary: &TestBinary) -> Result<Problems, String> {
+    let mut found = Problems::default();
     let options = grade::Options {
         jobs: PARALLEL_TESTS,
         ..exercise.options.for_mutants()
@@ -127,7 +127,7 @@ fn run_together(exercise: &ExerciseUnderTest, binary: &TestBinary) -> Result<Fou
         let cases = exercise.cases(&binary.tests, place as u32);
         for result in exercise.run(binary, &cases, &options)? {
             if result.status == Status::Passed {
-                found.passes(name, &result.name);
+                found.record_pass(name, &result.name);
             }
         }
     }
@@ -135,8 +135,8 @@ fn run_together(exercise: &ExerciseUnderTest, binary: &TestBinary) -> Result<Fou
 }
 
 /// Grades the starter and the stub separately, which shows which of them does not compile.
-fn grade_separately(exercise: &ExerciseUnderTest) -> Result<Found, String> {
-    let mut found = Found::default();
+fn grade_separately(exercise: &ExerciseUnderTest) -> Result<Problems, String> {
+    let mut found = Problems::default();
     for (name, admitted) in &exercise.derived.each {
         let verdict = grade_ours(
             &exercise.kit,
@@ -148,7 +148,7 @@ fn grade_separately(exercise: &ExerciseUnderTest) -> Result<Found, String> {
             score::Outcome::Graded => {
                 let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
                 for test in tests.filter(|test| test.status == Status::Passed) {
-                    found.passes(name, &test.name);
+                    found.record_pass(name, &test.name);
                 }
             }
             score::Outcome::GraderFault => return Err(findings(&verdict)),

@@ -14,7 +14,7 @@ use verdict::course::{Course, Exercise};
 
 /// Runs the static checks of one exercise.
 pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
-    unfilled(course, name, report);
+    check_placeholders(course, name, report);
     // Opening the exercise reports a faulty spec.
     let Ok(exercise) = course.exercise(name) else {
         return;
@@ -32,7 +32,7 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
 }
 
 /// Reports all placeholders in a single breach, so that sorting does not disturb their order.
-fn unfilled(course: &Course, name: &str, report: &mut ExerciseReport) {
+fn check_placeholders(course: &Course, name: &str, report: &mut ExerciseReport) {
     let places = scaffold::unfilled(course, name).into_iter();
     let places: Vec<String> = places
         .map(|place| {
@@ -60,6 +60,7 @@ fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseRepo
         Ok(handout) => handout,
         Err(error) => return report.breach(Law::Handout, &culprit, error.to_string()),
     };
+    // Opening the exercise reports a contract or a public test that cannot be read.
     let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
     for breach in handout::check_length(&handout, exercise.spec.handout_words) {
         report_breach(Law::Length, breach, &culprit, report);

@@ -29,7 +29,7 @@ pub(super) fn slides(text: &str, course: &Course, units: &[Unit]) -> Result<Stri
 
     let resolve = |target: &str| address(target, course, units);
     let mut images = markdown::images(text).into_iter();
-    if let Some(image) = images.find(|it| resolve(&it.target).is_none()) {
+    if let Some(image) = images.find(|image| resolve(&image.target).is_none()) {
         let message = format!("the book does not contain the image `{}`", image.target);
         let remedy = "move it to docs/book/drawings";
         return Err(HandoutBreach::at(image.line, message, remedy));
@@ -41,7 +41,9 @@ pub(super) fn slides(text: &str, course: &Course, units: &[Unit]) -> Result<Stri
         let body = html::render(&slide.body, &resolve, &mut |comment, offset| {
             let line = slide.lines_before + 1 + slide.body[..offset].matches('\n').count();
             references::parse(comment, course, units)
-                .and_then(|reference| reference.map_or(Ok(String::new()), |it| content.add(it)))
+                .and_then(|reference| {
+                    reference.map_or(Ok(String::new()), |reference| content.add(reference))
+                })
                 .map_err(|error| HandoutBreach::at(line, error.message, error.remedy))
         })?;
 
@@ -112,7 +114,7 @@ fn split(text: &str) -> Vec<Slide> {
     }
 
     slides.push(slide);
-    slides.retain(|it| !it.body.trim().is_empty() || it.notes.is_some());
+    slides.retain(|slide| !slide.body.trim().is_empty() || slide.notes.is_some());
     slides
 }
 
@@ -121,7 +123,7 @@ fn minutes_and_notes(notes: &str) -> (u16, &str) {
     let timed = notes
         .trim_start()
         .strip_prefix('(')
-        .and_then(|it| it.split_once("min)"));
+        .and_then(|rest| rest.split_once("min)"));
     let timed = timed.and_then(|(minutes, rest)| Some((minutes.trim().parse().ok()?, rest)));
     timed.unwrap_or((0, notes))
 }

@@ -72,7 +72,10 @@ fn find_story<'a>(target: &str, units: &'a [Unit]) -> Result<Reference<'a>, Refe
 
     let (exercise, name) = path.split_once('/').unwrap_or((path, ""));
     let unit = find_unit(exercise, units)?;
-    let stories = unit.stories.iter().map(|it| (&*it.narration.name, it));
+    let stories = unit
+        .stories
+        .iter()
+        .map(|story| (&*story.narration.name, story));
     let story = find(&format!("story of {exercise}"), name, stories)?;
     Ok(Reference::Story(unit, story, runs))
 }
@@ -90,20 +93,25 @@ fn find_question(
         message: error.to_string(),
         remedy: format!("correct {}", chapter::QUIZZES),
     })?;
-    let exercises = units.iter().map(|it| (it.name(), &it.exercise.spec.quiz));
+    let exercises = units
+        .iter()
+        .map(|unit| (unit.name(), &unit.exercise.spec.quiz));
     let quizzes = exercises.chain(chapters.iter().map(|(name, quiz)| (&**name, quiz)));
     let quiz = find("quiz", name.trim(), quizzes)?;
 
     let found: Vec<_> = quiz
         .iter()
-        .filter(|it| one_line(&it.question).starts_with(words))
+        .filter(|question| one_line(&question.question).starts_with(words))
         .collect();
     if let [question] = found[..] {
         return Ok(question.clone());
     }
     let message = format!("{} questions of {name} begin with `{words}`", found.len());
     let mut remedy = "copy the first words of exactly one of these:".to_owned();
-    remedy.extend(quiz.iter().map(|it| format!("\n  {}", it.question)));
+    remedy.extend(
+        quiz.iter()
+            .map(|question| format!("\n  {}", question.question)),
+    );
     Err(ReferenceError { message, remedy })
 }
 

@@ -49,7 +49,7 @@ impl<'a> Matching<'a> {
             .iter()
             .partition(|block| self.blocks_like(block).is_empty());
         for block in known {
-            self.header(block);
+            self.check_header(block);
         }
         for block in &added {
             self.add_block(block);
@@ -65,11 +65,11 @@ impl<'a> Matching<'a> {
                 let message = "the mutant has this item twice".to_owned();
                 self.misfit(slot.whole.start, slot.key.to_string(), message, "keep one");
             } else {
-                self.slot(slot);
+                self.match_slot(slot);
             }
         }
         for import in &own.imports {
-            self.import(import);
+            self.add_import(import);
         }
         for range in &own.nameless {
             if !added.iter().any(|block| encloses(&block.whole, range)) {
@@ -113,7 +113,7 @@ impl<'a> Matching<'a> {
                 self.changes.push(Change { path, edit });
                 self.changed = true;
             }
-            Err((message, remedy)) => self.misfit_at(line, item.to_owned(), message, &remedy),
+            Err(error) => self.misfit_at(line, item.to_owned(), error.message, error.remedy),
         }
     }
 
@@ -127,7 +127,7 @@ impl<'a> Matching<'a> {
     }
 
     /// Checks that a block has the same header as its counterpart in the reference.
-    fn header(&mut self, block: &Block) {
+    fn check_header(&mut self, block: &Block) {
         let code = |lexed: &Lexed<'_>, range: &Range<usize>| -> Vec<String> {
             let tokens = lexed.tokens_in(range).iter();
             tokens
@@ -152,7 +152,7 @@ impl<'a> Matching<'a> {
         self.misfit(block.header.start, block.scope.to_string(), message, remedy);
     }
 
-    fn slot(&mut self, slot: &Slot) {
+    fn match_slot(&mut self, slot: &Slot) {
         let candidates: Vec<&Slot> = self
             .reference
             .outline
@@ -172,14 +172,14 @@ impl<'a> Matching<'a> {
     }
 
     fn replace(&mut self, slot: &Slot, theirs: &'a Slot) {
-        let with_attributes = slot.attributes || slot.attributes_count;
+        let with_attributes = slot.has_attributes || slot.compares_attributes;
         let (own, old) = if with_attributes {
             (slot.attributed.clone(), theirs.attributed.clone())
         } else {
             (slot.code.clone(), theirs.code.clone())
         };
         let lexed = &self.reference.lexed[theirs.file.as_str()];
-        let elements = self.elements(&own, &slot.whole);
+        let elements = self.claim_elements(&own, &slot.whole);
         let origin = Origin {
             file: &theirs.file,
             line: lexed.line(old.start),

@@ -5,48 +5,50 @@ use std::ops::Range;
 use crate::mutant::outline::{Outline, Scope, Slot};
 use crate::mutant::walk::scope_of;
 
+/// Why a `Removes:` line does not name exactly one item.
+pub(super) struct LookupError {
+    pub(super) message: String,
+    pub(super) remedy: &'static str,
+}
+
 /// Returns the file and byte range of the item `named`.
-///
-/// # Errors
-///
-/// Returns a message and a remedy unless exactly one item matches.
 pub(super) fn find(
     named: &str,
     reference: &Outline,
-) -> Result<(String, Range<usize>), (String, String)> {
+) -> Result<(String, Range<usize>), LookupError> {
     let found = if named.starts_with("impl") {
-        impls(named, reference)?
+        find_impls(named, reference)?
     } else {
         let path = without_keyword(named);
         reference
             .slots
             .iter()
-            .filter(|slot| means(path, slot))
+            .filter(|slot| names_slot(path, slot))
             .map(|slot| (slot.file.clone(), slot.whole.clone()))
             .collect()
     };
     match <[_; 1]>::try_from(found) {
         Ok([one]) => Ok(one),
-        Err(found) if found.is_empty() => Err((
-            format!("the reference has no `{named}`"),
-            "name an `impl Trait for Type`, a `Type::item` or a free item as the reference has it"
-                .to_owned(),
-        )),
-        Err(_) => Err((
-            format!("the reference has several `{named}`"),
-            "put the module path in front".to_owned(),
-        )),
+        Err(found) if found.is_empty() => Err(LookupError {
+            message: format!("the reference has no `{named}`"),
+            remedy: "name an `impl Trait for Type`, a `Type::item` or a free item as the \
+                     reference has it",
+        }),
+        Err(_) => Err(LookupError {
+            message: format!("the reference has several `{named}`"),
+            remedy: "put the module path in front",
+        }),
     }
 }
 
 type Places = Vec<(String, Range<usize>)>;
 
-fn impls(header: &str, reference: &Outline) -> Result<Places, (String, String)> {
+fn find_impls(header: &str, reference: &Outline) -> Result<Places, LookupError> {
     let item = syn::parse_str::<syn::ItemImpl>(&format!("{header} {{}}")).map_err(|error| {
-        (
-            format!("`{header}` is not an impl header: {error}"),
-            "write `impl Drop for Lock`".to_owned(),
-        )
+        LookupError {
+            message: format!("`{header}` is not an impl header: {error}"),
+            remedy: "write `impl Drop for Lock`",
+        }
     })?;
     let scope = scope_of(&item);
     let like = |is_alike: fn(&Scope, &Scope) -> bool| -> Places {
@@ -99,7 +101,7 @@ fn without_keyword(named: &str) -> &str {
 }
 
 /// Whether `path` is a suffix of the item's full path.
-fn means(path: &str, slot: &Slot) -> bool {
+fn names_slot(path: &str, slot: &Slot) -> bool {
     let bare = |name: &str| name.split('<').next().unwrap_or_default().to_owned();
     let mut full = slot.key.module.clone();
     match &slot.key.scope {

@@ -86,8 +86,10 @@ impl Rules<'_> {
                 _ => return None,
             },
             syn::Expr::Path(path) => {
-                self.constants
-                    .get(&*path.path.segments.last()?.ident.to_string())?;
+                let name = path.path.segments.last()?.ident.to_string();
+                if !self.constants.contains(name.as_str()) {
+                    return None;
+                }
                 format!("{} / 2", &self.text[path.span().byte_range()])
             }
             _ => return None,
@@ -117,7 +119,7 @@ impl Rules<'_> {
         }
     }
 
-    fn stops_after_the_first(&mut self, body: &syn::Block) {
+    fn break_after_first_round(&mut self, body: &syn::Block) {
         let end = body.brace_token.span.close().byte_range().start;
         let change = "the loop stops after its first round".to_owned();
         self.replace(end..end, "; break; ", change);
@@ -210,12 +212,12 @@ impl<'ast> Visit<'ast> for Rules<'_> {
     }
 
     fn visit_expr_for_loop(&mut self, each: &'ast syn::ExprForLoop) {
-        self.stops_after_the_first(&each.body);
+        self.break_after_first_round(&each.body);
         visit::visit_expr_for_loop(self, each);
     }
 
     fn visit_expr_while(&mut self, while_: &'ast syn::ExprWhile) {
-        self.stops_after_the_first(&while_.body);
+        self.break_after_first_round(&while_.body);
         visit::visit_expr_while(self, while_);
     }
 

@@ -91,7 +91,7 @@ impl Explanations {
         let mut kinds = Vec::new();
         for (number, line) in (1..).zip(lines.lines().map(str::trim)) {
             if !line.is_empty() && !line.starts_with('#') {
-                match check_line(line, handout, &mut open) {
+                match take_survivor(line, handout, &mut open) {
                     Ok(kind) => kinds.push(kind),
                     Err(problem) => problems.push(format!("{FILE}:{number}: {problem}")),
                 }
@@ -124,8 +124,9 @@ impl Explanations {
     }
 }
 
-/// Removes the survivor that `line` explains from `open`.
-fn check_line(line: &str, handout: &str, open: &mut BTreeSet<&str>) -> Result<Kind, String> {
+/// Removes the survivor that `line` explains from `open`, and returns its kind. An error says what
+/// is wrong with the line.
+fn take_survivor(line: &str, handout: &str, open: &mut BTreeSet<&str>) -> Result<Kind, String> {
     let Survivor { name, kind, reason } = Survivor::parse(line).ok_or(
         "expected `MUTANT: KIND: REASON`, with the kind `equivalent`, `unspecified` or `gap`",
     )?;

@@ -87,7 +87,9 @@ fn compile(
                     return Err(first.unwrap_or_default());
                 }
                 viable.retain(|number, _| !wrong.contains(number));
-                probed.take_if(|_| wrong.contains(&PROBED));
+                if wrong.contains(&PROBED) {
+                    probed = None;
+                }
             }
         }
     }

@@ -14,11 +14,11 @@ use crate::mutant::outline::{Block, Import, Scope, Slot};
 
 impl Matching<'_> {
     pub(super) fn add_block(&mut self, block: &Block) {
-        let elements = self.elements(&block.whole, &block.whole);
-        if !marked(&elements) {
+        let elements = self.claim_elements(&block.whole, &block.whole);
+        if !has_marked_line(&elements) {
             let others = self.reference.outline.blocks.iter();
             let names: Vec<String> = others.map(|other| other.scope.to_string()).collect();
-            return self.not_found(block.whole.start, block.scope.to_string(), &names);
+            return self.report_unknown(block.whole.start, block.scope.to_string(), &names);
         }
         self.check_added(&elements, block.scope.to_string(), &block.whole);
         self.add_to_module(&block.module, &block.whole, &block.scope.to_string());
@@ -26,11 +26,11 @@ impl Matching<'_> {
 
     pub(super) fn add_slot(&mut self, slot: &Slot) {
         let name = slot.key.to_string();
-        let elements = self.elements(&slot.whole, &slot.whole);
-        if !marked(&elements) {
+        let elements = self.claim_elements(&slot.whole, &slot.whole);
+        if !has_marked_line(&elements) {
             let others = self.reference.outline.slots.iter();
             let names: Vec<String> = others.map(|other| other.key.to_string()).collect();
-            return self.not_found(slot.code.start, name, &names);
+            return self.report_unknown(slot.code.start, name, &names);
         }
         self.check_added(&elements, name.clone(), &slot.whole);
         if slot.key.scope == Scope::Free {
@@ -50,7 +50,7 @@ impl Matching<'_> {
         });
     }
 
-    pub(super) fn import(&mut self, import: &Import) {
+    pub(super) fn add_import(&mut self, import: &Import) {
         let theirs = self.reference.outline.imports.iter();
         let known: Vec<&(String, String)> = theirs
             .filter(|other| other.module == import.module)
@@ -65,7 +65,7 @@ impl Matching<'_> {
             leaf.1 != "_" && leaf.1 != "*" && known.iter().any(|known| known.1 == leaf.1)
         };
         let item = format!("use {}", import.leaves[0].0);
-        let elements = self.elements(&import.whole, &import.whole);
+        let elements = self.claim_elements(&import.whole, &import.whole);
         if !present.is_empty() {
             let message = format!("the reference imports `{}` already", present[0].0);
             self.misfit(import.whole.start, item, message, "import only what is new");
@@ -112,7 +112,7 @@ impl Matching<'_> {
         self.report_differences(item, comparison.differences);
     }
 
-    fn not_found(&mut self, offset: usize, item: String, names: &[String]) {
+    fn report_unknown(&mut self, offset: usize, item: String, names: &[String]) {
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         let nearest = get_close_matches(item.as_str(), &names, 1, 0.5);
         let message = nearest.first().map_or_else(
@@ -124,7 +124,7 @@ impl Matching<'_> {
     }
 }
 
-fn marked(elements: &[Element]) -> bool {
+fn has_marked_line(elements: &[Element]) -> bool {
     elements
         .iter()
         .any(|element| matches!(element, Element::Code(_, true)))

@@ -22,6 +22,7 @@ pub(super) struct Matching<'a> {
     pub(super) reference: &'a Outlined<'a>,
     pub(super) changes: Vec<Change>,
     pub(super) changed: bool,
+    /// The lines whose markers belong to an item.
     pub(super) claimed: BTreeSet<usize>,
     pub(super) misfits: Vec<Misfit>,
 }
@@ -54,9 +55,13 @@ impl<'a> Matching<'a> {
         })
     }
 
-    /// The lines of `code` and the markers that belong to the item at `whole`: those above it
-    /// (below the item before) and those on its lines.
-    pub(super) fn elements(&mut self, code: &Range<usize>, whole: &Range<usize>) -> Vec<Element> {
+    /// Returns the lines of `code` with the markers of the item at `whole`: those on its lines, and
+    /// those between it and the previous item. It records these markers as used.
+    pub(super) fn claim_elements(
+        &mut self,
+        code: &Range<usize>,
+        whole: &Range<usize>,
+    ) -> Vec<Element> {
         let before = self.lexed.code_before(whole.start);
         let after = before.map_or(1, |token| self.lexed.line(token.range.end - 1) + 1);
         let first = after.min(self.lexed.line(whole.start));
