@@ -9,7 +9,7 @@ mod printed;
 mod tests;
 
 use std::collections::HashMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use grader::authoring::exam::{Pool, Scope};
 use grader::course::{Course, Exercise};
@@ -113,9 +113,9 @@ impl Exam {
 
         let scratch = tempfile::tempdir().map_err(ClassError::Scratch)?;
         let mut by_id: HashMap<&Id, Vec<&HandIn>> = HashMap::new();
-        for hand_in in &found.hand_ins {
-            for id in hand_in.counts_for().flat_map(|member| &member.ids) {
-                by_id.entry(id).or_default().push(hand_in);
+        for upload in &found.hand_ins {
+            for id in upload.counts_for().flat_map(|member| &member.ids) {
+                by_id.entry(id).or_default().push(upload);
             }
         }
 
@@ -123,21 +123,11 @@ impl Exam {
             let is_student = |person: &Person| student.ids.iter().all(|id| person.ids.contains(id));
             let candidates = student.ids.first().and_then(|id| by_id.get(id));
             let mut candidates = candidates.into_iter().flatten();
-            let hand_in = candidates.find(|hand_in| hand_in.counts_for().any(is_student));
-            let files = hand_in
-                .ok_or("no submission was found".to_owned())
-                .and_then(|hand_in| {
-                    let mut opened = Opened::new(class, &exercises, hand_in, scratch.path());
-                    let (_, submission) = opened
-                        .submissions
-                        .pop()
-                        .ok_or_else(|| opened.questions.join("; "))?;
-                    submission
-                        .map(|submission| submission.files)
-                        .map_err(|error| {
-                            replace_path(&error.to_string(), &opened.path, &hand_in.label)
-                        })
-                });
+            let upload = candidates.find(|upload| upload.counts_for().any(is_student));
+            let files = match upload {
+                Some(upload) => read_sources(class, &exercises, upload, scratch.path()),
+                None => Err("no submission was found".to_owned()),
+            };
             if let Err(reason) = &files {
                 self.notes.push(format!(
                     "no oral check for {}: {reason}",
@@ -174,5 +164,24 @@ impl Exam {
             || Pool::build(course, exercise, deal::hash(seed)).map_err(|error| error.to_string());
         on_a_deep_stack(|| edition.papers(pool))
             .map_err(|error| ExamError::Course(error.to_string()))?
+    }
+}
+
+/// Returns the sources that `upload` has for the exam's exercise, or the reason why it has none.
+fn read_sources(
+    class: &Class<'_>,
+    exercises: &[Exercise],
+    upload: &HandIn,
+    scratch: &Path,
+) -> Result<Files, String> {
+    let mut opened = Opened::new(class, exercises, upload, scratch);
+    match opened.submissions.pop() {
+        Some((_, Ok(submission))) => Ok(submission.files),
+        Some((_, Err(error))) => Err(replace_path(
+            &error.to_string(),
+            &opened.path,
+            &upload.label,
+        )),
+        None => Err(opened.questions.join("; ")),
     }
 }

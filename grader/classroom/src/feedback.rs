@@ -34,7 +34,7 @@ enum Part<'a> {
     /// The results of the tests.
     Tested(&'a Standings, Box<Entry>),
     /// A correction without a submission.
-    Given(&'a Standings, &'a Absent),
+    Corrected(&'a Standings, &'a Absent),
 }
 
 /// The standings of one exercise, indexed by student.
@@ -45,7 +45,7 @@ struct ByStudent<'a> {
 }
 
 impl<'a> ByStudent<'a> {
-    fn of(standings: &'a Standings) -> Self {
+    fn new(standings: &'a Standings) -> Self {
         let entries = standings.entries.iter();
         let absent = standings.absent.iter();
         Self {
@@ -57,7 +57,7 @@ impl<'a> ByStudent<'a> {
 }
 
 /// A function that loads an entry's full verdicts.
-type Detailed<'a, E> = &'a dyn Fn(&Standings, &Entry) -> Result<Entry, E>;
+type LoadDetails<'a, E> = &'a dyn Fn(&Standings, &Entry) -> Result<Entry, E>;
 
 /// The readers of a feedback file.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -71,12 +71,12 @@ enum Reader {
 pub(crate) fn write<E: From<FeedbackError>>(
     run: &Run,
     standings: &[Standings],
-    detailed: Detailed<'_, E>,
+    load_details: LoadDetails<'_, E>,
     lists: &[impl AsRef<Path>],
     to: &Path,
 ) -> Result<Vec<Note>, E> {
     let layout = layout(run.platform);
-    let by_student: Vec<ByStudent<'_>> = standings.iter().map(ByStudent::of).collect();
+    let by_student: Vec<ByStudent<'_>> = standings.iter().map(ByStudent::new).collect();
     let (mut writer, mut in_folder) = match to.extension() {
         Some(end) if end.eq_ignore_ascii_case("zip") => (Writer::zip(layout, to)?, None),
         _ => (
@@ -97,22 +97,21 @@ pub(crate) fn write<E: From<FeedbackError>>(
     let mut notes = Vec::new();
     // Write the feedback for each submission. Items without a Moodle folder are held back until the
     // worksheet has supplied one.
-    let mut items = Vec::new();
+    let mut held_back = Vec::new();
     let mut audiences = Vec::new();
     let mut differing = Vec::new();
-    for (hand_in, owners) in run.hand_ins.iter().zip(&run.owners) {
-        let mut own = Vec::new();
+    for (upload, owners) in run.hand_ins.iter().zip(&run.owners) {
+        let mut parts_by_member = Vec::new();
         for &owner in owners {
-            own.push((
-                owner,
-                parts(&by_student, detailed, owner, Some(&hand_in.label))?,
-            ));
+            let parts = parts(&by_student, load_details, owner, Some(&upload.label))?;
+            if !parts.is_empty() {
+                parts_by_member.push(parts);
+            }
         }
-        own.retain(|(_, parts)| !parts.is_empty());
-        let audience = audience(&hand_in.label, own.iter().flat_map(|(_, parts)| parts));
-        for item in for_members(hand_in, layout, &own, &mut differing) {
+        let audience = audience(&upload.label, parts_by_member.iter().flatten());
+        for item in for_members(upload, layout, &parts_by_member, &mut differing) {
             if layout == Layout::Moodle && !item.has_moodle_folder() {
-                items.push(item);
+                held_back.push(item);
                 audiences.push(audience.clone());
             } else {
                 add(item, &audience)?;
@@ -122,18 +121,10 @@ pub(crate) fn write<E: From<FeedbackError>>(
 
     let present: BTreeSet<StudentKey> = run.owners.iter().flatten().copied().collect();
     // A student with a correction gets feedback even without a submission in this download.
-    let absent = standings.iter().flat_map(|one| &one.absent);
-    let absent = absent.filter(|absent| absent.correction.is_some());
-    let absent = absent.map(|absent| &absent.student);
-    let earlier = standings.iter().flat_map(|one| &one.entries);
-    let earlier = earlier.filter(|entry| entry.standing.correction.is_some());
-    let corrected = earlier.map(|entry| &entry.student).chain(absent);
-    let corrected: BTreeMap<StudentKey, &Person> = corrected
-        .map(|student| (student.key, &student.person))
-        .collect();
+    let corrected = corrected_students(standings);
     // In a team assignment, Moodle would take a student's number for a team's, and deliver the file
     // to the wrong people.
-    let is_team_work = run.hand_ins.iter().any(|hand_in| hand_in.group.is_some());
+    let is_team_work = run.hand_ins.iter().any(|upload| upload.group.is_some());
     let mut without_folder = Vec::new();
     for (key, person) in corrected {
         if present.contains(&key) {
@@ -142,11 +133,11 @@ pub(crate) fn write<E: From<FeedbackError>>(
         if layout == Layout::Moodle && is_team_work {
             without_folder.push(summary::display_name(person));
         } else {
-            let parts = parts(&by_student, detailed, key, None)?;
-            audiences.push(audience(&called(person), &parts));
-            items.push(Feedback {
+            let parts = parts(&by_student, load_details, key, None)?;
+            audiences.push(audience(&name_or_id(person), &parts));
+            held_back.push(Feedback {
                 person: person.clone(),
-                label: called(person),
+                label: name_or_id(person),
                 files: files(&parts, Reader::Student),
             });
         }
@@ -162,21 +153,37 @@ pub(crate) fn write<E: From<FeedbackError>>(
 
     // Address and write the items that were held back.
     if layout == Layout::Moodle {
-        let worksheets = lists
+        let mut worksheets = lists
             .iter()
             .filter_map(|list| Table::read(list.as_ref()).ok());
         // Only a worksheet has participant numbers, so the other rosters fail here.
-        let addressed = worksheets
-            .into_iter()
-            .find_map(|list| address(&mut items, &list).ok());
+        let addressed = worksheets.find_map(|list| address(&mut held_back, &list).ok());
         notes.extend(addressed.into_iter().flatten());
     }
-    for (item, audience) in items.into_iter().zip(&audiences) {
+    for (item, audience) in held_back.into_iter().zip(&audiences) {
         add(item, audience)?;
     }
     notes.extend(in_folder.into_iter().flat_map(Earlier::notes));
     notes.extend(writer.finish()?);
     Ok(notes)
+}
+
+/// Returns the students who have a correction in any of the exercises.
+fn corrected_students(standings: &[Standings]) -> BTreeMap<StudentKey, &Person> {
+    let mut students = BTreeMap::new();
+    for results in standings {
+        for entry in &results.entries {
+            if entry.standing.correction.is_some() {
+                students.insert(entry.student.key, &entry.student.person);
+            }
+        }
+        for absent in &results.absent {
+            if absent.correction.is_some() {
+                students.insert(absent.student.key, &absent.student.person);
+            }
+        }
+    }
+    students
 }
 
 fn audience<'a>(label: &str, parts: impl IntoIterator<Item = &'a Part<'a>>) -> Audience {
@@ -198,74 +205,82 @@ fn layout(platform: Platform) -> Layout {
 /// submission.
 fn parts<'a, E>(
     exercises: &[ByStudent<'a>],
-    detailed: Detailed<'_, E>,
+    load_details: LoadDetails<'_, E>,
     student: StudentKey,
     label: Option<&str>,
 ) -> Result<Vec<Part<'a>>, E> {
-    let part = |exercise: &ByStudent<'a>| {
-        let one = exercise.standings;
+    let mut parts = Vec::new();
+    for exercise in exercises {
+        let standings = exercise.standings;
         let tested = exercise.entries.get(&student).filter(|entry| match label {
             Some(label) => entry.standing.latest.verdict.submission == label,
             None => entry.standing.correction.is_some(),
         });
-        let given = exercise.absent.get(&student).copied();
-        let given = given.filter(|absent| absent.correction.is_some());
-        tested
-            .map(|entry| Ok(Part::Tested(one, Box::new(detailed(one, entry)?))))
-            .or(given.map(|absent| Ok(Part::Given(one, absent))))
-    };
-    exercises.iter().filter_map(part).collect()
+        if let Some(entry) = tested {
+            parts.push(Part::Tested(
+                standings,
+                Box::new(load_details(standings, entry)?),
+            ));
+        } else if let Some(absent) = exercise.absent.get(&student)
+            && absent.correction.is_some()
+        {
+            parts.push(Part::Corrected(standings, absent));
+        }
+    }
+    Ok(parts)
 }
 
 /// Returns the feedback for a submission's members. If their grades differ but the platform makes
 /// them share files, the grades are omitted and the members are added to `differing`.
 fn for_members(
-    hand_in: &HandIn,
+    upload: &HandIn,
     layout: Layout,
-    own: &[(StudentKey, Vec<Part<'_>>)],
+    parts_by_member: &[Vec<Part<'_>>],
     differing: &mut Vec<String>,
 ) -> Vec<Feedback> {
-    let written = own.iter().map(|(_, parts)| files(parts, Reader::Student));
+    let written = parts_by_member
+        .iter()
+        .map(|parts| files(parts, Reader::Student));
     let written: Vec<_> = written.collect();
     let Some((first, others)) = written.split_first() else {
         return Vec::new();
     };
-    let people = own.iter().filter_map(|(_, parts)| person(parts));
+    let people = parts_by_member.iter().filter_map(|parts| person(parts));
     let people: Vec<&Person> = people.collect();
     let for_all = |files: &Vec<(String, Vec<u8>)>| {
-        let members = people.iter();
-        members
-            .map(|person| Feedback::on(hand_in, person, layout, files.clone()))
+        people
+            .iter()
+            .map(|person| Feedback::on(upload, person, layout, files.clone()))
             .collect()
     };
     // A member without feedback of their own can still read a shared folder.
-    let is_for_all = layout == Layout::Plain || own.len() >= hand_in.members.len();
+    let is_for_all = layout == Layout::Plain || parts_by_member.len() >= upload.members.len();
     if is_for_all && others.iter().all(|other| other == first) {
         return for_all(first);
     }
     if layout == Layout::Plain {
         let each = people.iter().zip(&written).map(|(person, files)| {
-            let mut feedback = Feedback::on(hand_in, person, layout, files.clone());
+            let mut feedback = Feedback::on(upload, person, layout, files.clone());
             feedback.label = member_label(&feedback.label, person);
             feedback
         });
         return each.collect();
     }
     differing.extend(people.iter().map(|person| summary::display_name(person)));
-    let shared = files(&own[0].1, Reader::Group);
+    let shared = files(&parts_by_member[0], Reader::Group);
     for_all(&shared)
 }
 
 /// The folder of one member of a group whose grades differ.
 fn member_label(label: &str, member: &Person) -> String {
-    format!("{label} ({})", called(member))
+    format!("{label} ({})", name_or_id(member))
 }
 
 fn person<'a>(parts: &'a [Part<'_>]) -> Option<&'a Person> {
     parts.first().map(|part| &part.student().person)
 }
 
-fn called(person: &Person) -> String {
+fn name_or_id(person: &Person) -> String {
     match person.name.as_str() {
         "" => key(person),
         name => name.to_owned(),
@@ -285,21 +300,21 @@ fn files(parts: &[Part<'_>], reader: Reader) -> Vec<(String, Vec<u8>)> {
 impl Part<'_> {
     fn standings(&self) -> &Standings {
         match self {
-            Self::Tested(standings, _) | Self::Given(standings, _) => standings,
+            Self::Tested(standings, _) | Self::Corrected(standings, _) => standings,
         }
     }
 
     fn student(&self) -> &Student {
         match self {
             Self::Tested(_, entry) => &entry.student,
-            Self::Given(_, absent) => &absent.student,
+            Self::Corrected(_, absent) => &absent.student,
         }
     }
 
     fn verdict(&self) -> Option<&Verdict> {
         match self {
             Self::Tested(_, entry) => Some(&entry.standing.latest.verdict),
-            Self::Given(..) => None,
+            Self::Corrected(..) => None,
         }
     }
 
@@ -307,7 +322,7 @@ impl Part<'_> {
     fn grade(&self) -> String {
         let (grade, passed) = match self {
             Self::Tested(_, entry) => (entry.grade, entry.standing.passed),
-            Self::Given(_, absent) => (absent.grade.unwrap_or_default(), absent.passed),
+            Self::Corrected(_, absent) => (absent.grade.unwrap_or_default(), absent.passed),
         };
         let passed = if passed { "passed" } else { "not passed" };
         let maximum = self.standings().scale.maximum;
@@ -317,7 +332,9 @@ impl Part<'_> {
     fn reasons(&self) -> Vec<String> {
         match self {
             Self::Tested(_, entry) => reasons::all(entry),
-            Self::Given(_, absent) => absent.correction.iter().map(reasons::correction).collect(),
+            Self::Corrected(_, absent) => {
+                absent.correction.iter().map(reasons::correction).collect()
+            }
         }
     }
 
@@ -346,14 +363,16 @@ fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
             }
             texts.push(head);
         }
-        texts.extend(part.heading(reader).map(|text| format!("## {text}")));
-        texts.extend(part.verdict().map(|verdict| {
-            report::render(
+        if let Some(heading) = part.heading(reader) {
+            texts.push(format!("## {heading}"));
+        }
+        if let Some(verdict) = part.verdict() {
+            texts.push(report::render(
                 std::slice::from_ref(verdict),
                 Format::Markdown,
                 &Style::default(),
-            )
-        }));
+            ));
+        }
         texts.join("\n\n")
     });
     parts.collect::<Vec<_>>().join("\n\n")

@@ -13,7 +13,7 @@ pub(crate) struct InFlight {
 /// A lock on one fingerprint, which is released on drop.
 #[derive(Debug)]
 pub(crate) struct Guard<'a> {
-    all: &'a InFlight,
+    in_flight: &'a InFlight,
     fingerprint: String,
 }
 
@@ -27,7 +27,7 @@ impl InFlight {
             .unwrap_or_else(PoisonError::into_inner);
         taken.insert(fingerprint.to_owned());
         Guard {
-            all: self,
+            in_flight: self,
             fingerprint: fingerprint.to_owned(),
         }
     }
@@ -36,12 +36,12 @@ impl InFlight {
 impl Drop for Guard<'_> {
     fn drop(&mut self) {
         let mut taken = self
-            .all
+            .in_flight
             .taken
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
         taken.remove(&self.fingerprint);
-        self.all.freed.notify_all();
+        self.in_flight.freed.notify_all();
     }
 }
 

@@ -59,7 +59,7 @@ pub(crate) fn record(
     saved_at: Timestamp,
 ) -> Result<(), GradebookError> {
     let students = gradebook.students()?;
-    let keys = Keys::of(&students);
+    let keys = Keys::new(&students);
     let ungraded = ungraded
         .iter()
         .filter_map(|&(person, reason)| Some((keys.find(person)?, reason)));
@@ -97,7 +97,7 @@ pub(crate) fn record(
 pub(crate) struct Keys<'a>(HashMap<&'a Id, StudentKey>);
 
 impl<'a> Keys<'a> {
-    pub(crate) fn of(students: &'a [Student]) -> Self {
+    pub(crate) fn new(students: &'a [Student]) -> Self {
         let mut keys = HashMap::new();
         for student in students {
             keys.extend(student.person.ids.iter().map(|id| (id, student.key)));
@@ -105,6 +105,8 @@ impl<'a> Keys<'a> {
         Self(keys)
     }
 
+    /// Looks a person up by their ids. An id that is valid for only one assignment is used only if
+    /// they have no other.
     pub(crate) fn find(&self, person: &Person) -> Option<StudentKey> {
         let is_lasting = |id: &Id| !id.kind.belongs_to_one_assignment();
         let has_lasting = person.ids.iter().any(is_lasting);

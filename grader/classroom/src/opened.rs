@@ -22,11 +22,11 @@ pub(crate) struct Opened<'a> {
 }
 
 impl<'a> Opened<'a> {
-    /// Unpacks `hand_in` into `scratch` if necessary, and looks for the `exercises` in it.
+    /// Unpacks `upload` into `scratch` if necessary, and looks for the `exercises` in it.
     pub(crate) fn new(
         class: &Class<'_>,
         exercises: &'a [Exercise],
-        hand_in: &HandIn,
+        upload: &HandIn,
         scratch: &Path,
     ) -> Self {
         let mut opened = Self {
@@ -36,11 +36,11 @@ impl<'a> Opened<'a> {
             questions: Vec::new(),
             is_unpacked: false,
         };
-        match hand_in.lay_out(scratch) {
+        match upload.lay_out(scratch) {
             Ok(path) => {
                 opened.is_unpacked = path.starts_with(scratch);
                 opened.path = path;
-                opened.read(class, exercises, &hand_in.label);
+                opened.read(class, exercises, &upload.label);
             }
             Err(error) => opened.questions.push(error.to_string()),
         }
@@ -65,7 +65,7 @@ impl<'a> Opened<'a> {
             ));
         }
 
-        let meant: Vec<&Exercise> = match &listed {
+        let wanted: Vec<&Exercise> = match &listed {
             // If the command names a single exercise, the upload need not name it.
             _ if class.exercises.len() == 1 => exercises.iter().collect(),
             Ok(listed) => {
@@ -77,7 +77,7 @@ impl<'a> Opened<'a> {
             }
             Err(_) => Vec::new(),
         };
-        if meant.is_empty() {
+        if wanted.is_empty() {
             self.questions.push(match &listed {
                 Ok(_) => {
                     "no folder in the submission is named after an exercise; name the exercise \
@@ -88,7 +88,7 @@ impl<'a> Opened<'a> {
             });
         }
 
-        for exercise in meant {
+        for exercise in wanted {
             let submission = match &listed {
                 Ok(listed) => listed
                     .submission(&exercise.name, known)

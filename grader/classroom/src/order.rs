@@ -80,10 +80,10 @@ impl Class<'_> {
         for name in self.exercises {
             wanted.insert(course.package_of(name)?);
         }
-        let meant = written
+        let names = written
             .into_iter()
             .filter(|name| wanted.is_empty() || wanted.contains(name));
-        Ok(meant
+        Ok(names
             .map(|name| course.exercise(name))
             .collect::<Result<_, _>>()?)
     }

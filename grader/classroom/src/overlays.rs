@@ -31,7 +31,7 @@ pub enum OverlayError {
         folder.display()
     )]
     NotRecorded {
-        /// The exercise.
+        /// The exercise's package.
         exercise: String,
         /// The folder as it was named then.
         folder: PathBuf,
@@ -74,7 +74,7 @@ struct Choice {
     is_asked_for: bool,
     has_attempts: bool,
     /// The overlays that the gradebooks of `--results-of` used for the exercise.
-    of_parts: Vec<Files>,
+    from_shards: Vec<Files>,
 }
 
 impl Choice {
@@ -102,6 +102,7 @@ impl Overlays {
         parts: &[Gradebook],
     ) -> Result<Self, OverlayError> {
         if let Some(folder) = named {
+            // This only checks that the folder is a valid overlay.
             course.clone().with_overlay(folder)?;
         }
         let asked_for = exercises.iter().map(|name| course.package_of(name));
@@ -115,17 +116,18 @@ impl Overlays {
 
         let mut choices = BTreeMap::new();
         for name in course.written() {
-            let of_parts: Vec<&Overlay> = parts.iter().filter_map(|part| part.get(name)).collect();
-            let used = of_parts.iter().filter(|part| part.is_used);
+            let from_shards: Vec<&Overlay> =
+                parts.iter().filter_map(|part| part.get(name)).collect();
+            let used = from_shards.iter().filter(|part| part.is_used);
             let mut choice = Choice {
                 remembered: stored.remove(name).unwrap_or_default(),
                 named: named.map(|folder| read(folder, name)).transpose()?,
                 is_asked_for: asked_for.is_empty() || asked_for.contains(&name),
                 has_attempts: unrecorded.contains_key(name),
-                of_parts: used.map(|part| part.files.clone()).collect(),
+                from_shards: used.map(|part| part.files.clone()).collect(),
             };
             if !choice.remembered.is_used {
-                choice.remembered = first_overlay(course, name, &choice, &of_parts)?;
+                choice.remembered = first_overlay(course, name, &choice, &from_shards)?;
             }
             if let Some(Some(folder)) = unrecorded.get(name)
                 && choice.remembered.files.is_empty()
@@ -182,7 +184,12 @@ impl Overlays {
             overlay.is_used = was_used || has_worked && (is_graded || choice.has_attempts);
 
             notes.extend(note(name, choice, &overlay, is_graded));
-            if is_graded && choice.of_parts.iter().any(|files| *files != overlay.files) {
+            if is_graded
+                && choice
+                    .from_shards
+                    .iter()
+                    .any(|files| *files != overlay.files)
+            {
                 notes.push(format!(
                     "The gradebooks of --results-of have another overlay for `{name}`. Results \
                      that come from different tests were not used."
@@ -206,14 +213,14 @@ fn first_overlay(
     course: &Course,
     name: &str,
     choice: &Choice,
-    of_parts: &[&Overlay],
+    from_shards: &[&Overlay],
 ) -> Result<Overlay, OverlayError> {
     let has_files = |overlay: &&Overlay| !overlay.files.is_empty();
     if let Some(named) = choice.named.as_ref().filter(has_files) {
         return Ok(named.clone());
     }
 
-    let mut used = choice.of_parts.iter().filter(|files| !files.is_empty());
+    let mut used = choice.from_shards.iter().filter(|files| !files.is_empty());
     if used
         .next()
         .is_some_and(|first| used.any(|other| other != first))
@@ -221,12 +228,13 @@ fn first_overlay(
     {
         return Err(OverlayError::Conflict(name.to_owned()));
     }
-    let of_part = of_parts
+    let from_shard = from_shards
         .iter()
         .copied()
         .filter(has_files)
         .max_by_key(|part| part.is_used);
-    if let Some(part) = of_part.filter(|part| part.is_used || choice.remembered.folder.is_none()) {
+    if let Some(part) = from_shard.filter(|part| part.is_used || choice.remembered.folder.is_none())
+    {
         let mut overlay = part.clone();
         overlay.is_used = false;
         return Ok(overlay);
@@ -298,38 +306,46 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
             command()
         )
     };
-    let folder = overlay.folder.as_deref();
-    match &choice.named {
-        Some(named) if named.files != overlay.files && (is_graded || !named.files.is_empty()) => {
-            named.folder.as_deref().map(not_applied)
+
+    // With `--overlay`, report only what the instructor may not expect.
+    if let Some(named) = &choice.named {
+        if named.files != overlay.files && (is_graded || !named.files.is_empty()) {
+            return named.folder.as_deref().map(not_applied);
         }
-        Some(_) if overlay.files.is_empty() && !choice.remembered.files.is_empty() => {
-            Some(format!(
+        if overlay.files.is_empty() && !choice.remembered.files.is_empty() {
+            return Some(format!(
                 "The overlay {} has nothing for `{name}`, which is graded without an overlay \
                  from now on.",
-                folder?.display()
-            ))
+                overlay.folder.as_deref()?.display()
+            ));
         }
-        Some(_) => None,
-        None if overlay.is_used && folder?.is_dir() && !is_unchanged(folder?, name, overlay) => {
-            folder.map(not_applied)
+        return None;
+    }
+
+    // Without it, report what has become of the remembered folder.
+    let folder = overlay.folder.as_deref()?;
+    let exists = folder.is_dir();
+    if overlay.is_used && exists && !is_unchanged(folder, name, overlay) {
+        return Some(not_applied(folder));
+    }
+    if !is_graded {
+        return None;
+    }
+    let folder = folder.display();
+    if overlay.files.is_empty() {
+        if exists || choice.remembered.is_used {
+            return None;
         }
-        None if !is_graded => None,
-        None if !folder?.is_dir() && overlay.files.is_empty() => (!choice.remembered.is_used)
-            .then_some(format!(
-                "The overlay {} is no longer there. It had nothing for `{name}`; if you have \
-                 added something since, pass its new location with --overlay.",
-                folder?.display()
-            )),
-        None if overlay.files.is_empty() => None,
-        None if folder?.is_dir() => Some(format!(
-            "`{name}` is graded with the overlay {}.",
-            folder?.display()
-        )),
-        None => Some(format!(
-            "`{name}` is graded with the gradebook's copy of the overlay {}, because that folder \
-             is no longer there.",
-            folder?.display()
-        )),
+        Some(format!(
+            "The overlay {folder} is no longer there. It had nothing for `{name}`; if you have \
+             added something since, pass its new location with --overlay."
+        ))
+    } else if exists {
+        Some(format!("`{name}` is graded with the overlay {folder}."))
+    } else {
+        Some(format!(
+            "`{name}` is graded with the gradebook's copy of the overlay {folder}, because that \
+             folder is no longer there."
+        ))
     }
 }

@@ -27,19 +27,19 @@ pub fn overview(
     asked: &str,
     open: &[Question],
 ) -> Result<Overview, GradebookError> {
-    let exercises = standings.iter().map(|one| {
-        let entries = one.entries.iter().map(|entry| {
+    let exercises = standings.iter().map(|results| {
+        let entries = results.entries.iter().map(|entry| {
             let report = html::fragment(&entry.standing.attempt.verdict, REPORT_HEADING);
             Ok((entry.clone(), report))
         });
-        exercise(one, entries)
+        exercise(results, entries)
     });
     let exercises = exercises.collect::<Result<_, _>>()?;
-    of_exercises(title, gradebook, standings, exercises, asked, open)
+    from_exercises(title, gradebook, standings, exercises, asked, open)
 }
 
 /// Completes an overview from its `exercises`, which must be in the same order as `standings`.
-pub(crate) fn of_exercises(
+pub(crate) fn from_exercises(
     title: &str,
     gradebook: &Gradebook,
     standings: &[Standings],
@@ -47,22 +47,24 @@ pub(crate) fn of_exercises(
     asked: &str,
     open: &[Question],
 ) -> Result<Overview, GradebookError> {
-    let place = standings.iter().position(|one| one.exercise.name == asked);
-    if let Some(place) = place {
+    let index = standings
+        .iter()
+        .position(|results| results.exercise.name == asked);
+    if let Some(index) = index {
         for question in open {
             for person in &question.people {
-                add_undecided(&mut exercises[place], person, &question.text);
+                add_undecided(&mut exercises[index], person, &question.text);
             }
         }
     }
 
     let mut students = gradebook.students()?;
     let elsewhere = add_ungraded(gradebook, standings, &mut exercises)?;
-    let mut left = gradebook.leavers()?;
-    for entry in standings.iter().flat_map(|one| &one.entries) {
-        left.remove(&entry.student.key);
+    let mut leavers = gradebook.leavers()?;
+    for entry in standings.iter().flat_map(|results| &results.entries) {
+        leavers.remove(&entry.student.key);
     }
-    students.retain(|student| !elsewhere.contains(&student.key) && !left.contains(&student.key));
+    students.retain(|student| !elsewhere.contains(&student.key) && !leavers.contains(&student.key));
     students.sort_by_cached_key(|student| student.person.name.to_lowercase());
     let students = students.into_iter().map(|student| page::Student {
         key: key(&student.person),
@@ -85,12 +87,12 @@ fn add_ungraded(
     standings: &[Standings],
     exercises: &mut [page::Exercise],
 ) -> Result<BTreeSet<StudentKey>, GradebookError> {
-    let entries = standings.iter().flat_map(|one| &one.entries);
+    let entries = standings.iter().flat_map(|results| &results.entries);
     let graded: BTreeSet<StudentKey> = entries.map(|entry| entry.student.key).collect();
     let mut elsewhere = BTreeSet::new();
-    for (one, exercise) in standings.iter().zip(exercises) {
-        let ungraded = gradebook.ungraded(&one.exercise.name)?;
-        for absent in one
+    for (results, exercise) in standings.iter().zip(exercises) {
+        let ungraded = gradebook.ungraded(&results.exercise.name)?;
+        for absent in results
             .absent
             .iter()
             .filter(|absent| absent.correction.is_none())
@@ -121,7 +123,7 @@ pub(crate) fn exercise(
     entries: impl Iterator<Item = Result<(Entry, String), GradebookError>>,
 ) -> Result<page::Exercise, GradebookError> {
     let spec = &standings.exercise.spec;
-    let mut hand_ins = Vec::new();
+    let mut submissions = Vec::new();
     let mut tally = Tally::default();
     let mut last: Option<Timestamp> = None;
     for entry in entries {
@@ -132,9 +134,9 @@ pub(crate) fn exercise(
         }
         let provenance = verdict.provenance.as_ref();
         last = last.max(provenance.and_then(|provenance| provenance.graded_at.parse().ok()));
-        hand_ins.push(hand_in(standings, &entry, report));
+        submissions.push(graded_submission(standings, &entry, report));
     }
-    hand_ins.extend(standings.absent.iter().filter_map(corrected));
+    submissions.extend(standings.absent.iter().filter_map(correction_only));
 
     Ok(page::Exercise {
         id: spec.id.clone(),
@@ -144,7 +146,7 @@ pub(crate) fn exercise(
             passing: standings.scale.of(f64::from(spec.passing_score)),
         },
         graded_at: last.map(|time| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()),
-        hand_ins,
+        hand_ins: submissions,
         criteria: tally.criteria(),
         tests: tally.tests,
     })
@@ -166,16 +168,19 @@ fn without_verdict(person: &Person) -> page::HandIn {
 
 /// Adds a submission without a verdict, unless the student has an earlier one that still counts.
 fn add_undecided(exercise: &mut page::Exercise, person: &Person, why: &str) {
-    let mut hand_in = without_verdict(person);
-    hand_in.remarks.push(why.to_owned());
-    let mut known = exercise.hand_ins.iter();
-    if known.all(|known| known.student != hand_in.student) {
-        exercise.hand_ins.push(hand_in);
+    let mut submission = without_verdict(person);
+    submission.remarks.push(why.to_owned());
+    if exercise
+        .hand_ins
+        .iter()
+        .all(|known| known.student != submission.student)
+    {
+        exercise.hand_ins.push(submission);
     }
 }
 
 /// Returns the page's entry for a student who has a correction but no submission.
-fn corrected(absent: &Absent) -> Option<page::HandIn> {
+fn correction_only(absent: &Absent) -> Option<page::HandIn> {
     let correction = absent.correction.as_ref()?;
     Some(page::HandIn {
         points: absent.grade,
@@ -188,7 +193,7 @@ fn corrected(absent: &Absent) -> Option<page::HandIn> {
     })
 }
 
-fn hand_in(standings: &Standings, entry: &Entry, report: String) -> page::HandIn {
+fn graded_submission(standings: &Standings, entry: &Entry, report: String) -> page::HandIn {
     let standing = &entry.standing;
     let verdict = &entry.standing.attempt.verdict;
     let before = verdict
@@ -225,7 +230,10 @@ struct Tally {
 impl Tally {
     fn add(&mut self, verdict: &Verdict) {
         if self.graded == 0 {
-            verdict.criteria.iter().for_each(|row| self.begin(row));
+            verdict
+                .criteria
+                .iter()
+                .for_each(|row| self.add_criterion(row));
         }
         self.graded += 1;
         for (sum, row) in self.sums.iter_mut().zip(&verdict.criteria) {
@@ -242,7 +250,7 @@ impl Tally {
         }
     }
 
-    fn begin(&mut self, row: &Row) {
+    fn add_criterion(&mut self, row: &Row) {
         self.sums.push(page::Criterion {
             name: row.name.clone(),
             maximum: f64::from(row.max),

@@ -36,7 +36,7 @@ pub fn render(overview: &Overview) -> String {
 
 /// Renders the page with a [`mistakes::section`] for each exercise.
 pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
-    let places = StudentIndex::of(overview);
+    let roster = StudentIndex::new(overview);
     let style = format!("{}{STYLE}", grader::report::html::STYLE);
     let title = match overview.title.trim() {
         "" => "Class".to_owned(),
@@ -57,16 +57,16 @@ pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
             body {
                 main {
                     h1 { (title) }
-                    (contents(overview, places.students.len()))
+                    (contents(overview, roster.students.len()))
                     @if overview.exercises.len() > 1 { (exercise::table(overview)) }
                     @if overview.without_names {
                         (exercise::sections(overview, mistakes, None))
                     } @else {
-                        (attention::section(overview, &places))
+                        (attention::section(overview, &roster))
                         (similar::section(&overview.similar))
-                        (exercise::sections(overview, mistakes, Some(&places)))
-                        (students::section(overview, &places))
-                        (reports::section(overview, &places))
+                        (exercise::sections(overview, mistakes, Some(&roster)))
+                        (students::section(overview, &roster))
+                        (reports::section(overview, &roster))
                     }
                 }
                 @if !overview.without_names { script { (PreEscaped(SCRIPT)) } }
@@ -78,7 +78,7 @@ pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
 
 /// Renders the totals and the navigation links.
 fn contents(overview: &Overview, students: usize) -> Markup {
-    let hand_ins: usize = overview
+    let submissions: usize = overview
         .exercises
         .iter()
         .map(|exercise| exercise.hand_ins.len())
@@ -86,7 +86,7 @@ fn contents(overview: &Overview, students: usize) -> Markup {
     html! {
         p.quiet {
             (format::count(students, "student", "students")) ", "
-            (format::count(hand_ins, "submission", "submissions"))
+            (format::count(submissions, "submission", "submissions"))
             @if let Some(made) = &overview.made_at { ", as of " (text(made)) }
         }
         @if !overview.without_names { nav aria-label="Contents" {
@@ -112,7 +112,7 @@ mod tests {
 
     #[test]
     fn an_unlisted_or_unnamed_student_is_shown_by_their_key() {
-        let hand_in = |student: &str| HandIn {
+        let submission = |student: &str| HandIn {
             student: student.into(),
             points: Some(f64::NAN),
             outcome: Some(Outcome::Graded),
@@ -136,7 +136,7 @@ mod tests {
                     passing: 0.0,
                 },
                 graded_at: None,
-                hand_ins: vec![hand_in("k1"), hand_in("k2")],
+                hand_ins: vec![submission("k1"), submission("k2")],
                 criteria: Vec::new(),
                 tests: Vec::new(),
             }],

@@ -14,39 +14,39 @@ pub(crate) fn roster(files: &[PathBuf], zone: &TimeZone) -> Result<Option<Roster
 
 /// Reads each of the `files` as a separate roster.
 pub(crate) fn read(files: &[PathBuf], zone: &TimeZone) -> Result<Vec<Roster>, RosterError> {
-    let lists = files.iter().map(|file| Roster::read_in(file, zone));
-    lists.collect()
+    let rosters = files.iter().map(|file| Roster::read_in(file, zone));
+    rosters.collect()
 }
 
 /// Merges the rosters, or returns `None` if there are none. Rows with the same email address or
 /// number are one person. A shared login or folder counts only if no such id contradicts it.
-pub(crate) fn merge(lists: Vec<Roster>) -> Option<Roster> {
-    let mut lists = lists.into_iter();
-    let mut all = lists.next()?;
-    let mut places = Places::default();
-    for (at, enrolled) in all.people.iter().enumerate() {
-        places.add(&enrolled.person, at);
+pub(crate) fn merge(rosters: Vec<Roster>) -> Option<Roster> {
+    let mut rosters = rosters.into_iter();
+    let mut merged = rosters.next()?;
+    let mut by_id = IdIndex::default();
+    for (at, enrolled) in merged.people.iter().enumerate() {
+        by_id.add(&enrolled.person, at);
     }
-    for list in lists {
-        all.repeated.extend(list.repeated);
+    for list in rosters {
+        merged.repeated.extend(list.repeated);
         for enrolled in list.people {
-            let place = place_of(&enrolled.person, &all.people, &places);
-            let at = place.unwrap_or(all.people.len());
-            match all.people.get_mut(at) {
+            let found = find_person(&enrolled.person, &merged.people, &by_id);
+            let at = found.unwrap_or(merged.people.len());
+            match merged.people.get_mut(at) {
                 Some(known) => complete(known, enrolled),
-                None => all.people.push(enrolled),
+                None => merged.people.push(enrolled),
             }
-            places.add(&all.people[at].person, at);
+            by_id.add(&merged.people[at].person, at);
         }
     }
-    Some(all)
+    Some(merged)
 }
 
 /// The indices of the people who have each id.
 #[derive(Default)]
-struct Places(HashMap<Id, BTreeSet<usize>>);
+struct IdIndex(HashMap<Id, BTreeSet<usize>>);
 
-impl Places {
+impl IdIndex {
     fn add(&mut self, person: &Person, at: usize) {
         for id in &person.ids {
             self.0.entry(id.clone()).or_default().insert(at);
@@ -55,27 +55,29 @@ impl Places {
 }
 
 /// Finds `person` among the `people` who have been merged so far.
-fn place_of(person: &Person, people: &[Enrolled], places: &Places) -> Option<usize> {
-    let own = |kind| {
+fn find_person(person: &Person, people: &[Enrolled], by_id: &IdIndex) -> Option<usize> {
+    let is_personal = |kind| {
         matches!(
             kind,
             IdKind::StudentNumber | IdKind::Email | IdKind::CanvasUser | IdKind::MoodleParticipant
         )
     };
-    let sharing = |is_meant: &dyn Fn(IdKind) -> bool| -> Vec<usize> {
-        let ids = person.ids.iter().filter(|id| is_meant(id.kind));
-        let found: BTreeSet<&usize> = ids.filter_map(|id| places.0.get(id)).flatten().collect();
+    let sharing = |is_wanted: &dyn Fn(IdKind) -> bool| -> Vec<usize> {
+        let ids = person.ids.iter().filter(|id| is_wanted(id.kind));
+        let found: BTreeSet<&usize> = ids.filter_map(|id| by_id.0.get(id)).flatten().collect();
         found.into_iter().copied().collect()
     };
-    if let Some(&at) = sharing(&own).first() {
+    if let Some(&at) = sharing(&is_personal).first() {
         return Some(at);
     }
     // Two students may share a folder, and a login may have been another student's.
     let differs = |known: &Person| {
-        let mut own = person.ids.iter().filter(|id| own(id.kind));
-        own.any(|id| known.id(id.kind).is_some())
+        person
+            .ids
+            .iter()
+            .any(|id| is_personal(id.kind) && known.id(id.kind).is_some())
     };
-    let mut others = sharing(&|kind| !own(kind));
+    let mut others = sharing(&|kind| !is_personal(kind));
     others.retain(|&at| !differs(&people[at].person));
     match others[..] {
         [only] => Some(only),
@@ -125,9 +127,9 @@ mod tests {
                 "Email,GitHub\nADA@example.org,ada-e\nbob@example.org,bob\n",
             ),
         ];
-        let all = roster(&files, &TimeZone::UTC).unwrap().unwrap();
-        assert_eq!(all.people.len(), 2);
-        let ada = &all.people[0].person;
+        let merged = roster(&files, &TimeZone::UTC).unwrap().unwrap();
+        assert_eq!(merged.people.len(), 2);
+        let ada = &merged.people[0].person;
         assert_eq!(ada.name, "Ada Example");
         assert_eq!(ada.id(IdKind::GitLogin).unwrap().text, "ada-e");
         assert!(roster(&[], &TimeZone::UTC).unwrap().is_none());
@@ -139,10 +141,10 @@ mod tests {
         let path = folder.path().join("list.csv");
         let list = "Name,Email,Folder\nAda,ada@x.org,team1\nBob,bob@x.org,team1\n";
         std::fs::write(&path, list).unwrap();
-        let all = roster(&[path.clone(), path], &TimeZone::UTC)
+        let merged = roster(&[path.clone(), path], &TimeZone::UTC)
             .unwrap()
             .unwrap();
-        let names: Vec<&str> = all
+        let names: Vec<&str> = merged
             .people
             .iter()
             .map(|enrolled| enrolled.person.name.as_str())

@@ -46,7 +46,9 @@ pub fn all(entry: &Entry) -> Vec<String> {
     let latest = standing.latest.number;
     let mut reasons = Vec::new();
     if counts == latest {
-        reasons.extend(lateness(entry).map(|late| capitalized(&late)));
+        if let Some(late) = lateness(entry) {
+            reasons.push(capitalized(&late));
+        }
     } else {
         let points = standing.attempt.verdict.points.unwrap_or_default();
         let own = lateness(entry).map_or(String::new(), |late| format!(", {late}"));
@@ -54,8 +56,9 @@ pub fn all(entry: &Entry) -> Vec<String> {
             "Attempt {counts} of {} counts, with {points} of 100 points{own}",
             standing.attempts
         )));
-        let late = describe(standing.latest_lateness);
-        reasons.extend(late.map(|late| sentence(&format!("Your latest hand-in was {late}"))));
+        if let Some(late) = describe(standing.latest_lateness) {
+            reasons.push(sentence(&format!("Your latest hand-in was {late}")));
+        }
     }
     reasons.extend(standing.correction.iter().map(correction));
     reasons

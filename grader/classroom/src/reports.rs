@@ -51,15 +51,19 @@ impl Reports<'_> {
         asked: &str,
         open: &[Question],
     ) -> Result<Overview, GradebookError> {
-        let exercises = self.standings.iter().enumerate().map(|(exercise, one)| {
-            let entries = one.entries.iter().enumerate().map(|(index, entry)| {
-                let placeholder = format!("{PLACEHOLDER}{exercise} {index}-->");
-                Ok((self.with_details(one, entry)?, placeholder))
+        let exercises = self
+            .standings
+            .iter()
+            .enumerate()
+            .map(|(exercise, results)| {
+                let entries = results.entries.iter().enumerate().map(|(index, entry)| {
+                    let placeholder = format!("{PLACEHOLDER}{exercise} {index}-->");
+                    Ok((self.with_details(results, entry)?, placeholder))
+                });
+                overview::exercise(results, entries)
             });
-            overview::exercise(one, entries)
-        });
         let exercises = exercises.collect::<Result<_, _>>()?;
-        overview::of_exercises(
+        overview::from_exercises(
             title,
             self.gradebook,
             self.standings,
@@ -75,21 +79,23 @@ impl Reports<'_> {
     ///
     /// The gradebook cannot be read, or `to` cannot be written.
     pub fn write_page(&self, overview: &Overview, to: &mut dyn Write) -> io::Result<()> {
-        let mistakes = self.standings.iter().map(|one| {
-            let verdicts = one
+        let mistakes = self.standings.iter().map(|results| {
+            let verdicts = results
                 .entries
                 .iter()
                 .map(|entry| &entry.standing.attempt.verdict);
-            page::mistakes::section(verdicts, &one.exercise.folder)
+            page::mistakes::section(verdicts, &results.exercise.folder)
         });
         let page = page::render_with(overview, &mistakes.collect::<Vec<_>>());
         let mut pieces = page.split(PLACEHOLDER);
         to.write_all(pieces.next().unwrap_or_default().as_bytes())?;
         for piece in pieces {
-            let (one, entry, rest) = self.named_by(piece).ok_or_else(|| {
+            let (results, entry, rest) = self.parse_placeholder(piece).ok_or_else(|| {
                 io::Error::other("the overview was built from different standings")
             })?;
-            let entry = self.with_details(one, entry).map_err(io::Error::other)?;
+            let entry = self
+                .with_details(results, entry)
+                .map_err(io::Error::other)?;
             let report = html::fragment(&entry.standing.attempt.verdict, REPORT_HEADING);
             write!(to, "{report}{rest}")?;
         }
@@ -98,11 +104,15 @@ impl Reports<'_> {
 
     /// Parses the indices of a placeholder at the start of `piece`. Returns its entry and the
     /// remaining text.
-    fn named_by<'p>(&self, piece: &'p str) -> Option<(&Standings, &Entry, &'p str)> {
+    fn parse_placeholder<'p>(&self, piece: &'p str) -> Option<(&Standings, &Entry, &'p str)> {
         let (numbers, rest) = piece.split_once("-->")?;
         let (exercise, index) = numbers.split_once(' ')?;
-        let one = self.standings.get(exercise.parse::<usize>().ok()?)?;
-        Some((one, one.entries.get(index.parse::<usize>().ok()?)?, rest))
+        let results = self.standings.get(exercise.parse::<usize>().ok()?)?;
+        Some((
+            results,
+            results.entries.get(index.parse::<usize>().ok()?)?,
+            rest,
+        ))
     }
 
     /// Writes what [`tables::junit`] returns.
@@ -112,9 +122,11 @@ impl Reports<'_> {
     /// The gradebook cannot be read, or `to` cannot be written.
     pub fn write_junit(&self, to: &mut dyn Write) -> io::Result<()> {
         to.write_all(junit::BEFORE_SUITES.as_bytes())?;
-        for one in self.standings {
-            for entry in &one.entries {
-                let entry = self.with_details(one, entry).map_err(io::Error::other)?;
+        for results in self.standings {
+            for entry in &results.entries {
+                let entry = self
+                    .with_details(results, entry)
+                    .map_err(io::Error::other)?;
                 let key = tables::key(&entry.student.person);
                 to.write_all(junit::suite(&key, &entry.standing.attempt.verdict).as_bytes())?;
             }
@@ -133,11 +145,12 @@ impl Reports<'_> {
         lists: &[impl AsRef<Path>],
         to: &Path,
     ) -> Result<Vec<Note>, ReportError> {
-        let detailed = |one: &Standings, entry: &Entry| Ok(self.with_details(one, entry)?);
-        feedback::write(run, self.standings, &detailed, lists, to)
+        let load_details =
+            |results: &Standings, entry: &Entry| Ok(self.with_details(results, entry)?);
+        feedback::write(run, self.standings, &load_details, lists, to)
     }
 
-    fn with_details(&self, one: &Standings, entry: &Entry) -> Result<Entry, GradebookError> {
-        entry.with_details(self.gradebook, &one.exercise)
+    fn with_details(&self, results: &Standings, entry: &Entry) -> Result<Entry, GradebookError> {
+        entry.with_details(self.gradebook, &results.exercise)
     }
 }

@@ -154,7 +154,7 @@ fn prepare(
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(new) => new.insert(Corpus::create(exercise, to)?),
         };
-        corpus.add_hand_in(owners, files)
+        corpus.add_submission(owners, files)
     })?;
     if corpora.is_empty() && class.exercises.is_empty() {
         return Err(ClassError::WhichExercise.into());
@@ -212,29 +212,29 @@ fn read_class(
     let unclear = found.unclear.iter().map(|unclear| &unclear.hand_in);
     let scratch = tempfile::tempdir().map_err(ClassError::Scratch)?;
     let mut left_out = Vec::new();
-    for hand_in in found.hand_ins.iter().chain(unclear) {
-        let opened = Opened::new(class, exercises, hand_in, scratch.path());
+    for upload in found.hand_ins.iter().chain(unclear) {
+        let opened = Opened::new(class, exercises, upload, scratch.path());
         let mut reasons = opened.questions.clone();
         for (exercise, submission) in &opened.submissions {
             match submission {
-                Ok(submission) => add(exercise, owners(hand_in), &submission.files)?,
+                Ok(submission) => add(exercise, owners(upload), &submission.files)?,
                 Err(_) => reasons.push(format!("has no readable sources of {}", exercise.name)),
             }
         }
         left_out.extend(
             reasons
                 .iter()
-                .map(|reason| format!("{}: {reason}", hand_in.label)),
+                .map(|reason| format!("{}: {reason}", upload.label)),
         );
     }
     Ok(left_out)
 }
 
-fn owners(hand_in: &HandIn) -> String {
-    let names = hand_in.members.iter().map(|member| member.name.as_str());
+fn owners(upload: &HandIn) -> String {
+    let names = upload.members.iter().map(|member| member.name.as_str());
     let names: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
     if names.is_empty() {
-        hand_in.label.clone()
+        upload.label.clone()
     } else {
         names.join(", ")
     }

@@ -23,7 +23,6 @@ mod error;
 mod expected;
 mod form;
 mod functions;
-mod hand_in;
 mod kind;
 mod leftovers;
 mod material;
@@ -34,6 +33,7 @@ mod packing;
 mod random;
 mod signature;
 mod student;
+mod submission;
 mod text;
 mod work;
 mod writer;
@@ -148,7 +148,7 @@ pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, Simulat
         return Err(SimulationError::Students(plan.students));
     }
     let packages = packages(course, &plan.exercises)?;
-    make_empty(to)?;
+    ensure_empty(to)?;
 
     let students = student::class(plan.seed, plan.students);
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
@@ -192,7 +192,7 @@ fn packages(course: &Course, names: &[String]) -> Result<Vec<String>, Simulation
 }
 
 /// Creates `folder`, or checks that it is empty. Existing files might belong to a real class.
-fn make_empty(folder: &Path) -> Result<(), SimulationError> {
+fn ensure_empty(folder: &Path) -> Result<(), SimulationError> {
     let to_error = |error| SimulationError::write(folder, &error);
     std::fs::create_dir_all(folder).map_err(to_error)?;
     let mut entries = std::fs::read_dir(folder).map_err(to_error)?;

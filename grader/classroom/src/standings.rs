@@ -6,8 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use gradebook::rules::Scale;
 use gradebook::standing::standing;
 use gradebook::{
-    Attempt, Change, Correction, Directory, Gradebook, GradebookError, Rules, Standing, Student,
-    StudentKey,
+    Change, Correction, Directory, Gradebook, GradebookError, Rules, Standing, Student, StudentKey,
 };
 use grader::course::{Course, Exercise};
 use grader::grade::scored_anew;
@@ -54,7 +53,7 @@ impl Entry {
         let stored = gradebook.attempts_of(&exercise.name, self.student.key)?;
         let mut entry = self.clone();
         for attempt in [&mut entry.standing.attempt, &mut entry.standing.latest] {
-            if let Some(whole) = stored.iter().find(|one| one.number == attempt.number) {
+            if let Some(whole) = stored.iter().find(|stored| stored.number == attempt.number) {
                 attempt.verdict = current_verdict(exercise, &whole.verdict);
             }
         }
@@ -96,39 +95,39 @@ pub fn standings(
     rules: &Rules,
     exercises: &[Exercise],
 ) -> Result<Vec<Standings>, GradebookError> {
-    let standings = read(
+    let standings = compute(
         gradebook,
         rules,
         exercises,
         Detail::Reports,
         &BTreeSet::new(),
     )?;
-    with_changes(gradebook, standings)
+    record_points(gradebook, standings)
 }
 
 /// Stores the points of `standings`, and fills in which have changed.
-fn with_changes(
+fn record_points(
     gradebook: &mut Gradebook,
     mut standings: Vec<Standings>,
 ) -> Result<Vec<Standings>, GradebookError> {
-    for one in &mut standings {
-        let corrected = one.absent.iter().filter_map(|absent| {
+    for results in &mut standings {
+        let corrected = results.absent.iter().filter_map(|absent| {
             let correction = absent.correction.as_ref()?;
             Some((absent.student.key, correction.points))
         });
-        let points = one
+        let points = results
             .entries
             .iter()
             .map(|entry| (entry.student.key, entry.standing.points));
-        one.changes =
-            gradebook.tell_points(&one.exercise.name, &points.chain(corrected).collect())?;
+        results.changes =
+            gradebook.tell_points(&results.exercise.name, &points.chain(corrected).collect())?;
     }
     Ok(standings)
 }
 
 /// Computes the standings, leaving `changes` empty. A student spends no late days on an exercise
 /// from which they are `excused`.
-fn read(
+fn compute(
     gradebook: &Gradebook,
     rules: &Rules,
     exercises: &[Exercise],
@@ -180,9 +179,9 @@ fn read(
     }
 
     // Restore the caller's order.
-    all.sort_by_key(|one| {
+    all.sort_by_key(|results| {
         let mut names = exercises.iter().map(|exercise| &exercise.name);
-        names.position(|name| *name == one.exercise.name)
+        names.position(|name| *name == results.exercise.name)
     });
     Ok(all)
 }
@@ -235,8 +234,8 @@ pub fn all_standings_with(
             }
         }
     }
-    let standings = read(gradebook, rules, &exercises, detail, &excused)?;
-    Ok(with_changes(gradebook, standings)?)
+    let standings = compute(gradebook, rules, &exercises, detail, &excused)?;
+    Ok(record_points(gradebook, standings)?)
 }
 
 /// Removes the students who have [`left`](Gradebook::leavers), for use in class statistics.
@@ -249,12 +248,16 @@ pub fn without_leavers<'a>(
         return Cow::Borrowed(standings);
     }
     let mut standings = standings.to_vec();
-    for one in &mut standings {
-        one.entries
+    for results in &mut standings {
+        results
+            .entries
             .retain(|entry| !left.contains(&entry.student.key));
-        one.absent
+        results
+            .absent
             .retain(|absent| !left.contains(&absent.student.key));
-        one.changes.retain(|change| !left.contains(&change.student));
+        results
+            .changes
+            .retain(|change| !left.contains(&change.student));
     }
     Cow::Owned(standings)
 }
@@ -274,6 +277,7 @@ fn absent(
     }
 }
 
+/// Returns an entry for each of the `students` who has an attempt at `exercise`.
 fn entries(
     gradebook: &Gradebook,
     rules: &Rules,
@@ -285,22 +289,10 @@ fn entries(
 ) -> Result<Vec<Entry>, GradebookError> {
     let enrolments = gradebook.enrolments(&exercise.name)?;
     let scale = rules.scale(&exercise.name);
-    let entry = |student: &Student, mut own: Vec<Attempt>| {
-        let enrolment = enrolments.get(&student.key);
-        share_extension(&mut own, enrolment);
-        let groups = own.iter().filter_map(|attempt| attempt.group.as_deref());
-        let conditions = deadlines.conditions(&exercise.name, student, enrolment, groups);
-        let standing = standing(&own, &conditions, corrections.get(&student.key))?;
-        Some(Entry {
-            student: student.clone(),
-            grade: scale.of(f64::from(standing.points)),
-            standing,
-        })
-    };
     let mut entries = Vec::with_capacity(students.len());
     for student in students {
-        let mut own = gradebook.attempts_of(&exercise.name, student.key)?;
-        for attempt in &mut own {
+        let mut attempts = gradebook.attempts_of(&exercise.name, student.key)?;
+        for attempt in &mut attempts {
             attempt.verdict = current_verdict(exercise, &attempt.verdict);
             // Format 1 stored no digest of the tests, so the summary needs their names from the
             // details.
@@ -308,7 +300,20 @@ fn entries(
                 attempt.verdict.drop_details();
             }
         }
-        entries.extend(entry(student, own));
+
+        let enrolment = enrolments.get(&student.key);
+        share_extension(&mut attempts, enrolment);
+        let groups = attempts
+            .iter()
+            .filter_map(|attempt| attempt.group.as_deref());
+        let conditions = deadlines.conditions(&exercise.name, student, enrolment, groups);
+        if let Some(standing) = standing(&attempts, &conditions, corrections.get(&student.key)) {
+            entries.push(Entry {
+                student: student.clone(),
+                grade: scale.of(f64::from(standing.points)),
+                standing,
+            });
+        }
     }
     Ok(entries)
 }
@@ -316,10 +321,17 @@ fn entries(
 /// Applies the current weights to a verdict. Returns `None` if the set of tests has changed since
 /// it was graded.
 pub(crate) fn rescored(exercise: &Exercise, verdict: &Verdict) -> Option<Verdict> {
-    let spec = &exercise.spec;
-    let rows = verdict.criteria.iter().flat_map(|row| &row.tests);
-    let ran: BTreeSet<&str> = rows.map(|test| test.name.as_str()).collect();
-    (verdict.outcome != Outcome::Graded || ran == spec.tests()).then(|| scored_anew(spec, verdict))
+    if verdict.outcome == Outcome::Graded && !has_current_tests(exercise, verdict) {
+        return None;
+    }
+    Some(scored_anew(&exercise.spec, verdict))
+}
+
+/// Returns whether `verdict` names exactly the tests that the exercise has now.
+pub(crate) fn has_current_tests(exercise: &Exercise, verdict: &Verdict) -> bool {
+    let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
+    let names: BTreeSet<&str> = tests.map(|test| test.name.as_str()).collect();
+    names == exercise.spec.tests()
 }
 
 /// Returns the [`rescored`] verdict if possible, and otherwise the stored one.

@@ -12,7 +12,7 @@ use platforms::person::{Id, IdKind, Person};
 use crate::message::{one_line, truncate};
 use crate::page::stats::median;
 use crate::run::{Question, Run};
-use crate::standings::{Entry, Standings};
+use crate::standings::{Entry, Standings, has_current_tests};
 use crate::tables::key;
 use crate::{reasons, settings};
 
@@ -40,8 +40,8 @@ pub fn summary_with_settings(
         run.verdicts,
         time(took)
     );
-    for one in standings {
-        text += &exercise(one);
+    for results in standings {
+        text += &statistics_line(results);
     }
     text + "\n" + &attention(attention_groups(run, standings, all, ineffective))
 }
@@ -69,15 +69,15 @@ pub fn note_on_leavers(gradebook: &Gradebook) -> Result<String, GradebookError> 
     Ok(format!("\n{}", group.text()))
 }
 
-pub(crate) fn attention(look: Vec<Group>) -> String {
-    if look.is_empty() {
+pub(crate) fn attention(groups: Vec<Group>) -> String {
+    if groups.is_empty() {
         return "Nothing needs your attention.\n".to_owned();
     }
-    let groups: String = look.iter().map(Group::text).collect();
+    let groups: String = groups.iter().map(Group::text).collect();
     format!("Needs your attention\n{groups}")
 }
 
-fn exercise(standings: &Standings) -> String {
+fn statistics_line(standings: &Standings) -> String {
     let entries = &standings.entries;
     let passed = entries.iter().filter(|entry| entry.standing.passed).count();
     let is_late = |entry: &&Entry| reasons::lateness(entry).is_some();
@@ -105,8 +105,8 @@ pub(crate) struct Group {
 impl Group {
     fn text(&self) -> String {
         let mut text = format!("  {} ({})\n", self.heading, self.lines.len());
-        for one in self.lines.iter().take(MAX_LISTED) {
-            text += &format!("    {}\n", one_line(one));
+        for line in self.lines.iter().take(MAX_LISTED) {
+            text += &format!("    {}\n", one_line(line));
         }
         let more = self.lines.len().saturating_sub(MAX_LISTED);
         if more > 0 {
@@ -131,18 +131,19 @@ fn attention_groups(
         }
     };
     let list_by_exercise = |test: &dyn Fn(&Standings, &Entry) -> Option<String>| -> Vec<String> {
-        let entries = standings
-            .iter()
-            .flat_map(|one| one.entries.iter().map(move |entry| (one, entry)));
-        entries
-            .filter_map(|(one, entry)| {
-                let problem = test(one, entry)?;
-                let name = display_name(&entry.student.person);
-                Some(format!("{name}, {}: {problem}", one.exercise.name))
-            })
-            .collect()
+        let mut lines = Vec::new();
+        for results in standings {
+            for entry in &results.entries {
+                if let Some(problem) = test(results, entry) {
+                    let name = display_name(&entry.student.person);
+                    lines.push(format!("{name}, {}: {problem}", results.exercise.name));
+                }
+            }
+        }
+        lines
     };
-    let of = |test: &dyn Fn(&Entry) -> Option<String>| list_by_exercise(&|_, entry| test(entry));
+    let list_students =
+        |test: &dyn Fn(&Entry) -> Option<String>| list_by_exercise(&|_, entry| test(entry));
 
     let groups = [
         (
@@ -163,26 +164,26 @@ fn attention_groups(
         ),
         (
             "nothing gradable found",
-            of(&|entry| stopped_with(entry, Outcome::Unusable)),
+            list_students(&|entry| stopped_with(entry, Outcome::Unusable)),
         ),
         (
             "refused by the policy",
-            of(&|entry| stopped_with(entry, Outcome::Refused)),
+            list_students(&|entry| stopped_with(entry, Outcome::Refused)),
         ),
         (
             "forged results",
-            of(&|entry| stopped_with(entry, Outcome::Forged)),
+            list_students(&|entry| stopped_with(entry, Outcome::Forged)),
         ),
-        ("tests that timed out", of(&timed_out)),
+        ("tests that timed out", list_students(&timed_out)),
         (
             "these points come from earlier tests, because the submission is not in this \
              download; grade the download that contains it",
-            list_by_exercise(&|one, entry| earlier_tests(run, one, entry)),
+            list_by_exercise(&|results, entry| earlier_tests(run, results, entry)),
         ),
-        ("late by an unknown time", of(&late_by_unknown)),
+        ("late by an unknown time", list_students(&late_by_unknown)),
         (
             "the deadline was not applied: the submission time is unknown",
-            of(&time_unknown),
+            list_students(&time_unknown),
         ),
         (
             "these extensions in the rules do not match exactly one student; check their ids",
@@ -205,7 +206,7 @@ fn attention_groups(
             "not graded",
             run.left_aside.iter().map(ToString::to_string).collect(),
         ),
-        ("submitted nothing", handed_in_nothing(run, standings)),
+        ("submitted nothing", submitted_nothing(run, standings)),
     ];
     groups
         .into_iter()
@@ -231,12 +232,12 @@ fn is_anonymous(person: &Person) -> bool {
 }
 
 /// Lists the students who have no submission in this download or an earlier one.
-fn handed_in_nothing(run: &Run, standings: &[Standings]) -> Vec<String> {
+fn submitted_nothing(run: &Run, standings: &[Standings]) -> Vec<String> {
     // Any of them might own an anonymous submission.
     if !run.hidden.is_empty() {
         return Vec::new();
     }
-    let entries = standings.iter().flat_map(|one| &one.entries);
+    let entries = standings.iter().flat_map(|results| &results.entries);
     let ids = entries.flat_map(|entry| &entry.student.person.ids);
     let present: BTreeSet<&Id> = ids
         .filter(|id| !id.kind.belongs_to_one_assignment())
@@ -275,24 +276,20 @@ fn earlier_tests(run: &Run, standings: &Standings, entry: &Entry) -> Option<Stri
     let attempt = &entry.standing.attempt;
     let verdict = &attempt.verdict;
     let now = run.tests.get(&verdict.exercise)?;
-    let names = || {
-        let ran = verdict.criteria.iter().flat_map(|row| &row.tests);
-        let ran: BTreeSet<&str> = ran.map(|test| test.name.as_str()).collect();
-        ran != standings.exercise.spec.tests()
+    let tests_differ = match &attempt.tests {
+        Some(digest) => digest != now,
+        // Format 1 stored no digest of the tests, so compare their names instead.
+        None => !has_current_tests(&standings.exercise, verdict),
     };
-    // Format 1 stored no digest of the tests, so compare their names instead.
-    let differ = attempt
-        .tests
-        .as_ref()
-        .map_or_else(names, |tests| tests != now);
-    (verdict.outcome == Outcome::Graded && !attempt.is_current && differ).then(|| {
-        format!(
-            "grade `{}` again with `{} grade {} --class DOWNLOAD`",
-            truncate(&verdict.submission),
-            command(),
-            verdict.exercise
-        )
-    })
+    if verdict.outcome != Outcome::Graded || attempt.is_current || !tests_differ {
+        return None;
+    }
+    Some(format!(
+        "grade `{}` again with `{} grade {} --class DOWNLOAD`",
+        truncate(&verdict.submission),
+        command(),
+        verdict.exercise
+    ))
 }
 
 fn late_by_unknown(entry: &Entry) -> Option<String> {
@@ -307,16 +304,20 @@ fn time_unknown(entry: &Entry) -> Option<String> {
 
 fn changes(standings: &[Standings]) -> Vec<String> {
     let mut lines = Vec::new();
-    for one in standings {
-        let absent = one.absent.iter().map(|absent| &absent.student);
-        let students = one.entries.iter().map(|entry| &entry.student).chain(absent);
+    for results in standings {
+        let absent = results.absent.iter().map(|absent| &absent.student);
+        let students = results
+            .entries
+            .iter()
+            .map(|entry| &entry.student)
+            .chain(absent);
         let students: BTreeMap<_, _> = students.map(|student| (student.key, student)).collect();
-        for change in &one.changes {
+        for change in &results.changes {
             let student = students.get(&change.student);
             let name = student.map_or(String::new(), |student| display_name(&student.person));
             lines.push(format!(
                 "{name}, {}: {} of 100 before, now {}",
-                one.exercise.name, change.before, change.now
+                results.exercise.name, change.before, change.now
             ));
         }
     }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use gradebook::rules::Scale;
 use gradebook::standing::Lateness;
-use gradebook::{Gradebook, GradebookError, Rules, Student, StudentKey, Ungraded};
+use gradebook::{Gradebook, GradebookError, Rules, Standing, Student, StudentKey, Ungraded};
 use grader::report::junit;
 use grader::score::{Outcome, Points, Verdict};
 use jiff::Timestamp;
@@ -47,7 +47,7 @@ pub enum GradesError {
     /// The table is not a worksheet or gradebook that accepts these grades.
     #[error("{}: {fault}", path.display())]
     Fill {
-        /// The file.
+        /// The path of the platform's file.
         path: PathBuf,
         /// What is wrong with it.
         fault: FillError,
@@ -59,9 +59,9 @@ pub enum GradesError {
         path.display()
     )]
     SeveralExercises {
-        /// The file.
+        /// The path of the platform's file.
         path: PathBuf,
-        /// The exercises.
+        /// The names of the graded exercises, separated by commas.
         exercises: String,
     },
 }
@@ -95,6 +95,14 @@ pub(crate) struct GradesFile<'a> {
     scale: Scale,
 }
 
+/// One student's grade for a [`GradesFile`].
+pub(crate) struct GradeRow<'a> {
+    pub(crate) student: StudentKey,
+    pub(crate) grade: Grade,
+    /// The result of the student's attempts, or `None` if they have none.
+    pub(crate) standing: Option<&'a Standing>,
+}
+
 impl<'a> GradesFile<'a> {
     pub(crate) fn read(
         path: &'a Path,
@@ -102,8 +110,10 @@ impl<'a> GradesFile<'a> {
         standings: &'a [Standings],
         rules: &Rules,
     ) -> Result<Self, GradesError> {
-        let [one] = standings else {
-            let names = standings.iter().map(|one| one.exercise.name.as_str());
+        let [results] = standings else {
+            let names = standings
+                .iter()
+                .map(|results| results.exercise.name.as_str());
             return Err(GradesError::SeveralExercises {
                 path: path.to_owned(),
                 exercises: names.collect::<Vec<_>>().join(", "),
@@ -113,14 +123,14 @@ impl<'a> GradesFile<'a> {
             path,
             table: Table::read(path)?,
             column: column.map(Assignment::new),
-            standings: one,
+            standings: results,
             maximum: None,
-            scale: one.scale,
+            scale: results.scale,
         };
         file.maximum = grades::maximum(&file.table, file.column.as_ref())
             .map_err(|error| file.wrap_error(error))?;
         if let Some(maximum) = file.maximum
-            && !rules.has_maximum(&one.exercise.name)
+            && !rules.has_maximum(&results.exercise.name)
         {
             file.scale.maximum = maximum;
         }
@@ -136,36 +146,49 @@ impl<'a> GradesFile<'a> {
 
     /// Returns each student's grade. It has no points if there is neither a submission nor a
     /// correction.
-    pub(crate) fn grades(&self) -> impl Iterator<Item = (StudentKey, Grade)> {
-        let scaled = |points: Points| self.scale.of(f64::from(points));
-        let grade = move |student: &Student, points: Option<Points>, comment: Option<String>| {
-            let previous = self
-                .standings
-                .previous
-                .get(&student.key)
-                .into_iter()
-                .flatten();
-            let grade = Grade {
-                previous: previous.copied().map(scaled).collect(),
-                person: student.person.clone(),
-                points: points.map(scaled),
-                comment,
-            };
-            (student.key, grade)
-        };
-        let entries = self.standings.entries.iter();
-        let graded = entries.map(move |entry| {
-            grade(
-                &entry.student,
-                Some(entry.standing.points),
-                Some(comment(entry)),
-            )
-        });
-        graded.chain(self.standings.absent.iter().map(move |absent| {
+    pub(crate) fn rows(&self) -> Vec<GradeRow<'a>> {
+        let mut rows = Vec::new();
+        for entry in &self.standings.entries {
+            let points = Some(entry.standing.points);
+            rows.push(GradeRow {
+                student: entry.student.key,
+                grade: self.scaled_grade(&entry.student, points, Some(comment(entry))),
+                standing: Some(&entry.standing),
+            });
+        }
+        for absent in &self.standings.absent {
             let correction = absent.correction.as_ref();
             let points = correction.map(|correction| correction.points);
-            grade(&absent.student, points, correction.map(reasons::correction))
-        }))
+            let comment = correction.map(reasons::correction);
+            rows.push(GradeRow {
+                student: absent.student.key,
+                grade: self.scaled_grade(&absent.student, points, comment),
+                standing: None,
+            });
+        }
+        rows
+    }
+
+    /// Converts a student's `points`, and those of earlier runs, to the platform's scale.
+    fn scaled_grade(
+        &self,
+        student: &Student,
+        points: Option<Points>,
+        comment: Option<String>,
+    ) -> Grade {
+        let scaled = |points: Points| self.scale.of(f64::from(points));
+        let previous = self.standings.previous.get(&student.key);
+        Grade {
+            previous: previous
+                .into_iter()
+                .flatten()
+                .copied()
+                .map(scaled)
+                .collect(),
+            person: student.person.clone(),
+            points: points.map(scaled),
+            comment,
+        }
     }
 
     pub(crate) fn note_on_maximum(&self) -> Option<Note> {
@@ -264,7 +287,7 @@ pub fn csv_of_gradebook(
 ) -> Result<Vec<u8>, GradebookError> {
     let ungraded = standings
         .iter()
-        .map(|one| gradebook.ungraded(&one.exercise.name));
+        .map(|results| gradebook.ungraded(&results.exercise.name));
     Ok(csv_with(
         standings,
         &ungraded.collect::<Result<Vec<_>, _>>()?,
@@ -278,7 +301,7 @@ pub fn csv_of_gradebook(
 fn csv_with(
     standings: &[Standings],
     ungraded: &[BTreeMap<StudentKey, Ungraded>],
-    left: &BTreeSet<StudentKey>,
+    leavers: &BTreeSet<StudentKey>,
     flavour: Flavour,
     zone: &TimeZone,
 ) -> Vec<u8> {
@@ -292,8 +315,8 @@ fn csv_with(
 
     let has_tests = standings
         .iter()
-        .any(|one| one.exercise.spec.student_tests_percent.is_some());
-    let has_leavers = !left.is_empty();
+        .any(|results| results.exercise.spec.student_tests_percent.is_some());
+    let has_leavers = !leavers.is_empty();
     let ids = IDS.iter().map(|(name, _)| *name);
     let columns: Vec<&str> = ["name"]
         .into_iter()
@@ -315,22 +338,37 @@ fn csv_with(
         .chain(has_leavers.then_some("on the roster"))
         .collect();
 
-    let rows = standings.iter().flat_map(|one| {
-        one.entries.iter().map(move |entry| {
+    let rows = standings.iter().flat_map(|results| {
+        results.entries.iter().map(move |entry| {
             let tests = entry.standing.attempt.verdict.student_tests;
-            (row(one, entry, &time), tests, entry.student.key)
+            (graded_row(results, entry, &time), tests, entry.student.key)
         })
     });
-    let absent = standings.iter().zip(ungraded).flat_map(|(one, ungraded)| {
-        one.absent.iter().map(move |absent| {
-            let reason = ungraded.get(&absent.student.key).copied();
-            (absent_row(one, absent, reason), None, absent.student.key)
-        })
-    });
+    let absent = standings
+        .iter()
+        .zip(ungraded)
+        .flat_map(|(results, ungraded)| {
+            results.absent.iter().map(move |absent| {
+                let reason = ungraded.get(&absent.student.key).copied();
+                (
+                    absent_row(results, absent, reason),
+                    None,
+                    absent.student.key,
+                )
+            })
+        });
     let rows = rows.chain(absent).map(|(mut row, tests, student)| {
-        row.extend(has_tests.then(|| tests.map(|tests| f64::from(tests.score)).into()));
-        let is_listed = if left.contains(&student) { "no" } else { "yes" };
-        row.extend(has_leavers.then(|| is_listed.into()));
+        if has_tests {
+            row.push(tests.map(|tests| f64::from(tests.score)).into());
+        }
+        if has_leavers {
+            let is_listed = if leavers.contains(&student) {
+                "no"
+            } else {
+                "yes"
+            };
+            row.push(is_listed.into());
+        }
         row
     });
     grades::csv(&columns, rows, flavour)
@@ -373,7 +411,11 @@ fn absent_row(standings: &Standings, absent: &Absent, reason: Option<Ungraded>) 
     row
 }
 
-fn row(standings: &Standings, entry: &Entry, time: &dyn Fn(Timestamp) -> String) -> Vec<Value> {
+fn graded_row(
+    standings: &Standings,
+    entry: &Entry,
+    time: &dyn Fn(Timestamp) -> String,
+) -> Vec<Value> {
     let standing = &entry.standing;
     let verdict = &standing.attempt.verdict;
     let mut row = identity_cells(&entry.student.person);
@@ -387,7 +429,7 @@ fn row(standings: &Standings, entry: &Entry, time: &dyn Fn(Timestamp) -> String)
         standings.scale.maximum.into(),
         f64::from(standing.points).into(),
         if standing.passed { "yes" } else { "no" }.into(),
-        word(verdict).into(),
+        outcome_name(verdict).into(),
         (standing.attempts as f64).into(),
         standing.attempt.handed_in_at.map(time).into(),
         late.into(),
@@ -402,7 +444,7 @@ fn row(standings: &Standings, entry: &Entry, time: &dyn Fn(Timestamp) -> String)
 }
 
 /// Returns the outcome's name in JSON reports.
-fn word(verdict: &Verdict) -> String {
+fn outcome_name(verdict: &Verdict) -> String {
     let word = serde_json::to_value(verdict.outcome).expect("an outcome is a word");
     word.as_str().unwrap_or_default().to_owned()
 }
@@ -410,7 +452,7 @@ fn word(verdict: &Verdict) -> String {
 /// Returns all students' test results as `JUnit` XML.
 #[must_use]
 pub fn junit(standings: &[Standings]) -> String {
-    let entries = standings.iter().flat_map(|one| &one.entries);
+    let entries = standings.iter().flat_map(|results| &results.entries);
     let keyed: Vec<(String, &Verdict)> = entries
         .map(|entry| (key(&entry.student.person), &entry.standing.attempt.verdict))
         .collect();

@@ -51,7 +51,7 @@ pub enum TermError {
     /// A file has invalid contents.
     #[error("{}: {fault}", path.display())]
     Input {
-        /// The file.
+        /// The path of the invalid file.
         path: PathBuf,
         /// What is wrong, and what to do.
         fault: String,
@@ -208,11 +208,10 @@ impl<'a> Term<'a> {
         // Work out who is in the class, and what they are excused from.
         let mut students = gradebook.students()?;
         students.sort_by_cached_key(|student| student.person.name.to_lowercase());
-        let left = gradebook.leavers()?;
-        if students
-            .iter()
-            .any(|student| !student.is_listed && student.is_named() && !left.contains(&student.key))
-        {
+        let leavers = gradebook.leavers()?;
+        if students.iter().any(|student| {
+            !student.is_listed && student.is_named() && !leavers.contains(&student.key)
+        }) {
             let error = "the last roster hides the students' names; use --roster to pass a \
                          roster that shows them";
             return Err(TermError::input(gradebook.path(), error));
@@ -261,10 +260,10 @@ impl<'a> Term<'a> {
                 notes.add(Topic::Left, display_name(&student.person));
                 continue;
             }
-            let own = columns
+            let column_cells = columns
                 .iter_mut()
                 .filter_map(|(name, cells)| Some((name.clone(), cells.remove(&student.key)?)));
-            let mut cells = exercises.cells(student, &own.collect(), &mut notes);
+            let mut cells = exercises.cells(student, &column_cells.collect(), &mut notes);
             for item in weighting.items() {
                 let cell = cells.entry(item.name.clone());
                 cell.or_insert_with(|| Score::Excused.into());
@@ -353,9 +352,9 @@ fn enter_rosters(
     rosters: &[PathBuf],
     contradiction: Contradiction,
 ) -> Result<Vec<Roster>, TermError> {
-    let lists = people::read(rosters, &rules.zone()).map_err(ClassError::from)?;
-    let Some(roster) = people::merge(lists.clone()) else {
-        return Ok(lists);
+    let parsed = people::read(rosters, &rules.zone()).map_err(ClassError::from)?;
+    let Some(roster) = people::merge(parsed.clone()) else {
+        return Ok(parsed);
     };
     let people: Vec<Person> = roster.people.into_iter().map(|row| row.person).collect();
     let entered = gradebook.enter(&[], Some(&people), contradiction)?;
@@ -364,6 +363,6 @@ fn enter_rosters(
             &rosters[0],
             format!("{}: {why}", display_name(person)),
         )),
-        None => Ok(lists),
+        None => Ok(parsed),
     }
 }

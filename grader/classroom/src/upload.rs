@@ -34,6 +34,9 @@ impl Overwrite {
 }
 
 /// Returns when `file` was downloaded, judging by its modification time.
+///
+/// Callers have just read the file, so this time is missing only if the system does not provide a
+/// usable one. The file then counts as downloaded now.
 pub(crate) fn saved_at(file: &Path) -> Timestamp {
     let time = file.metadata().and_then(|file| file.modified()).ok();
     let time = time.and_then(|time| Timestamp::try_from(time).ok());
@@ -44,14 +47,14 @@ pub(crate) fn saved_at(file: &Path) -> Timestamp {
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Upload {
-    /// The file.
+    /// The new contents of the file, with notes for the instructor.
     pub filled: Filled,
     /// The platform's name.
     pub platform: &'static str,
     /// The platform that the file is for.
     #[doc(hidden)]
     pub destination: Platform,
-    /// The grades that were entered on the platform and are left unchanged.
+    /// The grades that were entered on the platform and are left unchanged, on its scale.
     kept: BTreeMap<StudentKey, f64>,
 }
 
@@ -71,30 +74,30 @@ impl Upload {
         overwrite: &Overwrite,
         records: &mut Records,
     ) -> Result<Self, GradesError> {
-        let form = GradesFile::read(file, column, standings, rules)?;
-        let (students, grades): (Vec<StudentKey>, Vec<Grade>) = form.grades().unzip();
-        let is_overwritten = |index: usize| overwrite.includes(students[index]);
-        let saved_at = saved_at(file);
-        let table = form.table.clone();
-        let column = form.column.as_ref();
-        // `grades` starts with the entries in this same order.
-        let entries = standings.iter().flat_map(|one| &one.entries);
-        let timings: Vec<Timing> = entries.map(|entry| timing(&entry.standing)).collect();
+        let grades_file = GradesFile::read(file, column, standings, rules)?;
+        let rows = grades_file.rows();
+
+        // `update_timed` identifies a student by their index in `rows`.
+        let grades: Vec<Grade> = rows.iter().map(|row| row.grade.clone()).collect();
+        let timings: Vec<Timing> = rows
+            .iter()
+            .map(|row| row.standing.map_or(Timing::NotLate, timing))
+            .collect();
         let updated = grades::update_timed(
-            table,
-            column,
-            saved_at,
+            grades_file.table.clone(),
+            grades_file.column.as_ref(),
+            saved_at(file),
             &grades,
             &timings,
-            &is_overwritten,
+            &|index| overwrite.includes(rows[index].student),
             records,
         );
-        let mut updated = updated.map_err(|error| form.wrap_error(error))?;
-        updated.filled.notes.extend(form.note_on_maximum());
+        let mut updated = updated.map_err(|error| grades_file.wrap_error(error))?;
+        updated.filled.notes.extend(grades_file.note_on_maximum());
         let kept = updated
             .kept
             .iter()
-            .map(|(&index, &points)| (students[index], points));
+            .map(|(&index, &points)| (rows[index].student, points));
         Ok(Self {
             kept: kept.collect(),
             filled: updated.filled,
@@ -111,34 +114,32 @@ impl Upload {
             return Cow::Borrowed(standings);
         }
         let mut standings = standings.to_vec();
-        for one in &mut standings {
-            let maximum = one.scale.maximum;
-            let passing_score = one.exercise.spec.passing_score;
-            let kept = |student: StudentKey| {
-                let grade = *self.kept.get(&student)?;
-                let correction = Correction {
-                    points: Points::from(grade / maximum * COURSE_MAXIMUM),
-                    reason: format!("this is the grade in {}", self.platform),
-                    made_at: Timestamp::UNIX_EPOCH,
-                };
-                Some((grade, correction.points.reaches(passing_score), correction))
+        for results in &mut standings {
+            let maximum = results.scale.maximum;
+            let passing_score = results.exercise.spec.passing_score;
+            let correction_to = |grade: f64| Correction {
+                points: Points::from(grade / maximum * COURSE_MAXIMUM),
+                reason: format!("this is the grade in {}", self.platform),
+                // This correction is never stored, and feedback does not show its time.
+                made_at: Timestamp::UNIX_EPOCH,
             };
-            for entry in &mut one.entries {
-                if let Some((grade, passed, correction)) = kept(entry.student.key) {
+            for entry in &mut results.entries {
+                if let Some(&grade) = self.kept.get(&entry.student.key) {
+                    let correction = correction_to(grade);
                     entry.grade = grade;
-                    entry.standing.passed = passed;
+                    entry.standing.passed = correction.points.reaches(passing_score);
                     entry.standing.points = correction.points;
                     entry.standing.correction = Some(correction);
                 }
             }
-            for absent in one
-                .absent
-                .iter_mut()
-                .filter(|absent| absent.correction.is_some())
-            {
-                if let Some((grade, passed, correction)) = kept(absent.student.key) {
+            // A student without a submission gets feedback only if they have a correction.
+            for absent in &mut results.absent {
+                if absent.correction.is_some()
+                    && let Some(&grade) = self.kept.get(&absent.student.key)
+                {
+                    let correction = correction_to(grade);
                     absent.grade = Some(grade);
-                    absent.passed = passed;
+                    absent.passed = correction.points.reaches(passing_score);
                     absent.correction = Some(correction);
                 }
             }
@@ -147,6 +148,8 @@ impl Upload {
     }
 }
 
+/// Returns whether the student was late, and if so, whether our grade already includes a penalty.
+///
 /// The platform judges the latest submission by its own deadline, whichever attempt counts here.
 fn timing(standing: &Standing) -> Timing {
     let is_penalized = match standing.lateness {

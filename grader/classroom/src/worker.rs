@@ -44,7 +44,7 @@ pub(crate) struct Examined {
     /// How many of these were compiled and run now.
     pub(crate) ran: usize,
     /// How many verdicts came from the cache.
-    pub(crate) known: usize,
+    pub(crate) cached: usize,
     /// Problems that need the instructor's decision.
     pub(crate) questions: Vec<String>,
     /// The exercises that have no stored result and may not run here.
@@ -55,11 +55,19 @@ pub(crate) struct Examined {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Origin {
     /// The gradebook had a cached result.
-    Known,
+    Cached,
     /// The sources were graded in this run.
     Ran,
     /// There was nothing to compile.
     Stopped,
+}
+
+/// The result of grading one exercise of an upload.
+struct Graded {
+    verdict: Verdict,
+    /// The verdict's key in the cache. It is empty if the exercise itself is broken.
+    fingerprint: String,
+    origin: Origin,
 }
 
 pub(crate) struct Worker<'a> {
@@ -87,28 +95,28 @@ impl<'a> Worker<'a> {
 
     /// Grades every exercise in an upload. Only the gradebook's errors are returned; any other
     /// problem becomes a verdict or a question.
-    pub(crate) fn examine(&mut self, hand_in: &HandIn) -> Result<Examined, GradebookError> {
+    pub(crate) fn examine(&mut self, upload: &HandIn) -> Result<Examined, GradebookError> {
         let mut examined = Examined::default();
         let context = self.context;
         let mut opened = Opened::new(
             &context.order.as_class(),
             context.exercises,
-            hand_in,
+            upload,
             context.scratch,
         );
         examined.questions = std::mem::take(&mut opened.questions);
         examined.verdicts.reserve_exact(opened.submissions.len());
         for (exercise, submission) in std::mem::take(&mut opened.submissions) {
             let test_files = opened.test_files.get(&exercise.name);
-            let Some((one, origin)) =
-                self.examine_exercise(hand_in, exercise, &opened.path, submission, test_files)?
+            let Some((attempt, origin)) =
+                self.examine_exercise(upload, exercise, &opened.path, submission, test_files)?
             else {
                 examined.refused.push(exercise.name.clone());
                 continue;
             };
             examined.ran += usize::from(origin == Origin::Ran);
-            examined.known += usize::from(origin == Origin::Known);
-            examined.verdicts.push(one);
+            examined.cached += usize::from(origin == Origin::Cached);
+            examined.verdicts.push(attempt);
         }
         Ok(examined)
     }
@@ -116,38 +124,42 @@ impl<'a> Worker<'a> {
     /// Grades one exercise. Returns `None` if the sandbox does not permit it.
     fn examine_exercise(
         &mut self,
-        hand_in: &HandIn,
+        upload: &HandIn,
         exercise: &Exercise,
         path: &Path,
         submission: Result<Submission, SubmissionError>,
         test_files: Option<&Files>,
     ) -> Result<Option<(HandedIn, Origin)>, GradebookError> {
-        let (content, fingerprint, mut verdict, origin) = match submission {
-            Ok(read) => {
-                let Some((fingerprint, mut verdict, origin)) =
-                    self.look_up_or_grade(exercise, path, &hand_in.label, &read, test_files)?
+        let (content, graded) = match submission {
+            Ok(sources) => {
+                let Some(mut graded) =
+                    self.look_up_or_grade(exercise, path, &upload.label, &sources, test_files)?
                 else {
                     return Ok(None);
                 };
-                verdict.folder = Some(read.folder.display().to_string());
-                verdict.set_ignored(read.ignored.clone());
-                (
-                    digest_of(test_files.unwrap_or(&read.files)),
-                    fingerprint,
-                    verdict,
-                    origin,
-                )
+                graded.verdict.folder = Some(sources.folder.display().to_string());
+                graded.verdict.set_ignored(sources.ignored.clone());
+                (digest_of(test_files.unwrap_or(&sources.files)), graded)
             }
             // An unreadable submission has no files to hash, so its error message identifies it.
             Err(error) => {
-                let why = replace_path(&error.to_string(), path, &hand_in.label);
+                let why = replace_path(&error.to_string(), path, &upload.label);
                 let content = digest_of(&Files::from([(exercise.name.clone(), why)]));
-                let verdict = self.run_examiner(exercise, path, Err(error));
-                (content.clone(), content, verdict, Origin::Stopped)
+                let graded = Graded {
+                    verdict: self.run_examiner(exercise, path, Err(error)),
+                    fingerprint: content.clone(),
+                    origin: Origin::Stopped,
+                };
+                (content, graded)
             }
         };
+        let Graded {
+            mut verdict,
+            fingerprint,
+            origin,
+        } = graded;
 
-        relabel(&mut verdict, path, &hand_in.label);
+        relabel(&mut verdict, path, &upload.label);
         if !verdict.outcome.is_our_fault() {
             if origin == Origin::Stopped {
                 self.gradebook().keep_result(&fingerprint, &verdict)?;
@@ -157,30 +169,30 @@ impl<'a> Worker<'a> {
             verdict.broken_rules = Vec::new();
             verdict.findings = Vec::new();
         }
-        let one = HandedIn {
+        let attempt = HandedIn {
             exercise: exercise.name.clone(),
             content,
             fingerprint,
             tests: self.examiner.tests_fingerprint(exercise),
-            handed_in_at: hand_in.handed_in_at,
-            late: hand_in.late,
-            extended_until: hand_in.extended_until,
-            group: group(hand_in),
+            handed_in_at: upload.handed_in_at,
+            late: upload.late,
+            extended_until: upload.extended_until,
+            group: group(upload),
             verdict,
         };
-        Ok(Some((one, origin)))
+        Ok(Some((attempt, origin)))
     }
 
-    /// Looks up or computes the verdict for these sources, and returns it with its fingerprint and
-    /// origin. Returns `None` if it is not cached and the sandbox does not permit running the code.
+    /// Looks up or computes the verdict for these sources. Returns `None` if it is not cached and
+    /// the sandbox does not permit running the code.
     fn look_up_or_grade(
         &mut self,
         exercise: &Exercise,
         path: &Path,
         label: &str,
-        read: &Submission,
+        sources: &Submission,
         test_files: Option<&Files>,
-    ) -> Result<Option<(String, Verdict, Origin)>, GradebookError> {
+    ) -> Result<Option<Graded>, GradebookError> {
         let may_run = self.context.sandbox.permits(exercise);
         // A fingerprint needs the exercise's libraries, which can take minutes to build.
         if !may_run && !self.gradebook().has_results(&exercise.name)? {
@@ -189,11 +201,11 @@ impl<'a> Worker<'a> {
         // Check the overlay even for a cached result, which an earlier release may have got from a
         // broken test.
         let is_faulty = may_run && self.examiner.has_faulty_overlay(exercise);
-        let fingerprint = self.examiner.fingerprint(exercise, &read.files);
+        let fingerprint = self.examiner.fingerprint(exercise, &sources.files);
         let (Some(mut fingerprint), false) = (fingerprint, is_faulty) else {
             // The exercise itself is broken. The verdict reports that, and is not cached.
             let submission = if may_run {
-                Ok(read.clone())
+                Ok(sources.clone())
             } else {
                 Err(SubmissionError::Unreadable {
                     path: path.to_owned(),
@@ -201,7 +213,11 @@ impl<'a> Worker<'a> {
                 })
             };
             let verdict = self.run_examiner(exercise, path, submission);
-            return Ok(Some((String::new(), verdict, Origin::Stopped)));
+            return Ok(Some(Graded {
+                verdict,
+                fingerprint: String::new(),
+                origin: Origin::Stopped,
+            }));
         };
         if let Some(files) = test_files {
             let mutants = self.tests_grader(exercise).map(TestsGrader::fingerprint);
@@ -214,10 +230,14 @@ impl<'a> Worker<'a> {
 
         // Wait for any worker that is grading identical sources, and then try the cache.
         let _turn = self.context.in_flight.take(&fingerprint);
-        let within_limit = self.within_limit(&fingerprint);
-        for fingerprint in [&fingerprint, &within_limit] {
-            if let Some(known) = self.gradebook().result(fingerprint)? {
-                return Ok(Some((fingerprint.clone(), known, Origin::Known)));
+        let key_with_limit = self.key_with_limit(&fingerprint);
+        for fingerprint in [&fingerprint, &key_with_limit] {
+            if let Some(verdict) = self.gradebook().result(fingerprint)? {
+                return Ok(Some(Graded {
+                    verdict,
+                    fingerprint: fingerprint.clone(),
+                    origin: Origin::Cached,
+                }));
             }
         }
         if !may_run {
@@ -226,7 +246,7 @@ impl<'a> Worker<'a> {
 
         // Grade the sources, and cache the verdict.
         self.context.sandbox.before_running();
-        let mut verdict = self.run_examiner(exercise, path, Ok(read.clone()));
+        let mut verdict = self.run_examiner(exercise, path, Ok(sources.clone()));
         if let Some(files) = test_files
             && verdict.outcome == Outcome::Graded
         {
@@ -239,14 +259,18 @@ impl<'a> Worker<'a> {
         let mistakes = self.diagnoser.diagnose(&verdict);
         verdict.add_known_mistakes(mistakes);
         let fingerprint = if is_cut_short(&verdict) {
-            within_limit
+            key_with_limit
         } else {
             fingerprint
         };
         if !verdict.outcome.is_our_fault() {
             self.gradebook().keep_result(&fingerprint, &verdict)?;
         }
-        Ok(Some((fingerprint, verdict, Origin::Ran)))
+        Ok(Some(Graded {
+            verdict,
+            fingerprint,
+            origin: Origin::Ran,
+        }))
     }
 
     fn tests_grader(&mut self, exercise: &Exercise) -> Result<&TestsGrader, String> {
@@ -266,7 +290,7 @@ impl<'a> Worker<'a> {
 
     /// Returns the cache key for a result that the time limit cut short, and that is valid only for
     /// that limit.
-    fn within_limit(&self, fingerprint: &str) -> String {
+    fn key_with_limit(&self, fingerprint: &str) -> String {
         let limit = self.context.order.limit.unwrap_or_default();
         format!("{fingerprint} within {} s", limit.as_secs())
     }
@@ -312,9 +336,11 @@ impl<'a> Worker<'a> {
 
 /// Returns the name of a group submission's group. A group without a name uses the submission's
 /// label.
-fn group(hand_in: &HandIn) -> Option<String> {
-    let unnamed = || (hand_in.members.len() > 1).then(|| hand_in.label.clone());
-    hand_in.group.clone().or_else(unnamed)
+fn group(upload: &HandIn) -> Option<String> {
+    match &upload.group {
+        None if upload.members.len() > 1 => Some(upload.label.clone()),
+        group => group.clone(),
+    }
 }
 
 /// Returns whether the submission's overall time limit stopped any test.

@@ -13,6 +13,7 @@ use super::printed::main_id;
 const MAX_HEIGHT: usize = 620;
 /// The minimum length of a run. In a shorter one, students could guess which step is wrong.
 const MIN_STEPS: usize = 6;
+/// How many sheets are drawn for one student before the pool counts as exhausted.
 const MAX_DRAWS: usize = 2_000;
 /// How many digits of a sheet's code depend on its two runs. Older codes have only these digits.
 const RUN_DIGITS: usize = 8;
@@ -61,7 +62,7 @@ pub(super) fn deal<'a>(
     let mut order: Vec<_> = students.iter().enumerate().collect();
     order.sort_by_key(|(_, student)| (main_id(student), &student.name));
     let mut sheets = BTreeMap::new();
-    for (place, student) in order {
+    for (index, student) in order {
         let mut drawn = draws(pool, open, seed, main_id(student));
         let Some(sheet) = drawn.find(|sheet| taken.insert(code_of_runs(&sheet.code).to_owned()))
         else {
@@ -71,7 +72,7 @@ pub(super) fn deal<'a>(
                 taken.len()
             ));
         };
-        sheets.insert(place, sheet);
+        sheets.insert(index, sheet);
     }
     Ok(sheets.into_values().collect())
 }
@@ -86,6 +87,7 @@ pub(super) fn draws<'a>(
     (0..MAX_DRAWS).filter_map(move |attempt| draw(pool, open, &format!("{seed}\n{id}\n{attempt}")))
 }
 
+/// Draws the sheet for `seed`, or returns `None` if its runs are missing, too short or too tall.
 fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<Sheet<'a>> {
     let mut state = hash(seed);
     let mut below = |bound: usize| {
@@ -98,7 +100,10 @@ fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<She
     let topic = *topics.get(below(topics.len()))?;
     let case = topic.breaches.get(below(topic.breaches.len()))?;
     let steps = (case.step + 1 + below(5)).max(MIN_STEPS);
-    let drawing = (steps <= case.trace.steps.len()).then(|| Drawing::of_run(&case.trace, steps))?;
+    if steps > case.trace.steps.len() {
+        return None;
+    }
+    let drawing = Drawing::of_run(&case.trace, steps);
     let wrong_step = Question {
         topic,
         case,

@@ -7,7 +7,7 @@ use maud::{Markup, html};
 use spacetime::story::{Event, Node, Trace};
 
 const WIDTH: usize = 740;
-const LINE: usize = 12;
+const LINE_HEIGHT: usize = 12;
 const PADDING: usize = 3;
 /// An upper estimate of the mean width of ten characters.
 const TEN_CHARACTERS: usize = 53;
@@ -103,12 +103,12 @@ struct Canvas {
 }
 
 impl Canvas {
-    fn state(&mut self, left: usize, when: &str, nodes: &[&Node]) {
+    fn add_states(&mut self, left: usize, when: &str, nodes: &[&Node]) {
         let states = states(nodes);
         self.rows.push(html! {
             tr { th scope="row" { (when) } td colspan="2" { (states.join("; ")) } }
         });
-        self.row(
+        self.add_row(
             "state",
             &[(left, format!("{when}, {}", states.join("  |  ")))],
         );
@@ -116,22 +116,22 @@ impl Canvas {
 
     /// Adds a row of `cells`, each given by its left edge and its text. Returns the y coordinate of
     /// the middle of the first line.
-    fn row(&mut self, class: &str, cells: &[(usize, String)]) -> usize {
+    fn add_row(&mut self, class: &str, cells: &[(usize, String)]) -> usize {
         let top = self.bottom;
         for (index, (left, text)) in cells.iter().enumerate() {
             let right = cells.get(index + 1).map_or(WIDTH, |cell| cell.0);
             for (number, line) in
                 (1..).zip(textwrap::wrap(text, (right - left) * 10 / TEN_CHARACTERS))
             {
-                self.parts.push(
-                    html! { text class=(class) x=(left) y=(top + number * LINE - 1) { (line) } },
-                );
-                self.bottom = self.bottom.max(top + number * LINE + PADDING);
+                let y = top + number * LINE_HEIGHT - 1;
+                self.parts
+                    .push(html! { text class=(class) x=(left) y=(y) { (line) } });
+                self.bottom = self.bottom.max(top + number * LINE_HEIGHT + PADDING);
             }
         }
         self.parts
             .push(html! { path.rule d={ "M" (cells[0].0) " " (self.bottom) "H" (WIDTH) } {} });
-        top + (LINE + PADDING) / 2
+        top + (LINE_HEIGHT + PADDING) / 2
     }
 }
 
@@ -155,17 +155,17 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
         rows: Vec::new(),
         bottom: 0,
     };
-    canvas.row(
+    canvas.add_row(
         "head",
         &cells(String::new(), "Event".into(), REACTION.into()),
     );
-    canvas.state(left, "At first", &trace.before(0));
+    canvas.add_states(left, "At first", &trace.before(0));
 
     // Add a row for each step, with a dot on its node's lane and an arrow for a delivered message.
     let mut dots: Vec<(usize, usize)> = Vec::new();
     for (index, step) in trace.steps[..steps].iter().enumerate() {
         let text = if asked == Some(index) {
-            canvas.state(left, "Now", &trace.before(index));
+            canvas.add_states(left, "Now", &trace.before(index));
             "?".to_owned()
         } else {
             reaction(trace, index)
@@ -178,7 +178,7 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
         canvas.rows.push(html! {
             tr { th scope="row" { (index + 1) } td { (event(trace, index)) } td { (spoken) } }
         });
-        let y = canvas.row(
+        let y = canvas.add_row(
             "step",
             &cells(format!("{}.", index + 1), event(trace, index), text),
         );
@@ -197,8 +197,8 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
     let height = canvas.bottom + 1;
     let shapes = html! {
         @for (index, node) in trace.start.iter().enumerate() {
-            text x=(lane(index)) y=(LINE - 1) text-anchor="middle" { (node.name) }
-            path.lane d={ "M" (lane(index)) " " (LINE + PADDING) "V" (height) } {}
+            text x=(lane(index)) y=(LINE_HEIGHT - 1) text-anchor="middle" { (node.name) }
+            path.lane d={ "M" (lane(index)) " " (LINE_HEIGHT + PADDING) "V" (height) } {}
         }
         @for part in &canvas.parts { (part) }
     };

@@ -40,14 +40,14 @@ impl Edition<'_> {
             return Err(ExamError::OtherExam);
         }
 
-        let mut places = printed.entries_of(&exam.students);
-        let students = exam.students.iter().zip(&places);
+        let mut entry_indices = printed.entries_of(&exam.students);
+        let students = exam.students.iter().zip(&entry_indices);
         let latecomers: Vec<_> = students
-            .filter(|(_, place)| place.is_none())
+            .filter(|(_, index)| index.is_none())
             .map(|(student, _)| student)
             .collect();
         let mut entries = printed.entries.clone();
-        let mut notes = self.notes(&places, &latecomers);
+        let mut notes = self.notes(&entry_indices, &latecomers);
 
         if !latecomers.is_empty()
             || !exam.submissions.is_empty()
@@ -56,9 +56,9 @@ impl Edition<'_> {
             let pool = pool().map_err(ExamError::Course)?;
             // Only the key lists all ids of a student, so a key that is written again takes them
             // from the roster.
-            for (student, place) in exam.students.iter().zip(&places) {
-                if let Some(place) = place.filter(|&place| entries[place].answers.is_none()) {
-                    entries[place].ids = ids(student);
+            for (student, index) in exam.students.iter().zip(&entry_indices) {
+                if let Some(index) = index.filter(|&index| entries[index].answers.is_none()) {
+                    entries[index].ids = ids(student);
                 }
             }
             for entry in entries.iter_mut().filter(|entry| !entry.is_complete()) {
@@ -68,11 +68,11 @@ impl Edition<'_> {
             // Append the latecomers' sheets, and then add everyone's oral check.
             entries.extend(self.deal(&pool, &latecomers)?);
             let mut added = printed.entries.len()..;
-            for place in places.iter_mut().filter(|place| place.is_none()) {
-                *place = added.next();
+            for index in entry_indices.iter_mut().filter(|index| index.is_none()) {
+                *index = added.next();
             }
-            for (place, submission) in places.iter().flatten().zip(&exam.submissions) {
-                entries[*place].oral_check =
+            for (index, submission) in entry_indices.iter().flatten().zip(&exam.submissions) {
+                entries[*index].oral_check =
                     pages::oral_check(&submission.as_ref().map(|files| pool.places_in(files)));
             }
         }
@@ -120,14 +120,14 @@ impl Edition<'_> {
                 code: sheet.code.clone(),
                 ..Entry::default()
             };
-            self.complete(&mut entry, pool, &sheet);
+            self.render_missing_parts(&mut entry, pool, &sheet);
             entry
         });
         Ok(entries.collect())
     }
 
     /// Regenerates an entry's sheet or answers after their file was lost. A matching code proves
-    /// that the runs are the same.
+    /// that the runs are the same. Returns a note if the answer to question 3 cannot be restored.
     fn restore(&self, pool: &Pool, entry: &mut Entry) -> Result<Option<String>, ExamError> {
         let seed = self.dealing_seed();
         let mut drawn = entry
@@ -145,7 +145,7 @@ impl Edition<'_> {
         if is_gone && entry.sheet.is_none() {
             return Err(ExamError::OtherExam);
         }
-        self.complete(entry, pool, &sheet);
+        self.render_missing_parts(entry, pool, &sheet);
         Ok(is_gone.then(|| {
             format!(
                 "the key has no answer to question 3 on the sheet of {}, because the lesson no \
@@ -155,7 +155,7 @@ impl Edition<'_> {
         }))
     }
 
-    fn complete(&self, entry: &mut Entry, pool: &Pool, sheet: &Sheet<'_>) {
+    fn render_missing_parts(&self, entry: &mut Entry, pool: &Pool, sheet: &Sheet<'_>) {
         let page = pages::sheet(self.exercise, &pool.legend, entry, sheet);
         let answers = pages::answers(self.exercise, entry, sheet);
         entry.sheet.get_or_insert(page);
@@ -167,16 +167,16 @@ impl Edition<'_> {
     }
 
     /// Returns notes about printed sheets whose students are no longer on the roster.
-    fn notes(&self, places: &[Option<usize>], latecomers: &[&Person]) -> Vec<String> {
-        let claimed: BTreeSet<_> = places.iter().flatten().collect();
+    fn notes(&self, entry_indices: &[Option<usize>], latecomers: &[&Person]) -> Vec<String> {
+        let claimed: BTreeSet<_> = entry_indices.iter().flatten().collect();
         let entries = self.printed.entries.iter().enumerate();
-        let left: Vec<_> = entries
+        let unclaimed: Vec<_> = entries
             .filter(|(index, _)| !claimed.contains(index))
             .map(|(_, entry)| entry)
             .collect();
         let mut notes = Vec::new();
-        if !left.is_empty() {
-            let (named, others) = left.split_at(left.len().min(MAX_NAMES));
+        if !unclaimed.is_empty() {
+            let (named, others) = unclaimed.split_at(unclaimed.len().min(MAX_NAMES));
             let named: Vec<_> = named.iter().map(|entry| entry.label.as_str()).collect();
             let others = match others.len() {
                 0 => String::new(),
@@ -189,14 +189,14 @@ impl Edition<'_> {
             ));
         }
         for student in latecomers {
-            let namesake = left.iter().find(|entry| entry.has_name(&student.name));
-            notes.extend(namesake.map(|Entry { label, .. }| {
-                format!(
+            let namesake = unclaimed.iter().find(|entry| entry.has_name(&student.name));
+            if let Some(Entry { label, .. }) = namesake {
+                notes.push(format!(
                     "{} gets a new sheet; if this is {label} under another id, hand out only \
-                         one of the two",
+                     one of the two",
                     pages::label(student)
-                )
-            }));
+                ));
+            }
         }
         notes
     }

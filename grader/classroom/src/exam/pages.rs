@@ -26,13 +26,13 @@ fn frame(title: &str, top: &Markup) -> Frame {
             style { (PreEscaped(include_str!("print.css"))) }
         }
     };
-    Frame(
-        format!(
+    Frame {
+        before: format!(
             "{}<html lang=\"en\">{}<body><main>{}",
             DOCTYPE.0, head.0, top.0
         ),
-        "</main></body></html>".to_owned(),
-    )
+        after: "</main></body></html>".to_owned(),
+    }
 }
 
 fn header(exercise: &str, entry: &Entry) -> Markup {

@@ -32,7 +32,17 @@ pub struct Printed {
 
 /// The markup before and after the sections of a file.
 #[derive(Clone)]
-pub(super) struct Frame(pub(super) String, pub(super) String);
+pub(super) struct Frame {
+    pub(super) before: String,
+    pub(super) after: String,
+}
+
+/// One of an exam's two files.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Document {
+    Sheets,
+    Key,
+}
 
 /// One student's part of both files.
 #[derive(Clone, Default)]
@@ -57,7 +67,7 @@ impl Printed {
     /// A file cannot be read, or is not as `exam` has written it.
     pub fn read(sheets: &Path, key: &Path) -> Result<Self, String> {
         let mut printed = Self::default();
-        for (path, is_key) in [(sheets, false), (key, true)] {
+        for (path, document) in [(sheets, Document::Sheets), (key, Document::Key)] {
             let to_error = |cause: &str| {
                 format!(
                     "{} {cause}, so nothing was replaced; restore the file that `exam` wrote, or \
@@ -73,7 +83,7 @@ impl Printed {
                 Err(error) => return Err(to_error(&format!("cannot be read ({error})"))),
             };
             printed
-                .add(&text, is_key)
+                .add(&text, document)
                 .ok_or_else(|| to_error("is not an exam, or was edited or cut short"))?;
         }
 
@@ -109,21 +119,25 @@ impl Printed {
         self.entries_of(students).iter().any(Option::is_some)
     }
 
-    pub(super) fn add(&mut self, text: &str, is_key: bool) -> Option<()> {
+    /// Merges the sections of one file into the entries. Returns `None` if its markup is not ours.
+    fn add(&mut self, text: &str, document: Document) -> Option<()> {
         let start = text.find("<section")?;
         let end = text.rfind(END)? + END.len();
-        let frame = Frame(text[..start].to_owned(), text[end..].to_owned());
-        if !frame.1.contains("</html>") {
+        let frame = Frame {
+            before: text[..start].to_owned(),
+            after: text[end..].to_owned(),
+        };
+        if !frame.after.contains("</html>") {
             return None;
         }
 
-        let opening = if is_key {
+        let opening = if document == Document::Key {
             "<section class=\"key\""
         } else {
             "<section class=\"sheet\""
         };
         let entries = self.entries.iter().enumerate();
-        let mut places: HashMap<(String, String), usize> = entries
+        let mut indices: HashMap<(String, String), usize> = entries
             .map(|(at, entry)| ((entry.code.clone(), entry.label.clone()), at))
             .collect();
         for section in text.get(start..end)?.split_terminator(END) {
@@ -133,7 +147,7 @@ impl Printed {
             let header = between(section, "<header>", "</header>")?;
             let label = unescaped(between(header, ">", "</b>")?);
             let code = between(header, ", sheet ", "</span>")?.to_owned();
-            let place = *places
+            let index = *indices
                 .entry((code.clone(), label.clone()))
                 .or_insert_with(|| {
                     self.entries.push(Entry {
@@ -144,8 +158,8 @@ impl Printed {
                     self.entries.len() - 1
                 });
 
-            let entry = &mut self.entries[place];
-            if is_key {
+            let entry = &mut self.entries[index];
+            if document == Document::Key {
                 let oral = ["<p><b>Oral check: ", "<p><b>No oral check: "]
                     .iter()
                     .filter_map(|marker| section.find(marker))
@@ -162,8 +176,8 @@ impl Printed {
             }
         }
 
-        if is_key {
-            let seed = between(&frame.0, "The seed is <code>", "</code>")?;
+        if document == Document::Key {
+            let seed = between(&frame.before, "The seed is <code>", "</code>")?;
             self.seed = Some(unescaped(seed));
             self.key = Some(frame);
         } else {
@@ -197,7 +211,7 @@ impl Printed {
         };
 
         // Match the id on the sheet first, and fall back to any lasting id.
-        let mut places: Vec<Option<usize>> = students
+        let mut indices: Vec<Option<usize>> = students
             .iter()
             .map(|student| {
                 take_first(
@@ -208,16 +222,16 @@ impl Printed {
                 )
             })
             .collect();
-        for (student, place) in students.iter().zip(&mut places) {
+        for (student, index) in students.iter().zip(&mut indices) {
             let lasting = student
                 .ids
                 .iter()
                 .filter(|id| !id.kind.belongs_to_one_assignment());
             let found =
                 lasting.flat_map(|id| [by_main_id.get(&*id.text), by_listed_id.get(&*id.text)]);
-            *place = place.or_else(|| take_first(found.flatten().collect()));
+            *index = index.or_else(|| take_first(found.flatten().collect()));
         }
-        places
+        indices
     }
 }
 
@@ -272,7 +286,7 @@ pub(super) fn main_id(student: &Person) -> &str {
 impl Frame {
     /// Assembles the file from `sections`, which lack their closing tags.
     pub(super) fn around(&self, sections: impl Iterator<Item = String>) -> String {
-        sections.fold(self.0.clone(), |text, section| text + &section + END) + &self.1
+        sections.fold(self.before.clone(), |text, section| text + &section + END) + &self.after
     }
 }
 

@@ -127,7 +127,7 @@ impl Earlier {
                 people: Vec::new(),
             });
         }
-        let unknown = self.found.into_iter().filter(|(_, it)| !it.has_stamp);
+        let unknown = self.found.into_iter().filter(|(_, found)| !found.has_stamp);
         let text = "These students now have two feedback folders or files, because their earlier \
                     feedback was edited or has other files beside it; remove the earlier one \
                     before you upload";
@@ -156,7 +156,7 @@ impl Earlier {
 }
 
 /// Returns the path prefixes in `folder` that may hold feedback. It skips links and deeper folders,
-/// which the grader never creates.
+/// which the grader never creates, and whatever it cannot read, which is then left in place.
 fn prefixes(folder: &Path, layout: Layout) -> Vec<String> {
     let parent = match layout {
         Layout::Ilias => "multi_feedback/",

@@ -30,9 +30,11 @@ pub(super) struct Audience {
 }
 
 impl Audience {
-    /// Creates a stamp for the `readers`, which list each student once per exercise.
+    /// Creates the audience from its `readers`, which list each student once per exercise.
     pub(super) fn new(label: &str, readers: &[(&str, &Student)]) -> Self {
-        let is_group = readers.iter().any(|(_, it)| it.key != readers[0].1.key);
+        let is_group = readers
+            .iter()
+            .any(|(_, student)| student.key != readers[0].1.key);
         let mut tokens = BTreeSet::new();
         for (exercise, student) in readers {
             let ids = student.person.ids.iter();
@@ -45,8 +47,14 @@ impl Audience {
         }
         Self {
             label: label.to_owned(),
-            members: readers.iter().map(|(_, it)| it.person.clone()).collect(),
-            exercises: readers.iter().map(|(it, _)| (*it).to_owned()).collect(),
+            members: readers
+                .iter()
+                .map(|(_, student)| student.person.clone())
+                .collect(),
+            exercises: readers
+                .iter()
+                .map(|(exercise, _)| (*exercise).to_owned())
+                .collect(),
             tokens,
         }
     }

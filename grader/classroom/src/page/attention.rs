@@ -46,13 +46,14 @@ const REASONS: [(Outcome, &str, &str); 6] = [
 /// A list with more names than this starts collapsed.
 const MAX_SHOWN: usize = 6;
 
-pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup {
+pub(super) fn section(overview: &Overview, roster: &StudentIndex<'_>) -> Markup {
     let groups = REASONS.map(|(outcome, title, why)| {
-        let found = all(overview, places).filter(|found| found.hand_in.outcome == Some(outcome));
-        (title, why, found.collect::<Vec<Found<'_>>>())
+        let found =
+            submissions(overview, roster).filter(|found| found.submission.outcome == Some(outcome));
+        (title, why, found.collect::<Vec<ReviewItem<'_>>>())
     });
-    let remarked: Vec<Found<'_>> = all(overview, places)
-        .filter(|found| !found.hand_in.remarks.is_empty())
+    let remarked: Vec<ReviewItem<'_>> = submissions(overview, roster)
+        .filter(|found| !found.submission.remarks.is_empty())
         .collect();
     let nothing = remarked.is_empty() && groups.iter().all(|(_, _, found)| found.is_empty());
     html! {
@@ -70,7 +71,8 @@ pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup 
                     summary { h3 { "No verdict yet, or a remark: " (remarked.len()) } }
                     ul { @for item in &remarked {
                         li {
-                            (item.link(overview)) ": " (one_line(&item.hand_in.remarks.join(" ")))
+                            (item.link(overview)) ": "
+                            (one_line(&item.submission.remarks.join(" ")))
                         }
                     } }
                 }
@@ -79,14 +81,14 @@ pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup 
     }
 }
 
-struct Found<'a> {
+struct ReviewItem<'a> {
     student: usize,
     name: &'a str,
     exercise: usize,
-    hand_in: &'a HandIn,
+    submission: &'a HandIn,
 }
 
-impl Found<'_> {
+impl ReviewItem<'_> {
     fn link(&self, overview: &Overview) -> Markup {
         html! {
             a href={ "#" (report_anchor(self.student, self.exercise)) } {
@@ -100,18 +102,18 @@ impl Found<'_> {
 }
 
 /// Every submission that counts, exercise by exercise, in the order of the class.
-fn all<'a>(
+fn submissions<'a>(
     overview: &'a Overview,
-    places: &'a StudentIndex<'a>,
-) -> impl Iterator<Item = Found<'a>> + use<'a> {
+    roster: &'a StudentIndex<'a>,
+) -> impl Iterator<Item = ReviewItem<'a>> + use<'a> {
     (0..overview.exercises.len()).flat_map(move |exercise| {
-        let students = places.students.iter().enumerate();
+        let students = roster.students.iter().enumerate();
         students.filter_map(move |(student, (_, name))| {
-            Some(Found {
+            Some(ReviewItem {
                 student,
                 name,
                 exercise,
-                hand_in: places.hand_in(student, exercise)?,
+                submission: roster.submission(student, exercise)?,
             })
         })
     })

@@ -23,29 +23,29 @@ struct Bar {
 }
 
 impl Bar {
-    fn all(self) -> usize {
+    fn total(self) -> usize {
         self.passed + self.others
     }
 }
 
 /// Renders the histogram, or a sentence if there are no points to show.
-pub(super) fn distribution(hand_ins: &[HandIn], scale: Scale) -> Markup {
+pub(super) fn distribution(submissions: &[HandIn], scale: Scale) -> Markup {
     if !(scale.maximum > 0.0 && scale.maximum.is_finite()) {
         return html! { p { "This exercise has no points." } };
     }
-    let bars = bars(hand_ins, scale);
-    let most = bars.iter().map(|bar| bar.all()).max().unwrap_or_default();
-    if most == 0 {
+    let bars = bars(submissions, scale);
+    let tallest = bars.iter().map(|bar| bar.total()).max().unwrap_or_default();
+    if tallest == 0 {
         return html! { p { "No student has points yet." } };
     }
 
-    let step = step(most);
+    let step = step(tallest);
     // The y axis ends at the first grid line that no bar exceeds.
-    let top = most.next_multiple_of(step);
-    let height = |hand_ins: usize| (BOTTOM - TOP) * hand_ins as f64 / top as f64;
-    let across = |points: f64| LEFT + (RIGHT - LEFT) * points / scale.maximum;
+    let top = tallest.next_multiple_of(step);
+    let height = |submissions: usize| (BOTTOM - TOP) * submissions as f64 / top as f64;
+    let x_of = |points: f64| LEFT + (RIGHT - LEFT) * points / scale.maximum;
     let edge = |bar: usize| scale.maximum * bar as f64 / BARS as f64;
-    let passing = across(scale.passing.clamp(0.0, scale.maximum));
+    let passing = x_of(scale.passing.clamp(0.0, scale.maximum));
     let (anchor, beside) = if passing > WIDTH / 2.0 {
         ("end", passing + 3.0)
     } else {
@@ -54,33 +54,33 @@ pub(super) fn distribution(hand_ins: &[HandIn], scale: Scale) -> Markup {
     html! {
         svg.chart viewBox={ "0 0 " (WIDTH) " " (HEIGHT) }
             role="img" aria-label=(alt_text(&bars, scale)) {
-            @for hand_ins in (0..=top).step_by(step) {
-                @let y = px(BOTTOM - height(hand_ins));
+            @for submissions in (0..=top).step_by(step) {
+                @let y = px(BOTTOM - height(submissions));
                 line.grid x1=(LEFT) x2=(RIGHT) y1=(y) y2=(y) {}
-                text.quiet x=(LEFT - 5.0) y=(y) dy="4" text-anchor="end" { (hand_ins) }
+                text.quiet x=(LEFT - 5.0) y=(y) dy="4" text-anchor="end" { (submissions) }
             }
             text.quiet x="0" y="12" { "submissions" }
             @for (index, bar) in bars.iter().enumerate() {
-                @let from = across(edge(index)) + 2.0;
-                @let to = across(edge(index + 1)) - 2.0;
+                @let from = x_of(edge(index)) + 2.0;
+                @let to = x_of(edge(index + 1)) - 2.0;
                 @let passed = height(bar.passed);
-                @let all = height(bar.all());
+                @let total = height(bar.total());
                 @if bar.others > 0 {
                     rect.others x=(px(from)) width=(px(to - from))
-                        y=(px(BOTTOM - all)) height=(px(all - passed)) {}
+                        y=(px(BOTTOM - total)) height=(px(total - passed)) {}
                 }
                 @if bar.passed > 0 {
                     rect.passed x=(px(from)) width=(px(to - from))
                         y=(px(BOTTOM - passed)) height=(px(passed)) {}
                 }
-                @if bar.all() > 0 {
-                    text.count x=(px(f64::midpoint(from, to))) y=(px(BOTTOM - all - 4.0))
-                        text-anchor="middle" { (bar.all()) }
+                @if bar.total() > 0 {
+                    text.count x=(px(f64::midpoint(from, to))) y=(px(BOTTOM - total - 4.0))
+                        text-anchor="middle" { (bar.total()) }
                 }
             }
             line.axis x1=(LEFT) x2=(RIGHT) y1=(BOTTOM) y2=(BOTTOM) {}
             @for index in 0..=BARS {
-                text.quiet x=(px(across(edge(index)))) y=(BOTTOM + 15.0) text-anchor="middle" {
+                text.quiet x=(px(x_of(edge(index)))) y=(BOTTOM + 15.0) text-anchor="middle" {
                     (number(edge(index)))
                 }
             }
@@ -98,16 +98,17 @@ fn px(value: f64) -> String {
     number((value * 10.0).round() / 10.0)
 }
 
-fn bars(hand_ins: &[HandIn], scale: Scale) -> [Bar; BARS] {
+fn bars(submissions: &[HandIn], scale: Scale) -> [Bar; BARS] {
     let mut bars = [Bar::default(); BARS];
-    for hand_in in hand_ins {
-        let Some(points) = hand_in.points else {
+    for submission in submissions {
+        let Some(points) = submission.points else {
             continue;
         };
-        // The last bar includes full marks and anything above.
+        // The last bar includes full marks and anything above. The small addend keeps rounding
+        // errors from moving a score on the edge of a bar into the one below.
         let index = (points / scale.maximum * BARS as f64 + 1e-9) as usize;
         let bar = &mut bars[index.min(BARS - 1)];
-        if hand_in.passed {
+        if submission.passed {
             bar.passed += 1;
         } else {
             bar.others += 1;
@@ -117,20 +118,20 @@ fn bars(hand_ins: &[HandIn], scale: Scale) -> [Bar; BARS] {
 }
 
 /// Returns a round spacing that gives at most six grid lines.
-fn step(most: usize) -> usize {
+fn step(tallest: usize) -> usize {
     let round = (0..).flat_map(|zeros| [1, 2, 5].map(|digit| digit * 10_usize.pow(zeros)));
-    let mut round = round.skip_while(|step| most.div_ceil(*step) > 5);
+    let mut round = round.skip_while(|step| tallest.div_ceil(*step) > 5);
     round.next().expect("the numbers never end")
 }
 
 /// Describes the histogram for screen readers.
 fn alt_text(bars: &[Bar; BARS], scale: Scale) -> String {
     let edge = |bar: usize| number(scale.maximum * bar as f64 / BARS as f64);
-    let filled = bars.iter().enumerate().filter(|(_, bar)| bar.all() > 0);
+    let filled = bars.iter().enumerate().filter(|(_, bar)| bar.total() > 0);
     let descriptions = filled.map(|(index, bar)| {
-        let hand_ins = count(bar.all(), "submission", "submissions");
+        let submissions = count(bar.total(), "submission", "submissions");
         format!(
-            "{} to {}: {hand_ins}, {} passed",
+            "{} to {}: {submissions}, {} passed",
             edge(index),
             edge(index + 1),
             bar.passed
@@ -151,7 +152,7 @@ mod tests {
     use super::{Bar, bars, distribution, step};
     use crate::page::{HandIn, Scale};
 
-    fn hand_in(points: Option<f64>, passed: bool) -> HandIn {
+    fn submission(points: Option<f64>, passed: bool) -> HandIn {
         HandIn {
             student: "ada".into(),
             points,
@@ -173,11 +174,11 @@ mod tests {
         };
         let points = [0.0, 1.99, 2.0, 13.99, 14.0, 20.0, 21.5];
         let mut class: Vec<HandIn> = points
-            .map(|points| hand_in(Some(points), points >= 14.0))
+            .map(|points| submission(Some(points), points >= 14.0))
             .into();
-        class.push(hand_in(None, false));
-        let all = bars(&class, scale).map(Bar::all);
-        assert_eq!(all, [2, 1, 0, 0, 0, 0, 1, 1, 0, 2]);
+        class.push(submission(None, false));
+        let total = bars(&class, scale).map(Bar::total);
+        assert_eq!(total, [2, 1, 0, 0, 0, 0, 1, 1, 0, 2]);
         let passed = bars(&class, scale).map(|bar| bar.passed);
         assert_eq!(passed, [0, 0, 0, 0, 0, 0, 0, 1, 0, 2]);
         let picture = distribution(&class, scale).into_string();
@@ -193,7 +194,7 @@ mod tests {
             maximum: 100.0,
             passing: 70.0,
         };
-        let descriptions = distribution(&[hand_in(None, false)], scale).into_string();
+        let descriptions = distribution(&[submission(None, false)], scale).into_string();
         assert_eq!(descriptions, "<p>No student has points yet.</p>");
     }
 

@@ -11,18 +11,18 @@ use super::text;
 /// How many criteria are shown before the rest are collapsed.
 const MAX_SHOWN: usize = 5;
 
-/// Renders a section for each exercise. Without `places`, no student is named.
+/// Renders a section for each exercise. Without a `roster`, no student is named.
 pub(super) fn sections(
     overview: &Overview,
     mistakes: &[Markup],
-    places: Option<&StudentIndex<'_>>,
+    roster: Option<&StudentIndex<'_>>,
 ) -> Markup {
     html! {
         section #exercises {
             h2 { "Exercises" }
             @if overview.exercises.is_empty() { p { "No exercise has been graded yet." } }
             @for (index, exercise) in overview.exercises.iter().enumerate() {
-                (section(exercise, index, mistakes.get(index), places))
+                (section(exercise, index, mistakes.get(index), roster))
             }
         }
     }
@@ -30,7 +30,7 @@ pub(super) fn sections(
 
 /// Summary statistics for one exercise.
 struct Figures {
-    hand_ins: usize,
+    submissions: usize,
     passed: usize,
     median: Option<f64>,
     mean: Option<f64>,
@@ -38,18 +38,24 @@ struct Figures {
 }
 
 impl Figures {
-    fn of(exercise: &Exercise) -> Self {
-        let hand_ins = &exercise.hand_ins;
-        let points: Vec<f64> = hand_ins
+    fn new(exercise: &Exercise) -> Self {
+        let submissions = &exercise.hand_ins;
+        let points: Vec<f64> = submissions
             .iter()
-            .filter_map(|hand_in| hand_in.points)
+            .filter_map(|submission| submission.points)
             .collect();
         Self {
-            hand_ins: hand_ins.len(),
-            passed: hand_ins.iter().filter(|hand_in| hand_in.passed).count(),
+            submissions: submissions.len(),
+            passed: submissions
+                .iter()
+                .filter(|submission| submission.passed)
+                .count(),
             mean: mean(&points),
             median: median(points),
-            seconds: hand_ins.iter().map(|hand_in| hand_in.seconds).sum(),
+            seconds: submissions
+                .iter()
+                .map(|submission| submission.seconds)
+                .sum(),
         }
     }
 }
@@ -74,13 +80,13 @@ pub(super) fn table(overview: &Overview) -> Markup {
                 th.number scope="col" { "Grading time" }
             } }
             tbody { @for (index, exercise) in overview.exercises.iter().enumerate() {
-                @let figures = Figures::of(exercise);
+                @let figures = Figures::new(exercise);
                 tr {
                     th scope="row" { a href={ "#e" (index) } { (short_title(exercise)) } }
-                    td.number { (figures.hand_ins) }
+                    td.number { (figures.submissions) }
                     td.number {
-                        (bar(figures.passed as f64 / figures.hand_ins.max(1) as f64)) " "
-                        (percent(figures.passed as f64, figures.hand_ins as f64))
+                        (bar(figures.passed as f64 / figures.submissions.max(1) as f64)) " "
+                        (percent(figures.passed as f64, figures.submissions as f64))
                     }
                     td.number { (or_dash(figures.median)) }
                     td.number { (or_dash(figures.mean)) }
@@ -118,18 +124,18 @@ fn section(
     exercise: &Exercise,
     index: usize,
     mistakes: Option<&Markup>,
-    places: Option<&StudentIndex<'_>>,
+    roster: Option<&StudentIndex<'_>>,
 ) -> Markup {
-    let figures = Figures::of(exercise);
+    let figures = Figures::new(exercise);
     html! {
         section.exercise id={ "e" (index) } {
             h3 { (title(exercise)) }
             p {
                 strong {
                     (figures.passed) " of "
-                    (count(figures.hand_ins, "hand-in", "hand-ins")) " passed"
+                    (count(figures.submissions, "hand-in", "hand-ins")) " passed"
                 }
-                " (" (percent(figures.passed as f64, figures.hand_ins as f64)) "). Median "
+                " (" (percent(figures.passed as f64, figures.submissions as f64)) "). Median "
                 (or_dash(figures.median)) ", average " (or_dash(figures.mean)) " of "
                 (number(exercise.scale.maximum)) " points."
             }
@@ -145,7 +151,7 @@ fn section(
             }
             @if let Some(mistakes) = mistakes { (mistakes) }
             (never_passed(&exercise.tests))
-            p.quiet { (grading_time(exercise, index, places, &figures)) }
+            p.quiet { (grading_time(exercise, index, roster, &figures)) }
         }
     }
 }
@@ -228,7 +234,7 @@ fn never_passed(tests: &[Test]) -> Markup {
 fn grading_time(
     exercise: &Exercise,
     index: usize,
-    places: Option<&StudentIndex<'_>>,
+    roster: Option<&StudentIndex<'_>>,
     figures: &Figures,
 ) -> Markup {
     let slowest = exercise
@@ -239,10 +245,10 @@ fn grading_time(
         @if let Some(graded) = &exercise.graded_at { "Graded " (text(graded)) ". " }
         @if let Some(slowest) = slowest {
             "Grading took " (duration(figures.seconds)) " in total, "
-            (duration(figures.seconds / figures.hand_ins as f64)) " on average, and at most "
+            (duration(figures.seconds / figures.submissions as f64)) " on average, and at most "
             (duration(slowest.seconds))
-            @if let Some(places) = places {
-                @let (student, name) = places.student(&slowest.student);
+            @if let Some(roster) = roster {
+                @let (student, name) = roster.student(&slowest.student);
                 ", for " a href={ "#" (report_anchor(student, index)) } { (text(name)) }
             }
             "."

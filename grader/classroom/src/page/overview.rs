@@ -135,51 +135,51 @@ pub(super) struct StudentIndex<'a> {
     pub students: Vec<(&'a str, &'a str)>,
     by_key: BTreeMap<&'a str, usize>,
     /// The submissions, indexed by exercise and then by student.
-    hand_ins: Vec<Vec<Option<&'a HandIn>>>,
+    submissions: Vec<Vec<Option<&'a HandIn>>>,
 }
 
 impl<'a> StudentIndex<'a> {
-    pub fn of(overview: &'a Overview) -> Self {
+    pub fn new(overview: &'a Overview) -> Self {
         let mut students: Vec<(&str, &str)> = Vec::new();
         let mut by_key = BTreeMap::new();
         let known = overview.students.iter();
         let known = known.map(|student| (student.key.as_str(), student.name.as_str()));
-        let hand_ins = overview
+        let submissions = overview
             .exercises
             .iter()
             .flat_map(|exercise| &exercise.hand_ins);
-        let strangers =
-            hand_ins.map(|hand_in| (hand_in.student.as_str(), hand_in.student.as_str()));
+        let strangers = submissions
+            .map(|submission| (submission.student.as_str(), submission.student.as_str()));
         for (key, name) in known.chain(strangers) {
             by_key.entry(key).or_insert_with(|| {
                 students.push((key, if name.trim().is_empty() { key } else { name }));
                 students.len() - 1
             });
         }
-        let hand_ins = overview.exercises.iter().map(|exercise| {
+        let submissions = overview.exercises.iter().map(|exercise| {
             let mut row = vec![None; students.len()];
-            for hand_in in &exercise.hand_ins {
-                row[by_key[hand_in.student.as_str()]] = Some(hand_in);
+            for submission in &exercise.hand_ins {
+                row[by_key[submission.student.as_str()]] = Some(submission);
             }
             row
         });
-        let hand_ins = hand_ins.collect();
+        let submissions = submissions.collect();
         Self {
             students,
             by_key,
-            hand_ins,
+            submissions,
         }
     }
 
     /// Looks up a submission by the indices of its student and exercise.
-    pub fn hand_in(&self, student: usize, exercise: usize) -> Option<&'a HandIn> {
-        self.hand_ins[exercise][student]
+    pub fn submission(&self, student: usize, exercise: usize) -> Option<&'a HandIn> {
+        self.submissions[exercise][student]
     }
 
     /// Returns a student's index and name.
     pub fn student(&self, key: &str) -> (usize, &'a str) {
-        let place = self.by_key[key];
-        (place, self.students[place].1)
+        let index = self.by_key[key];
+        (index, self.students[index].1)
     }
 }
 

@@ -8,24 +8,20 @@ use super::overview::{Exercise, HandIn, Overview, StudentIndex, anchor, report_a
 use super::text;
 use crate::message::one_line;
 
-pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup {
-    let exercises = 0..overview.exercises.len();
-    let handed_in = |student| {
-        let hand_ins = exercises
-            .clone()
-            .map(|index| places.hand_in(student, index));
-        hand_ins.flatten().count()
+pub(super) fn section(overview: &Overview, roster: &StudentIndex<'_>) -> Markup {
+    let has_submitted = |student| {
+        (0..overview.exercises.len()).any(|index| roster.submission(student, index).is_some())
     };
     html! {
         section #reports {
             h2 { "Reports" }
-            @for (student, (key, name)) in places.students.iter().enumerate() {
+            @for (student, (key, name)) in roster.students.iter().enumerate() {
                 section.student id=(anchor(student)) {
                     h3 { (text(name)) " " @if key != name { span.quiet { (text(key)) } } }
-                    @if handed_in(student) == 0 { p { "This student has submitted nothing." } }
+                    @if !has_submitted(student) { p { "This student has submitted nothing." } }
                     @for (index, exercise) in overview.exercises.iter().enumerate() {
-                        @if let Some(hand_in) = places.hand_in(student, index) {
-                            (report(exercise, hand_in, &report_anchor(student, index)))
+                        @if let Some(submission) = roster.submission(student, index) {
+                            (report(exercise, submission, &report_anchor(student, index)))
                         }
                     }
                     p { a href="#students" { "All students" } }
@@ -39,46 +35,46 @@ pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup 
 ///
 /// With scripts enabled, browsers treat the contents of `noscript` as text. The script parses it on
 /// demand, so a page with thousands of reports still opens quickly.
-fn report(exercise: &Exercise, hand_in: &HandIn, anchor: &str) -> Markup {
+fn report(exercise: &Exercise, submission: &HandIn, anchor: &str) -> Markup {
     html! {
         details {
             summary {
-                (text(&exercise.id)) " " (text(&exercise.title)) ": " (result(exercise, hand_in))
+                (text(&exercise.id)) " " (text(&exercise.title)) ": " (result(exercise, submission))
             }
             div id=(anchor) {
-                (changes(hand_in))
-                noscript { (PreEscaped(&hand_in.report)) }
+                (changes(submission))
+                noscript { (PreEscaped(&submission.report)) }
             }
         }
     }
 }
 
-fn result(exercise: &Exercise, hand_in: &HandIn) -> Markup {
-    let points = hand_in.points.map(number);
+fn result(exercise: &Exercise, submission: &HandIn) -> Markup {
+    let points = submission.points.map(number);
     html! {
         @match points {
             Some(points) => { strong { (points) } " of " (number(exercise.scale.maximum)) }
             None => strong { "no points yet" }
         }
-        @if hand_in.points.is_some() && hand_in.outcome != Some(Outcome::GraderFault) {
-            ", " @if hand_in.passed { "passed" } @else { span.bad { "not passed" } }
+        @if submission.points.is_some() && submission.outcome != Some(Outcome::GraderFault) {
+            ", " @if submission.passed { "passed" } @else { span.bad { "not passed" } }
         }
-        @if hand_in.late.is_some() { ", late" }
-        @if hand_in.correction.is_some() { ", corrected" }
+        @if submission.late.is_some() { ", late" }
+        @if submission.correction.is_some() { ", corrected" }
     }
 }
 
 /// Renders the lateness, correction and remarks, which the grader's report lacks.
-fn changes(hand_in: &HandIn) -> Markup {
+fn changes(submission: &HandIn) -> Markup {
     html! {
-        @if let Some(late) = &hand_in.late { p { "Late: " (text(late)) "." } }
-        @if let Some(correction) = &hand_in.correction {
+        @if let Some(late) = &submission.late { p { "Late: " (text(late)) "." } }
+        @if let Some(correction) = &submission.correction {
             p {
                 "Corrected by the instructor"
                 @if let Some(before) = correction.before { " from " (number(before)) " points" }
                 ": " (one_line(&correction.reason))
             }
         }
-        @for remark in &hand_in.remarks { p { (one_line(remark)) } }
+        @for remark in &submission.remarks { p { (one_line(remark)) } }
     }
 }

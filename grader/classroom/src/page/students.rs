@@ -6,7 +6,7 @@ use super::format::number;
 use super::overview::{HandIn, Overview, StudentIndex, anchor, report_anchor};
 use super::text;
 
-pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup {
+pub(super) fn section(overview: &Overview, roster: &StudentIndex<'_>) -> Markup {
     html! {
         section #students {
             h2 { "Students" }
@@ -36,46 +36,47 @@ pub(super) fn section(overview: &Overview, places: &StudentIndex<'_>) -> Markup 
                     }
                 } }
                 tbody {
-                    @for student in 0..places.students.len() { (row(overview, places, student)) }
+                    @for student in 0..roster.students.len() { (row(overview, roster, student)) }
                 }
             } }
         }
     }
 }
 
-fn row(overview: &Overview, places: &StudentIndex<'_>, student: usize) -> Markup {
-    let (key, name) = places.students[student];
-    let hand_ins = (0..overview.exercises.len()).map(|exercise| places.hand_in(student, exercise));
-    let passed = hand_ins
+fn row(overview: &Overview, roster: &StudentIndex<'_>, student: usize) -> Markup {
+    let (key, name) = roster.students[student];
+    let submissions =
+        (0..overview.exercises.len()).map(|exercise| roster.submission(student, exercise));
+    let passed = submissions
         .clone()
         .flatten()
-        .filter(|hand_in| hand_in.passed)
+        .filter(|submission| submission.passed)
         .count();
     html! {
         tr {
             th scope="row" { a href={ "#" (anchor(student)) } { (text(name)) } }
             td { (text(key)) }
             @if overview.exercises.len() > 1 { td.number data-value=(passed) { (passed) } }
-            @for (exercise, hand_in) in hand_ins.enumerate() {
-                (cell(hand_in, &report_anchor(student, exercise)))
+            @for (exercise, submission) in submissions.enumerate() {
+                (cell(submission, &report_anchor(student, exercise)))
             }
         }
     }
 }
 
-fn cell(hand_in: Option<&HandIn>, anchor: &str) -> Markup {
-    let Some(hand_in) = hand_in else {
+fn cell(submission: Option<&HandIn>, anchor: &str) -> Markup {
+    let Some(submission) = submission else {
         return html! { td.number { (sign("–", "not submitted")) } };
     };
     html! {
-        td.number data-value=[hand_in.points.map(number)] {
-            @if !hand_in.passed && hand_in.points.is_some() {
+        td.number data-value=[submission.points.map(number)] {
+            @if !submission.passed && submission.points.is_some() {
                 span.bad { (sign("✗", "not passed")) } " "
             }
-            @if hand_in.late.is_some() { b { (sign("L", "late")) } " " }
-            @if hand_in.correction.is_some() { b { (sign("C", "corrected")) } " " }
+            @if submission.late.is_some() { b { (sign("L", "late")) } " " }
+            @if submission.correction.is_some() { b { (sign("C", "corrected")) } " " }
             a href={ "#" (anchor) } {
-                @if let Some(points) = hand_in.points {
+                @if let Some(points) = submission.points {
                     (number(points))
                 } @else {
                     (sign("?", "no verdict yet"))

@@ -17,7 +17,7 @@ pub(super) struct Corpus {
     /// The authors of each submission. Index 0 is submission number 1.
     pub(super) owners: Vec<String>,
     /// The number of submissions from this class. They come first in `owners`.
-    pub(super) hand_ins: usize,
+    pub(super) from_class: usize,
 }
 
 impl Corpus {
@@ -37,19 +37,19 @@ impl Corpus {
             exercise: exercise.name.clone(),
             folder,
             owners: Vec::new(),
-            hand_ins: 0,
+            from_class: 0,
         };
         corpus.write_key()?;
         corpus.write_sources("base", &grader::export::starter(exercise)?)?;
         Ok(corpus)
     }
 
-    pub(super) fn add_hand_in(
+    pub(super) fn add_submission(
         &mut self,
         owners: String,
         files: &Files,
     ) -> Result<(), SimilarError> {
-        self.hand_ins += 1;
+        self.from_class += 1;
         self.add_other(owners, files)
     }
 

@@ -8,7 +8,7 @@ use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
-use super::hand_in::RawFiles;
+use super::submission::RawFiles;
 
 /// The Unix mode of every archived file.
 const PERMISSIONS: u32 = 0o644;

@@ -5,28 +5,28 @@ use jiff::civil::{DateTime, date};
 
 use super::random::Random;
 
-/// Returns the deadline of the course's exercise at index `place`. One is due each week, at 23:59.
-pub(super) fn due(place: usize) -> DateTime {
-    let weeks = i64::try_from(place).unwrap_or(0);
+/// Returns the deadline of the course's exercise at `index`. One is due each week, at 23:59.
+pub(super) fn due(index: usize) -> DateTime {
+    let weeks = i64::try_from(index).unwrap_or(0);
     date(2026, 10, 12).at(23, 59, 0, 0) + weeks.weeks()
 }
 
-/// Draws a submission time, and returns whether it is late. Most students submit on the last day,
-/// and one in ten is late.
-pub(super) fn hand_in(due: DateTime, random: &mut Random) -> (DateTime, bool) {
+/// Draws a submission time, which is never exactly `due`. Most students submit on the last day, and
+/// one in ten is late.
+pub(super) fn draw_submission_time(due: DateTime, random: &mut Random) -> DateTime {
     let late = random.happens(10);
+    // The whole hours between the submission and the deadline. Repeated values are more likely.
     let hours = if late {
         *random.one_of(&[0, 0, 1, 3, 9, 30, 60])
     } else {
         *random.one_of(&[0, 0, 0, 1, 1, 2, 3, 5, 9, 20, 30, 50, 90])
     };
     let seconds = (hours * 3600 + 1 + random.below(3599)) as i64;
-    let at = if late {
+    if late {
         due + seconds.seconds()
     } else {
         due - seconds.seconds()
-    };
-    (at, late)
+    }
 }
 
 /// Formats a time as Moodle does: `Monday, 5 October 2026, 2:03 PM`.
@@ -64,7 +64,7 @@ mod tests {
     use jiff::ToSpan;
     use jiff::civil::date;
 
-    use super::{Random, due, format_time, hand_in, time_between};
+    use super::{Random, draw_submission_time, due, format_time, time_between};
 
     #[test]
     fn times_are_formatted_as_in_moodle() {
@@ -83,11 +83,13 @@ mod tests {
     }
 
     #[test]
-    fn late_means_after_the_due_date() {
+    fn about_one_submission_in_ten_is_late() {
         let mut random = Random::new(1, &["late"]);
-        let drawn: Vec<_> = (0..200).map(|_| hand_in(due(3), &mut random)).collect();
-        assert!(drawn.iter().all(|(at, late)| (*at > due(3)) == *late));
-        let late = drawn.iter().filter(|(_, late)| *late).count();
+        let drawn: Vec<_> = (0..200)
+            .map(|_| draw_submission_time(due(3), &mut random))
+            .collect();
+        assert!(!drawn.contains(&due(3)));
+        let late = drawn.iter().filter(|at| **at > due(3)).count();
         assert!((5..50).contains(&late), "{late} of 200 are late");
     }
 }

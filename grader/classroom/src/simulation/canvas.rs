@@ -17,7 +17,7 @@ pub(super) fn file(student: &Student, late: bool, attachment: usize, name: &str)
 }
 
 /// Adds the suffix that Canvas gives a file when it is uploaded a second time.
-pub(super) fn again(name: &str) -> String {
+pub(super) fn with_reupload_suffix(name: &str) -> String {
     let at = name.find(".tar").or_else(|| name.rfind('.'));
     let (stem, ending) = name.split_at(at.unwrap_or(name.len()));
     format!("{stem}-1{ending}")
@@ -52,11 +52,11 @@ fn quoted(field: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::again;
+    use super::with_reupload_suffix;
 
     #[test]
     fn the_suffix_goes_before_the_extension() {
-        assert_eq!(again("lib.rs"), "lib-1.rs");
-        assert_eq!(again("hand-in.tar.gz"), "hand-in-1.tar.gz");
+        assert_eq!(with_reupload_suffix("lib.rs"), "lib-1.rs");
+        assert_eq!(with_reupload_suffix("hand-in.tar.gz"), "hand-in-1.tar.gz");
     }
 }

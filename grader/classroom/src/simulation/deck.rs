@@ -18,18 +18,18 @@ const DECK: &[(Kind, usize)] = &[
     (Kind::Mishap, 4),
 ];
 
-/// Returns the kind of submission for the student at index `place`, and a serial number within that
+/// Returns the kind of submission for the student at `index`, and a serial number within that
 /// kind for cycling through its variants.
-pub(super) fn card(seed: u64, exercise: &str, place: usize) -> (Kind, usize) {
+pub(super) fn card(seed: u64, exercise: &str, index: usize) -> (Kind, usize) {
     let size: usize = DECK.iter().map(|(_, count)| count).sum();
-    let round = place / size;
+    let round = index / size;
     let cards = DECK.iter().flat_map(|(kind, count)| {
         let first = round * count;
         (first..first + count).map(|turn| (*kind, turn))
     });
     let mut cards: Vec<(Kind, usize)> = cards.collect();
     Random::new(seed, &["deck", exercise, &round.to_string()]).shuffle(&mut cards);
-    cards[place % size]
+    cards[index % size]
 }
 
 /// Picks the indices of an author and of a student who copies from them.
@@ -48,8 +48,8 @@ mod tests {
     use super::{DECK, Kind, card, copying_pair};
 
     #[test]
-    fn forty_students_hand_in_some_of_everything() {
-        let mut dealt: Vec<_> = (40..80).map(|place| card(9, "quorum", place)).collect();
+    fn forty_students_submit_some_of_everything() {
+        let mut dealt: Vec<_> = (40..80).map(|index| card(9, "quorum", index)).collect();
         dealt.sort_unstable();
         let turns = |(kind, count): &(Kind, usize)| {
             let kind = *kind;

@@ -3,16 +3,15 @@
 use std::path::Path;
 
 use grader::course::Course;
-use jiff::civil::DateTime;
 
 use super::archive::ZipCache;
 use super::error::SimulationError;
 use super::expected::{ExerciseExpectations, ExpectedHandIn};
-use super::hand_in::{HandIn, RawFiles};
 use super::kind::Kind;
 use super::packing::Packer;
 use super::random::Random;
 use super::student::Student;
+use super::submission::{RawFiles, Submission};
 use super::work::Generator;
 use super::writer::DownloadWriter;
 use super::{Download, Plan, Platform, calendar, canvas, deck, moodle};
@@ -25,63 +24,68 @@ pub(super) fn write(
     package: &str,
     to: &Path,
 ) -> Result<(Download, ExerciseExpectations), SimulationError> {
-    let place = course
+    let index = course
         .entries()
         .iter()
         .position(|entry| entry.package == package);
-    let due = calendar::due(place.unwrap_or(0));
+    let due = calendar::due(index.unwrap_or(0));
     let generator = Generator::open(course, plan.seed, package)?;
-    let mut counter = PlatformIds::new(plan, package);
+    let mut ids = PlatformIds::new(plan, package);
     let mut zip_cache = ZipCache::default();
     let mut writer = DownloadWriter::open(to, package, plan.zip)?;
 
     // Generate and pack each student's submission.
-    let mut hand_ins = Vec::new();
-    let mut times = Vec::new();
-    for place in 0..students.len() {
-        let (hand_in, copied_from) = hand_in(&generator, plan, students, place);
-        let random = &mut Random::new(plan.seed, &["packing", package, &place.to_string()]);
-        let (time, late) = calendar::hand_in(due, random);
-        let student = &students[place];
+    let mut submissions = Vec::new();
+    let mut worksheet_rows = Vec::new();
+    for index in 0..students.len() {
+        let (submission, copied_from) = own_or_copied(&generator, plan, students, index);
+        let random = &mut Random::new(plan.seed, &["packing", package, &index.to_string()]);
+        let time = calendar::draw_submission_time(due, random);
+        let late = time > due;
+        let student = &students[index];
         let mut expected = ExpectedHandIn {
             student: student.student_number.clone(),
-            platform_id: counter.platform_id(student),
+            platform_id: ids.next_id(student),
             places: Vec::new(),
             handed_in: None,
             late: false,
-            kind: hand_in.kind,
-            detail: hand_in.detail.clone(),
+            kind: submission.kind,
+            detail: submission.detail.clone(),
             packing: None,
             copied_from,
-            answer: hand_in.answer.clone(),
+            answer: submission.answer.clone(),
         };
-        let is_there = hand_in.kind != Kind::Nothing;
-        if is_there {
+        let has_submitted = submission.kind != Kind::Nothing;
+        if has_submitted {
             let mut packer = Packer {
                 platform: plan.platform,
                 time,
                 zip_cache: &mut zip_cache,
                 random,
             };
-            let upload = packer.pack(hand_in);
+            let upload = packer.pack(submission);
             expected.handed_in = Some(time.to_string());
             expected.late = late;
             expected.packing = Some(upload.form);
             let files;
             (files, expected.places) =
-                counter.named(student, &expected.platform_id, late, upload.uploads);
+                ids.rename_uploads(student, &expected.platform_id, late, upload.uploads);
             writer.put(&files, time)?;
         }
-        times.push(is_there.then_some(time));
-        hand_ins.push(expected);
+        worksheet_rows.push(moodle::Row {
+            student,
+            participant: expected.platform_id.clone(),
+            submitted_at: has_submitted.then_some(time),
+        });
+        submissions.push(expected);
     }
 
     // Write the roster.
     let roster_name = format!("{package}.csv");
     let roster = to.join(&roster_name);
     let text = match plan.platform {
-        Platform::Moodle => worksheet(students, &hand_ins, &times, due),
-        Platform::Canvas => canvas::gradebook(students, &generator.title(), counter.assignment),
+        Platform::Moodle => moodle::worksheet(worksheet_rows, due),
+        Platform::Canvas => canvas::gradebook(students, &generator.title(), ids.assignment),
     };
     std::fs::write(&roster, text).map_err(|error| SimulationError::write(&roster, &error))?;
 
@@ -90,48 +94,41 @@ pub(super) fn write(
         folder: writer.folder.clone(),
         zip: writer.close()?,
         roster,
-        handed_in: times.iter().flatten().count(),
-        late: hand_ins.iter().filter(|hand_in| hand_in.late).count(),
+        handed_in: submissions
+            .iter()
+            .filter(|submission| submission.handed_in.is_some())
+            .count(),
+        late: submissions
+            .iter()
+            .filter(|submission| submission.late)
+            .count(),
     };
     let expectations = ExerciseExpectations {
         exercise: package.to_owned(),
         folder: package.to_owned(),
         roster: roster_name,
         due: due.to_string(),
-        hand_ins,
+        hand_ins: submissions,
     };
     Ok((download, expectations))
 }
 
-/// Returns the submission of the student at index `place`, and the author's student number if it is
+/// Returns the submission of the student at `index`, and the author's student number if it is
 /// a copy.
-fn hand_in(
+fn own_or_copied(
     generator: &Generator<'_>,
     plan: &Plan,
     students: &[Student],
-    place: usize,
-) -> (HandIn, Option<String>) {
+    index: usize,
+) -> (Submission, Option<String>) {
     match deck::copying_pair(plan.seed, students.len()) {
-        Some((first, _)) if first == place => (generator.copied(first), None),
-        Some((first, second)) if second == place => {
-            let number = students[first].student_number.clone();
-            (generator.copied(first), Some(number))
+        Some((author, _)) if author == index => (generator.copied(author), None),
+        Some((author, copier)) if copier == index => {
+            let number = students[author].student_number.clone();
+            (generator.copied(author), Some(number))
         }
-        _ => (generator.hand_in(place, &students[place]), None),
+        _ => (generator.submission(index, &students[index]), None),
     }
-}
-
-fn worksheet(
-    students: &[Student],
-    hand_ins: &[ExpectedHandIn],
-    times: &[Option<DateTime>],
-    due: DateTime,
-) -> String {
-    let rows = students.iter().zip(hand_ins).zip(times);
-    let rows: Vec<moodle::Row<'_>> = rows
-        .map(|((student, hand_in), time)| (student, &*hand_in.platform_id, *time))
-        .collect();
-    moodle::worksheet(&rows, due)
 }
 
 /// Generates the ids that a platform assigns within one assignment.
@@ -156,7 +153,7 @@ impl PlatformIds {
     }
 
     /// Returns the next student's id in the download.
-    fn platform_id(&mut self, student: &Student) -> String {
+    fn next_id(&mut self, student: &Student) -> String {
         self.participant += 1 + self.random.below(3);
         match self.platform {
             Platform::Moodle => self.participant.to_string(),
@@ -166,7 +163,7 @@ impl PlatformIds {
 
     /// Renames a student's uploads as the platform does. Also returns their top-level entries in
     /// the download.
-    fn named(
+    fn rename_uploads(
         &mut self,
         student: &Student,
         id: &str,
@@ -182,7 +179,7 @@ impl PlatformIds {
                 Platform::Canvas => {
                     self.attachment += 1 + self.random.below(5);
                     let name = if is_second_try {
-                        canvas::again(&path)
+                        canvas::with_reupload_suffix(&path)
                     } else {
                         path
                     };

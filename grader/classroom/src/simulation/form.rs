@@ -1,7 +1,7 @@
 //! The ways in which students package a crate.
 
 use super::Platform;
-use super::hand_in::{HandIn, RawFiles};
+use super::submission::{RawFiles, Submission};
 
 /// A way to hand in a crate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,7 +52,7 @@ pub(super) const FORMS: &[Form] = &[
 
 impl Form {
     /// Describes the form for `expected.json`.
-    pub(super) fn words(self) -> &'static str {
+    pub(super) fn description(self) -> &'static str {
         match self {
             Zip => "zip of the crate's folder",
             ZipOfContents => "zip of what lies in the crate's folder",
@@ -70,14 +70,19 @@ impl Form {
         }
     }
 
-    /// Returns whether this form can hold `hand_in`. If `names_it` is set, the form must preserve
-    /// the exercise's name.
-    pub(super) fn suits(self, hand_in: &HandIn, names_it: bool, platform: Platform) -> bool {
+    /// Returns whether this form can hold `submission`. If `keeps_name` is set, the form must
+    /// preserve the exercise's name.
+    pub(super) fn suits(
+        self,
+        submission: &Submission,
+        keeps_name: bool,
+        platform: Platform,
+    ) -> bool {
         match self {
             // Only Moodle keeps folders.
             SourceFolder | CrateFolder if platform == Platform::Canvas => false,
-            FlatFiles if has_folders(&hand_in.files) => false,
-            ZipOfSources | FlatFiles | SourceFolder => !names_it,
+            FlatFiles if has_folders(&submission.files) => false,
+            ZipOfSources | FlatFiles | SourceFolder => !keeps_name,
             _ => true,
         }
     }

@@ -32,7 +32,7 @@ impl Function {
 }
 
 /// Returns the functions in `tree` whose bodies can be replaced with `todo!()`.
-pub(super) fn of(tree: &SourceTree) -> Vec<Function> {
+pub(super) fn find_all(tree: &SourceTree) -> Vec<Function> {
     let mut functions = Vec::new();
     for file in tree.files() {
         let mut finder = Finder {
@@ -75,10 +75,14 @@ impl Finder<'_> {
 
 impl<'ast> Visit<'ast> for Finder<'_> {
     fn visit_item_impl(&mut self, item: &'ast syn::ItemImpl) {
-        let syn::Type::Path(of) = &*item.self_ty else {
+        let syn::Type::Path(self_type) = &*item.self_ty else {
             return;
         };
-        self.owner = of.path.segments.last().map(|last| last.ident.to_string());
+        self.owner = self_type
+            .path
+            .segments
+            .last()
+            .map(|last| last.ident.to_string());
         self.in_trait_impl = item.trait_.is_some();
         syn::visit::visit_item_impl(self, item);
         self.owner = None;
@@ -109,11 +113,11 @@ pub(super) fn changed<'a>(
     let old = before.as_bytes();
     let new = after.as_bytes();
     let start = old.iter().zip(new).take_while(|(a, b)| a == b).count();
-    let most = old.len().min(new.len()) - start;
+    let max_suffix_len = old.len().min(new.len()) - start;
     let same_at_the_end = old.iter().rev().zip(new.iter().rev());
     let end = old.len()
         - same_at_the_end
-            .take(most)
+            .take(max_suffix_len)
             .take_while(|(a, b)| a == b)
             .count();
     functions.iter().find(|function| {
@@ -125,7 +129,7 @@ pub(super) fn changed<'a>(
 mod tests {
     use grader::source::{Files, SourceTree};
 
-    use super::{Function, changed, of};
+    use super::{Function, changed, find_all};
 
     const TEXT: &str = "fn a() -> u8 {\n    1\n}\n\nstruct S;\n\nimpl S {\n    /// Two.\n    fn \
                         b() -> u8 {\n        fn inner() {}\n        2\n    }\n    const fn c() \
@@ -134,7 +138,7 @@ mod tests {
     #[test]
     fn a_change_inside_one_body_is_found() {
         let files = Files::from([("src/lib.rs".to_owned(), TEXT.to_owned())]);
-        let functions = of(&SourceTree::parse(&files).unwrap());
+        let functions = find_all(&SourceTree::parse(&files).unwrap());
         let names: Vec<String> = functions.iter().map(Function::path).collect();
         assert_eq!(names, ["a", "S::b"]);
         let whole = &TEXT[functions[1].whole.clone()];

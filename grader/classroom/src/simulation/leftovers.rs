@@ -1,7 +1,7 @@
 //! Adds harmless clutter to a submission. None of it may cost a point.
 
-use super::hand_in::RawFiles;
 use super::mistakes::LIBRARY;
+use super::submission::RawFiles;
 
 #[derive(Clone, Copy)]
 pub(super) enum Leftover {
@@ -33,7 +33,7 @@ impl Leftover {
 }
 
 /// Adds `leftover` to the files of a crate.
-pub(super) fn leave(leftover: Leftover, files: &mut RawFiles) {
+pub(super) fn add_leftover(leftover: Leftover, files: &mut RawFiles) {
     let mut add = |path: &str, text: &str| {
         files.insert(path.to_owned(), text.as_bytes().to_vec());
     };

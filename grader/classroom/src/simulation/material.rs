@@ -56,10 +56,10 @@ impl Material {
         let reference = exercise.reference()?;
         let tree = reference.without_tests();
         let sources = tree.texts();
-        let functions = functions::of(&tree);
-        let mutants = mutants(exercise, &reference, &tree);
+        let functions = functions::find_all(&tree);
+        let mutants = load_mutants(exercise, &reference, &tree);
         let promised: BTreeSet<String> = contract.paths().into_iter().collect();
-        let tested = tested(&functions, &mutants, &sources);
+        let tested = infer_tested_functions(&functions, &mutants, &sources);
         let is_given = |(function, _): &&(Function, _)| promised.contains(&function.path());
         let given: Vec<_> = tested.iter().filter(is_given).cloned().collect();
         let is_promised = |function: &&Function| {
@@ -121,9 +121,11 @@ impl Material {
     }
 
     /// Returns the highest possible score for a submission that fails `tests`.
-    pub(super) fn most_points(&self, tests: &BTreeSet<String>) -> Points {
-        let all = self.spec.tests().into_iter();
-        let results: BTreeMap<String, TestResult> = all
+    pub(super) fn max_points(&self, tests: &BTreeSet<String>) -> Points {
+        let results: BTreeMap<String, TestResult> = self
+            .spec
+            .tests()
+            .into_iter()
             .map(|name| {
                 let mut result = TestResult::not_run(name);
                 if !tests.contains(name) {
@@ -138,7 +140,7 @@ impl Material {
 
 /// Applies each valid mutant to `tree`, which is the `reference` without its tests. Invalid mutants
 /// are left for `verify` to report.
-fn mutants(exercise: &Exercise, reference: &SourceTree, tree: &SourceTree) -> Vec<Mutant> {
+fn load_mutants(exercise: &Exercise, reference: &SourceTree, tree: &SourceTree) -> Vec<Mutant> {
     let (mutants, _) = mutant::load_folder(&exercise.folder.join("mutants"));
     let known = exercise.spec.tests();
     let fits = mutant::fit_all(&mutants, reference);
@@ -162,7 +164,7 @@ fn mutants(exercise: &Exercise, reference: &SourceTree, tree: &SourceTree) -> Ve
 
 /// Infers which tests call which functions. A test that rejects a mutant of a single function must
 /// call that function, so it also fails if the body is a stub.
-fn tested(
+fn infer_tested_functions(
     functions: &[Function],
     mutants: &[Mutant],
     sources: &Files,
@@ -173,13 +175,13 @@ fn tested(
         if let (Some((path, after)), None) = (changed.next(), changed.next())
             && let Some(function) = functions::changed(functions, path, &sources[path], after)
         {
-            let place = functions.iter().position(|other| other == function);
-            let place = place.expect("it is one of them");
-            tests.entry(place).or_default().extend(mutant.fails.clone());
+            let index = functions.iter().position(|other| other == function);
+            let index = index.expect("it is one of them");
+            tests.entry(index).or_default().extend(mutant.fails.clone());
         }
     }
-    let found = tests.into_iter();
-    found
-        .map(|(place, tests)| (functions[place].clone(), tests))
+    tests
+        .into_iter()
+        .map(|(index, tests)| (functions[index].clone(), tests))
         .collect()
 }

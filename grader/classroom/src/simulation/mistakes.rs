@@ -3,8 +3,8 @@
 use grader::score::Outcome;
 
 use super::expected::Answer;
-use super::hand_in::{RawFiles, Wrapping};
 use super::random::Random;
+use super::submission::{RawFiles, Wrapping};
 
 pub(super) const LIBRARY: &str = "src/lib.rs";
 

@@ -32,24 +32,27 @@ fn clean(name: &str) -> String {
     name.chars().filter(|letter| !refused(*letter)).collect()
 }
 
-/// One row: a student, the participant's number, and when something was submitted.
-pub(super) type Row<'a> = (&'a Student, &'a str, Option<DateTime>);
+/// A student's row in the grading worksheet.
+pub(super) struct Row<'a> {
+    pub(super) student: &'a Student,
+    /// The student's number within this assignment.
+    pub(super) participant: String,
+    pub(super) submitted_at: Option<DateTime>,
+}
 
 /// The grading worksheet, as it is some days after the due date.
-pub(super) fn worksheet(rows: &[Row<'_>], due: DateTime) -> String {
-    let mut rows = rows.to_vec();
-    rows.sort_by_key(|(student, participant, _)| (&student.sortable_name, *participant));
+pub(super) fn worksheet(mut rows: Vec<Row<'_>>, due: DateTime) -> String {
+    rows.sort_by_cached_key(|row| (row.student.sortable_name.clone(), row.participant.clone()));
     let header = COLUMNS.map(str::to_owned);
-    let lines = rows
-        .iter()
-        .map(|(student, participant, at)| row(student, participant, *at, due));
+    let lines = rows.iter().map(|row| cells(row, due));
     let lines = std::iter::once(header).chain(lines);
     let lines = lines.map(|fields| fields.map(|field| quoted(&field)).join(",") + "\n");
     format!("\u{feff}{}", lines.collect::<String>())
 }
 
-fn row(student: &Student, participant: &str, at: Option<DateTime>, due: DateTime) -> [String; 10] {
-    let status = match at {
+fn cells(row: &Row<'_>, due: DateTime) -> [String; 10] {
+    let student = row.student;
+    let status = match row.submitted_at {
         Some(at) if at > due => format!("Submitted for grading - {} late", time_between(due, at)),
         Some(_) => "Submitted for grading".to_owned(),
         None => {
@@ -58,14 +61,14 @@ fn row(student: &Student, participant: &str, at: Option<DateTime>, due: DateTime
         }
     };
     [
-        format!("Participant {participant}"),
+        format!("Participant {}", row.participant),
         student.name.clone(),
         student.student_number.clone(),
         student.email.clone(),
         status,
         String::new(),
         "100.00".to_owned(),
-        at.map_or("-".to_owned(), format_time),
+        row.submitted_at.map_or("-".to_owned(), format_time),
         "-".to_owned(),
         String::new(),
     ]

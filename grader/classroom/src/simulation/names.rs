@@ -213,10 +213,10 @@ const LANGUAGES: &[Language] = &[
     },
 ];
 
-/// Draws a name for the student at index `place`, which selects the language. `with_middle` adds a
+/// Draws a name for the student at `index`, which selects the language. `with_middle` adds a
 /// second given name if the language has them.
-pub(super) fn draw(place: usize, with_middle: bool, random: &mut Random) -> Name {
-    let language = &LANGUAGES[place % LANGUAGES.len()];
+pub(super) fn draw(index: usize, with_middle: bool, random: &mut Random) -> Name {
+    let language = &LANGUAGES[index % LANGUAGES.len()];
     let (given, plain_given) = *random.one_of(language.given);
     if language.family.is_empty() {
         return Name {

@@ -5,9 +5,9 @@ use jiff::civil::DateTime;
 use super::Platform;
 use super::archive::{ZipCache, gz, tar};
 use super::form::{FORMS, Form};
-use super::hand_in::{HandIn, RawFiles, Wrapping};
-use super::leftovers::{LEFTOVERS, leave};
+use super::leftovers::{LEFTOVERS, add_leftover};
 use super::random::Random;
+use super::submission::{RawFiles, Submission, Wrapping};
 
 /// The contents of the `._` file that macOS adds to an archive for each file.
 const APPLE_DOUBLE: &[u8] =
@@ -39,34 +39,34 @@ pub(super) struct Packer<'a> {
 }
 
 impl Packer<'_> {
-    /// Packs `hand_in` in a random form that its wrapping allows.
-    pub(super) fn pack(&mut self, mut hand_in: HandIn) -> Upload {
-        let package = hand_in.package.clone();
-        match std::mem::replace(&mut hand_in.wrapping, Wrapping::Any) {
+    /// Packs `submission` in a random form that its wrapping allows.
+    pub(super) fn pack(&mut self, mut submission: Submission) -> Upload {
+        let package = submission.package.clone();
+        match std::mem::replace(&mut submission.wrapping, Wrapping::Any) {
             Wrapping::CutOff => {
-                let mut bytes = self.zip(&below(&package, hand_in.whole()));
+                let mut bytes = self.zip(&in_folder(&package, submission.whole()));
                 bytes.truncate(bytes.len() * 2 / 3);
-                upload(Form::Zip.words(), format!("{package}.zip"), bytes)
+                upload(Form::Zip.description(), format!("{package}.zip"), bytes)
             }
             Wrapping::Beside(earlier) => {
-                let second = hand_in.whole();
-                hand_in.files = earlier;
-                self.two_versions(&package, hand_in.whole(), second)
+                let second = submission.whole();
+                submission.files = earlier;
+                self.two_versions(&package, submission.whole(), second)
             }
             wrapping @ (Wrapping::Any | Wrapping::Named) => {
                 let is_named = wrapping == Wrapping::Named;
-                let suits = |form: &&Form| form.suits(&hand_in, is_named, self.platform);
+                let suits = |form: &&Form| form.suits(&submission, is_named, self.platform);
                 let forms: Vec<&Form> = FORMS.iter().filter(suits).collect();
                 let form = **self.random.one_of(&forms);
-                let mut words = form.words().to_owned();
-                if hand_in.may_be_untidy && self.random.happens(35) {
+                let mut description = form.description().to_owned();
+                if submission.may_be_untidy && self.random.happens(35) {
                     let leftover = *self.random.one_of(LEFTOVERS);
-                    leave(leftover, &mut hand_in.files);
-                    words = format!("{words}; {}", leftover.description());
+                    add_leftover(leftover, &mut submission.files);
+                    description = format!("{description}; {}", leftover.description());
                 }
                 Upload {
-                    form: words,
-                    uploads: self.uploads(form, hand_in),
+                    form: description,
+                    uploads: self.uploads(form, submission),
                 }
             }
         }
@@ -78,14 +78,14 @@ impl Packer<'_> {
 
     fn two_versions(&mut self, package: &str, first: RawFiles, second: RawFiles) -> Upload {
         if self.random.happens(50) {
-            let mut both = below(&format!("v1/{package}"), first);
-            both.extend(below(&format!("v2/{package}"), second));
+            let mut both = in_folder(&format!("v1/{package}"), first);
+            both.extend(in_folder(&format!("v2/{package}"), second));
             let bytes = self.zip(&both);
             return upload("two folders in a zip", format!("{package}.zip"), bytes);
         }
         let versions = [("v1", first), ("v2", second)];
         let archives = versions.map(|(version, files)| {
-            let bytes = self.zip(&below(package, files));
+            let bytes = self.zip(&in_folder(package, files));
             (format!("{package}-{version}.zip"), bytes)
         });
         Upload {
@@ -94,15 +94,15 @@ impl Packer<'_> {
         }
     }
 
-    fn uploads(&mut self, form: Form, hand_in: HandIn) -> RawFiles {
-        let package = hand_in.package.as_str();
-        let folder = || below(package, hand_in.whole());
+    fn uploads(&mut self, form: Form, submission: Submission) -> RawFiles {
+        let package = submission.package.as_str();
+        let folder = || in_folder(package, submission.whole());
         let (ending, bytes) = match form {
-            Form::SourceFolder => return hand_in.files,
-            Form::FlatFiles => return flat(hand_in.files),
+            Form::SourceFolder => return submission.files,
+            Form::FlatFiles => return flat(submission.files),
             Form::CrateFolder => return folder(),
             Form::Twice => {
-                let again = self.zip(&below("copy", hand_in.whole()));
+                let again = self.zip(&in_folder("copy", submission.whole()));
                 return RawFiles::from([
                     (format!("{package}.zip"), self.zip(&folder())),
                     ("the same again.zip".to_owned(), again),
@@ -114,11 +114,11 @@ impl Packer<'_> {
                 ("tar.gz", gz(&tar(&files, self.time)))
             }
             Form::Zip => ("zip", self.zip(&folder())),
-            Form::ZipOfContents => ("zip", self.zip(&hand_in.whole())),
-            Form::ZipOfSources => ("zip", self.zip(&hand_in.files)),
+            Form::ZipOfContents => ("zip", self.zip(&submission.whole())),
+            Form::ZipOfSources => ("zip", self.zip(&submission.files)),
             Form::ZipFromMac => ("zip", self.zip(&with_apple_doubles(folder(), "__MACOSX/"))),
             Form::ZipWithTarget => {
-                let files = with_target(package, hand_in.whole());
+                let files = with_target(package, submission.whole());
                 ("zip", self.zip(&files))
             }
             Form::ZipInZip => {
@@ -126,7 +126,7 @@ impl Packer<'_> {
                 ("zip", self.zip(&RawFiles::from([inner])))
             }
             Form::ZipOfWorkspace => {
-                let files = workspace(package, hand_in.whole());
+                let files = workspace(package, submission.whole());
                 ("zip", self.zip(&files))
             }
         };
@@ -147,17 +147,17 @@ fn upload(form: &str, name: String, bytes: Vec<u8>) -> Upload {
 }
 
 /// Moves `files` into `folder`.
-fn below(folder: &str, files: RawFiles) -> RawFiles {
-    let files = files.into_iter();
+fn in_folder(folder: &str, files: RawFiles) -> RawFiles {
     files
+        .into_iter()
         .map(|(path, bytes)| (format!("{folder}/{path}"), bytes))
         .collect()
 }
 
 /// Moves the sources out of `src/`.
 fn flat(files: RawFiles) -> RawFiles {
-    let files = files.into_iter();
     files
+        .into_iter()
         .map(|(path, bytes)| (path.trim_start_matches("src/").to_owned(), bytes))
         .collect()
 }
@@ -185,14 +185,14 @@ fn with_target(package: &str, mut files: RawFiles) -> RawFiles {
     }
     let generated = format!("target/debug/build/{package}-0a1b/out/lib.rs");
     add(generated, b"pub const GENERATED: bool = true;\n");
-    below(package, files)
+    in_folder(package, files)
 }
 
 /// Wraps the crate in a workspace with the course's layout.
 fn workspace(package: &str, files: RawFiles) -> RawFiles {
     let manifest = "[workspace]\nresolver = \"1\"\nmembers = [\"crates/*\"]\n";
-    let mut files = below(&format!("crates/{package}"), files);
+    let mut files = in_folder(&format!("crates/{package}"), files);
     files.insert("Cargo.toml".to_owned(), manifest.as_bytes().to_vec());
     files.insert("README.md".to_owned(), b"# My course\n".to_vec());
-    below("distributed-systems", files)
+    in_folder("distributed-systems", files)
 }

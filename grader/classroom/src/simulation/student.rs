@@ -40,12 +40,12 @@ pub(super) fn class(seed: u64, size: usize) -> Vec<Student> {
     let mut logins: BTreeMap<String, usize> = BTreeMap::new();
     let mut names: Vec<Name> = Vec::new();
     let mut students = Vec::new();
-    for place in 0..size {
-        let mut random = Random::new(seed, &["student", &place.to_string()]);
-        let name = if place == NAMESAKES.1 {
+    for index in 0..size {
+        let mut random = Random::new(seed, &["student", &index.to_string()]);
+        let name = if index == NAMESAKES.1 {
             names[NAMESAKES.0].clone()
         } else {
-            unknown_name(first_language + place, &known, &mut random)
+            draw_unused_name(first_language + index, &known, &mut random)
         };
         known.insert(name.clone());
         names.push(name.clone());
@@ -53,8 +53,11 @@ pub(super) fn class(seed: u64, size: usize) -> Vec<Student> {
         canvas_user += 1 + random.below(9);
         students.push(Student {
             student_number: format!("{number:07}"),
-            email: format!("{}@example.org", unique(name.plain.join("."), &mut logins)),
-            username: unique(login(&name), &mut logins),
+            email: format!(
+                "{}@example.org",
+                claim_unique(name.plain.join("."), &mut logins)
+            ),
+            username: claim_unique(login(&name), &mut logins),
             canvas_user: canvas_user.to_string(),
             name: name.full,
             sortable_name: name.sortable,
@@ -63,10 +66,11 @@ pub(super) fn class(seed: u64, size: usize) -> Vec<Student> {
     students
 }
 
-fn unknown_name(place: usize, known: &BTreeSet<Name>, random: &mut Random) -> Name {
-    let mut draws = (0..MAX_DRAWS).map(|draw| names::draw(place + draw, draw > 2, random));
+/// Draws a name that is not `known`, if possible. After three collisions, it tries middle names.
+fn draw_unused_name(index: usize, known: &BTreeSet<Name>, random: &mut Random) -> Name {
+    let mut draws = (0..MAX_DRAWS).map(|draw| names::draw(index + draw, draw > 2, random));
     let fresh = draws.find(|name| !known.contains(name));
-    fresh.unwrap_or_else(|| names::draw(place, true, random))
+    fresh.unwrap_or_else(|| names::draw(index, true, random))
 }
 
 /// The first letter of the given name, and the family name.
@@ -78,7 +82,7 @@ fn login(name: &Name) -> String {
 }
 
 /// Appends a number to `text` if it is already taken.
-fn unique(text: String, taken: &mut BTreeMap<String, usize>) -> String {
+fn claim_unique(text: String, taken: &mut BTreeMap<String, usize>) -> String {
     let count = taken.entry(text.clone()).or_default();
     *count += 1;
     match *count {

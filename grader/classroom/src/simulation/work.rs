@@ -10,13 +10,13 @@ use grader::source::{Edit, Files};
 use super::deck;
 use super::error::SimulationError;
 use super::expected::Answer;
-use super::hand_in::{HandIn, Wrapping, stored};
 use super::kind::Kind;
 use super::material::{Material, Mutant};
 use super::mistakes::{Addition, FORBIDDEN, LIBRARY, MISHAPS, UNCOMPILABLE};
 use super::random::Random;
 use super::signature::{sign, signature};
 use super::student::Student;
+use super::submission::{Submission, Wrapping, to_raw_files};
 use super::text;
 
 /// Generates the submissions for one exercise.
@@ -52,8 +52,8 @@ impl<'a> Generator<'a> {
         })
     }
 
-    fn another(&self) -> Option<Work> {
-        let other = || another(self.course, self.seed, self.package);
+    fn other_exercise(&self) -> Option<Work> {
+        let other = || pick_other_exercise(self.course, self.seed, self.package);
         let (name, files) = self.other.get_or_init(other).as_ref()?;
         Some(Work {
             detail: Some(name.clone()),
@@ -69,42 +69,42 @@ impl<'a> Generator<'a> {
         format!("{} {title}", spec.id)
     }
 
-    /// Generates the submission of the student at index `place`.
-    pub(super) fn hand_in(&self, place: usize, student: &Student) -> HandIn {
-        let (kind, turn) = deck::card(self.seed, self.package, place);
-        let signature = signature(student, &mut self.random("signature", place));
-        self.make(kind, turn, place, &signature)
+    /// Generates the submission of the student at `index`.
+    pub(super) fn submission(&self, index: usize, student: &Student) -> Submission {
+        let (kind, turn) = deck::card(self.seed, self.package, index);
+        let signature = signature(student, &mut self.random("signature", index));
+        self.make(kind, turn, index, &signature)
     }
 
     /// Generates the submission that two students share. It has real code and no author's name.
-    pub(super) fn copied(&self, place: usize) -> HandIn {
-        let (kind, turn) = match deck::card(self.seed, self.package, place) {
+    pub(super) fn copied(&self, index: usize) -> Submission {
+        let (kind, turn) = match deck::card(self.seed, self.package, index) {
             card @ (Kind::Reference | Kind::Mutant | Kind::Unfinished, _) => card,
             (_, turn) => (Kind::Mutant, turn),
         };
-        let mut hand_in = self.make(kind, turn, place, "// Last version, works on my machine.");
+        let mut submission = self.make(kind, turn, index, "// Last version, works on my machine.");
         // Both copies must be identical.
-        hand_in.may_be_untidy = false;
-        hand_in
+        submission.may_be_untidy = false;
+        submission
     }
 
-    fn random(&self, about: &str, place: usize) -> Random {
-        Random::new(self.seed, &[about, self.package, &place.to_string()])
+    fn random(&self, about: &str, index: usize) -> Random {
+        Random::new(self.seed, &[about, self.package, &index.to_string()])
     }
 
-    fn make(&self, kind: Kind, turn: usize, place: usize, signature: &str) -> HandIn {
-        let random = &mut self.random("work", place);
+    fn make(&self, kind: Kind, turn: usize, index: usize, signature: &str) -> Submission {
+        let random = &mut self.random("work", index);
         // Fall back to the reference if this kind is unavailable, for example for lack of mutants.
         let (kind, mut work) = match self.work(kind, turn, random) {
             Some(work) => (kind, work),
-            None => (Kind::Reference, self.right()),
+            None => (Kind::Reference, self.reference()),
         };
         sign(&mut work.files, signature, kind == Kind::Mishap, random);
-        let mut hand_in = HandIn {
+        let mut submission = Submission {
             kind,
             detail: work.detail,
             package: self.package.to_owned(),
-            files: stored(&work.files),
+            files: to_raw_files(&work.files),
             manifest: manifest(self.package, &self.material.spec.dependencies),
             may_be_untidy: kind != Kind::Mishap,
             wrapping: Wrapping::Any,
@@ -112,18 +112,18 @@ impl<'a> Generator<'a> {
         };
 
         if kind == Kind::OtherExercise
-            && let Some(other) = &hand_in.detail
+            && let Some(other) = &submission.detail
         {
-            hand_in.package.clone_from(other);
-            hand_in.manifest = manifest(other, &[]);
-            hand_in.wrapping = Wrapping::Named;
+            submission.package.clone_from(other);
+            submission.manifest = manifest(other, &[]);
+            submission.wrapping = Wrapping::Named;
         }
         if kind == Kind::Mishap {
             let mishap = in_turn(MISHAPS, turn);
-            hand_in.detail = Some(mishap.name().to_owned());
-            (hand_in.wrapping, hand_in.answer) = mishap.apply(&mut hand_in.files, random);
+            submission.detail = Some(mishap.name().to_owned());
+            (submission.wrapping, submission.answer) = mishap.apply(&mut submission.files, random);
         }
-        hand_in
+        submission
     }
 
     fn work(&self, kind: Kind, turn: usize, random: &mut Random) -> Option<Work> {
@@ -140,10 +140,10 @@ impl<'a> Generator<'a> {
                 files: Files::new(),
                 answer: Answer::NothingHandedIn,
             }),
-            Kind::Reference | Kind::Mishap => Some(self.right()),
-            Kind::Mutant => self.one_of(mutants(false).collect(), random),
+            Kind::Reference | Kind::Mishap => Some(self.reference()),
+            Kind::Mutant => self.random_mutant(mutants(false).collect(), random),
             Kind::EndlessLoop => self
-                .one_of(mutants(true).collect(), random)
+                .random_mutant(mutants(true).collect(), random)
                 .or_else(|| self.hanging(random)),
             Kind::Unfinished => self.unfinished(random),
             Kind::Starter => material.starter().map(|files| Work {
@@ -152,15 +152,15 @@ impl<'a> Generator<'a> {
                 answer: self.at_most(Points::ZERO),
             }),
             Kind::DoesNotCompile => {
-                Some(self.with(in_turn(UNCOMPILABLE, turn), Outcome::DoesNotCompile))
+                Some(self.with_addition(in_turn(UNCOMPILABLE, turn), Outcome::DoesNotCompile))
             }
-            Kind::Forbidden => Some(self.with(in_turn(FORBIDDEN, turn), Outcome::Refused)),
-            Kind::LacksFunction => self.lacking(random),
-            Kind::OtherExercise => self.another(),
+            Kind::Forbidden => Some(self.with_addition(in_turn(FORBIDDEN, turn), Outcome::Refused)),
+            Kind::LacksFunction => self.without_method(random),
+            Kind::OtherExercise => self.other_exercise(),
         }
     }
 
-    fn right(&self) -> Work {
+    fn reference(&self) -> Work {
         Work {
             detail: None,
             files: self.material.reference.clone(),
@@ -172,7 +172,7 @@ impl<'a> Generator<'a> {
         Answer::at_most(points, self.material.spec.passing_score)
     }
 
-    fn one_of(&self, mutants: Vec<&Mutant>, random: &mut Random) -> Option<Work> {
+    fn random_mutant(&self, mutants: Vec<&Mutant>, random: &mut Random) -> Option<Work> {
         if mutants.is_empty() {
             return None;
         }
@@ -180,38 +180,38 @@ impl<'a> Generator<'a> {
         Some(Work {
             detail: Some(mutant.name.clone()),
             files: self.material.mutated(mutant),
-            answer: self.at_most(self.material.most_points(&mutant.fails)),
+            answer: self.at_most(self.material.max_points(&mutant.fails)),
         })
     }
 
     /// Replaces up to half of the tested functions with `todo!()`.
     fn unfinished(&self, random: &mut Random) -> Option<Work> {
-        let mut places: Vec<usize> = (0..self.material.tested.len()).collect();
-        random.shuffle(&mut places);
-        places.truncate(1 + random.below(places.len().div_ceil(2).max(1)));
-        places.sort_unstable();
-        self.with_bodies(&places, "todo!()")
+        let mut indices: Vec<usize> = (0..self.material.tested.len()).collect();
+        random.shuffle(&mut indices);
+        indices.truncate(1 + random.below(indices.len().div_ceil(2).max(1)));
+        indices.sort_unstable();
+        self.with_bodies(&indices, "todo!()")
     }
 
     /// Makes one function loop forever. It picks a rarely called one, because each test that calls
     /// it runs until its timeout.
     fn hanging(&self, random: &mut Random) -> Option<Work> {
         let tested = &self.material.tested;
-        let mut places: Vec<usize> = (0..tested.len()).collect();
-        places.sort_by_cached_key(|place| self.material.mentions(&tested[*place].0));
-        places.truncate(places.len().div_ceil(4));
-        if places.is_empty() {
+        let mut indices: Vec<usize> = (0..tested.len()).collect();
+        indices.sort_by_cached_key(|index| self.material.mentions(&tested[*index].0));
+        indices.truncate(indices.len().div_ceil(4));
+        if indices.is_empty() {
             return None;
         }
-        self.with_bodies(&[*random.one_of(&places)], "loop {}")
+        self.with_bodies(&[*random.one_of(&indices)], "loop {}")
     }
 
     /// Replaces the bodies of the tested functions at these indices with `body`.
-    fn with_bodies(&self, places: &[usize], body: &str) -> Option<Work> {
-        if places.is_empty() {
+    fn with_bodies(&self, indices: &[usize], body: &str) -> Option<Work> {
+        if indices.is_empty() {
             return None;
         }
-        let chosen = places.iter().map(|place| &self.material.tested[*place]);
+        let chosen = indices.iter().map(|index| &self.material.tested[*index]);
         let mut names = Vec::new();
         let mut fails = BTreeSet::new();
         let mut edits = Vec::new();
@@ -225,12 +225,12 @@ impl<'a> Generator<'a> {
         Some(Work {
             detail: Some(names.join(", ")),
             files: self.material.edited(edits),
-            answer: self.at_most(self.material.most_points(&fails)),
+            answer: self.at_most(self.material.max_points(&fails)),
         })
     }
 
     /// Removes a method that the contract requires.
-    fn lacking(&self, random: &mut Random) -> Option<Work> {
+    fn without_method(&self, random: &mut Random) -> Option<Work> {
         let promised = &self.material.promised;
         if promised.is_empty() {
             return None;
@@ -244,8 +244,8 @@ impl<'a> Generator<'a> {
         })
     }
 
-    fn with(&self, addition: &Addition, outcome: Outcome) -> Work {
-        let mut work = self.right();
+    fn with_addition(&self, addition: &Addition, outcome: Outcome) -> Work {
+        let mut work = self.reference();
         if let Some(library) = work.files.get_mut(LIBRARY) {
             library.push('\n');
             library.push_str(addition.code);
@@ -261,8 +261,8 @@ fn in_turn<T>(choices: &[T], turn: usize) -> &T {
 }
 
 fn manifest(package: &str, dependencies: &[String]) -> String {
-    let dependencies = dependencies.iter();
     let dependencies: String = dependencies
+        .iter()
         .map(|name| format!("{name}.workspace = true\n"))
         .collect();
     format!(
@@ -273,7 +273,7 @@ fn manifest(package: &str, dependencies: &[String]) -> String {
 
 /// Picks another exercise, and returns its name and its solution, or a stub if the solution cannot
 /// be read.
-fn another(course: &Course, seed: u64, package: &str) -> Option<(String, Files)> {
+fn pick_other_exercise(course: &Course, seed: u64, package: &str) -> Option<(String, Files)> {
     let written = course.written();
     let planned = course.entries().iter().map(|entry| entry.package.as_str());
     let mut others: Vec<&str> = planned.filter(|name| *name != package).collect();

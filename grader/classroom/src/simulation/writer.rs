@@ -9,7 +9,7 @@ use zip::{CompressionMethod, ZipWriter};
 
 use super::archive;
 use super::error::SimulationError;
-use super::hand_in::RawFiles;
+use super::submission::RawFiles;
 
 /// A download that is being written.
 pub(super) struct DownloadWriter {
@@ -23,14 +23,14 @@ impl DownloadWriter {
         let folder = to.join(name);
         std::fs::create_dir(&folder).map_err(|error| SimulationError::write(&folder, &error))?;
         let path = to.join(format!("{name}.zip"));
-        let zip = zip.then(|| match File::create_new(&path) {
-            Ok(file) => Ok((path, ZipWriter::new(BufWriter::new(file)))),
-            Err(error) => Err(SimulationError::write(&path, &error)),
-        });
-        Ok(Self {
-            folder,
-            zip: zip.transpose()?,
-        })
+        let zip = if zip {
+            let file =
+                File::create_new(&path).map_err(|error| SimulationError::write(&path, &error))?;
+            Some((path, ZipWriter::new(BufWriter::new(file))))
+        } else {
+            None
+        };
+        Ok(Self { folder, zip })
     }
 
     /// Adds files that were submitted at `time`.

@@ -21,11 +21,15 @@ pub fn fill_grades(
     standings: &[Standings],
     rules: &Rules,
 ) -> Result<Filled, GradesError> {
-    let form = GradesFile::read(file, column, standings, rules)?;
-    let grades = form.grades().map(|(_, grade)| grade);
+    let grades_file = GradesFile::read(file, column, standings, rules)?;
+    let grades = grades_file.rows().into_iter().map(|row| row.grade);
     let grades: Vec<Grade> = grades.filter(|grade| grade.points.is_some()).collect();
-    let filled = grades::fill(form.table.clone(), form.column.as_ref(), &grades);
-    let mut filled = filled.map_err(|error| form.wrap_error(error))?;
-    filled.notes.extend(form.note_on_maximum());
+    let filled = grades::fill(
+        grades_file.table.clone(),
+        grades_file.column.as_ref(),
+        &grades,
+    );
+    let mut filled = filled.map_err(|error| grades_file.wrap_error(error))?;
+    filled.notes.extend(grades_file.note_on_maximum());
     Ok(filled)
 }

@@ -30,13 +30,13 @@ pub(super) enum Penalty {
 impl Penalty {
     /// Infers the penalty by comparing Canvas's score with the grade that was `sent` for these
     /// `points`.
-    pub(super) fn of(sent: Sent, points: Points, rules: &Rules, exercise: &str) -> Self {
+    pub(super) fn infer(sent: Sent, points: Points, rules: &Rules, exercise: &str) -> Self {
         let mut scale = rules.scale(exercise);
         if !rules.has_maximum(exercise) {
             scale.maximum = sent.maximum;
         }
         let grade = scale.of(f64::from(points));
-        // Canvas keeps two decimals.
+        // Canvas keeps two decimals, so a difference of up to half a hundredth is only rounding.
         let is_below = |one: f64, other: f64| one < other - 0.0051;
         match sent.score {
             _ if is_below(sent.points, grade) || is_below(grade, sent.points) => Self::Outdated,

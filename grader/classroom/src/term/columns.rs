@@ -80,11 +80,11 @@ impl<'a> Tables<'a> {
             ));
         }
 
-        let values = values(&path, &rows, owners, column, notes)?;
+        let values = parse_rows(&path, &rows, owners, column, notes)?;
         let file = file.display();
         let mut cells = BTreeMap::new();
         for student in sources.concerned(name) {
-            let own = values.get(&student.key).map_or(&[][..], Vec::as_slice);
+            let results = values.get(&student.key).map_or(&[][..], Vec::as_slice);
             let mut open = |why: String| {
                 notes.add(
                     Topic::Open,
@@ -92,13 +92,14 @@ impl<'a> Tables<'a> {
                 );
                 Cell::from(Score::Open)
             };
-            let cell = match own.first() {
+            let cell = match results.first() {
                 None if column.blank_is_missing || is_bonus => Score::Missing.into(),
                 None => open(format!(
                     "{file} has no result; write the points, `absent` or `excused`"
                 )),
-                Some((_, first)) if own.iter().any(|(_, value)| value != first) => {
-                    let lines: Vec<String> = own.iter().map(|(line, _)| line.to_string()).collect();
+                Some((_, first)) if results.iter().any(|(_, value)| value != first) => {
+                    let lines: Vec<String> =
+                        results.iter().map(|(line, _)| line.to_string()).collect();
                     open(format!(
                         "lines {} of {file} have different results; keep one",
                         lines.join(" and ")
@@ -177,7 +178,7 @@ impl<'a> Tables<'a> {
 }
 
 /// Parses the rows, and returns each student's values with their line numbers.
-fn values(
+fn parse_rows(
     path: &Path,
     rows: &[ScoreRow],
     owners: &[Option<&Student>],
@@ -187,15 +188,14 @@ fn values(
     let mut values = BTreeMap::<_, Vec<_>>::new();
     for (row, owner) in rows.iter().zip(owners) {
         let line = row.line;
-        let value = value(row, column);
+        let value = parse_cell(row, column);
         match owner {
             Some(student) if student.is_listed => {
                 let value = value
                     .map_err(|error| TermError::input(path, format!("line {line}: {error}")))?;
-                values
-                    .entry(student.key)
-                    .or_default()
-                    .extend(value.map(|value| (line, value)));
+                if let Some(value) = value {
+                    values.entry(student.key).or_default().push((line, value));
+                }
             }
             None if value != Ok(None) => {
                 let name = display_name(&row.person);
@@ -214,7 +214,7 @@ fn values(
 
 /// Parses a cell, and returns `None` if it is blank. Moodle exports a blank as a dash, and Canvas
 /// as `N/A`.
-fn value(row: &ScoreRow, column: &Column) -> Result<Option<Value>, String> {
+fn parse_cell(row: &ScoreRow, column: &Column) -> Result<Option<Value>, String> {
     let text = row.text.as_str();
     match text.to_ascii_lowercase().as_str() {
         _ if row.is_pending => return Ok(Some(Value::Pending)),
@@ -223,11 +223,11 @@ fn value(row: &ScoreRow, column: &Column) -> Result<Option<Value>, String> {
         "excused" | "ex" | "exempt" => return Ok(Some(Value::Excused)),
         _ => {}
     }
-    points(text, column).map(|points| Some(Value::Points(points)))
+    parse_points(text, column).map(|points| Some(Value::Points(points)))
 }
 
 /// Reads the points or the percentage in a cell.
-fn points(text: &str, column: &Column) -> Result<Exact, String> {
+fn parse_points(text: &str, column: &Column) -> Result<Exact, String> {
     const PERCENT: [char; 2] = ['%', '\u{66a}'];
     let maximum = &column.maximum;
     let highest = maximum + &column.bonus_points;
@@ -286,7 +286,7 @@ mod tests {
             (1200, 0, "600.000", "read as 600"),
         ] {
             let column = serde_json::json!({ "maximum": maximum, "bonus-points": bonus });
-            let found = points(text, &serde_json::from_value(column).unwrap());
+            let found = parse_points(text, &serde_json::from_value(column).unwrap());
             let found = found.map_or_else(|error| error, |points| format!("read as {points}"));
             assert!(
                 found.contains(expected),

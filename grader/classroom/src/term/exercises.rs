@@ -62,8 +62,8 @@ impl<'a> Exercises<'a> {
             }
             graded.push(Graded::read(gradebook, course, name)?);
         }
-        graded.sort_by_key(|one| deadlines.order(one.name));
-        worksheets::consult(rosters, sources.students, &mut graded);
+        graded.sort_by_key(|exercise| deadlines.order(exercise.name));
+        worksheets::apply(rosters, sources.students, &mut graded);
         Ok(Self {
             sources,
             weighting,
@@ -85,7 +85,7 @@ impl<'a> Exercises<'a> {
             .iter()
             .map(|exercise| self.work(exercise, student))
             .collect();
-        let cells = |work: &[Work<'_>], counted: &[Counted], notes: &mut Notes| {
+        let cells_for = |work: &[Work<'_>], counted: &[Counted], notes: &mut Notes| {
             let mut cells = columns.clone();
             for case in self.cases(student, &graded, work, counted) {
                 cells.insert(case.graded.name.to_owned(), self.cell(&case, notes));
@@ -93,7 +93,7 @@ impl<'a> Exercises<'a> {
             cells
         };
         let mark = |work: &[Work<'_>], counted: &[Counted]| {
-            self.mark(&cells(work, counted, &mut Notes::default()))
+            self.mark(&cells_for(work, counted, &mut Notes::default()))
         };
         let best = |work: &[Work<'_>], in_order: &[Counted]| {
             late_days::best(work, in_order, self.weighting, |counted| {
@@ -104,35 +104,42 @@ impl<'a> Exercises<'a> {
         let in_order = late_days::in_order(&work);
         let moved = best(&work, &in_order);
         let counted = moved.as_ref().unwrap_or(&in_order);
-        let mut cells = cells(&work, counted, notes);
+        let mut cells = cells_for(&work, counted, notes);
 
         // Late days that are spent already could still move to a new submission, if that gave a
-        // better mark.
+        // better mark. To find out, add a perfect attempt at the earliest possible time.
         let has_used_days = in_order.iter().any(|counted| counted.late_days() > 0);
         let could_use_more_days = |case: &Case<'_>| {
             let finality = &self.finality;
             let (start, end) =
                 finality.period_with_all_late_days(case.graded, student.key, case.work)?;
-            let mut more = work.clone();
-            let mut perfect = more.iter().flat_map(|work| &work.attempts).next()?.clone();
+            let mut imagined_work = work.clone();
+            let mut perfect = imagined_work
+                .iter()
+                .flat_map(|work| &work.attempts)
+                .next()?
+                .clone();
             perfect.verdict.points = Some(Points::from(COURSE_MAXIMUM));
             perfect.handed_in_at = Some(start);
             perfect.times = vec![start];
             perfect.late = None;
             perfect.extended_until = case.graded.extended_until(student.key);
-            let same = more
+            let same = imagined_work
                 .iter_mut()
                 .find(|work| work.exercise == case.graded.name)?;
             same.attempts.push(perfect);
-            let in_order = late_days::in_order(&more);
-            let hoped = mark(&more, &best(&more, &in_order).unwrap_or(in_order));
-            (rank(hoped) > rank(mark(&work, counted)))
+            let in_order = late_days::in_order(&imagined_work);
+            let imagined_mark = mark(
+                &imagined_work,
+                &best(&imagined_work, &in_order).unwrap_or(in_order),
+            );
+            (rank(imagined_mark) > rank(mark(&work, counted)))
                 .then(|| finality.still_open(case.graded, end))
         };
 
         // Report moved late days, points that can still change, and differences from the platform.
-        let usual = self.cases(student, &graded, &work, &in_order);
-        for (case, actual) in usual.zip(self.cases(student, &graded, &work, counted)) {
+        let usual_cases = self.cases(student, &graded, &work, &in_order);
+        for (case, actual) in usual_cases.zip(self.cases(student, &graded, &work, counted)) {
             let cell = cells.get_mut(case.graded.name);
             let cell = cell.expect("each exercise of the scheme has a cell");
             let points = actual.counted.points;
@@ -207,58 +214,58 @@ impl<'a> Exercises<'a> {
         let ungraded = case.graded.ungraded.get(&case.student.key);
         match (case.work.correction, ungraded, &case.counted.standing) {
             (Some(correction), ..) if case.counted.points < correction.points => {
-                Cell::earned(case.counted.points).with(&format!(
+                Cell::earned(case.counted.points).with_remark(&format!(
                     "corrected to {}, but its late days are worth more in later exercises",
                     correction.points
                 ))
             }
-            (Some(correction), ..) => Cell::earned(correction.points).with("corrected"),
+            (Some(correction), ..) => Cell::earned(correction.points).with_remark("corrected"),
             (_, Some(reason), _) if *reason != Ungraded::LeftAside => {
                 let text = format!("{}; grade it again, or use `correct`", reason.outcome());
                 case.note(notes, Topic::Open, &text);
                 Score::Open.into()
             }
             (.., Some(standing)) => {
-                let cell = self.of_submission(standing, case, notes);
+                let cell = self.submission_cell(standing, case, notes);
                 match case.counted.choice {
-                    Choice::Only(_) => cell.with(&format!(
+                    Choice::Only(_) => cell.with_remark(&format!(
                         "attempt {} counts, which saves late days for later exercises",
                         standing.attempt.number
                     )),
                     Choice::WithoutLateDays => {
-                        cell.with("the late days are saved for later exercises")
+                        cell.with_remark("the late days are saved for later exercises")
                     }
                     Choice::All | Choice::Nothing => cell,
                 }
             }
             _ if case.counted.choice == Choice::Nothing => Cell::earned(Points::ZERO)
-                .with("left out, because its late days are worth more in later exercises"),
+                .with_remark("left out, because its late days are worth more in later exercises"),
             _ if case.graded.attempts.is_empty() => {
                 let advice =
                     "grade it, or remove it from the scheme if no student has submitted it";
                 notes.add_once(Topic::NotGraded, format!("{}: {advice}", case.graded.name));
                 Score::Open.into()
             }
-            (_, Some(reason), _) => Cell::from(Score::Missing).with(reason.outcome()),
+            (_, Some(reason), _) => Cell::from(Score::Missing).with_remark(reason.outcome()),
             _ => Score::Missing.into(),
         }
     }
 
-    fn of_submission(&self, standing: &Standing, case: &Case<'_>, notes: &mut Notes) -> Cell {
+    fn submission_cell(&self, standing: &Standing, case: &Case<'_>, notes: &mut Notes) -> Cell {
         let verdict = &standing.attempt.verdict;
         let cell = Cell::earned(standing.points);
         // A penalty cannot take more points than the tests gave.
         let earned = verdict.points.unwrap_or_default();
         match standing.lateness {
             Lateness::Late(..) if verdict.outcome != Outcome::Graded => {
-                cell.with("the submission could not be tested")
+                cell.with_remark("the submission could not be tested")
             }
             Lateness::Late(_, cost) if cost.min(earned) > Points::ZERO => {
-                cell.with(&format!("after a late penalty of {}", cost.min(earned)))
+                cell.with_remark(&format!("after a late penalty of {}", cost.min(earned)))
             }
-            Lateness::Closed(_) => cell.with("handed in after closing"),
+            Lateness::Closed(_) => cell.with_remark("handed in after closing"),
             _ if standing.latest.late == Some(true) && standing.points > Points::ZERO => {
-                self.of_late_submission(standing, case, notes)
+                self.late_submission_cell(standing, case, notes)
             }
             _ => cell,
         }
@@ -266,7 +273,12 @@ impl<'a> Exercises<'a> {
 
     /// Returns the cell for a submission that the platform calls late, and from which the rules
     /// have deducted nothing.
-    fn of_late_submission(&self, standing: &Standing, case: &Case<'_>, notes: &mut Notes) -> Cell {
+    fn late_submission_cell(
+        &self,
+        standing: &Standing,
+        case: &Case<'_>,
+        notes: &mut Notes,
+    ) -> Cell {
         let points = standing.points;
         let rules = self.sources.rules;
         let exercise = case.graded.name;
@@ -291,10 +303,10 @@ impl<'a> Exercises<'a> {
                 let cost = Points::from(f64::from(points) - f64::from(left));
                 return match on_time.filter(|on_time| *on_time >= left) {
                     Some(on_time) => {
-                        Cell::earned(on_time).with("the attempt that was on time counts")
+                        Cell::earned(on_time).with_remark("the attempt that was on time counts")
                     }
                     None => Cell::earned(left)
-                        .with(&format!("after a late penalty of {cost} in Canvas")),
+                        .with_remark(&format!("after a late penalty of {cost} in Canvas")),
                 };
             }
             Some(Penalty::Zero) => (
@@ -321,7 +333,7 @@ impl<'a> Exercises<'a> {
             }
         };
         case.note(notes, topic, what_to_do);
-        Cell::from(Score::Provisional(points.into())).with("before any late penalty")
+        Cell::from(Score::Provisional(points.into())).with_remark("before any late penalty")
     }
 }
 
@@ -351,7 +363,7 @@ impl Cell {
         Score::Earned(points.into()).into()
     }
 
-    fn with(mut self, remark: &str) -> Self {
+    fn with_remark(mut self, remark: &str) -> Self {
         self.remarks.push(remark.to_owned());
         self
     }

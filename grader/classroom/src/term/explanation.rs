@@ -7,8 +7,11 @@ use super::{Cell, Row};
 /// States the mark, and then each group with its items.
 pub(super) fn explain(row: &Row, weighting: &Weighting<'_>) -> String {
     let groups = weighting.groups.iter().zip(&row.mark.groups);
-    let groups = groups.map(|(group, result)| of_group(row, weighting, group, result));
-    let sentences: Vec<String> = [total(row, weighting)].into_iter().chain(groups).collect();
+    let groups = groups.map(|(group, result)| explain_group(row, weighting, group, result));
+    let sentences: Vec<String> = [explain_total(row, weighting)]
+        .into_iter()
+        .chain(groups)
+        .collect();
     sentences.join(" ")
 }
 
@@ -21,7 +24,7 @@ pub(super) fn word(score: &Score) -> &'static str {
     }
 }
 
-fn total(row: &Row, weighting: &Weighting<'_>) -> String {
+fn explain_total(row: &Row, weighting: &Weighting<'_>) -> String {
     let mark = &row.mark;
     let scheme = weighting.scheme;
     let Some((exact, rounded)) = mark.exact.as_ref().zip(mark.rounded.as_ref()) else {
@@ -58,13 +61,18 @@ fn total(row: &Row, weighting: &Weighting<'_>) -> String {
     text
 }
 
-fn of_group(row: &Row, weighting: &Weighting<'_>, group: &Group, result: &GroupResult) -> String {
-    let items = group.items.iter().enumerate().map(|(place, item)| {
-        let text = of_item(
+fn explain_group(
+    row: &Row,
+    weighting: &Weighting<'_>,
+    group: &Group,
+    result: &GroupResult,
+) -> String {
+    let items = group.items.iter().enumerate().map(|(index, item)| {
+        let text = explain_item(
             item,
             &row.cells[&item.name],
             weighting,
-            result.dropped.contains(&place),
+            result.dropped.contains(&index),
         );
         if group.is_named_after_its_only_item() {
             text
@@ -102,7 +110,7 @@ fn of_group(row: &Row, weighting: &Weighting<'_>, group: &Group, result: &GroupR
     }
 }
 
-fn of_item(item: &Item, cell: &Cell, weighting: &Weighting<'_>, is_dropped: bool) -> String {
+fn explain_item(item: &Item, cell: &Cell, weighting: &Weighting<'_>, is_dropped: bool) -> String {
     let column = weighting.scheme.columns.get(&item.name);
     let value = match (&cell.score, cell.points.as_ref().zip(column)) {
         (_, Some((points, column))) => format!("{points} of {}", column.maximum),
@@ -116,8 +124,12 @@ fn of_item(item: &Item, cell: &Cell, weighting: &Weighting<'_>, is_dropped: bool
         cell.score,
         Score::Earned(_) | Score::Provisional(_) | Score::Missing
     ) {
-        remarks.extend((cell.score == Score::Missing).then(|| "counts as 0".to_owned()));
-        remarks.extend((item.weight != Exact::from(1)).then(|| format!("weight {}", item.weight)));
+        if cell.score == Score::Missing {
+            remarks.push("counts as 0".to_owned());
+        }
+        if item.weight != Exact::from(1) {
+            remarks.push(format!("weight {}", item.weight));
+        }
     }
     if remarks.is_empty() {
         value

@@ -93,10 +93,10 @@ impl Work<'_> {
 
     /// Returns the choices besides [`Choice::All`].
     fn alternatives(&self, is_bonus: bool) -> Vec<Choice> {
-        let mut choices: Vec<_> = is_bonus
-            .then_some(Choice::WithoutLateDays)
-            .into_iter()
-            .collect();
+        let mut choices = Vec::new();
+        if is_bonus {
+            choices.push(Choice::WithoutLateDays);
+        }
         if self.conditions.attempt == Counting::Best {
             choices.extend((0..self.attempts.len()).map(Choice::Only));
         }
@@ -145,22 +145,23 @@ pub(super) fn best(
     }
 
     // Extend the plans by one exercise at a time, and prune those that cannot win.
-    let pools = Pool::all(work, weighting);
+    let pools = Pool::partition(work, weighting);
     let mut plans = vec![Plan::default()];
-    for one in work {
+    for submitted in work {
         let bonuses = weighting.groups.iter().filter(|group| group.is_bonus);
         let mut bonuses = bonuses.flat_map(|group| &group.items);
-        let alternatives = one.alternatives(bonuses.any(|item| item.name == one.exercise));
+        let alternatives =
+            submitted.alternatives(bonuses.any(|item| item.name == submitted.exercise));
         let mut longer = Vec::new();
         for plan in &plans {
-            let usual = one.count(Choice::All, plan.used);
-            longer.push(plan.with(&usual));
+            let usual = submitted.count(Choice::All, plan.used);
+            longer.push(plan.followed_by(&usual));
             if usual.late_days() > 0 {
                 let others = alternatives
                     .iter()
-                    .map(|&choice| one.count(choice, plan.used));
+                    .map(|&choice| submitted.count(choice, plan.used));
                 let saving = others.filter(|other| other.late_days() < usual.late_days());
-                longer.extend(saving.map(|other| plan.with(&other)));
+                longer.extend(saving.map(|other| plan.followed_by(&other)));
             }
         }
         plans = undominated(longer, &pools);
@@ -180,7 +181,7 @@ struct Plan {
 }
 
 impl Plan {
-    fn with(&self, next: &Counted) -> Self {
+    fn followed_by(&self, next: &Counted) -> Self {
         let mut plan = self.clone();
         plan.choices.push(next.choice);
         plan.points.push(next.points);
@@ -222,15 +223,16 @@ struct Pool {
 
 impl Pool {
     /// Sorts the exercises whose points can depend on late days into pools.
-    fn all(work: &[Work<'_>], weighting: &Weighting<'_>) -> Vec<Self> {
+    fn partition(work: &[Work<'_>], weighting: &Weighting<'_>) -> Vec<Self> {
         let mut all = Vec::new();
         for group in &weighting.groups {
             let mut pools: Vec<Self> = Vec::new();
             for item in &group.items {
-                let is_meant = |one: &Work<'_>| {
-                    one.exercise == item.name && one.count(Choice::All, 0).late_days() > 0
+                let uses_late_days = |submitted: &Work<'_>| {
+                    submitted.exercise == item.name
+                        && submitted.count(Choice::All, 0).late_days() > 0
                 };
-                let Some(index) = work.iter().position(is_meant) else {
+                let Some(index) = work.iter().position(uses_late_days) else {
                     continue;
                 };
                 let weight = item.weight.to_f64();
@@ -254,7 +256,7 @@ impl Pool {
 /// Removes each plan that another plan matches or beats in every merit. Without this, the number of
 /// plans would double with each late exercise.
 fn undominated(plans: Vec<Plan>, pools: &[Pool]) -> Vec<Plan> {
-    let covers = |one: &[f64], other: &[f64]| one.iter().zip(other).all(|(a, b)| a >= b);
+    let covers = |merits: &[f64], other: &[f64]| merits.iter().zip(other).all(|(a, b)| a >= b);
     let mut kept: Vec<(Vec<f64>, Plan)> = Vec::new();
     for plan in plans {
         let merits = plan.merits(pools);

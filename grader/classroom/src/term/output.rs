@@ -68,13 +68,19 @@ impl Term<'_> {
             .groups
             .iter()
             .any(|group| group.at_least.is_some());
-        columns.extend(has_hurdle.then(|| PLATFORM_MARK.to_owned()));
+        if has_hurdle {
+            columns.push(PLATFORM_MARK.to_owned());
+        }
 
         let rows = self.rows.iter().map(|row| {
             let mut values = identity_cells(&row.student.person);
             values.push(row.final_mark().into());
-            values.extend(has_letters.then(|| row.mark.letter.clone().into()));
-            values.extend(is_open.then(|| row.mark.rounded.as_ref().map(Exact::to_f64).into()));
+            if has_letters {
+                values.push(row.mark.letter.clone().into());
+            }
+            if is_open {
+                values.push(row.mark.rounded.as_ref().map(Exact::to_f64).into());
+            }
             values.push(explain(row, weighting).into());
             for (group, result) in weighting.groups.iter().zip(&row.mark.groups) {
                 let number = |number: Option<&Exact>| match group.at_least {
@@ -94,7 +100,9 @@ impl Term<'_> {
                     }
                 }));
             }
-            values.extend(has_hurdle.then(|| row.platform_mark().into()));
+            if has_hurdle {
+                values.push(row.platform_mark().into());
+            }
             values
         });
         grades::csv(&columns, rows, flavour)

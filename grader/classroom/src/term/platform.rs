@@ -49,7 +49,7 @@ impl OnPlatform {
         let user = student.person.id(IdKind::CanvasUser)?;
         let record = self.canvas.get(&user.text)?;
         if let Some(sent) = record.sent() {
-            return Some(Penalty::of(sent, points, rules, exercise));
+            return Some(Penalty::infer(sent, points, rules, exercise));
         }
         // A record of format 3 has only the score that differed from the grade, and does not say
         // which grade that was.

@@ -17,9 +17,20 @@ use crate::intake::Keys;
 /// The rows of a worksheet, by student.
 type Worksheet<'a> = BTreeMap<StudentKey, &'a Enrolled>;
 
+/// Whether a worksheet belongs to an exercise, judging by the participant numbers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fit {
+    /// At least one submission has its student's number from the worksheet.
+    Match,
+    /// The submissions have other numbers.
+    Mismatch,
+    /// The submissions have no numbers to compare.
+    Unknown,
+}
+
 /// Fills in [`Graded::shown`] from those of the `rosters` that are worksheets.
-pub(super) fn consult(rosters: &[Roster], students: &[Student], exercises: &mut [Graded<'_>]) {
-    let keys = Keys::of(students);
+pub(super) fn apply(rosters: &[Roster], students: &[Student], exercises: &mut [Graded<'_>]) {
+    let keys = Keys::new(students);
     for roster in rosters {
         let rows = roster.people.iter();
         let rows = rows.filter(|row| row.person.id(IdKind::MoodleParticipant).is_some());
@@ -27,15 +38,22 @@ pub(super) fn consult(rosters: &[Roster], students: &[Student], exercises: &mut 
         let worksheet: Worksheet<'_> = rows.collect();
         let fits: Vec<_> = exercises
             .iter()
-            .map(|exercise| fits(&worksheet, &exercise.attempts))
+            .map(|exercise| compare_numbers(&worksheet, &exercise.attempts))
             .collect();
-        let matches = fits.iter().filter(|fit| **fit == Some(true)).count();
+        let matches = fits.iter().filter(|fit| **fit == Fit::Match).count();
         // If no exercise has the worksheet's numbers, it may be for any exercise that has no other
         // numbers.
-        let wanted = (matches > 0).then_some(true);
-        let candidates = exercises.iter_mut().zip(fits);
-        let candidates = candidates.filter_map(|(it, fit)| (fit == wanted).then_some(it));
-        let mut candidates: Vec<&mut Graded<'_>> = candidates.collect();
+        let wanted = if matches > 0 {
+            Fit::Match
+        } else {
+            Fit::Unknown
+        };
+        let mut candidates: Vec<&mut Graded<'_>> = exercises
+            .iter_mut()
+            .zip(fits)
+            .filter(|(_, fit)| *fit == wanted)
+            .map(|(exercise, _)| exercise)
+            .collect();
 
         // Find the extensions that none of these exercises has recorded.
         let unrecorded = |student: StudentKey, row: &Enrolled| {
@@ -49,9 +67,10 @@ pub(super) fn consult(rosters: &[Roster], students: &[Student], exercises: &mut 
             row.extended_until
                 .filter(|time| !recorded.any(|known| known == Some(*time)))
         };
-        let new = worksheet.iter();
-        let new = new.filter_map(|(&student, row)| Some((student, unrecorded(student, row)?)));
-        let new: BTreeMap<StudentKey, Timestamp> = new.collect();
+        let new: BTreeMap<StudentKey, Timestamp> = worksheet
+            .iter()
+            .filter_map(|(&student, row)| Some((student, unrecorded(student, row)?)))
+            .collect();
 
         for (&student, row) in &worksheet {
             // Any member of a team can submit for the whole team.
@@ -62,10 +81,9 @@ pub(super) fn consult(rosters: &[Roster], students: &[Student], exercises: &mut 
             let latest = times.map(|(_, time)| *time).max();
             for exercise in &mut candidates {
                 let shown = &mut exercise.shown;
-                let latest = latest.max(shown.new_extensions.get(&student).copied());
-                shown
-                    .new_extensions
-                    .extend(latest.map(|time| (student, time)));
+                if let Some(time) = latest.max(shown.new_extensions.get(&student).copied()) {
+                    shown.new_extensions.insert(student, time);
+                }
                 if matches == 1 {
                     shown.groups.insert(student, row.group.clone());
                 }
@@ -74,10 +92,12 @@ pub(super) fn consult(rosters: &[Roster], students: &[Student], exercises: &mut 
     }
 }
 
-/// Returns whether the submissions have the worksheet's participant numbers, or `None` if they have
-/// no numbers to compare. The submission of a team has the team's number, which the worksheet does
-/// not show.
-fn fits(worksheet: &Worksheet<'_>, attempts: &BTreeMap<StudentKey, Vec<Attempt>>) -> Option<bool> {
+/// Compares the submissions' participant numbers with the worksheet's. The submission of a team is
+/// skipped, because it has the team's number, which the worksheet does not show.
+fn compare_numbers(
+    worksheet: &Worksheet<'_>,
+    attempts: &BTreeMap<StudentKey, Vec<Attempt>>,
+) -> Fit {
     let comparisons = attempts.values().flatten().filter_map(|attempt| {
         let row = worksheet.get(&attempt.student)?;
         let number = row.person.id(IdKind::MoodleParticipant)?;
@@ -86,5 +106,9 @@ fn fits(worksheet: &Worksheet<'_>, attempts: &BTreeMap<StudentKey, Vec<Attempt>>
         let is_alone = row.group.is_none() && attempt.group.is_none();
         is_alone.then(|| owner.ends_with(&format!("_{number}")))
     });
-    comparisons.max()
+    match comparisons.max() {
+        Some(true) => Fit::Match,
+        Some(false) => Fit::Mismatch,
+        None => Fit::Unknown,
+    }
 }

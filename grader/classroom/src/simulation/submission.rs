@@ -11,7 +11,7 @@ use super::kind::Kind;
 pub(super) type RawFiles = BTreeMap<String, Vec<u8>>;
 
 #[derive(Debug, Clone)]
-pub(super) struct HandIn {
+pub(super) struct Submission {
     pub(super) kind: Kind,
     /// The name of the mutant or mistake, if there is one.
     pub(super) detail: Option<String>,
@@ -28,7 +28,7 @@ pub(super) struct HandIn {
     pub(super) answer: Answer,
 }
 
-impl HandIn {
+impl Submission {
     /// The files of the crate with its manifest.
     pub(super) fn whole(&self) -> RawFiles {
         let mut files = self.files.clone();
@@ -52,9 +52,9 @@ pub(super) enum Wrapping {
 }
 
 /// Encodes `files` as plain UTF-8.
-pub(super) fn stored(files: &Files) -> RawFiles {
-    let files = files.iter();
+pub(super) fn to_raw_files(files: &Files) -> RawFiles {
     files
+        .iter()
         .map(|(path, text)| (path.clone(), text.clone().into_bytes()))
         .collect()
 }
