@@ -60,14 +60,12 @@ pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarError> {
         cause,
     };
     let entries = std::fs::read_dir(folder).map_err(|error| to_error(folder, error.to_string()))?;
-    let inner = entries
-        .flatten()
-        .map(|entry| entry.path())
-        .chain([folder.to_owned()]);
-    let mut files: Vec<_> = inner
-        .map(|folder| folder.join(FILE))
-        .filter(|file| file.is_file())
-        .collect();
+    let mut files = vec![folder.join(FILE)];
+    for entry in entries {
+        let entry = entry.map_err(|error| to_error(folder, error.to_string()))?;
+        files.push(entry.path().join(FILE));
+    }
+    files.retain(|file| file.is_file());
     if files.is_empty() {
         return Err(to_error(folder, format!("it has no {FILE}")));
     }
