@@ -28,6 +28,7 @@ pub(crate) fn merge(rosters: Vec<Roster>) -> Option<Roster> {
         by_id.add(&enrolled.person, at);
     }
     for list in rosters {
+        merged.left_aside.extend(list.left_aside);
         merged.repeated.extend(list.repeated);
         for enrolled in list.people {
             let found = find_person(&enrolled.person, &merged.people, &by_id);
@@ -133,6 +134,16 @@ mod tests {
         assert_eq!(ada.name, "Ada Example");
         assert_eq!(ada.id(IdKind::GitLogin).unwrap().text, "ada-e");
         assert!(roster(&[], &TimeZone::UTC).unwrap().is_none());
+    }
+
+    #[test]
+    fn a_row_without_an_id_is_reported_from_any_roster() {
+        let folder = tempfile::tempdir().unwrap();
+        let files = ["first.csv", "second.csv"].map(|name| folder.path().join(name));
+        std::fs::write(&files[0], "Name,Email\nAda,ada@x.org\n").unwrap();
+        std::fs::write(&files[1], "Name,Email\nBob,bob@x.org\nCleo,\n").unwrap();
+        let merged = roster(&files, &TimeZone::UTC).unwrap().unwrap();
+        assert_eq!(merged.left_aside, ["line 3 (`Cleo`) has no id"]);
     }
 
     #[test]
