@@ -15,7 +15,7 @@ pub const DRAWINGS: &str = "docs/book/drawings";
 
 /// Reads a chapter's Markdown.
 pub fn read(course: &Course, chapter: &Chapter) -> io::Result<String> {
-    let is_allowed = |it: char| matches!(it, 'a'..='z' | '0'..='9' | '-');
+    let is_allowed = |letter: char| matches!(letter, 'a'..='z' | '0'..='9' | '-');
     if !chapter.name.chars().all(is_allowed) {
         return Err(io::Error::other(
             "a chapter's name may contain only lowercase letters, digits and hyphens",

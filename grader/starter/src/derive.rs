@@ -109,7 +109,7 @@ fn derive(
         .map(|file| (file.path.as_str(), Lexed::new(&file.text)))
         .collect();
     let plan = retention::decide(&stripped.tree, &lexed, kept, public);
-    let type_index = type_index::TypeIndex::of(&stripped.tree);
+    let type_index = type_index::TypeIndex::new(&stripped.tree);
 
     // Edit each file that is kept, and clean up the imports and whitespace that this leaves behind.
     let mut errors = Vec::new();
@@ -120,8 +120,8 @@ fn derive(
         .filter(|file| plan.keeps_file(&file.path))
     {
         let lexed = &lexed[file.path.as_str()];
-        let written = stripped.written(&file.path);
-        let cut = cut::cut(file, lexed, &written, &plan, &type_index, filling);
+        let starter_ranges = stripped.starter_ranges(&file.path);
+        let cut = cut::cut(file, lexed, &starter_ranges, &plan, &type_index, filling);
         let dangling = dangling::check(file, lexed, &cut.edits, &plan);
         for problem in cut.problems.into_iter().chain(dangling) {
             errors.push(DeriveError {
@@ -132,11 +132,11 @@ fn derive(
             });
         }
 
-        let before = reference
+        let original = reference
             .file(&file.path)
             .map_or("", |file| file.text.as_str());
         let text = apply(&file.text, cut.edits);
-        let text = imports::prune(&text, before, cut.keeps_bodies, &plan);
+        let text = imports::prune(&text, original, cut.keeps_bodies, &plan);
         files.insert(file.path.clone(), tidy::tidy(&text));
     }
 

@@ -25,7 +25,7 @@ pub fn images(text: &str) -> Vec<Image> {
         if let Event::Start(Tag::Image { dest_url, .. }) = event {
             let mut inside = events
                 .by_ref()
-                .take_while(|it| it.0 != Event::End(TagEnd::Image));
+                .take_while(|(event, _)| *event != Event::End(TagEnd::Image));
             images.push(Image {
                 target: dest_url.to_string(),
                 is_described: inside.any(|(event, _)| match event {

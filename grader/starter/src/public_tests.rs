@@ -5,7 +5,7 @@ use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
-use crate::handout::Handout;
+use crate::handout::{Handout, Heading};
 use rules::catalogue::{PublicTest, section_number};
 use rules::source::{Files, names_of_tests};
 
@@ -24,7 +24,7 @@ pub struct Problem {
 #[doc(hidden)]
 pub use Problem as Fault;
 
-struct Declared {
+struct DeclaredTest {
     name: String,
     place: String,
     /// The section number in the test's doc comment.
@@ -34,20 +34,16 @@ struct Declared {
 /// Lists the tests in `files`, in the order of the handout. Tests without a section come last.
 #[must_use]
 pub fn list(files: &Files, handout: &Handout) -> Vec<PublicTest> {
-    let tests = declared(files).into_iter().map(|test| {
-        let found = test.section.and_then(|number| heading(handout, &number));
-        let (line, section) = found.map_or((usize::MAX, None), |(line, text)| (line, Some(text)));
-        (
-            line,
-            PublicTest {
-                name: test.name,
-                section,
-            },
-        )
-    });
-    let mut tests: Vec<_> = tests.collect();
-    tests.sort_by_key(|(line, _)| *line);
-    tests.into_iter().map(|(_, test)| test).collect()
+    let heading_of = |test: &DeclaredTest| find_heading(handout, test.section.as_ref()?);
+    let mut tests = declared_tests(files);
+    tests.sort_by_cached_key(|test| heading_of(test).map_or(usize::MAX, |heading| heading.line));
+    tests
+        .into_iter()
+        .map(|test| PublicTest {
+            section: heading_of(&test).map(|heading| heading.text.clone()),
+            name: test.name,
+        })
+        .collect()
 }
 
 /// Puts `tests` into the order in which the commands of `lesson` run them; the others come last.
@@ -68,24 +64,24 @@ pub(crate) fn sort_by_lesson(tests: &mut [PublicTest], lesson: &str) {
 /// exempt, because version 0.1.0 required neither.
 #[must_use]
 pub fn faults(files: &Files, handout: &Handout) -> Vec<Problem> {
-    let tests = declared(files);
+    let tests = declared_tests(files);
     if tests.iter().all(|test| test.section.is_none()) {
         return Vec::new();
     }
     let mut problems = Vec::new();
-    for Declared { place, section, .. } in tests {
+    for DeclaredTest { place, section, .. } in tests {
         let message = match section {
             None => "the test names no section of the handout; begin its doc comment like `/// \
                      Section 1.4.`"
                 .to_owned(),
-            Some(number) if heading(handout, &number).is_none() => {
+            Some(number) if find_heading(handout, &number).is_none() => {
                 format!("the test names section {number}, which the handout does not have")
             }
             Some(_) => continue,
         };
         problems.push(Problem { place, message });
     }
-    for (path, file) in parsed(files) {
+    for (path, file) in parsed_files(files) {
         let mut silent = SilentAssertions(Vec::new());
         silent.visit_file(&file);
         problems.extend(silent.0.into_iter().map(|line| Problem {
@@ -96,24 +92,23 @@ pub fn faults(files: &Files, handout: &Handout) -> Vec<Problem> {
     problems
 }
 
-/// The line and the text of the heading with this number.
-fn heading(handout: &Handout, number: &str) -> Option<(usize, String)> {
-    let found = handout
+fn find_heading<'a>(handout: &'a Handout, number: &str) -> Option<&'a Heading> {
+    handout
         .headings()
-        .find(|it| section_number(&it.text) == number)?;
-    Some((found.line, found.text.clone()))
+        .find(|heading| section_number(&heading.text) == number)
 }
 
-fn parsed(files: &Files) -> impl Iterator<Item = (&String, syn::File)> {
+/// Parses the files, and skips those with syntax errors, which are for the compiler to report.
+fn parsed_files(files: &Files) -> impl Iterator<Item = (&String, syn::File)> {
     files
         .iter()
         .filter_map(|(path, text)| Some((path, syn::parse_str(text).ok()?)))
 }
 
-fn declared(files: &Files) -> Vec<Declared> {
+fn declared_tests(files: &Files) -> Vec<DeclaredTest> {
     let names = names_of_tests(files);
     let mut tests = Vec::new();
-    for (path, file) in parsed(files) {
+    for (path, file) in parsed_files(files) {
         let module = path.trim_end_matches(".rs").replace('/', "::");
         for item in &file.items {
             let syn::Item::Fn(function) = item else {
@@ -121,7 +116,7 @@ fn declared(files: &Files) -> Vec<Declared> {
             };
             let name = format!("{module}::{}", function.sig.ident);
             if names.contains(&name) {
-                tests.push(Declared {
+                tests.push(DeclaredTest {
                     name,
                     place: format!("public/{path}:{}", function.sig.span().start().line),
                     section: section_of(&function.attrs),
@@ -133,7 +128,9 @@ fn declared(files: &Files) -> Vec<Declared> {
 }
 
 fn section_of(attributes: &[syn::Attribute]) -> Option<String> {
-    let doc = attributes.iter().find(|it| it.path().is_ident("doc"))?;
+    let doc = attributes
+        .iter()
+        .find(|attribute| attribute.path().is_ident("doc"))?;
     let syn::Expr::Lit(syn::ExprLit {
         lit: syn::Lit::Str(line),
         ..

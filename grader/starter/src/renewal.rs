@@ -24,20 +24,20 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     if !renewal.added.is_empty() {
         text += &format!("added {}\n", renewal.added.join(", "));
     }
-    text += &list(
+    text += &format_list(
         "replaced files that may have been edited; the earlier versions are kept as",
-        &copies(renewal),
+        &backup_lines(renewal),
     );
-    text += &list(
+    text += &format_list(
         "the starter has changed, but these files were kept because work on the exercise has \
          begun; to get the new starter, run `cargo xtask reset EXERCISE` in the workspace",
         &renewal.held_back,
     );
-    text += &list(
+    text += &format_list(
         "these are no longer part of the course, but were left in place",
         &renewal.obsolete,
     );
-    text += &list(
+    text += &format_list(
         "the course now has packages with the names of these projects, so they were moved to \
          `exclude` in Cargo.toml; run their commands inside their folders",
         &renewal.excluded_projects,
@@ -71,7 +71,7 @@ fn changed_tests(renewal: &export::Renewal) -> String {
 }
 
 /// Lists the backups. A workspace without a record has dozens in `tools/`, so those are summarised.
-fn copies(renewal: &export::Renewal) -> Vec<String> {
+fn backup_lines(renewal: &export::Renewal) -> Vec<String> {
     let (tools, others): (Vec<_>, Vec<_>) = renewal
         .copies
         .iter()
@@ -88,8 +88,8 @@ fn copies(renewal: &export::Renewal) -> Vec<String> {
 }
 
 /// Formats `paths` below a heading, or returns an empty string if there are none.
-fn list(heading: &str, paths: &[String]) -> String {
-    let lines: String = paths.iter().flat_map(|it| ["  ", it, "\n"]).collect();
+fn format_list(heading: &str, paths: &[String]) -> String {
+    let lines: String = paths.iter().flat_map(|path| ["  ", path, "\n"]).collect();
     if lines.is_empty() {
         lines
     } else {

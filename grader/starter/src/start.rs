@@ -9,23 +9,25 @@ use crate::export::{self, ExportError};
 use crate::renewal::describe;
 
 /// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do
-/// next. `path` is the program that the workspace calls for a grade; without one, it calls `cargo
-/// xtask` in the course.
+/// next. The workspace will call `program` for a grade; without one, it calls `cargo xtask`
+/// in the course.
 ///
 /// # Errors
 ///
 /// As for [`export::start`].
-pub fn run(course: &Course, to: &Path, path: Option<PathBuf>) -> Result<String, ExportError> {
+pub fn run(course: &Course, to: &Path, program: Option<PathBuf>) -> Result<String, ExportError> {
     eprintln!("Preparing starters, lessons and tests…");
-    let (exported, renewal) = export::start(course, to, path.as_deref())?;
-    export::remember_course(course, path.as_deref());
+    let (exported, renewal) = export::start(course, to, program.as_deref())?;
+    export::remember_course(course, program.as_deref());
     if let Err(note) = make_repository(to) {
         eprintln!("note: {note}");
     }
 
     let enter = format!("    cd {}", quoted(to));
     let (None, Some(first)) = (&renewal, exported.exercises.first()) else {
-        let news = renewal.map(|it| describe(&it, to)).unwrap_or_default();
+        let news = renewal
+            .map(|renewal| describe(&renewal, to))
+            .unwrap_or_default();
         return Ok(format!("{news}\n{enter}\n    cargo xtask next\n"));
     };
     let has_lesson = exported
@@ -75,7 +77,7 @@ fn make_repository(folder: &Path) -> Result<(), String> {
         "commit.gpgsign=false",
         "core.hooksPath=.git/no-hooks",
     ]
-    .map(|it| ["-c", it]);
+    .map(|setting| ["-c", setting]);
     let steps: [&[&str]; 3] = [
         &["init"],
         &["add", "--all"],
@@ -96,15 +98,17 @@ fn make_repository(folder: &Path) -> Result<(), String> {
 /// Returns whether the repository in `folder` has neither a commit nor a remote, so that it holds
 /// nothing of the learner's.
 fn is_unfinished(folder: &Path) -> bool {
+    if !folder.join(".git").is_dir() {
+        return false;
+    }
     // Without `--git-dir`, git would skip an invalid `.git`, and answer for a repository around the
     // workspace.
-    let ask = |question: &[&str]| run_git(folder, &[&["--git-dir=.git"], question].concat());
-    let answers = (ask(&["rev-list", "--all", "-1"]), ask(&["remote"]));
-    folder.join(".git").is_dir()
-        && match answers {
-            (Ok(commits), Ok(remotes)) => commits.is_empty() && remotes.is_empty(),
-            _ => files_below(&folder.join(".git/objects")).next().is_none(),
-        }
+    let git = |arguments: &[&str]| run_git(folder, &[&["--git-dir=.git"], arguments].concat());
+    match (git(&["rev-list", "--all", "-1"]), git(&["remote"])) {
+        (Ok(commits), Ok(remotes)) => commits.is_empty() && remotes.is_empty(),
+        // Git cannot read a repository whose `git init` was interrupted.
+        _ => files_below(&folder.join(".git/objects")).next().is_none(),
+    }
 }
 
 fn files_below(folder: &Path) -> impl Iterator<Item = PathBuf> {
@@ -116,8 +120,9 @@ fn files_below(folder: &Path) -> impl Iterator<Item = PathBuf> {
 /// Quotes a path for the user's shell, if necessary.
 fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
-    let is_plain =
-        |it: char| it.is_alphanumeric() || std::path::is_separator(it) || "._-:".contains(it);
+    let is_plain = |letter: char| {
+        letter.is_alphanumeric() || std::path::is_separator(letter) || "._-:".contains(letter)
+    };
     if text.chars().all(is_plain) {
         text
     } else if cfg!(windows) {

@@ -59,7 +59,7 @@ fn single_body(
 ) -> Option<String> {
     let todo = || Some("todo!()".to_owned());
     // `drop` runs implicitly, even while unwinding, so it must not panic.
-    if owner.of_trait.as_deref() == Some("Drop") && signature.ident == "drop" {
+    if owner.trait_name.as_deref() == Some("Drop") && signature.ident == "drop" {
         return Some(String::new());
     }
     let syn::ReturnType::Type(_, ty) = &signature.output else {
@@ -72,11 +72,11 @@ fn single_body(
 
     let empty = EmptyValues::new(type_index, owner, signature);
     if let syn::Type::ImplTrait(ty) = &**ty {
-        let inner = |ty: &syn::Type| match filling {
+        let empty_value = |ty: &syn::Type| match filling {
             Filling::Empty => empty.value(ty),
             _ => None,
         };
-        return impl_trait_value(ty, filling, inner);
+        return impl_trait_value(ty, filling, empty_value);
     }
     if filling == Filling::Empty
         && let Some(value) = empty.returned(ty)
@@ -91,7 +91,7 @@ fn single_body(
 fn impl_trait_value(
     ty: &syn::TypeImplTrait,
     filling: Filling<'_>,
-    inner: impl Fn(&syn::Type) -> Option<String>,
+    empty_value: impl Fn(&syn::Type) -> Option<String>,
 ) -> Option<String> {
     let traits: Vec<&syn::PathSegment> = ty
         .bounds
@@ -105,8 +105,10 @@ fn impl_trait_value(
         .iter()
         .map(|segment| segment.ident.to_string())
         .collect();
-    let value =
-        |ty: Option<&syn::Type>| ty.and_then(&inner).unwrap_or_else(|| "todo!()".to_owned());
+    let value = |ty: Option<&syn::Type>| {
+        ty.and_then(&empty_value)
+            .unwrap_or_else(|| "todo!()".to_owned())
+    };
 
     for (segment, name) in traits.iter().zip(&names) {
         match name.as_str() {

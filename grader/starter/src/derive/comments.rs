@@ -5,22 +5,25 @@ use std::ops::Range;
 use crate::lexed::Lexed;
 use rules::source::Edit;
 
-/// Extends an item's range to whole lines, including a trailing comment and the comments directly
-/// above it. Comments in `written` come from `// starter:` lines, and are not included.
+/// Returns the bytes to delete in order to remove the item at `range`: its whole lines, with a
+/// trailing comment and the comments directly above it.
+///
+/// `starter_ranges` locates the text that the author wrote for students in `// starter:` lines. A
+/// comment there is kept, even if it is directly above the item.
 pub(super) fn extend_to_lines(
     lexed: &Lexed<'_>,
     range: Range<usize>,
-    written: &[Range<usize>],
+    starter_ranges: &[Range<usize>],
 ) -> Range<usize> {
     let text = lexed.text();
     let mut start = lexed.line_start(range.start);
     if !text[start..range.start].trim().is_empty() {
         return range;
     }
-    let ends = lexed.line_end(range.end);
-    let rest = text[range.end..ends].trim();
+    let line_end = lexed.line_end(range.end);
+    let rest = text[range.end..line_end].trim();
     let end = if rest.is_empty() || rest.starts_with("//") {
-        (ends + 1).min(text.len())
+        (line_end + 1).min(text.len())
     } else {
         range.end
     };
@@ -30,7 +33,7 @@ pub(super) fn extend_to_lines(
     for comment in comments[..above].iter().rev() {
         let space = &text[comment.end..start];
         let adjoins = space.trim().is_empty() && space.matches('\n').count() == 1;
-        if !adjoins || !is_on_own_line(lexed, comment) || is_within(comment, written) {
+        if !adjoins || !is_on_own_line(lexed, comment) || is_within(comment, starter_ranges) {
             break;
         }
         start = lexed.line_start(comment.start);
@@ -42,7 +45,7 @@ pub(super) fn extend_to_lines(
 pub(super) fn empty_sections(
     lexed: &Lexed<'_>,
     edits: &[Edit],
-    written: &[Range<usize>],
+    starter_ranges: &[Range<usize>],
 ) -> Vec<Edit> {
     let deleted: Vec<Range<usize>> = edits
         .iter()
@@ -50,7 +53,7 @@ pub(super) fn empty_sections(
         .map(|edit| edit.range.clone())
         .collect();
     let changed: Vec<Range<usize>> = edits.iter().map(|edit| edit.range.clone()).collect();
-    let headings: Vec<Range<usize>> = blocks(lexed)
+    let headings: Vec<Range<usize>> = comment_blocks(lexed)
         .into_iter()
         .filter(|block| !is_within(block, &changed))
         .collect();
@@ -58,20 +61,21 @@ pub(super) fn empty_sections(
     // A section ends at the next heading, at a closing bracket, or at the end of the file.
     let mut removed = Vec::new();
     for (index, heading) in headings.iter().enumerate() {
-        let first = lexed.tokens_from(heading.end).next();
-        let is_next_deleted = first.is_some_and(|token| is_within(&token.range, &deleted));
-        let next = lexed
+        let first_token = lexed.tokens_from(heading.end).next();
+        let begins_with_deleted_code =
+            first_token.is_some_and(|token| is_within(&token.range, &deleted));
+        let first_kept_token = lexed
             .tokens_from(heading.end)
             .find(|token| !is_within(&token.range, &deleted));
-        let section_ends = match next {
+        let section_ends = match first_kept_token {
             None => true,
             Some(token) => {
                 let closes = ["}", ")", "]"].contains(&&lexed.text()[token.range.clone()]);
-                let another = headings.get(index + 1);
-                closes || another.is_some_and(|other| other.end <= token.range.start)
+                let next_heading = headings.get(index + 1);
+                closes || next_heading.is_some_and(|other| other.end <= token.range.start)
             }
         };
-        if is_next_deleted && section_ends && !is_within(heading, written) {
+        if begins_with_deleted_code && section_ends && !is_within(heading, starter_ranges) {
             let start = lexed.line_start(heading.start);
             let end = (lexed.line_end(heading.end) + 1).min(lexed.text().len());
             removed.push(Edit::replace(start..end, ""));
@@ -81,10 +85,12 @@ pub(super) fn empty_sections(
 }
 
 /// Groups consecutive full-line comments into blocks.
-fn blocks(lexed: &Lexed<'_>) -> Vec<Range<usize>> {
+fn comment_blocks(lexed: &Lexed<'_>) -> Vec<Range<usize>> {
     let mut blocks: Vec<Range<usize>> = Vec::new();
-    let alone = lexed.comments().iter();
-    for comment in alone.filter(|comment| is_on_own_line(lexed, comment)) {
+    for comment in lexed.comments() {
+        if !is_on_own_line(lexed, comment) {
+            continue;
+        }
         match blocks.last_mut() {
             Some(last)
                 if lexed.text()[last.end..comment.start].trim().is_empty()

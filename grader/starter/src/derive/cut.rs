@@ -30,7 +30,7 @@ pub(super) struct Cut {
 pub(super) fn cut(
     file: &SourceFile,
     lexed: &Lexed<'_>,
-    written: &[Range<usize>],
+    starter_ranges: &[Range<usize>],
     plan: &RetentionPlan,
     type_index: &TypeIndex,
     filling: Filling<'_>,
@@ -38,7 +38,7 @@ pub(super) fn cut(
     let mut cutter = Cutter {
         file,
         lexed,
-        written,
+        starter_ranges,
         plan,
         type_index,
         filling,
@@ -46,14 +46,16 @@ pub(super) fn cut(
     };
     cutter.cut_items(&file.ast.items, &file.module);
     let mut cut = cutter.cut;
-    cut.edits.extend(empty_sections(lexed, &cut.edits, written));
+    cut.edits
+        .extend(empty_sections(lexed, &cut.edits, starter_ranges));
     cut
 }
 
 struct Cutter<'a> {
     file: &'a SourceFile,
     lexed: &'a Lexed<'a>,
-    written: &'a [Range<usize>],
+    /// The byte ranges of the text that came from `// starter:` lines.
+    starter_ranges: &'a [Range<usize>],
     plan: &'a RetentionPlan,
     type_index: &'a TypeIndex,
     filling: Filling<'a>,
@@ -73,7 +75,7 @@ impl Cutter<'_> {
             match item {
                 syn::Item::Fn(item) => self.replace_body(item, &item.sig, &item.block, &free),
                 syn::Item::Impl(item) => self.cut_impl(item, module),
-                syn::Item::Trait(item) => self.deproblems(item, &free),
+                syn::Item::Trait(item) => self.cut_default_methods(item, &free),
                 syn::Item::Mod(item) => {
                     if let Some((_, items)) = &item.content {
                         self.cut_items(items, &child(module, &item.ident));
@@ -102,7 +104,7 @@ impl Cutter<'_> {
         }
     }
 
-    fn deproblems(&mut self, item: &syn::ItemTrait, owner: &Owner) {
+    fn cut_default_methods(&mut self, item: &syn::ItemTrait, owner: &Owner) {
         for member in &item.items {
             if let syn::TraitItem::Fn(f) = member
                 && let Some(body) = &f.default
@@ -120,10 +122,10 @@ impl Cutter<'_> {
         item: &impl ToTokens,
         attributes: &[syn::Attribute],
     ) -> bool {
-        match self.plan.of(&self.file.path, item) {
+        match self.plan.retention_of(&self.file.path, item) {
             Retention::Removed => {
                 let range = item.span().byte_range();
-                let range = extend_to_lines(self.lexed, range, self.written);
+                let range = extend_to_lines(self.lexed, range, self.starter_ranges);
                 self.cut.edits.push(Edit::replace(range, ""));
                 true
             }
@@ -149,18 +151,18 @@ impl Cutter<'_> {
     ) {
         let range = block.brace_token.span.join().byte_range();
 
-        // `// starter:` lines with code are the new body. Those with comments go above ours.
+        // `// starter:` lines with code are the new body. Mere comments go above the placeholder.
         let mut lines: Vec<String> = Vec::new();
-        for written in self
-            .written
+        for inserted in self
+            .starter_ranges
             .iter()
-            .filter(|w| w.start >= range.start && w.end <= range.end)
+            .filter(|inserted| inserted.start >= range.start && inserted.end <= range.end)
         {
-            if !self.lexed.tokens_in(written).is_empty() {
+            if !self.lexed.tokens_in(inserted).is_empty() {
                 self.cut.keeps_bodies = true;
                 return;
             }
-            let text = self.file.text[written.clone()].lines();
+            let text = self.file.text[inserted.clone()].lines();
             lines.extend(
                 text.map(|line| line.trim().to_owned())
                     .filter(|line| !line.is_empty()),
@@ -194,7 +196,7 @@ impl Cutter<'_> {
             None => {
                 let output = match &signature.output {
                     syn::ReturnType::Default => "",
-                    syn::ReturnType::Type(_, of) => &self.file.text[of.span().byte_range()],
+                    syn::ReturnType::Type(_, ty) => &self.file.text[ty.span().byte_range()],
                 };
                 let name = &signature.ident;
                 let message =

@@ -8,7 +8,7 @@ use rules::source::{self, Edit, SourceFile};
 use syn::spanned::Spanned;
 
 use super::error::Problem;
-use super::imports::imports;
+use super::imports::{imports, is_local_root};
 use super::retention::RetentionPlan;
 
 /// Reports each reference to a removed item that would remain after the `edits`.
@@ -36,12 +36,12 @@ pub(super) fn check(
             .map_or("", |token| &file.text[token.range.clone()])
     };
 
-    let scope = Scope::of(file, plan);
+    let scope = Scope::new(file, plan);
     let mut problems = Vec::new();
     for (index, token) in kept.iter().enumerate() {
         let word = text(index);
         let before = |n: usize| index.checked_sub(n).map_or("", text);
-        let found = match token.kind {
+        let is_dangling = match token.kind {
             TokenKind::Word if before(1) == "fn" || before(1) == "." => false,
             TokenKind::Word => {
                 let called = text(index + 1) == "(";
@@ -53,16 +53,18 @@ pub(super) fn check(
                         || (called && plan.removed_functions.contains(word))
                         || (starts_path && plan.removed_modules.contains(word));
                     // Walk back to the path's first segment. Each `name::` is three tokens.
-                    let steps = (0..).step_by(3);
-                    let head = steps.take_while(|n| before(n + 1) == ":" && before(n + 2) == ":");
-                    is_removed && scope.is_ours(before(head.last().map_or(0, |n| n + 3)), word)
+                    let mut head = 0;
+                    while before(head + 1) == ":" && before(head + 2) == ":" {
+                        head += 3;
+                    }
+                    is_removed && scope.is_ours(before(head), word)
                 }
             }
             // Attributes can hold paths in strings, as in `#[serde(with = "wire")]`.
             TokenKind::Literal => before(1) == "=" && names_removed_item(word, plan),
             _ => false,
         };
-        if found {
+        if is_dangling {
             problems.push(Problem {
                 offset: token.range.start,
                 message: format!(
@@ -79,40 +81,41 @@ pub(super) fn check(
 
 /// The names in a file that refer to this crate's own items.
 struct Scope<'a> {
-    lost: Option<&'a BTreeSet<String>>,
+    removed_here: Option<&'a BTreeSet<String>>,
     imported: BTreeSet<String>,
 }
 
 impl<'a> Scope<'a> {
-    fn of(file: &SourceFile, plan: &'a RetentionPlan) -> Self {
+    fn new(file: &SourceFile, plan: &'a RetentionPlan) -> Self {
         let mut imported = BTreeSet::new();
         for import in imports(&file.ast) {
-            for brought in source::imports(&import.tree) {
-                if brought
+            for leaf in source::imports(&import.tree) {
+                if leaf
                     .path
                     .first()
-                    .is_some_and(|first| is_root(&first.to_string()))
+                    .is_some_and(|first| is_local_root(&first.to_string()))
                 {
-                    imported.insert(brought.label());
+                    imported.insert(leaf.label());
                 }
             }
         }
-        let lost = plan.removed_by_file.get(&file.path);
-        Self { lost, imported }
+        let removed_here = plan.removed_by_file.get(&file.path);
+        Self {
+            removed_here,
+            imported,
+        }
     }
 
     /// Whether `word` refers to an item of this crate. `head` is the first segment of its path, or
     /// `word` itself if it is unqualified.
     fn is_ours(&self, head: &str, word: &str) -> bool {
         let known = |name: &str| {
-            self.lost.is_some_and(|lost| lost.contains(name)) || self.imported.contains(name)
+            self.removed_here
+                .is_some_and(|removed_here| removed_here.contains(name))
+                || self.imported.contains(name)
         };
-        is_root(head) || known(head) || (head == word && self.imported.contains("*"))
+        is_local_root(head) || known(head) || (head == word && self.imported.contains("*"))
     }
-}
-
-fn is_root(name: &str) -> bool {
-    ["crate", "self", "super"].contains(&name)
 }
 
 fn names_removed_item(literal: &str, plan: &RetentionPlan) -> bool {

@@ -14,7 +14,8 @@ pub(super) struct EmptyValues<'a> {
     parameters: BTreeSet<String>,
 }
 
-/// The maximum nesting of struct literals and type aliases.
+/// The maximum nesting of struct literals and type aliases, which ends the recursion for a type
+/// that refers to itself.
 const MAX_DEPTH: usize = 4;
 
 impl<'a> EmptyValues<'a> {
@@ -23,8 +24,9 @@ impl<'a> EmptyValues<'a> {
         owner: &'a Owner,
         signature: &'a syn::Signature,
     ) -> Self {
-        let parameters = signature.generics.type_params();
-        let parameters = parameters
+        let parameters = signature
+            .generics
+            .type_params()
             .map(|parameter| parameter.ident.to_string())
             .collect();
         Self {
@@ -53,21 +55,21 @@ impl<'a> EmptyValues<'a> {
 
     /// Returns an expression for an empty value of the type, if one can be written.
     pub(super) fn value(&self, ty: &syn::Type) -> Option<String> {
-        self.at_depth(ty, 0)
+        self.value_at_depth(ty, 0)
     }
 
-    fn at_depth(&self, ty: &syn::Type, depth: usize) -> Option<String> {
+    fn value_at_depth(&self, ty: &syn::Type, depth: usize) -> Option<String> {
         if depth > MAX_DEPTH {
             return None;
         }
         match ty {
-            syn::Type::Paren(inner) => self.at_depth(&inner.elem, depth),
-            syn::Type::Group(inner) => self.at_depth(&inner.elem, depth),
+            syn::Type::Paren(inner) => self.value_at_depth(&inner.elem, depth),
+            syn::Type::Group(inner) => self.value_at_depth(&inner.elem, depth),
             syn::Type::Tuple(tuple) => {
                 let values: Option<Vec<String>> = tuple
                     .elems
                     .iter()
-                    .map(|ty| self.at_depth(ty, depth))
+                    .map(|ty| self.value_at_depth(ty, depth))
                     .collect();
                 let values = values?;
                 Some(match &values[..] {
@@ -76,7 +78,7 @@ impl<'a> EmptyValues<'a> {
                 })
             }
             syn::Type::Array(array) if !self.is_const() => {
-                let value = self.at_depth(&array.elem, depth)?;
+                let value = self.value_at_depth(&array.elem, depth)?;
                 Some(format!("std::array::from_fn(|_| {value})"))
             }
             syn::Type::Reference(reference) if reference.mutability.is_none() => {
@@ -98,7 +100,7 @@ impl<'a> EmptyValues<'a> {
             return self.self_value(depth);
         }
         if path.segments.len() == 2 && path.segments[0].ident == "Self" {
-            return self.at_depth(self.owner.types.get(&name)?, depth + 1);
+            return self.value_at_depth(self.owner.types.get(&name)?, depth + 1);
         }
         if self.parameters.contains(&name) && path.segments.len() == 1 {
             return None;
@@ -115,10 +117,10 @@ impl<'a> EmptyValues<'a> {
         if self.is_const() {
             return const_value(&name).map(str::to_owned);
         }
-        let first = || {
+        let first_argument = || {
             type_arguments(last)
                 .first()
-                .and_then(|ty| self.at_depth(ty, depth))
+                .and_then(|ty| self.value_at_depth(ty, depth))
         };
         let value = match name.as_str() {
             "String" | "Vec" | "HashMap" | "HashSet" | "BTreeMap" | "BTreeSet" | "VecDeque"
@@ -129,12 +131,12 @@ impl<'a> EmptyValues<'a> {
             "Ordering" if type_arguments(last).is_empty() => "std::cmp::Ordering::Equal".to_owned(),
             // Without arguments, this is `fmt::Result`.
             "Result" if type_arguments(last).is_empty() => "Ok(())".to_owned(),
-            "Result" => format!("Ok({})", first()?),
+            "Result" => format!("Ok({})", first_argument()?),
             "Box" | "Pin" if self.future_output(last).is_some() => {
                 format!("Box::pin(async {{ {} }})", self.future_output(last)?)
             }
             "Box" | "Arc" | "Rc" | "Mutex" | "RwLock" | "Cell" | "RefCell" if depth == 0 => {
-                format!("{}::new({})", without_generics(path), first()?)
+                format!("{}::new({})", without_generics(path), first_argument()?)
             }
             _ => return None,
         };
@@ -167,7 +169,7 @@ impl<'a> EmptyValues<'a> {
         };
         let name = path.path.segments.last()?.ident.to_string();
         let entry = self.type_index.types.get(&name)?;
-        if entry.default && !self.is_const() && !self.is_default() {
+        if entry.has_default && !self.is_const() && !self.is_default_impl() {
             return Some("Default::default()".to_owned());
         }
         self.literal("Self", &entry.shape, &entry.module, depth)
@@ -190,10 +192,12 @@ impl<'a> EmptyValues<'a> {
                             .is_some_and(|ty| is_named(ty, &parameter.ident))
                 })
             {
-                return Some(format!("Ok({})", self.at_depth(argument, depth + 1)?));
+                return Some(format!("Ok({})", self.value_at_depth(argument, depth + 1)?));
             }
-            let plain = generics.params.is_empty();
-            return plain.then(|| self.at_depth(ty, depth + 1)).flatten();
+            if !generics.params.is_empty() {
+                return None;
+            }
+            return self.value_at_depth(ty, depth + 1);
         }
 
         let is_own = self
@@ -201,7 +205,7 @@ impl<'a> EmptyValues<'a> {
             .self_type
             .as_ref()
             .is_some_and(|own| is_named(own, &last.ident));
-        if entry.default && !self.is_const() && !(is_own && self.is_default()) {
+        if entry.has_default && !self.is_const() && !(is_own && self.is_default_impl()) {
             return Some("Default::default()".to_owned());
         }
         // A type in the signature is in scope, but the type of a field may need its full path.
@@ -232,17 +236,17 @@ impl<'a> EmptyValues<'a> {
             Shape::Alias(..) => return None,
             Shape::Struct(fields) => fields,
         };
-        let open = fields
+        let are_all_public = fields
             .iter()
             .all(|field| matches!(field.vis, syn::Visibility::Public(_)));
-        if !open && module != self.owner.module {
+        if !are_all_public && module != self.owner.module {
             return None;
         }
 
         let values: Option<Vec<String>> = fields
             .iter()
             .map(|field| {
-                let value = self.at_depth(&field.ty, depth + 1)?;
+                let value = self.value_at_depth(&field.ty, depth + 1)?;
                 Some(match &field.ident {
                     Some(field) => format!("{field}: {value}"),
                     None => value,
@@ -262,8 +266,8 @@ impl<'a> EmptyValues<'a> {
     }
 
     /// Whether this function is `Default::default` itself, which must not call itself.
-    fn is_default(&self) -> bool {
-        self.owner.of_trait.as_deref() == Some("Default")
+    fn is_default_impl(&self) -> bool {
+        self.owner.trait_name.as_deref() == Some("Default")
     }
 
     fn is_self(&self, ty: &syn::Type) -> bool {

@@ -50,6 +50,11 @@ pub(super) fn imports(ast: &syn::File) -> Vec<&syn::ItemUse> {
     finder.0
 }
 
+/// Whether a path that begins with `segment` always stays inside the crate.
+pub(super) fn is_local_root(segment: &str) -> bool {
+    matches!(segment, "crate" | "self" | "super")
+}
+
 fn words_outside_imports(ast: &syn::File, lexed: &Lexed<'_>) -> BTreeSet<String> {
     let imports: Vec<_> = imports(ast)
         .into_iter()
@@ -81,11 +86,11 @@ impl Pruner<'_> {
             return None;
         }
         let range = import.span().byte_range();
-        let Some(tree) = self.tree(&import.tree, &mut Vec::new()) else {
+        let Some(tree) = self.prune_tree(&import.tree, &mut Vec::new()) else {
             let range = extend_to_lines(lexed, range, &[]);
             return Some(Edit::replace(range, ""));
         };
-        if tree.leaves == rules::source::imports(&import.tree).len() {
+        if tree.name_count == rules::source::imports(&import.tree).len() {
             return None;
         }
         let start = lexed.line_start(range.start);
@@ -95,11 +100,11 @@ impl Pruner<'_> {
     }
 
     /// Returns the used part of `tree`, or `None` if all of it is unused.
-    fn tree(&self, tree: &syn::UseTree, prefix: &mut Vec<String>) -> Option<Pruned> {
+    fn prune_tree(&self, tree: &syn::UseTree, prefix: &mut Vec<String>) -> Option<Pruned> {
         match tree {
             syn::UseTree::Path(path) => {
                 prefix.push(path.ident.to_string());
-                let inner = self.tree(&path.tree, prefix);
+                let inner = self.prune_tree(&path.tree, prefix);
                 prefix.pop();
                 let mut inner = inner?;
                 inner.path.insert(0, path.ident.to_string());
@@ -109,7 +114,7 @@ impl Pruner<'_> {
                 let kept: Vec<Pruned> = group
                     .items
                     .iter()
-                    .filter_map(|tree| self.tree(tree, prefix))
+                    .filter_map(|tree| self.prune_tree(tree, prefix))
                     .collect();
                 match <[Pruned; 1]>::try_from(kept) {
                     Ok([mut one]) => {
@@ -121,7 +126,7 @@ impl Pruner<'_> {
                     }
                     Err(kept) if kept.is_empty() => None,
                     Err(kept) => Some(Pruned {
-                        leaves: kept.iter().map(|tree| tree.leaves).sum(),
+                        name_count: kept.iter().map(|tree| tree.name_count).sum(),
                         path: Vec::new(),
                         group: kept.iter().map(Pruned::one_line).collect(),
                     }),
@@ -135,22 +140,21 @@ impl Pruner<'_> {
                 } else {
                     name.clone()
                 };
-                self.stays(prefix, &named, &named)
+                self.is_needed(prefix, &named, &named)
                     .then(|| Pruned::leaf(name))
             }
             syn::UseTree::Rename(leaf) => {
                 let name = leaf.ident.to_string();
                 let rename = leaf.rename.to_string();
-                let stays = self.stays(prefix, &name, &rename);
+                let stays = self.is_needed(prefix, &name, &rename);
                 stays.then(|| Pruned::leaf(format!("{name} as {rename}")))
             }
         }
     }
 
-    fn stays(&self, prefix: &[String], original: &str, name: &str) -> bool {
-        let ours = prefix
-            .first()
-            .is_some_and(|first| ["crate", "self", "super"].contains(&first.as_str()));
+    /// Whether the starter needs the import `prefix::original as name`.
+    fn is_needed(&self, prefix: &[String], original: &str, name: &str) -> bool {
+        let ours = prefix.first().is_some_and(|first| is_local_root(first));
         if ours && self.is_removed(original) {
             return false;
         }
@@ -159,20 +163,15 @@ impl Pruner<'_> {
     }
 
     fn is_removed(&self, name: &str) -> bool {
-        let plan = self.plan;
-        [
-            &plan.removed_items,
-            &plan.removed_functions,
-            &plan.removed_modules,
-        ]
-        .iter()
-        .any(|s| s.contains(name))
+        self.plan.removed_items.contains(name)
+            || self.plan.removed_functions.contains(name)
+            || self.plan.removed_modules.contains(name)
     }
 }
 
 /// A pruned `use` tree, such as `a::b` or `a::{B, C}`.
 struct Pruned {
-    leaves: usize,
+    name_count: usize,
     path: Vec<String>,
     group: Vec<String>,
 }
@@ -180,7 +179,7 @@ struct Pruned {
 impl Pruned {
     fn leaf(name: String) -> Self {
         Self {
-            leaves: 1,
+            name_count: 1,
             path: vec![name],
             group: Vec::new(),
         }
@@ -202,6 +201,7 @@ impl Pruned {
             return line;
         }
         let margin = " ".repeat(indent);
+        // Each name brings its own space, which completes the indentation of four.
         let mut text = format!("{head}{}::{{\n{margin}   ", self.path.join("::"));
         let mut column = indent + 3;
         for (place, name) in (1..).zip(&self.group) {

@@ -28,9 +28,9 @@ impl Kept {
             .any(|kept| kept.split("::").next() == Some(name))
     }
 
-    /// Whether the contract names `of::member`.
-    pub(super) fn has_member(&self, of: &str, member: &str) -> bool {
-        self.names.contains(&format!("{of}::{member}"))
+    /// Whether the contract names `type_name::member`.
+    pub(super) fn has_member(&self, type_name: &str, member: &str) -> bool {
+        self.names.contains(&format!("{type_name}::{member}"))
     }
 }
 

@@ -9,9 +9,9 @@ use syn::spanned::Spanned;
 use crate::lexed::Lexed;
 use crate::syntax::last_name;
 
-/// The name of the type that an impl is for.
-pub(super) fn self_name(of: &syn::Type) -> String {
-    match of {
+/// The name of the type that an impl is for, which is empty for a type such as a tuple.
+pub(super) fn self_name(ty: &syn::Type) -> String {
+    match ty {
         syn::Type::Path(path) => last_name(&path.path).unwrap_or_default(),
         syn::Type::Reference(reference) => self_name(&reference.elem),
         _ => String::new(),
@@ -51,8 +51,9 @@ pub(super) fn given_comment(
         .map(|attribute| attribute.span().byte_range().end)
         .fold(start, usize::max);
     let to = lexed.next_token(to).unwrap_or(to);
-    let comments = lexed.comments().iter();
-    comments
+    lexed
+        .comments()
+        .iter()
         .filter(|comment| comment.start >= from && comment.end <= to)
         .find(|comment| lexed.comment_text(comment) == Some("given"))
         .cloned()

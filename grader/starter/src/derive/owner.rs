@@ -9,7 +9,7 @@ use super::marks::trait_name;
 pub(super) struct Owner {
     pub(super) module: Vec<String>,
     pub(super) self_type: Option<syn::Type>,
-    pub(super) of_trait: Option<String>,
+    pub(super) trait_name: Option<String>,
     /// The associated types of the impl.
     pub(super) types: BTreeMap<String, syn::Type>,
 }
@@ -24,7 +24,7 @@ impl Owner {
         Self {
             module: module.to_vec(),
             self_type: Some((*block.self_ty).clone()),
-            of_trait: trait_name(block),
+            trait_name: trait_name(block),
             types: types.collect(),
         }
     }

@@ -9,7 +9,7 @@ use rules::source::{Edit, apply};
 /// Returns edits that remove each parameter's `mut`, which would otherwise cause a warning. The
 /// signature stays formatted as rustfmt would write it.
 pub(super) fn without_mut(text: &str, signature: &syn::Signature) -> Vec<Edit> {
-    let mut finder = Finder(Vec::new());
+    let mut finder = MutFinder(Vec::new());
     for input in &signature.inputs {
         finder.visit_fn_arg(input);
     }
@@ -31,7 +31,7 @@ fn on_one_line(text: &str, signature: &syn::Signature) -> Option<Edit> {
     let mut parameters = Vec::new();
     for input in &signature.inputs {
         let range = input.span().byte_range();
-        let mut finder = Finder(Vec::new());
+        let mut finder = MutFinder(Vec::new());
         finder.visit_fn_arg(input);
         parameters.push(apply(&text[range.clone()], finder.edits(range.start)));
     }
@@ -45,9 +45,9 @@ fn on_one_line(text: &str, signature: &syn::Signature) -> Option<Edit> {
 }
 
 /// Collects the byte range of each `mut`, including the space after it.
-struct Finder(Vec<std::ops::Range<usize>>);
+struct MutFinder(Vec<std::ops::Range<usize>>);
 
-impl Finder {
+impl MutFinder {
     fn note(&mut self, mutability: Option<&syn::Token![mut]>, next: proc_macro2::Span) {
         if let Some(word) = mutability {
             self.0
@@ -57,14 +57,14 @@ impl Finder {
 
     /// Returns edits that delete the `mut`s from a substring that begins at `offset`.
     fn edits(self, offset: usize) -> Vec<Edit> {
-        let places = self.0.into_iter();
-        places
+        self.0
+            .into_iter()
             .map(|place| Edit::replace(place.start - offset..place.end - offset, ""))
             .collect()
     }
 }
 
-impl Visit<'_> for Finder {
+impl Visit<'_> for MutFinder {
     fn visit_receiver(&mut self, receiver: &syn::Receiver) {
         self.note(receiver.mutability.as_ref(), receiver.self_token.span());
     }

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use syn::spanned::Spanned;
 
+use super::imports::is_local_root;
 use super::marks::{mentions, self_name};
 use super::reach::exported;
 use super::tidy::tidy;
@@ -27,7 +28,10 @@ const CONTRACT_ATTRIBUTES: [&str; 6] = [
 pub fn contract_text(reference: &SourceTree) -> String {
     let public = exported(reference);
     let types: BTreeSet<String> = public.iter().map(|(_, name)| name.clone()).collect();
-    let modules = BTreeSet::from_iter(reference.files().flat_map(|file| file.module.clone()));
+    let modules: BTreeSet<String> = reference
+        .files()
+        .flat_map(|file| file.module.clone())
+        .collect();
     let mut items = Vec::new();
     let mut uses = Vec::new();
     // Collect the public items, beginning with those in the crate root.
@@ -38,11 +42,11 @@ pub fn contract_text(reference: &SourceTree) -> String {
             match item {
                 syn::Item::Use(import) => uses.extend(external_imports(import, &modules)),
                 syn::Item::Impl(block) if types.contains(&self_name(&block.self_ty)) => {
-                    items.extend(implementation(file, item, block));
+                    items.extend(public_part_of_impl(file, item, block));
                 }
                 item => {
                     if name_of(item).is_some_and(|(name, _)| public.contains(&(module, name))) {
-                        items.push(edited_text(file, item, definition(file, item)));
+                        items.push(edited_text(file, item, hide_details(file, item)));
                     }
                 }
             }
@@ -75,12 +79,11 @@ fn without_marks(items: &str) -> String {
 
 /// Returns each name that `import` takes from another crate, with a `use` line for that name alone.
 fn external_imports(import: &syn::ItemUse, modules: &BTreeSet<String>) -> Vec<(String, String)> {
-    let brought = imports(&import.tree).into_iter().filter(|import| {
+    let external = imports(&import.tree).into_iter().filter(|import| {
         let first = import.path.first().map(ToString::to_string);
-        let own = ["crate", "self", "super"];
-        first.is_some_and(|first| !own.contains(&first.as_str()) && !modules.contains(&first))
+        first.is_some_and(|first| !is_local_root(&first) && !modules.contains(&first))
     });
-    brought
+    external
         .filter_map(|import| {
             let name = import.name.as_ref()?.to_string();
             let path = import.segments().join("::");
@@ -96,14 +99,14 @@ fn external_imports(import: &syn::ItemUse, modules: &BTreeSet<String>) -> Vec<(S
 /// Returns an item's text after applying `edits`, whose ranges are relative to the whole file.
 fn edited_text(file: &SourceFile, item: &syn::Item, mut edits: Vec<Edit>) -> String {
     let whole = item.span().byte_range();
-    edits.extend(hidden_attributes(file, attributes_of(item)));
+    edits.extend(hide_attributes(file, attributes_of(item)));
     for edit in &mut edits {
         edit.range = edit.range.start - whole.start..edit.range.end - whole.start;
     }
     apply(&file.text[whole], edits)
 }
 
-fn hidden_attributes(file: &SourceFile, attributes: &[syn::Attribute]) -> Vec<Edit> {
+fn hide_attributes(file: &SourceFile, attributes: &[syn::Attribute]) -> Vec<Edit> {
     let hidden = attributes.iter().filter(|attribute| {
         !CONTRACT_ATTRIBUTES
             .iter()
@@ -120,22 +123,25 @@ fn hidden_attributes(file: &SourceFile, attributes: &[syn::Attribute]) -> Vec<Ed
 }
 
 /// Returns edits that remove the implementation details from an item.
-fn definition(file: &SourceFile, item: &syn::Item) -> Vec<Edit> {
+fn hide_details(file: &SourceFile, item: &syn::Item) -> Vec<Edit> {
     match item {
-        syn::Item::Fn(function) => signature(file, &function.sig, &function.block),
-        syn::Item::Struct(data) => private_fields(file, data),
-        syn::Item::Enum(data) => {
-            let variants = data.variants.iter();
-            variants
-                .flat_map(|variant| hidden_attributes(file, &variant.attrs))
-                .collect()
-        }
+        syn::Item::Fn(function) => reduce_to_signature(file, &function.sig, &function.block),
+        syn::Item::Struct(data) => hide_private_fields(file, data),
+        syn::Item::Enum(data) => data
+            .variants
+            .iter()
+            .flat_map(|variant| hide_attributes(file, &variant.attrs))
+            .collect(),
         _ => Vec::new(),
     }
 }
 
 /// Returns edits that reduce a function to the signature that its callers see.
-fn signature(file: &SourceFile, signature: &syn::Signature, body: &syn::Block) -> Vec<Edit> {
+fn reduce_to_signature(
+    file: &SourceFile,
+    signature: &syn::Signature,
+    body: &syn::Block,
+) -> Vec<Edit> {
     let mutable = signature.inputs.iter().filter_map(|input| match input {
         syn::FnArg::Receiver(own) => own.mutability,
         syn::FnArg::Typed(typed) => match &*typed.pat {
@@ -157,7 +163,7 @@ fn without_body(file: &SourceFile, body: &syn::Block) -> Edit {
     Edit::replace(head.trim_end_matches(',').len()..range.end, ";")
 }
 
-fn private_fields(file: &SourceFile, data: &syn::ItemStruct) -> Vec<Edit> {
+fn hide_private_fields(file: &SourceFile, data: &syn::ItemStruct) -> Vec<Edit> {
     let is_private = |field: &&syn::Field| !is_public(&field.vis);
     let private: Vec<&syn::Field> = data.fields.iter().filter(is_private).collect();
     let braces = match &data.fields {
@@ -174,7 +180,7 @@ fn private_fields(file: &SourceFile, data: &syn::ItemStruct) -> Vec<Edit> {
     }
     let shown = data.fields.iter().filter(|field| !is_private(field));
     let mut edits: Vec<Edit> = shown
-        .flat_map(|field| hidden_attributes(file, &field.attrs))
+        .flat_map(|field| hide_attributes(file, &field.attrs))
         .collect();
     for (at, field) in private.iter().enumerate() {
         let text = if at == 0 { "/* private */" } else { "" };
@@ -193,7 +199,11 @@ fn with_comma(file: &SourceFile, field: &Range<usize>) -> Range<usize> {
 }
 
 /// Returns the public part of an `impl` block, or `None` if it has no public members.
-fn implementation(file: &SourceFile, item: &syn::Item, block: &syn::ItemImpl) -> Option<String> {
+fn public_part_of_impl(
+    file: &SourceFile,
+    item: &syn::Item,
+    block: &syn::ItemImpl,
+) -> Option<String> {
     let is_shown = |member: &syn::ImplItem| match member {
         _ if block.trait_.is_some() => true,
         syn::ImplItem::Fn(function) => is_public(&function.vis),
@@ -208,8 +218,8 @@ fn implementation(file: &SourceFile, item: &syn::Item, block: &syn::ItemImpl) ->
         if !is_shown(member) {
             edits.push(Edit::replace(member.span().byte_range(), ""));
         } else if let syn::ImplItem::Fn(function) = member {
-            edits.extend(hidden_attributes(file, &function.attrs));
-            edits.extend(signature(file, &function.sig, &function.block));
+            edits.extend(hide_attributes(file, &function.attrs));
+            edits.extend(reduce_to_signature(file, &function.sig, &function.block));
         }
     }
     Some(edited_text(file, item, edits))

@@ -6,36 +6,39 @@ use crate::syntax::{Modules, child, is_public, modules_of, name_of, resolve};
 use rules::source::{Import, SourceTree, imports};
 
 /// A module path with an item's name.
-pub(super) type Named = (Vec<String>, String);
+pub(super) type ItemPath = (Vec<String>, String);
 
 /// The items that are public in a public module or re-exported from one.
-pub(super) fn exported(tree: &SourceTree) -> BTreeSet<Named> {
+pub(super) fn exported(tree: &SourceTree) -> BTreeSet<ItemPath> {
     let modules = modules_of(tree);
     let mut reach = Reach {
         modules: &modules,
         items: BTreeSet::new(),
-        seen: BTreeSet::new(),
+        seen_modules: BTreeSet::new(),
+        seen_names: BTreeSet::new(),
     };
-    reach.module(&[]);
+    reach.add_module(&[]);
     reach.items
 }
 
 struct Reach<'a> {
     modules: &'a Modules<'a>,
-    items: BTreeSet<Named>,
-    seen: BTreeSet<(Vec<String>, Option<String>)>,
+    items: BTreeSet<ItemPath>,
+    // Re-exports can form cycles, so each module and name is visited only once.
+    seen_modules: BTreeSet<Vec<String>>,
+    seen_names: BTreeSet<ItemPath>,
 }
 
 impl Reach<'_> {
     /// Adds all public items of a reachable module.
-    fn module(&mut self, path: &[String]) {
-        if !self.seen.insert((path.to_vec(), None)) {
+    fn add_module(&mut self, path: &[String]) {
+        if !self.seen_modules.insert(path.to_vec()) {
             return;
         }
         for item in self.modules.get(path).into_iter().flatten() {
             match item {
                 syn::Item::Mod(item) if is_public(&item.vis) => {
-                    self.module(&child(path, &item.ident))
+                    self.add_module(&child(path, &item.ident))
                 }
                 syn::Item::Use(item) if is_public(&item.vis) => {
                     for import in imports(&item.tree) {
@@ -43,8 +46,11 @@ impl Reach<'_> {
                     }
                 }
                 item => {
-                    let name = name_of(item).filter(|(_, vis)| is_public(vis));
-                    self.items.extend(name.map(|it| (path.to_vec(), it.0)));
+                    if let Some((name, visibility)) = name_of(item)
+                        && is_public(visibility)
+                    {
+                        self.items.insert((path.to_vec(), name));
+                    }
                 }
             }
         }
@@ -54,20 +60,23 @@ impl Reach<'_> {
     fn follow(&mut self, from: &[String], import: &Import) {
         let target = resolve(from, import.segments());
         if import.name.is_none() || self.modules.contains_key(&target) {
-            return self.module(&target);
+            return self.add_module(&target);
         }
         let Some((name, parent)) = target.split_last() else {
             return;
         };
-        if !self.seen.insert((parent.to_vec(), Some(name.clone()))) {
+        if !self.seen_names.insert((parent.to_vec(), name.clone())) {
             return;
         }
         for item in self.modules.get(parent).into_iter().flatten() {
             if let syn::Item::Use(item) = item {
-                for import in imports(&item.tree).iter().filter(|it| it.label() == *name) {
+                for import in imports(&item.tree)
+                    .iter()
+                    .filter(|import| import.label() == *name)
+                {
                     self.follow(parent, import);
                 }
-            } else if name_of(item).is_some_and(|it| it.0 == *name) {
+            } else if name_of(item).is_some_and(|(declared, _)| declared == *name) {
                 self.items.insert((parent.to_vec(), name.clone()));
             }
         }

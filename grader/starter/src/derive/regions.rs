@@ -17,10 +17,10 @@ pub(super) struct Stripped {
 
 impl Stripped {
     /// Returns the byte ranges of a file that came from `// starter:` lines.
-    pub(super) fn written(&self, path: &str) -> Vec<Range<usize>> {
+    pub(super) fn starter_ranges(&self, path: &str) -> Vec<Range<usize>> {
         self.edits
             .get(path)
-            .map(|edits| places(edits))
+            .map(|edits| replacement_ranges(edits))
             .unwrap_or_default()
     }
 
@@ -31,7 +31,7 @@ impl Stripped {
         };
         let edits = self.edits.get(path).map_or(&[][..], Vec::as_slice);
         let mut offset = at;
-        for (edit, place) in edits.iter().zip(places(edits)) {
+        for (edit, place) in edits.iter().zip(replacement_ranges(edits)) {
             if place.start <= at {
                 // An offset inside a replacement maps to the start of its region.
                 let behind = at.checked_sub(place.end);
@@ -45,13 +45,13 @@ impl Stripped {
 
 pub(super) fn strip(reference: &SourceTree) -> Result<Stripped, Vec<DeriveError>> {
     let mut files = Files::new();
-    let mut made = BTreeMap::new();
+    let mut edits_by_file = BTreeMap::new();
     let mut errors = Vec::new();
     for file in reference.files() {
-        match edits(file) {
+        match marker_edits(file) {
             Ok(edits) => {
                 files.insert(file.path.clone(), apply(&file.text, edits.clone()));
-                made.insert(file.path.clone(), edits);
+                edits_by_file.insert(file.path.clone(), edits);
             }
             Err(error) => errors.push(error),
         }
@@ -62,7 +62,7 @@ pub(super) fn strip(reference: &SourceTree) -> Result<Stripped, Vec<DeriveError>
 
     let tree = reference.with_texts(&files).map_err(|errors| {
         let convert = |error: rules::source::SyntaxError| DeriveError {
-            line: first_region(reference, &error.path),
+            line: first_marker_line(reference, &error.path),
             message: format!(
                 "without its solution regions, the file is not valid Rust: {}",
                 error.message
@@ -75,7 +75,10 @@ pub(super) fn strip(reference: &SourceTree) -> Result<Stripped, Vec<DeriveError>
         };
         errors.into_iter().map(convert).collect::<Vec<_>>()
     })?;
-    Ok(Stripped { tree, edits: made })
+    Ok(Stripped {
+        tree,
+        edits: edits_by_file,
+    })
 }
 
 enum Marker<'a> {
@@ -84,7 +87,7 @@ enum Marker<'a> {
     Starter(&'a str),
 }
 
-fn marker(text: &str) -> Option<Marker<'_>> {
+fn parse_marker(text: &str) -> Option<Marker<'_>> {
     let text = text.strip_prefix("//")?;
     match text.trim() {
         "solution" => Some(Marker::Solution),
@@ -97,12 +100,13 @@ fn marker(text: &str) -> Option<Marker<'_>> {
 }
 
 /// Returns an edit for each solution region, and for each `// starter:` line outside a region.
-fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
+fn marker_edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
     if !file.text.contains("solution") && !file.text.contains("starter:") {
         return Ok(Vec::new());
     }
     let lexed = Lexed::new(&file.text);
     let mut edits = Vec::new();
+    // The start of the region that we are in, and the starter code that will replace it.
     let mut open: Option<(usize, String)> = None;
     let error = |line, message: &str, remedy: &str| DeriveError {
         path: file.path.clone(),
@@ -112,7 +116,7 @@ fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
     };
 
     for comment in lexed.comments() {
-        let Some(marker) = marker(&file.text[comment.clone()]) else {
+        let Some(marker) = parse_marker(&file.text[comment.clone()]) else {
             continue;
         };
         let line = lexed.line(comment.start);
@@ -166,7 +170,7 @@ fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
 }
 
 /// Returns the range that each replacement occupies in the edited text.
-fn places(edits: &[Edit]) -> Vec<Range<usize>> {
+fn replacement_ranges(edits: &[Edit]) -> Vec<Range<usize>> {
     let mut places = Vec::new();
     let mut grown = 0;
     let mut shrunk = 0;
@@ -179,9 +183,9 @@ fn places(edits: &[Edit]) -> Vec<Range<usize>> {
     places
 }
 
-fn first_region(reference: &SourceTree, path: &str) -> usize {
+fn first_marker_line(reference: &SourceTree, path: &str) -> usize {
     let text = reference.file(path).map_or("", |file| file.text.as_str());
-    let is_marker = |line: &str| marker(line.trim()).is_some();
+    let is_marker = |line: &str| parse_marker(line.trim()).is_some();
     text.lines()
         .position(is_marker)
         .map_or(1, |index| index + 1)

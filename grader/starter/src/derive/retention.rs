@@ -11,7 +11,7 @@ use rules::source::{SourceFile, SourceTree, attributes_of, is_for_tests};
 
 use super::kept::{Kept, PublicTests};
 use super::marks::{given_comment, mentions, self_name};
-use super::reach::{Named, exported};
+use super::reach::{ItemPath, exported};
 
 /// What becomes of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,7 +49,7 @@ pub(super) struct RetentionPlan {
 }
 
 impl RetentionPlan {
-    pub(super) fn of(&self, file: &str, item: &impl ToTokens) -> Retention {
+    pub(super) fn retention_of(&self, file: &str, item: &impl ToTokens) -> Retention {
         let key = (file.to_owned(), item.span().byte_range().start);
         self.decisions.get(&key).copied().unwrap_or(Retention::Kept)
     }
@@ -86,11 +86,11 @@ pub(super) fn decide(
         Decider::decide_modules,
     ] {
         for file in tree.files() {
-            let place = Place {
-                file: &file.path,
+            let source = LexedFile {
+                path: &file.path,
                 lexed: &lexed[file.path.as_str()],
             };
-            decider.run_stage(&file.ast.items, &file.module, place, stage);
+            decider.run_stage(&file.ast.items, &file.module, source, stage);
         }
         decider.update_removed_names();
     }
@@ -98,8 +98,8 @@ pub(super) fn decide(
 }
 
 #[derive(Clone, Copy)]
-struct Place<'a> {
-    file: &'a str,
+struct LexedFile<'a> {
+    path: &'a str,
     lexed: &'a Lexed<'a>,
 }
 
@@ -135,7 +135,7 @@ impl NameSet {
 struct Decider<'a> {
     kept: &'a Kept,
     public: PublicTests,
-    exported: BTreeSet<Named>,
+    exported: BTreeSet<ItemPath>,
     exported_names: BTreeSet<String>,
     given_modules: BTreeSet<Vec<String>>,
     names: Names,
@@ -146,7 +146,7 @@ struct Decider<'a> {
     plan: RetentionPlan,
 }
 
-type Stage<'a> = fn(&mut Decider<'a>, &syn::Item, &[String], Place<'_>);
+type Stage<'a> = fn(&mut Decider<'a>, &syn::Item, &[String], LexedFile<'_>);
 
 impl<'a> Decider<'a> {
     /// Runs a stage on each item, visiting the contents of an inline module before the module.
@@ -154,7 +154,7 @@ impl<'a> Decider<'a> {
         &mut self,
         items: &[syn::Item],
         module: &[String],
-        place: Place<'_>,
+        source: LexedFile<'_>,
         stage: Stage<'a>,
     ) {
         for item in items {
@@ -162,16 +162,16 @@ impl<'a> Decider<'a> {
                 && let Some((_, items)) = &inline.content
                 && !is_for_tests(&inline.attrs)
             {
-                self.run_stage(items, &child(module, &inline.ident), place, stage);
+                self.run_stage(items, &child(module, &inline.ident), source, stage);
             }
-            stage(self, item, module, place);
+            stage(self, item, module, source);
         }
     }
 
     /// Records an item that is marked `// given`.
-    fn decide_given(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
-        if given_comment(item, attributes_of(item), place.lexed).is_some() {
-            self.set(item, place, Retention::Given);
+    fn decide_given(&mut self, item: &syn::Item, module: &[String], source: LexedFile<'_>) {
+        if given_comment(item, attributes_of(item), source.lexed).is_some() {
+            self.set(item, source, Retention::Given);
             if let syn::Item::Mod(item) = item {
                 self.given_modules.insert(child(module, &item.ident));
             }
@@ -179,15 +179,15 @@ impl<'a> Decider<'a> {
     }
 
     /// Decides on a named item or a macro definition.
-    fn decide_named(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
+    fn decide_named(&mut self, item: &syn::Item, module: &[String], source: LexedFile<'_>) {
         if let syn::Item::Use(import) = item
             && is_public(&import.vis)
         {
             self.re_exporting.insert(module.to_vec());
         }
-        let retention = self.retention_of_named(item, module, place);
+        let retention = self.retention_of_named(item, module, source);
         let Some(retention) = retention else { return };
-        self.set(item, place, retention);
+        self.set(item, source, retention);
         if retention != Retention::Removed && !matches!(item, syn::Item::Macro(_)) {
             self.content.insert(module.to_vec());
         }
@@ -198,7 +198,7 @@ impl<'a> Decider<'a> {
         };
         let Some(name) = name else { return };
         if retention == Retention::Removed {
-            self.record_removal(place, name.clone());
+            self.record_removal(source, name.clone());
         }
         if let syn::Item::Fn(_) = item {
             if retention == Retention::Given {
@@ -214,13 +214,13 @@ impl<'a> Decider<'a> {
         &self,
         item: &syn::Item,
         module: &[String],
-        place: Place<'_>,
+        source: LexedFile<'_>,
     ) -> Option<Retention> {
         let attributes = attributes_of(item);
         if is_for_tests(attributes) {
             return Some(Retention::Removed);
         }
-        if self.is_given(item, module, place) {
+        if self.is_given(item, module, source) {
             return Some(Retention::Given);
         }
         let stays = match item {
@@ -237,28 +237,28 @@ impl<'a> Decider<'a> {
         Some(Retention::kept_if(stays))
     }
 
-    fn is_given(&self, item: &syn::Item, module: &[String], place: Place<'_>) -> bool {
+    fn is_given(&self, item: &syn::Item, module: &[String], source: LexedFile<'_>) -> bool {
         let above = (0..=module.len()).any(|n| self.given_modules.contains(&module[..n]));
-        above || self.plan.of(place.file, item) == Retention::Given
+        above || self.plan.retention_of(source.path, item) == Retention::Given
     }
 
-    fn decide_impls(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
+    fn decide_impls(&mut self, item: &syn::Item, module: &[String], source: LexedFile<'_>) {
         match item {
             syn::Item::Impl(block) => {
-                let retention = self.retention_of_impl(item, block, module, place);
-                self.set(item, place, retention);
+                let retention = self.retention_of_impl(item, block, module, source);
+                self.set(item, source, retention);
                 if retention != Retention::Removed {
                     self.content.insert(module.to_vec());
                 }
             }
             syn::Item::Macro(call) if call.ident.is_none() => {
                 let name = last_name(&call.mac.path);
-                let given = self.is_given(item, module, place);
+                let given = self.is_given(item, module, source);
                 let is_thread_local = name.as_deref() == Some("thread_local");
                 if name.is_some_and(|name| self.plan.removed_items.contains(&name))
                     || is_thread_local && !given
                 {
-                    self.set(item, place, Retention::Removed);
+                    self.set(item, source, Retention::Removed);
                 } else {
                     self.content.insert(module.to_vec());
                 }
@@ -272,33 +272,41 @@ impl<'a> Decider<'a> {
         item: &syn::Item,
         block: &syn::ItemImpl,
         module: &[String],
-        place: Place<'_>,
+        source: LexedFile<'_>,
     ) -> Retention {
         if is_for_tests(&block.attrs) {
             return Retention::Removed;
         }
-        if self.is_given(item, module, place) {
+        if self.is_given(item, module, source) {
             return Retention::Given;
         }
-        let of_trait = block.trait_.as_ref().map(|(path, _)| path);
+        let trait_path = block.trait_.as_ref().map(|(path, _)| path);
         if mentions(&block.self_ty, &self.plan.removed_items)
-            || of_trait.is_some_and(|path| mentions(path, &self.plan.removed_items))
+            || trait_path.is_some_and(|path| mentions(path, &self.plan.removed_items))
         {
             return Retention::Removed;
         }
-        let of = self_name(&block.self_ty);
-        match of_trait {
-            None => self.decide_members(block, &of, place),
+        let type_name = self_name(&block.self_ty);
+        match trait_path {
+            None => self.decide_members(block, &type_name, source),
             Some(path) if last_name(path).as_deref() == Some("Drop") => {
-                let named = self.kept.names.contains(&format!("impl Drop for {of}"));
-                Retention::kept_if(named || self.kept.has_member(&of, "drop"))
+                let named = self
+                    .kept
+                    .names
+                    .contains(&format!("impl Drop for {type_name}"));
+                Retention::kept_if(named || self.kept.has_member(&type_name, "drop"))
             }
             Some(_) => Retention::Kept,
         }
     }
 
     /// Decides on the members of an inherent impl. The impl is removed if all of them are.
-    fn decide_members(&mut self, block: &syn::ItemImpl, of: &str, place: Place<'_>) -> Retention {
+    fn decide_members(
+        &mut self,
+        block: &syn::ItemImpl,
+        type_name: &str,
+        source: LexedFile<'_>,
+    ) -> Retention {
         let mut stays = block.items.is_empty();
         for member in &block.items {
             let (name, vis, attributes) = match member {
@@ -310,23 +318,23 @@ impl<'a> Decider<'a> {
             let name = name.to_string();
             let retention = if is_for_tests(attributes) {
                 Retention::Removed
-            } else if given_comment(member, attributes, place.lexed).is_some() {
+            } else if given_comment(member, attributes, source.lexed).is_some() {
                 Retention::Given
             } else {
-                Retention::kept_if(is_public(vis) || self.kept.has_member(of, &name))
+                Retention::kept_if(is_public(vis) || self.kept.has_member(type_name, &name))
             };
             stays |= retention != Retention::Removed;
             if retention == Retention::Given {
                 self.plan.given_functions.insert(name.clone());
             }
             self.names.methods.add(name, retention);
-            self.set(member, place, retention);
+            self.set(member, source, retention);
         }
         Retention::kept_if(stays)
     }
 
     /// Keeps a public module even if it has nothing but re-exports.
-    fn decide_re_exports(&mut self, item: &syn::Item, module: &[String], _: Place<'_>) {
+    fn decide_re_exports(&mut self, item: &syn::Item, module: &[String], _: LexedFile<'_>) {
         if let syn::Item::Mod(item) = item
             && is_public(&item.vis)
         {
@@ -338,12 +346,12 @@ impl<'a> Decider<'a> {
     }
 
     /// Keeps a module if anything inside it is kept.
-    fn decide_modules(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
+    fn decide_modules(&mut self, item: &syn::Item, module: &[String], source: LexedFile<'_>) {
         let syn::Item::Mod(item) = item else {
             if let syn::Item::Use(import) = item
                 && is_for_tests(&import.attrs)
             {
-                self.set(import, place, Retention::Removed);
+                self.set(import, source, Retention::Removed);
             }
             return;
         };
@@ -354,7 +362,7 @@ impl<'a> Decider<'a> {
             } else {
                 Retention::Removed
             };
-            return self.set(item, place, retention);
+            return self.set(item, source, retention);
         }
         let path = child(module, &item.ident);
         let stays = self.has_content(&path) || self.given_modules.contains(&path);
@@ -362,8 +370,8 @@ impl<'a> Decider<'a> {
             .modules
             .add(item.ident.to_string(), Retention::kept_if(stays));
         if !stays {
-            self.record_removal(place, item.ident.to_string());
-            self.set(item, place, Retention::Removed);
+            self.record_removal(source, item.ident.to_string());
+            self.set(item, source, Retention::Removed);
         }
     }
 
@@ -371,14 +379,17 @@ impl<'a> Decider<'a> {
         self.content.iter().any(|module| module.starts_with(path))
     }
 
-    fn record_removal(&mut self, place: Place<'_>, name: String) {
-        let lost = self.plan.removed_by_file.entry(place.file.to_owned());
-        lost.or_default().insert(name);
+    fn record_removal(&mut self, source: LexedFile<'_>, name: String) {
+        self.plan
+            .removed_by_file
+            .entry(source.path.to_owned())
+            .or_default()
+            .insert(name);
     }
 
-    fn set(&mut self, item: &impl ToTokens, place: Place<'_>, retention: Retention) {
+    fn set(&mut self, item: &impl ToTokens, source: LexedFile<'_>, retention: Retention) {
         self.plan.decisions.insert(
-            (place.file.to_owned(), item.span().byte_range().start),
+            (source.path.to_owned(), item.span().byte_range().start),
             retention,
         );
     }

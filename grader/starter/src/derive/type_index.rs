@@ -18,10 +18,10 @@ pub(super) struct TypeIndex {
 pub(super) struct Entry {
     pub(super) module: Vec<String>,
     /// Whether the type is known to implement `Default`.
-    pub(super) default: bool,
+    pub(super) has_default: bool,
     /// Whether the type is generic, in which case its `Default` may have bounds that we cannot
     /// check.
-    generic: bool,
+    is_generic: bool,
     pub(super) shape: Shape,
 }
 
@@ -35,7 +35,7 @@ pub(super) enum Shape {
 }
 
 impl TypeIndex {
-    pub(super) fn of(tree: &SourceTree) -> Self {
+    pub(super) fn new(tree: &SourceTree) -> Self {
         let mut type_index = Self::default();
         let items: Vec<_> = tree.files().flat_map(items_of).collect();
         for (module, item) in &items {
@@ -56,24 +56,31 @@ impl TypeIndex {
 
     fn add(&mut self, module: &[String], item: &syn::Item) {
         let (name, generics, shape) = match item {
-            syn::Item::Struct(it) => (&it.ident, &it.generics, Shape::Struct(it.fields.clone())),
-            syn::Item::Enum(it) => {
-                let unit = it.variants.iter().find(|it| it.fields.is_empty());
+            syn::Item::Struct(item) => (
+                &item.ident,
+                &item.generics,
+                Shape::Struct(item.fields.clone()),
+            ),
+            syn::Item::Enum(item) => {
+                let unit = item
+                    .variants
+                    .iter()
+                    .find(|variant| variant.fields.is_empty());
                 let unit = unit.map(|variant| variant.ident.to_string());
-                (&it.ident, &it.generics, Shape::Enum(unit))
+                (&item.ident, &item.generics, Shape::Enum(unit))
             }
-            syn::Item::Type(it) => {
-                let shape = Shape::Alias(Box::new((it.generics.clone(), (*it.ty).clone())));
-                (&it.ident, &it.generics, shape)
+            syn::Item::Type(item) => {
+                let shape = Shape::Alias(Box::new((item.generics.clone(), (*item.ty).clone())));
+                (&item.ident, &item.generics, shape)
             }
-            syn::Item::Fn(it) => return self.function(&it.sig),
+            syn::Item::Fn(item) => return self.add_if_const(&item.sig),
             _ => return,
         };
-        let generic = generics.type_params().next().is_some();
+        let is_generic = generics.type_params().next().is_some();
         let entry = Entry {
             module: module.to_vec(),
-            default: !generic && derives_any(attributes_of(item), &["Default"]),
-            generic,
+            has_default: !is_generic && derives_any(attributes_of(item), &["Default"]),
+            is_generic,
             shape,
         };
         self.types.insert(name.to_string(), entry);
@@ -82,17 +89,17 @@ impl TypeIndex {
     fn add_impl(&mut self, block: &syn::ItemImpl) {
         for member in &block.items {
             if let syn::ImplItem::Fn(f) = member {
-                self.function(&f.sig);
+                self.add_if_const(&f.sig);
             }
         }
         if trait_name(block).as_deref() == Some("Default")
             && let Some(entry) = self.types.get_mut(&self_name(&block.self_ty))
         {
-            entry.default = !entry.generic;
+            entry.has_default = !entry.is_generic;
         }
     }
 
-    fn function(&mut self, signature: &syn::Signature) {
+    fn add_if_const(&mut self, signature: &syn::Signature) {
         if signature.constness.is_some() {
             self.const_functions.insert(signature.ident.to_string());
         }

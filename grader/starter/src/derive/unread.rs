@@ -60,22 +60,21 @@ fn with_attributes(text: &str, read: &BTreeSet<String>) -> String {
 
 struct Finder<'a> {
     read: &'a BTreeSet<String>,
-    /// The offset of each such struct, after its attributes.
+    /// The offset of each struct with an unread field, after its attributes.
     found: Vec<usize>,
 }
 
 impl<'ast> Visit<'ast> for Finder<'_> {
     fn visit_item_struct(&mut self, item: &'ast syn::ItemStruct) {
-        let private = |field: &&syn::Field| matches!(field.vis, syn::Visibility::Inherited);
-        let unread = |(index, field): (usize, &syn::Field)| {
-            let number = || index.to_string();
-            let name = field
-                .ident
-                .as_ref()
-                .map_or_else(number, ToString::to_string);
-            private(&field) && !name.starts_with('_') && !self.read.contains(&name)
+        let is_unread = |(index, field): (usize, &syn::Field)| {
+            let name = match &field.ident {
+                Some(name) => name.to_string(),
+                None => index.to_string(),
+            };
+            let is_private = matches!(field.vis, syn::Visibility::Inherited);
+            is_private && !name.starts_with('_') && !self.read.contains(&name)
         };
-        if item.fields.iter().enumerate().any(unread) && !derives_any(&item.attrs, &READERS) {
+        if item.fields.iter().enumerate().any(is_unread) && !derives_any(&item.attrs, &READERS) {
             let start = match &item.vis {
                 syn::Visibility::Inherited => item.struct_token.span(),
                 vis => vis.span(),

@@ -40,17 +40,17 @@ pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, Ex
         files.insert(Chapter::QUIZZES_PATH.to_owned(), text + "\n");
     }
 
-    for guide in GUIDES
-        .into_iter()
-        .filter(|it| course.root().join(it).is_file())
-    {
-        files.insert(guide.to_owned(), read(&course.root().join(guide))?);
+    for guide in GUIDES {
+        let path = course.root().join(guide);
+        if path.is_file() {
+            files.insert(guide.to_owned(), read(&path)?);
+        }
     }
     let glossary = course.root().join(GLOSSARY);
     if glossary.is_file() {
         let pages = exercises
             .iter()
-            .map(|it| (&*it.name, format!("../../{}", first_page(it))));
+            .map(|exercise| (&*exercise.name, format!("../../{}", first_page(exercise))));
         let text = chapter::linked_glossary(read(&glossary)?, pages);
         files.insert(GLOSSARY.to_owned(), text);
     }

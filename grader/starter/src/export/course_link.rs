@@ -21,7 +21,7 @@ pub(super) fn write(
     let ignore = workspace.join(CourseLink::FOLDER).join(".gitignore");
     for (path, text) in [
         (ignore, "*\n".to_owned()),
-        (workspace.join(CourseLink::PATH), text(&links)),
+        (workspace.join(CourseLink::PATH), to_json(&links)),
     ] {
         replace(&path, &text).map_err(|error| ExportError::Update { path, error })?;
     }
@@ -32,7 +32,7 @@ pub(super) fn write(
 /// clone asks for `start`.
 pub fn remember_course(course: &Course, program: Option<&Path>) {
     if let Some(path) = CourseLink::path_for_user(course.title()) {
-        let _ = replace(&path, &text(&[link(course, program, absolute)]));
+        let _ = replace(&path, &to_json(&[link(course, program, absolute)]));
     }
 }
 
@@ -53,6 +53,6 @@ fn absolute(path: &Path) -> Option<String> {
     Some(std::path::absolute(path).ok()?.display().to_string())
 }
 
-fn text(links: &[CourseLink]) -> String {
+fn to_json(links: &[CourseLink]) -> String {
     serde_json::to_string_pretty(links).expect("paths are JSON") + "\n"
 }

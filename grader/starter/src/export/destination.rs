@@ -87,7 +87,8 @@ pub(super) fn relative_path(workspace: &Path, target: &Path) -> Option<String> {
 /// Writes `files` into the empty folder `to`, and removes them again on failure.
 pub(super) fn write(to: &Path, files: &Files) -> Result<(), ExportError> {
     let is_new = resolve(to).is_some_and(|folder| !folder.exists());
-    fs::create_dir_all(to).map_err(|error| ExportError::Write {
+    // `components` drops a final `/.`, with which a new folder could not be created.
+    fs::create_dir_all(to.components()).map_err(|error| ExportError::Write {
         path: to.to_owned(),
         error,
     })?;
@@ -130,7 +131,12 @@ pub(super) fn replace(path: &Path, text: &str) -> io::Result<()> {
     written.inspect_err(|_| drop(fs::remove_file(&temporary)))
 }
 
+/// Reads a file of the workspace. An oversized one gives [`io::ErrorKind::FileTooLarge`].
+pub(super) fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
+    read_at_most(path, LARGEST_FILE)
+}
+
 /// Reads a file of the workspace. Returns `None` if it is missing, too large or not text.
 pub(super) fn read_text(path: &Path) -> Option<String> {
-    rules::text::decode(&read_at_most(path, LARGEST_FILE).ok()?).ok()
+    rules::text::decode(&read_bytes(path).ok()?).ok()
 }

@@ -7,12 +7,12 @@ use std::path::{Component, Path};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use super::destination::read_text;
+use super::destination::{read_bytes, read_text};
 use super::error::ExportError;
 use super::legacy;
 use course::Course;
 use rules::catalogue;
-use rules::exported::{Given, LARGEST_FILE, Record, read_at_most};
+use rules::exported::{Given, Record};
 
 /// Whether an export has written the folder, or has begun to.
 pub(super) fn is_workspace(folder: &Path) -> bool {
@@ -32,26 +32,28 @@ impl Earlier {
     pub(super) fn read(course: &Course, workspace: &Path) -> Result<Self, ExportError> {
         // A missing record is tolerated below, but an oversized one must be reported.
         let path = workspace.join(Record::PATH);
-        if let Err(error) = read_at_most(&path, LARGEST_FILE)
+        if let Err(error) = read_bytes(&path)
             && error.kind() == ErrorKind::FileTooLarge
         {
             return Err(ExportError::Update { path, error });
         }
 
-        let starters = starters(&read_text(&workspace.join(catalogue::PATH)).unwrap_or_default());
+        let starters =
+            starter_checksums(&read_text(&workspace.join(catalogue::PATH)).unwrap_or_default());
         let mut record =
             read_json(&path).unwrap_or_else(|| legacy::reconstruct_record(workspace, &starters));
         // An update may delete the recorded files, so ignore paths that leave the workspace.
         let is_name = |part: Component<'_>| matches!(part, Component::Normal(_));
-        let files = &mut record.files;
-        files.retain(|path, _| Path::new(path).components().all(is_name));
+        record
+            .files
+            .retain(|path, _| Path::new(path).components().all(is_name));
         let mut earlier = Self {
             record,
             given: read_json(&workspace.join(Given::PATH)).unwrap_or_default(),
             starters,
         };
 
-        // Infer a missing list now, because the update overwrites the evidence.
+        // Older records lack `left_out`. Infer it now, because the update overwrites the evidence.
         let stored: serde_json::Value = read_json(&path).unwrap_or_default();
         if earlier.record.course.is_some() && stored.get("left_out").is_none() {
             let missing = earlier.unknown_exercises(course, workspace);
@@ -63,7 +65,7 @@ impl Earlier {
 
     /// Returns the course's exercises that the workspace has, except those whose folder was
     /// deleted.
-    pub(super) fn exercises(&self, course: &Course, workspace: &Path) -> Vec<String> {
+    pub(super) fn present_exercises(&self, course: &Course, workspace: &Path) -> Vec<String> {
         let folder = |name: &str| workspace.join("crates").join(name);
         let is_recorded = |name: &str| {
             let manifest = format!("crates/{name}/Cargo.toml");
@@ -74,6 +76,7 @@ impl Earlier {
             folder(name).join("src").is_dir() || was_exported && folder(name).is_dir()
         };
         let mut names = course.written();
+        // If the export was interrupted, or no exercise is left, restore all that it recorded.
         if self.record.is_unfinished || !names.iter().any(|name| is_there(name)) {
             names.retain(|name| is_recorded(name));
         } else {
@@ -85,9 +88,11 @@ impl Earlier {
     /// Returns the exercises of the course that the workspace neither has, nor has left out on
     /// purpose.
     pub(super) fn unknown_exercises(&self, course: &Course, workspace: &Path) -> Vec<String> {
-        let present = self.exercises(course, workspace);
-        let names = course.written().into_iter().map(str::to_owned);
-        names
+        let present = self.present_exercises(course, workspace);
+        course
+            .written()
+            .into_iter()
+            .map(str::to_owned)
             .filter(|name| !present.contains(name) && !self.starters.contains_key(name))
             .filter(|name| !self.record.left_out.contains(name))
             .collect()
@@ -96,7 +101,7 @@ impl Earlier {
 
 /// Reads the starters' checksums from a catalogue. All other fields are ignored, since another
 /// release may have written them.
-pub(super) fn starters(catalogue: &str) -> BTreeMap<String, String> {
+pub(super) fn starter_checksums(catalogue: &str) -> BTreeMap<String, String> {
     #[derive(Default, Deserialize)]
     struct Catalogue {
         exercises: Vec<Exercise>,
@@ -112,8 +117,9 @@ pub(super) fn starters(catalogue: &str) -> BTreeMap<String, String> {
         package: String,
     }
     let catalogue: Catalogue = serde_json::from_str(catalogue).unwrap_or_default();
-    let exercises = catalogue.exercises.into_iter();
-    exercises
+    catalogue
+        .exercises
+        .into_iter()
         .filter_map(|exercise| Some((exercise.spec.package, exercise.starter?)))
         .collect()
 }

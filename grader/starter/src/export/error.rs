@@ -30,7 +30,10 @@ pub enum ExportError {
     #[error(transparent)]
     Manifest(#[from] ManifestError),
     /// No starter can be derived.
-    #[error("the starter of `{exercise}` cannot be derived:\n{}", lines(faults))]
+    #[error(
+        "the starter of `{exercise}` cannot be derived:\n{}",
+        indented_lines(faults)
+    )]
     Derive {
         /// The exercise.
         exercise: String,
@@ -88,8 +91,8 @@ impl ExportError {
     }
 }
 
-fn lines(faults: &[DeriveError]) -> String {
-    faults
+fn indented_lines(errors: &[DeriveError]) -> String {
+    errors
         .iter()
         .map(|error| format!("  {error}"))
         .collect::<Vec<_>>()

@@ -10,28 +10,28 @@ use rules::source::Files;
 pub(super) const LESSON: &str = "LESSON.md";
 
 /// Returns the exercise's files, keyed by their paths inside its folder. Fails if they or the
-/// shared `tools` would leak any of its hidden material.
+/// `shared_files` would leak any of its hidden material.
 pub(super) fn files(
     exercise: &Exercise,
     starter: &Files,
     manifest: String,
-    tools: &leak::SharedFiles<'_>,
+    shared_files: &leak::SharedFiles<'_>,
 ) -> Result<Files, ExportError> {
-    let mut open = Files::new();
-    open.insert("README.md".to_owned(), read(&exercise.handout_path())?);
+    let mut files = Files::new();
+    files.insert("README.md".to_owned(), read(&exercise.handout_path())?);
     if exercise.folder.join(LESSON).is_file() {
-        open.insert(LESSON.to_owned(), read(&exercise.folder.join(LESSON))?);
+        files.insert(LESSON.to_owned(), read(&exercise.folder.join(LESSON))?);
     }
-    open.extend(rust_files(exercise, "public")?);
-    open.extend(rust_files(exercise, "examples")?);
-    open.extend(files_in(exercise, "proto", "proto")?);
+    files.extend(rust_files(exercise, "public")?);
+    files.extend(rust_files(exercise, "examples")?);
+    files.extend(files_in(exercise, "proto", "proto")?);
     if simulation_package(exercise).is_some() {
-        open.extend(rust_files(exercise, SIMULATION)?);
-        open.extend(files_in(exercise, SIMULATION, "toml")?);
-        open.extend(files_in(exercise, "stories", "story")?);
-        open.extend(files_in(exercise, "stories/recorded", "json")?);
+        files.extend(rust_files(exercise, SIMULATION)?);
+        files.extend(files_in(exercise, SIMULATION, "toml")?);
+        files.extend(files_in(exercise, "stories", "story")?);
+        files.extend(files_in(exercise, "stories/recorded", "json")?);
     }
-    open.insert("Cargo.toml".to_owned(), manifest);
+    files.insert("Cargo.toml".to_owned(), manifest);
 
     let withheld = leak::Withheld {
         reference: exercise.reference()?,
@@ -44,12 +44,12 @@ pub(super) fn files(
             .map(str::to_owned)
             .collect(),
     };
-    let leak = leak::find(&exercise.name, starter, &open, &withheld);
-    if let Some(leak) = leak.or_else(|| tools.find_name(&exercise.name, &withheld)) {
+    let leak = leak::find(&exercise.name, starter, &files, &withheld);
+    if let Some(leak) = leak.or_else(|| shared_files.find_name(&exercise.name, &withheld)) {
         return Err(ExportError::Leak(leak));
     }
-    open.extend(starter.clone());
-    Ok(open)
+    files.extend(starter.clone());
+    Ok(files)
 }
 
 /// Returns the path of the exercise's lesson in the workspace, or of its handout if it has none.
@@ -80,18 +80,18 @@ fn mutants(exercise: &Exercise) -> Result<Files, ExportError> {
     Ok(files)
 }
 
-/// Reads the `.rs` files in the subfolder `inner`, if it exists. Their paths begin with `inner`.
-fn rust_files(exercise: &Exercise, inner: &str) -> Result<Files, ExportError> {
-    files_in(exercise, inner, "rs")
+/// Reads the `.rs` files in `subfolder`, if it exists. Their paths begin with its name.
+fn rust_files(exercise: &Exercise, subfolder: &str) -> Result<Files, ExportError> {
+    files_in(exercise, subfolder, "rs")
 }
 
-fn files_in(exercise: &Exercise, inner: &str, ending: &str) -> Result<Files, ExportError> {
-    let folder = exercise.folder.join(inner);
+fn files_in(exercise: &Exercise, subfolder: &str, extension: &str) -> Result<Files, ExportError> {
+    let folder = exercise.folder.join(subfolder);
     if !folder.is_dir() {
         return Ok(Files::new());
     }
     read_below(&exercise.folder, &folder, |entry| {
-        entry.file_type().is_dir() || entry.path().extension().is_some_and(|end| end == ending)
+        entry.file_type().is_dir() || entry.path().extension().is_some_and(|end| end == extension)
     })
 }
 
@@ -111,8 +111,8 @@ pub(super) fn read_below(
         })?;
         if entry.file_type().is_file() {
             let path = entry.path();
-            let below = path.strip_prefix(base).expect("it was found below there");
-            files.insert(below.to_string_lossy().replace('\\', "/"), read(path)?);
+            let relative = path.strip_prefix(base).expect("it was found below there");
+            files.insert(relative.to_string_lossy().replace('\\', "/"), read(path)?);
         }
     }
     Ok(files)
@@ -126,7 +126,7 @@ pub(super) fn read(path: &Path) -> Result<String, ExportError> {
 }
 
 /// Prefixes each file's path with `folder`.
-pub(super) fn below(folder: &str, files: Files) -> impl Iterator<Item = (String, String)> {
+pub(super) fn in_folder(folder: &str, files: Files) -> impl Iterator<Item = (String, String)> {
     files
         .into_iter()
         .map(move |(path, text)| (format!("{folder}/{path}"), text))

@@ -22,24 +22,26 @@ pub(super) fn text(
     }
 
     for exercise in exercises {
-        let mut own = package(&exercise.name, files);
-        own.linked =
+        let mut package = collect_package(&exercise.name, files);
+        package.linked =
             manifest::dependency_names(&manifest::read(&exercise.folder.join("Cargo.toml"))?);
-        own.linked.retain(|name| *name != exercise.name);
-        for name in &own.uses {
-            let entry = given.packages.entry(name.clone());
-            entry.or_insert_with(|| package(name, files));
+        package.linked.retain(|name| *name != exercise.name);
+        for name in &package.uses {
+            given
+                .packages
+                .entry(name.clone())
+                .or_insert_with(|| collect_package(name, files));
         }
-        given.packages.insert(exercise.name.clone(), own);
+        given.packages.insert(exercise.name.clone(), package);
     }
     Ok(serde_json::to_string_pretty(&given).expect("texts are JSON") + "\n")
 }
 
-fn package(name: &str, files: &Files) -> Package {
+fn collect_package(name: &str, files: &Files) -> Package {
     let folder = format!("crates/{name}/");
     let simulation = format!("{SIMULATION}/");
     let mut package = Package::default();
-    package.uses = uses(name, files);
+    package.uses = local_dependencies(name, files);
     package.files = files
         .iter()
         .filter_map(|(path, text)| Some((path.strip_prefix(&folder)?, text)))
@@ -51,15 +53,15 @@ fn package(name: &str, files: &Files) -> Package {
 }
 
 /// Returns the workspace's packages that `name` depends on, directly or indirectly.
-fn uses(name: &str, files: &Files) -> Vec<String> {
+fn local_dependencies(name: &str, files: &Files) -> Vec<String> {
     let mut found = BTreeSet::new();
     let mut waiting = vec![name.to_owned()];
     while let Some(next) = waiting.pop() {
         if let Some(text) = files.get(&format!("crates/{next}/Cargo.toml"))
             && found.insert(next)
         {
-            let written = text.parse().expect("it was written from a TOML document");
-            waiting.extend(manifest::dependency_names(&written));
+            let manifest = text.parse().expect("it was written from a TOML document");
+            waiting.extend(manifest::dependency_names(&manifest));
         }
     }
     found.into_iter().filter(|other| other != name).collect()

@@ -55,8 +55,8 @@ pub(super) fn find(
     open: &Files,
     withheld: &Withheld,
 ) -> Option<Leak> {
-    let solution = solution::of(&withheld.reference);
-    let mut shown: BTreeSet<&str> = open.values().flat_map(|text| lines(text)).collect();
+    let solution = solution::classify_lines(&withheld.reference);
+    let mut shown: BTreeSet<&str> = open.values().flat_map(|text| trimmed_lines(text)).collect();
     shown.extend(solution.open.iter().map(String::as_str));
 
     // A hidden line is secret only if students do not see it elsewhere anyway.
@@ -67,7 +67,7 @@ pub(super) fn find(
         } else {
             "the hidden tests"
         };
-        for line in lines(text) {
+        for line in trimmed_lines(text) {
             secret
                 .entry(line)
                 .or_insert_with(|| format!("a line of {what} in {path}"));
@@ -78,21 +78,22 @@ pub(super) fn find(
     }
     secret.retain(|line, _| line.chars().count() > MAX_HARMLESS_LEN && !shown.contains(line));
 
-    let leak = |path: &str, index: usize, text: &str, origin: String| Leak {
-        exercise: exercise.to_owned(),
-        path: path.to_owned(),
-        line: index + 1,
-        text: text.to_owned(),
-        origin,
-    };
-    let by_line = without_imports(numbered(starter)).find_map(|(path, index, line)| {
-        secret
-            .get(line)
-            .map(|origin| leak(path, index, line, origin.clone()))
-    });
-    by_line
-        .or_else(|| find_name(exercise, starter, &hidden_names(withheld)))
-        .or_else(|| find_name(exercise, open, &hidden_names(withheld)))
+    for (path, text) in starter {
+        for (number, line) in lines_without_imports(text) {
+            if let Some(origin) = secret.get(line) {
+                return Some(Leak {
+                    exercise: exercise.to_owned(),
+                    path: path.clone(),
+                    line: number,
+                    text: line.to_owned(),
+                    origin: origin.clone(),
+                });
+            }
+        }
+    }
+
+    let names = hidden_names(withheld);
+    find_name(exercise, starter, &names).or_else(|| find_name(exercise, open, &names))
 }
 
 /// The files outside the exercises, which are searched for every exercise's hidden names.
@@ -113,66 +114,66 @@ impl<'a> SharedFiles<'a> {
     /// The first line that names a hidden test or a mutant.
     pub(super) fn find_name(&self, exercise: &str, withheld: &Withheld) -> Option<Leak> {
         let mut names = hidden_names(withheld);
-        names.retain(|(name, _)| compounds(name).all(|word| self.compounds.contains(word)));
+        names.retain(|name| compounds(&name.text).all(|word| self.compounds.contains(word)));
         find_name(exercise, self.files, &names)
     }
 }
 
 fn compounds(text: &str) -> impl Iterator<Item = &str> {
-    let words = text.split(|it| !matches!(it, 'a'..='z' | '0'..='9' | '_' | '-' | ':'));
+    let words = text.split(|letter| !matches!(letter, 'a'..='z' | '0'..='9' | '_' | '-' | ':'));
     words.filter(|word| !word.is_empty() && word.contains(['-', ':']))
 }
 
-fn find_name(exercise: &str, files: &Files, names: &[(String, String)]) -> Option<Leak> {
+fn find_name(exercise: &str, files: &Files, names: &[HiddenName]) -> Option<Leak> {
     files.iter().find_map(|(path, text)| {
-        let found = names
+        let (offset, name) = names
             .iter()
-            .filter_map(|named| Some((text.find(&named.0)?, named)));
-        let (offset, (name, origin)) = found.min_by_key(|(offset, _)| *offset)?;
+            .filter_map(|name| Some((text.find(&name.text)?, name)))
+            .min_by_key(|(offset, _)| *offset)?;
         Some(Leak {
             exercise: exercise.to_owned(),
             path: path.clone(),
             line: text[..offset].matches('\n').count() + 1,
-            text: name.clone(),
-            origin: origin.clone(),
+            text: name.text.clone(),
+            origin: name.origin.to_owned(),
         })
     })
 }
 
-fn lines(text: &str) -> impl Iterator<Item = &str> {
+fn trimmed_lines(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim)
 }
 
-fn numbered(files: &Files) -> impl Iterator<Item = (&str, usize, &str)> {
-    files.iter().flat_map(|(path, text)| {
-        lines(text)
-            .enumerate()
-            .map(move |(index, line)| (path.as_str(), index, line))
-    })
-}
-
-/// Skips `use` items, including multi-line ones. They reveal nothing, and a pruned import may match
-/// a line of a hidden test by chance.
-fn without_imports<'a>(
-    lines: impl Iterator<Item = (&'a str, usize, &'a str)>,
-) -> impl Iterator<Item = (&'a str, usize, &'a str)> {
-    let mut is_open = false;
-    lines.filter(move |(_, _, line)| {
-        let is_import = is_open || line.starts_with("use ") || line.starts_with("pub use ");
-        is_open = is_import && !line.contains(';');
+/// Returns the trimmed lines outside `use` items, numbered from 1. Imports reveal nothing, and a
+/// pruned one may match a line of a hidden test by chance.
+fn lines_without_imports(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let mut is_inside_import = false;
+    (1..).zip(trimmed_lines(text)).filter(move |(_, line)| {
+        let is_import =
+            is_inside_import || line.starts_with("use ") || line.starts_with("pub use ");
+        is_inside_import = is_import && !line.contains(';');
         !is_import
     })
 }
 
-/// Returns the names that no exported file may contain, each with a description of what it names.
-fn hidden_names(withheld: &Withheld) -> Vec<(String, String)> {
-    let tests = withheld
-        .tests
-        .iter()
-        .map(|test| (test.clone(), "a hidden test".to_owned()));
+/// A name that no exported file may contain.
+struct HiddenName {
+    text: String,
+    /// What it is the name of, such as "a mutant".
+    origin: &'static str,
+}
+
+fn hidden_names(withheld: &Withheld) -> Vec<HiddenName> {
+    let tests = withheld.tests.iter().map(|test| HiddenName {
+        text: test.clone(),
+        origin: "a hidden test",
+    });
     let mutants = withheld.mutants.keys().filter_map(|path| {
         let name = Path::new(path).file_stem()?.to_str()?;
-        Some((name.to_owned(), "a mutant".to_owned()))
+        Some(HiddenName {
+            text: name.to_owned(),
+            origin: "a mutant",
+        })
     });
     tests.chain(mutants).collect()
 }

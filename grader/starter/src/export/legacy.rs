@@ -67,7 +67,8 @@ pub(super) fn reconstruct_record(workspace: &Path, starters: &BTreeMap<String, S
     }
     record.set_files(&untouched);
 
-    // We know that the tools' sources were exported, but not what they contained.
+    // We know that the tools' sources were exported, but not what they contained. No file has an
+    // empty checksum, so each is backed up before it is replaced.
     for package in UNRECORDED_TOOLS {
         for path in files_below(workspace, &format!("tools/{package}/src")).into_keys() {
             record.files.insert(path, String::new());
@@ -76,10 +77,11 @@ pub(super) fn reconstruct_record(workspace: &Path, starters: &BTreeMap<String, S
     record
 }
 
-/// Reads the text files at or below `path`, keyed by their paths in the workspace.
+/// Reads the text files at or below `path`, keyed by their paths in the workspace. Unreadable ones
+/// are skipped, so the record makes no claim about them.
 fn files_below(workspace: &Path, path: &str) -> Files {
-    let entries = walkdir::WalkDir::new(workspace.join(path)).into_iter();
-    entries
+    walkdir::WalkDir::new(workspace.join(path))
+        .into_iter()
         .flatten()
         .filter_map(|entry| {
             let inner = entry.path().strip_prefix(workspace).ok()?.to_str()?;

@@ -35,7 +35,8 @@ pub(super) fn with_own_versions(own: &str, base: &str, new: &str) -> Option<Stri
         let is_same = |other: &Table| {
             is_compatible(other, library) && field(other, "version") == field(library, "version")
         };
-        !packages(&base).any(is_same) || !packages(&new).any(|it| is_compatible(it, library))
+        !packages(&base).any(is_same)
+            || !packages(&new).any(|package| is_compatible(package, library))
     });
     if kept.is_empty() {
         return None;
@@ -61,14 +62,14 @@ pub(super) fn local_packages(lock: &str) -> Option<Vec<String>> {
 fn libraries_of_projects<'a>(own: &'a DocumentMut, base: &DocumentMut) -> Vec<&'a Table> {
     let (mut unused, mut waiting): (Vec<_>, Vec<_>) =
         packages(own).partition(|package| package.contains_key("source"));
-    waiting.retain(|package| !packages(base).any(|it| is_compatible(it, package)));
+    waiting.retain(|package| !packages(base).any(|exported| is_compatible(exported, package)));
 
     let mut used = Vec::new();
     while let Some(package) = waiting.pop() {
         let dependencies = package.get("dependencies").and_then(Item::as_array);
         for dependency in dependencies.into_iter().flatten().filter_map(Value::as_str) {
             let name = dependency.split(' ').next();
-            for library in unused.extract_if(.., |it| field(it, "name") == name) {
+            for library in unused.extract_if(.., |library| field(library, "name") == name) {
                 used.push(library);
                 waiting.push(library);
             }
@@ -79,6 +80,7 @@ fn libraries_of_projects<'a>(own: &'a DocumentMut, base: &DocumentMut) -> Vec<&'
 
 /// Whether these are semver-compatible versions of one package, of which cargo allows only one.
 fn is_compatible(left: &Table, right: &Table) -> bool {
+    /// Returns the position and value of the first part of the version that is not 0.
     fn series(package: &Table) -> Option<(usize, &str)> {
         let mut numbers = field(package, "version")?.split('.').enumerate();
         numbers.find(|(_, number)| *number != "0")

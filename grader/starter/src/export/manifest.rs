@@ -19,13 +19,13 @@ pub struct ManifestError {
     pub fault: String,
 }
 
-/// The names of workspace dependencies that the exported crates use.
-pub(super) type Used = BTreeSet<String>;
+pub(super) type PackageNames = BTreeSet<String>;
 
-/// An exercise's manifest as students get it.
+/// A package's manifest as students get it.
 pub(super) struct Member {
     pub(super) text: String,
-    pub(super) used: Used,
+    /// The dependencies that the package inherits from the workspace.
+    pub(super) used: PackageNames,
 }
 
 /// The table of benchmarks is removed, because students do not get their sources.
@@ -66,8 +66,8 @@ pub(super) fn read(path: &Path) -> Result<DocumentMut, ManifestError> {
 /// names the packages in `crates/`, and `tools` lists the folders of the other members.
 pub(super) fn workspace(
     root: DocumentMut,
-    used: &Used,
-    crates: &Used,
+    used: &PackageNames,
+    crates: &PackageNames,
     tools: &[String],
     files: &Files,
 ) -> String {
@@ -78,7 +78,9 @@ pub(super) fn workspace(
     // A plain `cargo test` runs the exercises and their simulations. It skips crates that use the
     // Kafka client, which does not build on Windows, where any workspace may end up.
     if !tools.is_empty() {
-        let simulations = tools.iter().filter(|it| it.ends_with("/simulation"));
+        let simulations = tools
+            .iter()
+            .filter(|folder| folder.ends_with("/simulation"));
         let needs_kafka = |folder: &String| {
             let manifest = files.get(&format!("{folder}/Cargo.toml"));
             manifest.is_some_and(|text| text.contains("rdkafka"))
@@ -104,14 +106,20 @@ pub(super) fn workspace(
 /// The manifest of the workspace that `check` builds in. Its libraries are built as in the
 /// students' workspace, so that both share them. No lint is off: `check` itself leaves out the
 /// warnings that a `todo!()` causes.
-pub(super) fn workspace_for_check(root: DocumentMut, used: &Used, tools: &[String]) -> String {
+pub(super) fn workspace_for_check(
+    root: DocumentMut,
+    used: &PackageNames,
+    tools: &[String],
+) -> String {
     let members = ("members", vec!["crates/*".to_owned()]);
     with_members(root, used, &[members], tools, "\n[workspace.lints]\n")
 }
 
+/// Reduces the course's `root` manifest to its `[workspace]` table with the `used` dependencies.
+/// `lists` gives the folders for keys such as `members`, and `lints` is appended as it is.
 fn with_members(
     mut root: DocumentMut,
-    used: &Used,
+    used: &PackageNames,
     lists: &[(&str, Vec<String>)],
     tools: &[String],
     lints: &str,
@@ -123,8 +131,9 @@ fn with_members(
         }
         for (key, folders) in lists {
             let mut list = Array::from_iter(folders);
-            list.iter_mut()
-                .for_each(|it| it.decor_mut().set_prefix("\n    "));
+            for entry in list.iter_mut() {
+                entry.decor_mut().set_prefix("\n    ");
+            }
             list.set_trailing_comma(true);
             list.set_trailing("\n");
             workspace.insert(key, toml_edit::value(list));
@@ -172,11 +181,13 @@ fn path_of(dependency: &mut Item) -> Option<&mut toml_edit::Value> {
 
 /// Returns the entries for the tools and simulations in the table that [`PROFILE`] opens.
 fn tool_profiles(tools: &[String]) -> String {
-    let names = tools.iter().filter_map(|it| it.strip_prefix("tools/"));
+    let names = tools
+        .iter()
+        .filter_map(|folder| folder.strip_prefix("tools/"));
     let lines = names.map(|name| format!("{name} = {{ debug = false, incremental = false }}\n"));
     let simulated = tools
         .iter()
-        .filter_map(|it| it.strip_prefix("crates/")?.strip_suffix("/simulation"));
+        .filter_map(|folder| folder.strip_prefix("crates/")?.strip_suffix("/simulation"));
     let simulations = simulated.map(|name| format!("{name}-simulation = {{ debug = false }}\n"));
     lines.chain(simulations).collect()
 }
@@ -189,53 +200,55 @@ pub(super) fn rust_version(root: &DocumentMut) -> Option<String> {
 
 /// Returns an exercise's manifest without benchmarks, or dependencies that only hidden tests use.
 /// `root` is the course's root manifest, and `exported` names the packages that students get.
-pub(super) fn member(
+pub(super) fn for_exercise(
     exercise: &Exercise,
     public: &Files,
     root: &DocumentMut,
-    exported: &Used,
+    exported: &PackageNames,
 ) -> Result<Member, ManifestError> {
-    let allowed = &exercise.spec.dependencies;
-
-    let (path, mut manifest) = read_in(&exercise.folder)?;
+    let (path, mut manifest) = read_in_folder(&exercise.folder)?;
     // With an explicit path, cargo can still run `reset` after a student has deleted the file.
     manifest.entry("lib").or_insert_with(toml_edit::table)["path"] = toml_edit::value(ROOT_FILE);
     // The examples in a starter's comments are not graded, and a correct solution need not pass
     // them.
     manifest["lib"]["doctest"] = toml_edit::value(false);
     for_students((path, manifest), root, exported, |name| {
-        let path = format!("{}::", name.replace('-', "_"));
-        allowed.iter().any(|allowed| allowed == name)
-            || public.values().any(|it| it.contains(&path))
+        let prefix = format!("{}::", name.replace('-', "_"));
+        exercise
+            .spec
+            .dependencies
+            .iter()
+            .any(|allowed| allowed == name)
+            || public.values().any(|test| test.contains(&prefix))
     })
 }
 
 /// The manifest of a package that students get as it is.
-pub(super) fn support(
+pub(super) fn for_support_package(
     folder: &Path,
     root: &DocumentMut,
-    exported: &Used,
+    exported: &PackageNames,
 ) -> Result<Member, ManifestError> {
-    for_students(read_in(folder)?, root, exported, |_| true)
+    for_students(read_in_folder(folder)?, root, exported, |_| true)
 }
 
 /// The manifest of a library in `tools/` that simulations use. It comes without its tests.
-pub(super) fn simulator(
+pub(super) fn for_simulator(
     folder: &Path,
     root: &DocumentMut,
-    exported: &Used,
+    exported: &PackageNames,
 ) -> Result<Member, ManifestError> {
-    for_students(read_in(folder)?, root, exported, |_| false)
+    for_students(read_in_folder(folder)?, root, exported, |_| false)
 }
 
 /// The manifest of a package of the students' commands, which comes without its tests and its
 /// optional features.
-pub(super) fn tool(
+pub(super) fn for_commands(
     folder: &Path,
     root: &DocumentMut,
-    exported: &Used,
+    exported: &PackageNames,
 ) -> Result<Member, ManifestError> {
-    let (path, mut manifest) = read_in(folder)?;
+    let (path, mut manifest) = read_in_folder(folder)?;
     let mut optional = dependencies(manifest.as_table());
     optional.retain(|(_, item)| item.get("optional").is_some());
     if let Some(table) = manifest
@@ -251,34 +264,34 @@ pub(super) fn tool(
         .get_mut("features")
         .and_then(Item::as_table_like_mut)
     {
-        features
-            .iter_mut()
-            .for_each(|(_, enables)| *enables = toml_edit::value(Array::new()));
+        for (_, enables) in features.iter_mut() {
+            *enables = toml_edit::value(Array::new());
+        }
     }
     for_students((path, manifest), root, exported, |_| false)
 }
 
-fn read_in(folder: &Path) -> Result<(PathBuf, DocumentMut), ManifestError> {
+fn read_in_folder(folder: &Path) -> Result<(PathBuf, DocumentMut), ManifestError> {
     let path = folder.join("Cargo.toml");
     read(&path).map(|manifest| (path, manifest))
 }
 
-/// Removes the benchmarks and the dev-dependencies that are not `allowed`, and checks that students
-/// get every local package that remains.
+/// Removes the benchmarks and the dev-dependencies that `is_needed` rejects, and checks that
+/// students get every local package that remains.
 fn for_students(
     (path, mut manifest): (PathBuf, DocumentMut),
     root: &DocumentMut,
-    exported: &Used,
-    allowed: impl Fn(&str) -> bool,
+    exported: &PackageNames,
+    is_needed: impl Fn(&str) -> bool,
 ) -> Result<Member, ManifestError> {
     manifest.remove(BENCHMARKS);
-    strip_dev_dependencies(manifest.as_table_mut(), &allowed);
-    let mut used = used_by(manifest.as_table());
+    strip_dev_dependencies(manifest.as_table_mut(), &is_needed);
+    let mut used = inherited_dependencies(manifest.as_table());
     if let Some(targets) = manifest.get_mut("target").and_then(Item::as_table_like_mut) {
         for (_, target) in targets.iter_mut() {
             if let Some(target) = target.as_table_like_mut() {
-                strip_dev_dependencies(target, &allowed);
-                used.extend(used_by(target));
+                strip_dev_dependencies(target, &is_needed);
+                used.extend(inherited_dependencies(target));
             }
         }
     }
@@ -297,14 +310,14 @@ fn for_students(
     })
 }
 
-fn strip_dev_dependencies(table: &mut dyn TableLike, allowed: impl Fn(&str) -> bool) {
+fn strip_dev_dependencies(table: &mut dyn TableLike, is_needed: impl Fn(&str) -> bool) {
     let Some(tests) = table
         .get_mut("dev-dependencies")
         .and_then(Item::as_table_like_mut)
     else {
         return;
     };
-    retain(tests, allowed);
+    retain(tests, is_needed);
     if tests.is_empty() {
         table.remove("dev-dependencies");
     }
@@ -336,18 +349,18 @@ fn dependencies(table: &dyn TableLike) -> Vec<(String, Item)> {
 
 /// The names of a manifest's dependencies, for all targets.
 pub(super) fn dependency_names(manifest: &DocumentMut) -> Vec<String> {
-    let targets = manifest.get("target").and_then(Item::as_table_like);
-    let targets = targets.into_iter().flat_map(|targets| targets.iter());
-    let tables = targets.filter_map(|(_, target)| target.as_table_like());
-    let all = tables
-        .flat_map(dependencies)
-        .chain(dependencies(manifest.as_table()));
-    let names: BTreeSet<String> = all.map(|(name, _)| name).collect();
+    let mut entries = dependencies(manifest.as_table());
+    if let Some(targets) = manifest.get("target").and_then(Item::as_table_like) {
+        for target in targets.iter().filter_map(|(_, item)| item.as_table_like()) {
+            entries.extend(dependencies(target));
+        }
+    }
+    let names: PackageNames = entries.into_iter().map(|(name, _)| name).collect();
     names.into_iter().collect()
 }
 
 /// Returns the dependencies that `table` inherits from the workspace.
-fn used_by(table: &dyn TableLike) -> Used {
+fn inherited_dependencies(table: &dyn TableLike) -> PackageNames {
     let inherited = |item: &Item| item.get("workspace").and_then(Item::as_bool) == Some(true);
     dependencies(table)
         .into_iter()
@@ -360,19 +373,17 @@ fn used_by(table: &dyn TableLike) -> Used {
 fn unexported_dependency(
     manifest: &DocumentMut,
     root: &DocumentMut,
-    used: &Used,
-    exported: &Used,
+    used: &PackageNames,
+    exported: &PackageNames,
 ) -> Option<String> {
     let is_local = |item: &Item| item.get("path").is_some();
-    let own = dependencies(manifest.as_table())
-        .into_iter()
-        .find(|(name, item)| is_local(item) && !exported.contains(name))
-        .map(|(name, _)| name);
-    let shared = root.get("workspace").and_then(|it| it.get("dependencies"));
-    let inherited = || {
-        used.iter()
-            .filter(|name| !exported.contains(*name))
-            .find(|name| shared.and_then(|it| it.get(name)).is_some_and(is_local))
-    };
-    own.or_else(|| inherited().cloned())
+    for (name, item) in dependencies(manifest.as_table()) {
+        if is_local(&item) && !exported.contains(&name) {
+            return Some(name);
+        }
+    }
+    let shared = root.get("workspace")?.get("dependencies")?;
+    used.difference(exported)
+        .find(|name| shared.get(name).is_some_and(is_local))
+        .cloned()
 }

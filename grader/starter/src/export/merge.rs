@@ -10,9 +10,10 @@ use std::path::Path;
 
 use toml_edit::{Array, DocumentMut, Item, TableLike, Value};
 
+use super::destination::read_bytes;
 use super::earlier::Earlier;
 use super::projects::{self, MANIFEST};
-use rules::exported::{LARGEST_FILE, checksum, read_at_most};
+use rules::exported::checksum;
 use rules::source::Files;
 use rules::text::decode;
 
@@ -29,7 +30,8 @@ pub(super) struct Merged {
 
 /// Merges the manifest among the course's `files` into that of the `workspace`.
 pub(super) fn manifest(workspace: &Path, earlier: &Earlier, files: &Files) -> Merged {
-    let bytes = read_at_most(&workspace.join(MANIFEST), LARGEST_FILE).unwrap_or_default();
+    // A missing manifest is replaced below. The plan has already reported any other read error.
+    let bytes = read_bytes(&workspace.join(MANIFEST)).unwrap_or_default();
     let own_text = decode(&bytes).unwrap_or_default();
     let base_text = if earlier.record.files.get(MANIFEST) == Some(&checksum(&bytes)) {
         Some(&own_text)
@@ -56,7 +58,7 @@ pub(super) fn manifest(workspace: &Path, earlier: &Earlier, files: &Files) -> Me
     };
     merged.excluded_projects = projects::remove_unusable(workspace, &mut document, earlier, files);
 
-    let text = projects::optimised(workspace, &document, files);
+    let text = projects::with_test_profiles(workspace, &document, files);
     if text.trim_end() != own_text.trim_end() {
         let has_crlf = bytes.contains(&b'\r');
         merged.text = Some(if has_crlf {
@@ -76,8 +78,10 @@ fn parse(text: &str) -> Option<DocumentMut> {
 }
 
 fn exported_members(earlier: &Earlier) -> Array {
-    let paths = earlier.record.files.keys();
-    paths
+    earlier
+        .record
+        .files
+        .keys()
         .filter_map(|path| path.strip_suffix("/Cargo.toml"))
         .collect()
 }
@@ -100,7 +104,9 @@ impl Merged {
         // A project may inherit a dependency that the course no longer needs.
         if !is_dependencies && let Some(own) = own.as_table_like_mut() {
             for (key, base_item) in base.into_iter().flat_map(entries) {
-                if new.get(key).is_none() && own.get(key).is_some_and(|it| is_same(it, base_item)) {
+                if new.get(key).is_none()
+                    && own.get(key).is_some_and(|item| is_same(item, base_item))
+                {
                     own.remove(key);
                 }
             }
@@ -164,7 +170,7 @@ fn insert_entry(list: &mut Array, index: usize, entry: &str) {
     if let Some(following) = list.get_mut(index).map(Value::decor_mut)
         && let Some((comment, rest)) = following
             .prefix()
-            .and_then(|it| it.as_str()?.split_once('\n'))
+            .and_then(|space| space.as_str()?.split_once('\n'))
     {
         prefix.insert_str(0, comment);
         following.set_prefix(format!("\n{rest}"));
@@ -196,7 +202,8 @@ fn position(list: &Array, entry: &str) -> Option<usize> {
 fn is_same(left: &Item, right: &Item) -> bool {
     if left.is_table_like() && right.is_table_like() {
         return entries(left).count() == entries(right).count()
-            && entries(left).all(|(key, item)| right.get(key).is_some_and(|it| is_same(item, it)));
+            && entries(left)
+                .all(|(key, item)| right.get(key).is_some_and(|other| is_same(item, other)));
     }
     if let (Some(left), Some(right)) = (left.as_array(), right.as_array()) {
         return left

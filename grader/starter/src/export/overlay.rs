@@ -12,7 +12,7 @@ use rules::exported::Record;
 /// folders.
 pub(super) fn path_to_record(course: &Course, workspace: &Path) -> Option<String> {
     let overlay = course.overlay()?;
-    std::fs::read_dir(overlay).ok()?.next()?.ok()?;
+    let _first_entry = std::fs::read_dir(overlay).ok()?.next()?.ok()?;
     relative_path(workspace, overlay)
 }
 

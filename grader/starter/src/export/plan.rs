@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
 use std::path::Path;
 
+use super::destination::read_bytes;
 use super::earlier::Earlier;
 use super::error::ExportError;
 use super::lock::LOCK;
 use super::merge::{self, Merged};
 use super::projects::MANIFEST;
-use rules::exported::{LARGEST_FILE, checksum, read_at_most};
+use rules::exported::checksum;
 use rules::source::Files;
 
 /// Files that students adapt, and that the workspace works without.
@@ -29,7 +30,7 @@ const ITEM_KEYWORDS: [&str; 8] = [
 #[derive(Debug, Default)]
 pub(super) struct Plan {
     /// Edited files that must be backed up, because they will be replaced or removed.
-    pub(super) copy: Vec<String>,
+    pub(super) back_up: Vec<String>,
     pub(super) write: Vec<String>,
     pub(super) remove: Vec<String>,
     /// Edited files that the course no longer has.
@@ -57,7 +58,7 @@ struct File<'a> {
     new: Option<&'a str>,
     was_exported: bool,
     /// Whether the course has changed the file since the previous export.
-    has_changed: bool,
+    is_changed_by_course: bool,
 }
 
 impl File<'_> {
@@ -69,7 +70,7 @@ impl File<'_> {
 
 impl Plan {
     /// Plans an update to the course's current `files`, which contain these `exercises`.
-    pub(super) fn of(
+    pub(super) fn new(
         workspace: &Path,
         earlier: &Earlier,
         exercises: &[String],
@@ -79,14 +80,14 @@ impl Plan {
         let is_exported = |path: &&String| {
             let package = path
                 .strip_prefix("crates/")
-                .and_then(|it| it.split('/').next());
+                .and_then(|rest| rest.split('/').next());
             package.is_none_or(|name| files.contains_key(&format!("crates/{name}/Cargo.toml")))
         };
         let recorded = earlier.record.files.keys().filter(is_exported);
         let paths: BTreeSet<&String> = files.keys().chain(recorded).collect();
-        let mut rest = Vec::new();
+        let mut unplanned = Vec::new();
         for path in paths {
-            rest.push(compare(workspace, path, earlier, files)?);
+            unplanned.push(compare(workspace, path, earlier, files)?);
         }
 
         let mut plan = Self {
@@ -98,19 +99,20 @@ impl Plan {
         for name in exercises {
             let sources = format!("crates/{name}/src/");
             let is_source = |file: &File<'_>| file.path.starts_with(&sources);
-            if rest
+            if unplanned
                 .iter()
-                .any(|it| is_source(it) && it.state == State::Edited)
+                .any(|file| is_source(file) && file.state == State::Edited)
             {
-                let started: Vec<File<'_>> = rest.extract_if(.., |it| is_source(it)).collect();
+                let started: Vec<File<'_>> =
+                    unplanned.extract_if(.., |file| is_source(file)).collect();
                 let is_safe = can_be_mixed(workspace, name, &started, earlier);
                 plan.add_started(&started, is_safe);
             }
         }
 
         // Plan the lock file last, because it must be rewritten if any manifest is.
-        rest.sort_by_key(|file| file.path == LOCK);
-        for file in &rest {
+        unplanned.sort_by_key(|file| file.path == LOCK);
+        for file in &unplanned {
             plan.add_given(file);
         }
         Ok(plan)
@@ -120,7 +122,7 @@ impl Plan {
     /// replaced.
     fn add_started(&mut self, sources: &[File<'_>], can_be_mixed: bool) {
         for file in sources {
-            if file.state == State::Current || !file.has_changed {
+            if file.state == State::Current || !file.is_changed_by_course {
                 continue;
             }
             if can_be_mixed && !file.is_changed_by_student() {
@@ -131,17 +133,19 @@ impl Plan {
         }
     }
 
+    /// Plans any file other than the sources of a started exercise.
     fn add_given(&mut self, file: &File<'_>) {
         let has_new_manifest = || self.write.iter().any(|path| path.ends_with("Cargo.toml"));
         match file.state {
             _ if file.path == MANIFEST => self.add_manifest(file),
             State::Current => {}
-            State::Untouched if file.path == LOCK && !file.has_changed && !has_new_manifest() => {}
+            State::Untouched
+                if file.path == LOCK && !file.is_changed_by_course && !has_new_manifest() => {}
             State::Missing | State::Untouched => self.renew(file),
             State::Edited if SETTINGS.contains(&file.path) => {}
             State::Edited if file.path.starts_with("tools/") => self.replace_edited(file),
             State::Edited if file.new.is_none() => self.obsolete.push(file.path.to_owned()),
-            State::Edited if file.has_changed => self.replace_edited(file),
+            State::Edited if file.is_changed_by_course => self.replace_edited(file),
             State::Edited => {}
         }
     }
@@ -155,7 +159,7 @@ impl Plan {
     }
 
     fn replace_edited(&mut self, file: &File<'_>) {
-        self.copy.push(file.path.to_owned());
+        self.back_up.push(file.path.to_owned());
         self.renew(file);
     }
 
@@ -178,7 +182,7 @@ fn compare<'a>(
     let new_sum = new.map(|text| checksum(text.as_bytes()));
     let exported = earlier.record.files.get(path);
     let pruned = earlier.record.pruned_lock.as_ref();
-    let bytes = read_at_most(&workspace.join(path), LARGEST_FILE);
+    let bytes = read_bytes(&workspace.join(path));
     let state = match bytes.map(|bytes| checksum(&bytes)) {
         Ok(sum) if Some(&sum) == new_sum.as_ref() => State::Current,
         Ok(sum) if Some(&sum) == exported => State::Untouched,
@@ -195,7 +199,7 @@ fn compare<'a>(
         state,
         new,
         was_exported: exported.is_some(),
-        has_changed: exported != new_sum.as_ref(),
+        is_changed_by_course: exported != new_sum.as_ref(),
     })
 }
 
@@ -213,22 +217,26 @@ fn can_be_mixed(workspace: &Path, exercise: &str, sources: &[File<'_>], earlier:
         .collect();
     let renewed = sources
         .iter()
-        .filter(|it| it.has_changed && !it.is_changed_by_student());
-    let needed: BTreeSet<&str> = renewed.filter_map(|it| it.new).flat_map(words).collect();
+        .filter(|file| file.is_changed_by_course && !file.is_changed_by_student());
+    let needed: BTreeSet<&str> = renewed
+        .filter_map(|file| file.new)
+        .flat_map(words)
+        .collect();
 
     sources.iter().all(|file| {
-        let before = declared(old.get(file.path).copied().unwrap_or_default());
-        let after = declared(file.new.unwrap_or_default());
-        let is_lacking =
-            file.is_changed_by_student() && after.difference(&before).any(|it| needed.contains(it));
-        let is_taken = !file.was_exported
-            && (file.state == State::Edited || workspace.join(other_path(file.path)).exists());
-        before.is_subset(&after) && !is_lacking && !is_taken
+        let before = item_names(old.get(file.path).copied().unwrap_or_default());
+        let after = item_names(file.new.unwrap_or_default());
+        let lacks_needed_item = file.is_changed_by_student()
+            && after.difference(&before).any(|name| needed.contains(name));
+        let is_path_taken = !file.was_exported
+            && (file.state == State::Edited
+                || workspace.join(other_module_path(file.path)).exists());
+        before.is_subset(&after) && !lacks_needed_item && !is_path_taken
     })
 }
 
 /// Converts between a module's two possible paths, `name.rs` and `name/mod.rs`.
-fn other_path(path: &str) -> String {
+fn other_module_path(path: &str) -> String {
     match path.strip_suffix("/mod.rs") {
         Some(stem) => format!("{stem}.rs"),
         None => format!("{}/mod.rs", path.trim_end_matches(".rs")),
@@ -236,7 +244,7 @@ fn other_path(path: &str) -> String {
 }
 
 /// The names of the items in a starter's file.
-fn declared(text: &str) -> BTreeSet<&str> {
+fn item_names(text: &str) -> BTreeSet<&str> {
     let pairs = words(text).zip(words(text).skip(1));
     let names = pairs.filter(|(word, _)| ITEM_KEYWORDS.contains(word));
     names.map(|(_, name)| name).collect()
@@ -244,6 +252,8 @@ fn declared(text: &str) -> BTreeSet<&str> {
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
     let code = text.lines().filter_map(|line| line.split("//").next());
-    code.flat_map(|line| line.split(|it: char| !it.is_alphanumeric() && !"_'".contains(it)))
-        .filter(|word| !word.is_empty())
+    code.flat_map(|line| {
+        line.split(|letter: char| !letter.is_alphanumeric() && !"_'".contains(letter))
+    })
+    .filter(|word| !word.is_empty())
 }

@@ -20,13 +20,14 @@ struct Project {
 
 impl Project {
     /// Lists the projects of a workspace, except those that are cargo workspaces of their own.
-    fn all(workspace: &Path) -> Vec<Self> {
-        let entries = std::fs::read_dir(workspace.join(PROJECTS))
-            .into_iter()
-            .flatten();
+    fn list(workspace: &Path) -> Vec<Self> {
+        // The folder exists only once the student has created a project.
+        let Ok(entries) = std::fs::read_dir(workspace.join(PROJECTS)) else {
+            return Vec::new();
+        };
         let mut projects: Vec<_> = entries
             .flatten()
-            .filter_map(|it| Self::read(&it.path()))
+            .filter_map(|entry| Self::read(&entry.path()))
             .collect();
         projects.sort_by(|left, right| left.name.cmp(&right.name));
         projects
@@ -36,7 +37,7 @@ impl Project {
         let manifest = read_text(&folder.join(MANIFEST))?;
         if manifest
             .parse::<DocumentMut>()
-            .is_ok_and(|it| it.contains_key("workspace"))
+            .is_ok_and(|document| document.contains_key("workspace"))
         {
             return None;
         }
@@ -63,7 +64,7 @@ impl Project {
 /// Adds every project to a `manifest` that replaces a missing or unreadable one.
 pub(super) fn add_all(workspace: &Path, manifest: DocumentMut) -> DocumentMut {
     let mut text = manifest.to_string();
-    for project in Project::all(workspace) {
+    for project in Project::list(workspace) {
         text = with_project(&text, &project.name).unwrap_or(text);
     }
     text.parse().unwrap_or(manifest)
@@ -78,13 +79,15 @@ pub(super) fn remove_unusable(
     earlier: &Earlier,
     files: &Files,
 ) -> Vec<String> {
-    let given: Vec<&str> = files
+    let course_packages: Vec<&str> = files
         .iter()
         .filter(|(path, _)| path.ends_with(MANIFEST))
         .filter_map(|(_, text)| package_name(text))
         .collect();
-    let mut clashing = Project::all(workspace);
-    clashing.retain(|it| it.is_member(manifest) && given.contains(&it.package.as_str()));
+    let mut clashing = Project::list(workspace);
+    clashing.retain(|project| {
+        project.is_member(manifest) && course_packages.contains(&project.package.as_str())
+    });
     let excluded: Vec<String> = clashing.iter().map(Project::folder).collect();
 
     let is_unusable = |entry: &str| {
@@ -97,26 +100,31 @@ pub(super) fn remove_unusable(
             || earlier.record.files.contains_key(&path)
             || !workspace.join(entry).join(MANIFEST).is_file()
     };
-    let mut packages: Vec<String> = clashing.into_iter().map(|it| it.package).collect();
+    let mut removed_packages: Vec<String> = clashing
+        .into_iter()
+        .map(|project| project.package)
+        .collect();
     for key in ["members", "default-members"] {
-        let list = existing(manifest, &["workspace", key]).and_then(Item::as_array_mut);
+        let list = get_nested_mut(manifest, &["workspace", key]).and_then(Item::as_array_mut);
         let Some(list) = list else { continue };
         for entry in list
             .iter()
             .filter_map(Value::as_str)
-            .filter(|it| is_unusable(it))
+            .filter(|entry| is_unusable(entry))
         {
             // `crates/ring/simulation` holds the package `ring-simulation`.
-            packages.extend(parts(entry).get(1..).map(|parts| parts.join("-")));
+            if let [_, names @ ..] = parts(entry).as_slice() {
+                removed_packages.push(names.join("-"));
+            }
         }
         list.retain(|entry| !entry.as_str().is_some_and(is_unusable));
     }
 
     // Cargo warns about a profile for a package that the workspace does not have.
     for profile in ["dev", "test"] {
-        let table = existing(manifest, &["profile", profile, "package"]);
+        let table = get_nested_mut(manifest, &["profile", profile, "package"]);
         if let Some(table) = table.and_then(Item::as_table_like_mut) {
-            for package in &packages {
+            for package in &removed_packages {
                 table.remove(package);
             }
         }
@@ -132,10 +140,14 @@ pub(super) fn remove_unusable(
 }
 
 /// Returns the text of the `manifest`, with the settings that optimise its projects' tests.
-pub(super) fn optimised(workspace: &Path, manifest: &DocumentMut, files: &Files) -> String {
+pub(super) fn with_test_profiles(
+    workspace: &Path,
+    manifest: &DocumentMut,
+    files: &Files,
+) -> String {
     let mut text = manifest.to_string();
     if files.contains_key("tools/testbed/Cargo.toml") {
-        for project in Project::all(workspace) {
+        for project in Project::list(workspace) {
             if project.is_member(manifest) {
                 text = with_optimised_tests(&text, &project.package);
             }
@@ -148,7 +160,9 @@ pub(super) fn optimised(workspace: &Path, manifest: &DocumentMut, files: &Files)
 pub(super) fn covers(list: &Array, folder: &str) -> bool {
     let folder = parts(folder);
     let matches = |pattern: &str, name: &str| match pattern.split_once('*') {
-        Some((start, end)) => name.strip_prefix(start).is_some_and(|it| it.ends_with(end)),
+        Some((start, end)) => name
+            .strip_prefix(start)
+            .is_some_and(|rest| rest.ends_with(end)),
         None => pattern == name,
     };
     list.iter()
@@ -165,16 +179,15 @@ pub(super) fn covers(list: &Array, folder: &str) -> bool {
 
 /// Splits a path into its names, so that `./projects/chain/` equals `projects/chain`.
 fn parts(path: &str) -> Vec<&str> {
-    let components = Path::new(path)
+    Path::new(path)
         .components()
-        .filter(|it| *it != Component::CurDir);
-    components
-        .filter_map(|it| it.as_os_str().to_str())
+        .filter(|part| *part != Component::CurDir)
+        .filter_map(|part| part.as_os_str().to_str())
         .collect()
 }
 
 /// Looks up a nested key. Unlike indexing, this does not create the tables on the way.
-fn existing<'a>(manifest: &'a mut DocumentMut, keys: &[&str]) -> Option<&'a mut Item> {
+fn get_nested_mut<'a>(manifest: &'a mut DocumentMut, keys: &[&str]) -> Option<&'a mut Item> {
     keys.iter().try_fold(manifest.as_item_mut(), |item, key| {
         item.as_table_like_mut()?.get_mut(key)
     })

@@ -17,12 +17,14 @@ pub(super) fn text(
     is_learners: bool,
 ) -> String {
     let title = course.title();
-    let specs: Vec<_> = exercises.iter().map(|it| &it.spec).collect();
+    let specs: Vec<_> = exercises.iter().map(|exercise| &exercise.spec).collect();
     let example = specs
         .first()
         .map_or("vector-clock", |spec| spec.package.as_str());
-    let rust = rust_version.map_or("Rust".to_owned(), |it| format!("Rust {it} or newer"));
-    let tables = tables(course, exercises, files);
+    let rust = rust_version.map_or("Rust".to_owned(), |version| {
+        format!("Rust {version} or newer")
+    });
+    let tables = exercise_tables(course, exercises, files);
     let mut reading = String::new();
     if !course.outline().chapters.is_empty() {
         reading += " The rows marked \"Read\" are chapters on the theory, with no code to write.";
@@ -32,7 +34,7 @@ pub(super) fn text(
     }
     let rules: String = RULES.iter().map(|rule| rule_row(rule)).collect();
     let commands = if has_commands {
-        commands(example, is_learners)
+        commands_section(example, is_learners)
     } else {
         String::new()
     };
@@ -46,9 +48,10 @@ pub(super) fn text(
     } else {
         format!("**Submit** the exercise's folder, such as `crates/{example}`, or a zip of it")
     };
-    let with_tests = specs.iter().filter(|it| it.student_tests_percent.is_some());
-    let with_tests: String = with_tests
-        .map(|it| format!("\n   - `{}`", it.package))
+    let with_tests: String = specs
+        .iter()
+        .filter(|spec| spec.student_tests_percent.is_some())
+        .map(|spec| format!("\n   - `{}`", spec.package))
         .collect();
     let graded = match with_tests.as_str() {
         "" => "Only its `src/` is graded.".to_owned(),
@@ -110,7 +113,7 @@ const FOR_LEARNERS: &str = "\
 const FOR_A_CLASS: &str = "| `submit` | Writes your submission as a zip file, including your own \
                            tests, and checks it. You upload the file yourself. |";
 
-fn commands(example: &str, is_learners: bool) -> String {
+fn commands_section(example: &str, is_learners: bool) -> String {
     let finishing = if is_learners {
         FOR_LEARNERS
     } else {
@@ -180,10 +183,14 @@ fn rule_row(rule: &Rule) -> String {
 
 /// Returns a table for each part of the course that has an exported exercise. The chapters of other
 /// parts are added to the next table, or to the last one.
-fn tables(course: &Course, exercises: &[Exercise], files: &Files) -> String {
+fn exercise_tables(course: &Course, exercises: &[Exercise], files: &Files) -> String {
     let mut text = String::new();
     let mut rows = String::new();
-    let find = |place: &Placement| exercises.iter().find(|it| it.name == place.package);
+    let find = |place: &Placement| {
+        exercises
+            .iter()
+            .find(|exercise| exercise.name == place.package)
+    };
     for (part, places) in course.outline().by_part() {
         for step in course.outline().steps(places) {
             match step {
@@ -196,7 +203,9 @@ fn tables(course: &Course, exercises: &[Exercise], files: &Files) -> String {
             }
         }
         if places.iter().any(|place| find(place).is_some()) {
-            text.extend(part.map(|it| format!("\n### {}\n\n{}\n", it.title, it.summary)));
+            if let Some(part) = part {
+                text += &format!("\n### {}\n\n{}\n", part.title, part.summary);
+            }
             text += "\n| Exercise | Title | Difficulty | Time | To pass |\n|---|---|---|---|---|\n";
             text += &std::mem::take(&mut rows);
         }

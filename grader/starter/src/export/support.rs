@@ -27,12 +27,17 @@ pub(super) fn packages(
             folders.push(folder);
         }
     }
-    let named = folders.into_iter().filter_map(|folder| {
-        let name = folder.file_name()?.to_str()?.to_owned();
-        let is_exercise = exercises.iter().any(|exercise| exercise.name == name);
-        (!is_exercise && name != WITHHELD).then_some((name, folder))
-    });
-    Ok(named.collect())
+
+    let mut packages = BTreeMap::new();
+    for folder in folders {
+        if let Some(name) = folder.file_name().and_then(|name| name.to_str())
+            && name != WITHHELD
+            && !exercises.iter().any(|exercise| exercise.name == name)
+        {
+            packages.insert(name.to_owned(), folder);
+        }
+    }
+    Ok(packages)
 }
 
 /// Reads a support package's files, and replaces its `Cargo.toml` with `manifest`.

@@ -5,8 +5,8 @@ use std::path::Path;
 use toml_edit::DocumentMut;
 
 use super::error::ExportError;
-use super::exercise::{below, read, simulation_package};
-use super::manifest::{self, ManifestError, Used};
+use super::exercise::{in_folder, read, simulation_package};
+use super::manifest::{self, ManifestError, PackageNames};
 use super::parallel;
 use crate::handout::Handout;
 use crate::public_tests;
@@ -15,8 +15,10 @@ use rules::catalogue::{self, Catalogue};
 use rules::outline::Outline;
 use rules::source::{Files, ROOT_FILE, SourceTree, read_modules};
 
+/// The program that implements the students' commands.
+const STUDENT: &str = "student";
 /// The packages of the students' commands.
-const COMMANDS: [&str; 2] = ["student", "rules"];
+const COMMANDS: [&str; 2] = [STUDENT, "rules"];
 /// The package that lets a learner's workspace reuse the checkout's build of the commands.
 const LAUNCHER: &str = "launcher";
 /// The packages that simulations need.
@@ -33,18 +35,18 @@ pub(super) struct Tools {
     pub(super) files: Files,
     pub(super) packages: Vec<&'static str>,
     /// The dependencies of the workspace that these packages and the simulations use.
-    pub(super) used: Used,
+    pub(super) used: PackageNames,
 }
 
 impl Tools {
     /// Whether there are commands to export. A course without the grader's packages has none.
     pub(super) fn has_commands(&self) -> bool {
-        self.packages.contains(&COMMANDS[0])
+        self.packages.contains(&STUDENT)
     }
 
     /// Returns the part of `.cargo/config.toml` that defines `cargo xtask`.
     pub(super) fn alias(&self) -> String {
-        let mut programs = [LAUNCHER, COMMANDS[0]].into_iter();
+        let mut programs = [LAUNCHER, STUDENT].into_iter();
         match programs.find(|name| self.packages.contains(name)) {
             Some(name) => format!("\n[alias]\nxtask = \"run --package {name} --\"\n"),
             None => String::new(),
@@ -52,7 +54,7 @@ impl Tools {
     }
 }
 
-pub(super) fn of(
+pub(super) fn assemble(
     course: &Course,
     exercises: &[Exercise],
     starters: &[Files],
@@ -60,6 +62,7 @@ pub(super) fn of(
     is_learners: bool,
 ) -> Result<Tools, ExportError> {
     let mut packages = Vec::new();
+    // If the course has only some of these, a missing one is reported when it is copied.
     for name in COMMANDS {
         if course.find_package(name)?.is_some() {
             packages = COMMANDS.to_vec();
@@ -70,32 +73,33 @@ pub(super) fn of(
     }
     // A student's own project needs the simulator, whichever exercises the workspace has.
     let has_projects = !packages.is_empty() && course.find_package(STORIES)?.is_some();
-    if has_projects || exercises.iter().any(|it| simulation_package(it).is_some()) {
+    let simulated: Vec<_> = exercises
+        .iter()
+        .filter(|exercise| simulation_package(exercise).is_some())
+        .collect();
+    if has_projects || !simulated.is_empty() {
         packages.extend(SIMULATOR);
     }
     let mut tools = Tools {
-        files: data(course, exercises, starters)?,
+        files: data_files(course, exercises, starters)?,
         packages,
-        used: Used::new(),
+        used: PackageNames::new(),
     };
 
     // Collect the simulations' dependencies, which may include the story runner.
-    let exported: Used = tools
+    let exported: PackageNames = tools
         .packages
         .iter()
         .map(|name| (*name).to_owned())
         .collect();
-    for exercise in exercises
-        .iter()
-        .filter(|it| simulation_package(it).is_some())
-    {
+    for exercise in simulated {
         let mut usable = exported.clone();
         usable.extend([exercise.name.clone(), STORIES.to_owned()]);
         usable.extend(exercise.spec.dependencies.iter().cloned());
         let folder = exercise.folder.join(SIMULATION);
         tools
             .used
-            .extend(manifest::support(&folder, root_manifest, &usable)?.used);
+            .extend(manifest::for_support_package(&folder, root_manifest, &usable)?.used);
     }
     if has_projects || tools.used.contains(STORIES) {
         tools.packages.push(STORIES);
@@ -111,32 +115,35 @@ pub(super) fn of(
             ),
         })?;
         let member = if COMMANDS.contains(&name) {
-            manifest::tool(&folder, root_manifest, &exported)?
+            manifest::for_commands(&folder, root_manifest, &exported)?
         } else {
-            manifest::simulator(&folder, root_manifest, &exported)?
+            manifest::for_simulator(&folder, root_manifest, &exported)?
         };
         let mut files = sources(&folder)?;
-        for inside in ASSETS
-            .into_iter()
-            .filter(|it| name == STORIES && folder.join(it).is_dir())
-        {
-            files.extend(below(
-                inside,
-                super::support::files_below(&folder.join(inside))?,
-            ));
+        for assets in ASSETS {
+            let path = folder.join(assets);
+            if name == STORIES && path.is_dir() {
+                files.extend(in_folder(assets, super::support::files_below(&path)?));
+            }
         }
         Ok::<_, ExportError>((name, member, files))
     })?;
     for (name, member, mut files) in members {
         tools.used.extend(member.used);
         files.insert("Cargo.toml".to_owned(), member.text);
-        tools.files.extend(below(&format!("tools/{name}"), files));
+        tools
+            .files
+            .extend(in_folder(&format!("tools/{name}"), files));
     }
     Ok(tools)
 }
 
 /// Generates the files that the commands read: the catalogue, the outline and the contracts.
-fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<Files, ExportError> {
+fn data_files(
+    course: &Course,
+    exercises: &[Exercise],
+    starters: &[Files],
+) -> Result<Files, ExportError> {
     let mut files = Files::new();
     let entries = parallel::try_map(exercises.iter().zip(starters), |(exercise, starter)| {
         let path = exercise.handout_path();
@@ -164,9 +171,11 @@ fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<F
     if !course.outline().parts.is_empty() || !course.outline().chapters.is_empty() {
         let mut outline = course.outline().clone();
         outline.plans.clear();
-        outline
-            .exercises
-            .retain(|place| exercises.iter().any(|it| it.name == place.package));
+        outline.exercises.retain(|place| {
+            exercises
+                .iter()
+                .any(|exercise| exercise.name == place.package)
+        });
         let text = serde_json::to_string_pretty(&outline).expect("an outline is JSON");
         files.insert(Outline::PATH.to_owned(), text + "\n");
     }
@@ -188,6 +197,7 @@ pub(super) fn sources(folder: &Path) -> Result<Files, ExportError> {
     } else {
         "src/main.rs"
     };
+    // The parser expects a library, so a program's `main.rs` is read as if it were `lib.rs`.
     let on_disk = |path: &str| if path == ROOT_FILE { root } else { path }.to_owned();
     let files = read_modules(ROOT_FILE, |path| {
         let path = folder.join(on_disk(path));
@@ -198,8 +208,9 @@ pub(super) fn sources(folder: &Path) -> Result<Files, ExportError> {
         error: std::io::Error::other(errors.remove(0)),
     })?;
     let blanked = tree.without_tests().texts();
-    let pairs = files.iter().zip(blanked.values());
-    Ok(pairs
+    Ok(files
+        .iter()
+        .zip(blanked.values())
         .map(|((path, text), blanked)| (on_disk(path), without_blanked_lines(text, blanked)))
         .collect())
 }

@@ -52,7 +52,7 @@ pub(super) fn apply(
     files: &Files,
     overlay: Option<String>,
 ) -> Result<Renewal, ExportError> {
-    let mut plan = Plan::of(workspace, earlier, exercises, files)?;
+    let mut plan = Plan::new(workspace, earlier, exercises, files)?;
 
     // Prepare the new record and the summary while the old files are still there.
     let mut record = earlier.record.clone();
@@ -66,13 +66,13 @@ pub(super) fn apply(
     for name in present {
         carry_over_results(workspace, earlier, &mut record, name, files);
     }
-    let mut renewal = describe(workspace, earlier, &record, present, files);
+    let mut renewal = summarise(workspace, earlier, &record, present, files);
     let added = exercises.iter().filter(|name| !present.contains(name));
     renewal.added = added.cloned().collect();
     renewal.obsolete.append(&mut plan.obsolete);
-    renewal.held_back = of_changed_starters(plan.held_back, earlier, files);
+    renewal.held_back = with_changed_starter(plan.held_back, earlier, files);
     renewal.excluded_projects = plan.manifest.excluded_projects;
-    renewal.copies = back_up(workspace, &plan.copy)?;
+    renewal.copies = back_up(workspace, &plan.back_up)?;
 
     // Save what we have inferred, which a half-updated workspace would no longer reveal.
     let mut interim = earlier.record.clone();
@@ -109,7 +109,7 @@ fn merged_lock(workspace: &Path, earlier: &Earlier, files: &Files) -> Option<Str
 }
 
 /// Summarises which exercises have a new contract or new tests, and which were withdrawn.
-fn describe(
+fn summarise(
     workspace: &Path,
     earlier: &Earlier,
     record: &Record,
@@ -124,22 +124,23 @@ fn describe(
         {
             renewal.changed_contracts.push(name.clone());
         }
-        if earlier_tests(earlier, name).is_some_and(|old| !record.has_tests(name, &old)) {
+        if earlier_tests_checksum(earlier, name).is_some_and(|old| !record.has_tests(name, &old)) {
             renewal.changed_tests.push(name.clone());
         }
     }
     renewal.updated = present.to_vec();
-    let folders = earlier.starters.keys().map(|name| format!("crates/{name}"));
-    renewal.obsolete = folders
-        .filter(|it| {
-            !files.contains_key(&format!("{it}/Cargo.toml")) && workspace.join(it).is_dir()
-        })
-        .collect();
+    for name in earlier.starters.keys() {
+        let folder = format!("crates/{name}");
+        let is_withdrawn = !files.contains_key(&format!("{folder}/Cargo.toml"));
+        if is_withdrawn && workspace.join(&folder).is_dir() {
+            renewal.obsolete.push(folder);
+        }
+    }
     renewal
 }
 
 /// The checksum of an exercise's tests before the update.
-fn earlier_tests(earlier: &Earlier, name: &str) -> Option<String> {
+fn earlier_tests_checksum(earlier: &Earlier, name: &str) -> Option<String> {
     let record = &earlier.record;
     if record.files.contains_key(&catalogue::contract_path(name)) {
         Some(record.tests_of(name))
@@ -156,17 +157,18 @@ fn carry_over_results(
     name: &str,
     files: &Files,
 ) {
-    let before = earlier_tests(earlier, name).filter(|old| *old != record.tests_of(name));
+    let before = earlier_tests_checksum(earlier, name).filter(|old| *old != record.tests_of(name));
     let Some(before) = before else {
         return;
     };
 
     let mut equivalent = Files::new();
     for (path, new) in files {
-        if Record::is_test_of(name, path) {
-            let old = read_text(&workspace.join(path));
-            let old = old.filter(|old| is_equivalent(path, old, new));
-            equivalent.extend(old.map(|old| (path.clone(), old)));
+        if Record::is_test_of(name, path)
+            && let Some(old) = read_text(&workspace.join(path))
+            && is_equivalent(path, &old, new)
+        {
+            equivalent.insert(path.clone(), old);
         }
     }
     let tests = files.keys().filter(|path| Record::is_test_of(name, path));
@@ -187,8 +189,8 @@ fn is_equivalent(path: &str, old: &str, new: &str) -> bool {
 
 /// Keeps only the `sources` of exercises whose starter has changed. We compare the catalogues,
 /// since the workspace may have no record.
-fn of_changed_starters(mut sources: Vec<String>, earlier: &Earlier, files: &Files) -> Vec<String> {
-    for (name, starter) in earlier::starters(&files[catalogue::PATH]) {
+fn with_changed_starter(mut sources: Vec<String>, earlier: &Earlier, files: &Files) -> Vec<String> {
+    for (name, starter) in earlier::starter_checksums(&files[catalogue::PATH]) {
         if earlier
             .starters
             .get(&name)
@@ -200,22 +202,23 @@ fn of_changed_starters(mut sources: Vec<String>, earlier: &Earlier, files: &File
     sources
 }
 
-/// Backs up the files in a new folder. Its name begins with a dot, so that the grader does not
-/// mistake it for a second solution.
+/// Copies the files into a new folder, and returns each path with that of its backup. The folder's
+/// name begins with a dot, so that the grader does not mistake it for a second solution.
 fn back_up(workspace: &Path, paths: &[String]) -> Result<Vec<(String, String)>, ExportError> {
     let folder = (1..=u32::MAX)
         .map(|number| format!(".before-update-{number}"))
         .find(|folder| workspace.join(folder).symlink_metadata().is_err())
         .expect("no folder has that many entries");
-    let copy = |path: &String| {
-        let kept = format!("{folder}/{path}");
-        let to = workspace.join(&kept);
+    let mut backups = Vec::new();
+    for path in paths {
+        let backup = format!("{folder}/{path}");
+        let to = workspace.join(&backup);
         std::fs::create_dir_all(to.parent().expect("it is in the folder"))
             .and_then(|()| std::fs::copy(workspace.join(path), &to))
             .map_err(update_error(workspace, path))?;
-        Ok((path.clone(), kept))
-    };
-    paths.iter().map(copy).collect()
+        backups.push((path.clone(), backup));
+    }
+    Ok(backups)
 }
 
 /// Removes a file, and the folders that become empty.

@@ -16,7 +16,7 @@ pub(super) struct Solution {
     pub(super) secret: Vec<(String, String)>,
 }
 
-pub(super) fn of(reference: &SourceTree) -> Solution {
+pub(super) fn classify_lines(reference: &SourceTree) -> Solution {
     let given_files = given_modules(reference);
     let mut solution = Solution::default();
     for file in reference.files() {
@@ -65,14 +65,14 @@ fn secret_lines(file: &SourceFile) -> BTreeSet<usize> {
     let lines: Vec<&str> = file.text.lines().collect();
     let mut bodies = Bodies {
         lines: &lines,
-        found: regions(&lines),
+        found: lines_in_regions(&lines),
     };
     bodies.visit_file(&file.ast);
     bodies.found
 }
 
 /// The lines between `// solution` and `// end solution`.
-fn regions(lines: &[&str]) -> BTreeSet<usize> {
+fn lines_in_regions(lines: &[&str]) -> BTreeSet<usize> {
     let mut inside = false;
     let mut found = BTreeSet::new();
     for (index, line) in lines.iter().enumerate() {
@@ -103,7 +103,7 @@ struct Bodies<'a> {
 }
 
 impl Bodies<'_> {
-    fn body(&mut self, block: &syn::Block) {
+    fn add_body(&mut self, block: &syn::Block) {
         let open = block.span().start().line;
         let close = block.span().end().line;
         // In a multi-line body, the opening brace is on the signature's line, which is public.
@@ -115,13 +115,13 @@ impl Bodies<'_> {
 impl<'ast> Visit<'ast> for Bodies<'_> {
     fn visit_item_fn(&mut self, item: &'ast syn::ItemFn) {
         if !is_given(self.lines, item, item.sig.fn_token.span.start().line) {
-            self.body(&item.block);
+            self.add_body(&item.block);
         }
     }
 
     fn visit_impl_item_fn(&mut self, item: &'ast syn::ImplItemFn) {
         if !is_given(self.lines, item, item.sig.fn_token.span.start().line) {
-            self.body(&item.block);
+            self.add_body(&item.block);
         }
     }
 
@@ -129,7 +129,7 @@ impl<'ast> Visit<'ast> for Bodies<'_> {
         if let Some(block) = &item.default
             && !is_given(self.lines, item, item.sig.fn_token.span.start().line)
         {
-            self.body(block);
+            self.add_body(block);
         }
     }
 
