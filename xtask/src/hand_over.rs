@@ -13,11 +13,11 @@ use commands::exit::Failure;
 ///
 /// Fails if cargo cannot be started. Otherwise the exit code is that of `splitbrain`.
 pub fn to_splitbrain() -> Result<u8, Failure> {
-    hand_over(
-        "--package splitbrain --no-default-features",
-        "debug/splitbrain",
-        "cargo is building the full program, which takes a minute or more",
-    )
+    hand_over(cargo_run(&Build {
+        flags: "--package splitbrain --no-default-features",
+        executable: "debug/splitbrain",
+        notice: "cargo is building the full program, which takes a minute or more",
+    }))
 }
 
 pub use to_splitbrain as to_authoring;
@@ -28,65 +28,73 @@ pub use to_splitbrain as to_authoring;
 ///
 /// Fails if cargo cannot be started.
 pub fn to_optimised_splitbrain() -> Result<u8, Failure> {
-    hand_over(
-        "--package splitbrain --release",
-        "release/splitbrain",
-        "cargo is building the full program with optimisations, which takes several minutes",
-    )
+    hand_over(cargo_run(&Build {
+        flags: "--package splitbrain --release",
+        executable: "release/splitbrain",
+        notice: "cargo is building the full program with optimisations, which takes several \
+                 minutes",
+    }))
 }
 
 /// Runs the current command line with `xtask` built with the feature `archives`.
 pub(crate) fn to_archives() -> Result<u8, Failure> {
-    hand_over(
-        "--package xtask --bin xtask-archives --features archives --profile xtask",
-        "xtask/xtask-archives",
-        "cargo is building the program that opens archives",
-    )
+    hand_over(cargo_run(&Build {
+        flags: "--package xtask --bin xtask-archives --features archives --profile xtask",
+        executable: "xtask/xtask-archives",
+        notice: "cargo is building the program that opens archives",
+    }))
 }
 
 /// Runs the current command line with [`start_program`].
 pub(crate) fn to_start() -> Result<u8, Failure> {
-    let mut command = start_program();
-    command.args(std::env::args_os().skip(1));
-    replace_process(command)
+    hand_over(start_program())
 }
 
 /// Returns the command that runs `xtask` with the feature `start`. Its first build takes seconds,
 /// whereas `splitbrain` takes minutes.
 pub(crate) fn start_program() -> Command {
-    cargo_run(
-        "--package xtask --bin xtask-start --features start --profile xtask",
-        "xtask/xtask-start",
-        "cargo is building the program that recognises known mistakes and writes workspaces",
-    )
+    cargo_run(&Build {
+        flags: "--package xtask --bin xtask-start --features start --profile xtask",
+        executable: "xtask/xtask-start",
+        notice: "cargo is building the program that recognises known mistakes and writes \
+                 workspaces",
+    })
 }
 
-fn hand_over(flags: &str, program: &str, notice: &str) -> Result<u8, Failure> {
-    let mut command = cargo_run(flags, program, notice);
+fn hand_over(mut command: Command) -> Result<u8, Failure> {
     command.args(std::env::args_os().skip(1));
     replace_process(command)
 }
 
-/// Returns a `cargo run` command with these `flags`. `program` is the executable's path in the
-/// target folder. If it has not been built yet, `notice` is printed to explain the wait.
-fn cargo_run(flags: &str, program: &str, notice: &str) -> Command {
-    let file = format!("../{program}{}", std::env::consts::EXE_SUFFIX);
+/// How cargo builds one of the other programs.
+struct Build {
+    /// The flags for `cargo run`, separated by spaces.
+    flags: &'static str,
+    /// The program's path in the target folder.
+    executable: &'static str,
+    /// Explains the wait for the first build.
+    notice: &'static str,
+}
+
+/// Returns the `cargo run` command for a program, and prints its notice if it is not built yet.
+fn cargo_run(build: &Build) -> Command {
+    let file = format!("../{}{}", build.executable, std::env::consts::EXE_SUFFIX);
     let is_built = std::env::current_exe().is_ok_and(|own| own.with_file_name(file).is_file());
     if !is_built {
-        anstream::eprintln!("note: {notice}");
+        anstream::eprintln!("note: {}", build.notice);
     }
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let mut command = Command::new(cargo);
-    let shows_progress = !is_built && std::io::stderr().is_terminal();
-    command
-        .arg("run")
-        .args((!shows_progress).then_some("--quiet"));
+    command.arg("run");
+    if is_built || !std::io::stderr().is_terminal() {
+        command.arg("--quiet");
+    }
     // The current folder may belong to a different course that does not contain these programs.
     let manifest = Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.toml");
     if manifest.is_file() {
         command.arg("--manifest-path").arg(manifest);
     }
-    command.args(flags.split(' ')).arg("--");
+    command.args(build.flags.split(' ')).arg("--");
     command
 }
 

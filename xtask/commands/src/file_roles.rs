@@ -21,7 +21,9 @@ impl FileRoles {
 
     /// Adds a file that the command replaces, if its flag was given.
     pub fn writes(&mut self, flag: &'static str, path: Option<impl Into<PathBuf>>) {
-        self.outputs.extend(path.map(|path| (flag, path.into())));
+        if let Some(path) = path {
+            self.outputs.push((flag, path.into()));
+        }
     }
 
     /// Fails with a usage error if an output is the same file as an input or another output.
@@ -70,10 +72,11 @@ fn identity(path: &Path) -> Option<PathBuf> {
     let path = &without_detours(path);
     let is_stream = ["/dev/stdout", "/dev/stderr", "/dev/fd"]
         .iter()
-        .any(|it| path.starts_with(it));
+        .any(|stream| path.starts_with(stream));
     if is_stream || fs::metadata(path).is_ok_and(|found| !found.is_file()) {
         return None;
     }
+    // For a file that does not exist yet, or a link to one, resolve the folder that will hold it.
     let resolved = path.canonicalize().ok().or_else(|| {
         let mut path = std::path::absolute(path).ok()?;
         if let Ok(target) = fs::read_link(&path) {

@@ -62,11 +62,11 @@ fn grade_solutions(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure
 
     let session = Session::new(host)?.with_overlay(arguments.overlay.as_deref())?;
     let session = session.with_diagnosis(!arguments.no_diagnosis);
-    let path = arguments.submission.as_deref();
-    if path.is_some_and(needs_archives) {
+    let submission = arguments.submission.as_deref();
+    if submission.is_some_and(needs_archives) {
         return host.hand_over(Feature::Archives);
     }
-    if path.is_none() && arguments.exercises.is_empty() {
+    if submission.is_none() && arguments.exercises.is_empty() {
         anstream::eprintln!(
             "note: grading the reference solution of every exercise, which takes a long time.\n\
              To grade just one, add its name, which `{} list` shows.\n\
@@ -76,17 +76,17 @@ fn grade_solutions(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure
     }
     let (profile, exercises) = sandboxing::profile_and_exercises(session.course(), arguments)?;
     if cfg!(not(feature = "authoring"))
-        && path.is_some()
+        && submission.is_some()
         && grades_student_tests(session.course(), &arguments.exercises)
     {
         return host.hand_over(Feature::Authoring);
     }
 
-    let verdicts = verdicts(
+    let verdicts = grade_and_diagnose(
         host,
         &session,
         &exercises,
-        path,
+        submission,
         arguments.jobs,
         |options| {
             options.profile = profile;
@@ -116,7 +116,7 @@ fn grade_solutions(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure
     }
     edited_reference::warn(session.course(), &verdicts);
 
-    let reference_fails = path.is_none() && verdicts.iter().any(|verdict| !verdict.is_full());
+    let reference_fails = submission.is_none() && verdicts.iter().any(|verdict| !verdict.is_full());
     // A reference solution that loses any point is a bug in the course, even if it passes.
     Ok(if reference_fails {
         SETUP_FAULT
@@ -131,10 +131,7 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
     let outlet = Outlet::open(json).map_err(Failure::setup)?;
     let session = Session::new(host)?;
     let names = [name.to_owned()];
-    let exercise = session
-        .course()
-        .exercise(name)
-        .map_err(|error| session.failure(&error))?;
+    let exercise = session.exercise(name)?;
     if cfg!(not(feature = "authoring")) && exercise.spec.student_tests_percent.is_some() {
         return host.hand_over(Feature::Authoring);
     }
@@ -144,10 +141,10 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
     // The learner's own code needs no sandbox. We still use one if possible, because its memory
     // limit stops a runaway test.
     let profile = sandbox::probe().map_or(sandbox::Profile::Off, |machine| machine.strictest());
-    let mut verdicts = verdicts(host, &session, &names, Some(folder), None, |options| {
+    let mut verdicts = grade_and_diagnose(host, &session, &names, Some(folder), None, |options| {
         options.profile = profile
     })?;
-    for verdict in verdicts.iter_mut().filter(|it| !it.is_full()) {
+    for verdict in verdicts.iter_mut().filter(|verdict| !verdict.is_full()) {
         let course = session.course();
         // Ignore a failed debug build. The report then only lacks backtraces.
         let _ = session.with_progress(None, |options| {
@@ -188,9 +185,7 @@ pub fn build_own(
     }
     let session = Session::new(host)?;
     let course = session.course();
-    let exercise = course
-        .exercise(name)
-        .map_err(|error| session.failure(&error))?;
+    let exercise = session.exercise(name)?;
     let test = DebugBuild::full_name(&exercise, test).map_err(Failure::usage)?;
     let built = session.with_progress(None, |options| {
         on_a_deep_stack(|| DebugBuild::of(course, &exercise, folder, &options))
@@ -210,27 +205,31 @@ pub fn build_own(
     }
 }
 
-fn verdicts(
+/// Grades the `submission`, or else the reference solutions. A submission's verdicts also get its
+/// known mistakes and the score for its own tests. `adjust` changes the default options.
+fn grade_and_diagnose(
     host: &dyn Host,
     session: &Session,
     exercises: &[String],
-    path: Option<&Path>,
+    submission: Option<&Path>,
     jobs: Option<u16>,
     adjust: impl FnOnce(&mut grade::Options),
 ) -> Result<Vec<Verdict>, Failure> {
     let work = |mut options: grade::Options| {
         adjust(&mut options);
-        let mut verdicts = grade::grade_all(session.course(), exercises, path, &options);
-        if let (Ok(verdicts), Some(_)) = (&mut verdicts, path) {
-            crate::diagnose::add_to(verdicts, session.course(), &options, host);
+        let course = session.course();
+        let mut verdicts = grade::grade_all(course, exercises, submission, &options)?;
+        if submission.is_some() {
+            crate::diagnose::add_to(&mut verdicts, course, &options, host);
         }
         #[cfg(feature = "authoring")]
-        if let Some(path) = path {
-            let add =
-                |verdict| crate::grade_tests::add_to(verdict, session.course(), path, &options);
-            return Ok(verdicts?.into_iter().map(add).collect());
+        if let Some(path) = submission {
+            verdicts = verdicts
+                .into_iter()
+                .map(|verdict| crate::grade_tests::add_to(verdict, course, path, &options))
+                .collect();
         }
-        verdicts
+        Ok(verdicts)
     };
     session
         .with_progress(jobs, work)
@@ -238,7 +237,7 @@ fn verdicts(
 }
 
 /// Whether any of the named exercises grades the student's own tests. If `names` is empty, all
-/// exercises are considered.
+/// exercises are considered. Unknown names and invalid specs are left for grading to report.
 fn grades_student_tests(course: &Course, names: &[String]) -> bool {
     let mut packages: Vec<&str> = names
         .iter()

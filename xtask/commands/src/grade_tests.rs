@@ -77,8 +77,8 @@ pub fn add_to(verdict: Verdict, course: &Course, path: &Path, options: &grade::O
         return verdict;
     }
     let score = on_a_deep_stack(|| {
-        let files =
-            HandIn::open(path).and_then(|it| it.test_files(&exercise.name, course.entries()));
+        let files = HandIn::open(path)
+            .and_then(|submission| submission.test_files(&exercise.name, course.entries()));
         let grader = student_tests::TestsGrader::new(
             course,
             &exercise.name,

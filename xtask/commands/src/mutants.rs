@@ -2,7 +2,7 @@
 
 use authoring::verify::Matrix;
 use authoring::{mutant, verify};
-use verdict::course::{Course, CourseError, Exercise};
+use verdict::course::{Course, CourseError};
 
 use crate::args::MutantsArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -25,10 +25,10 @@ pub fn run(arguments: &MutantsArgs, host: &dyn Host) -> Result<u8, Failure> {
         return convert(&session, &arguments.exercises);
     }
     if arguments.generated {
-        return generated(&session, arguments);
+        return try_generated(&session, arguments);
     }
     if arguments.write {
-        return write(&session, arguments);
+        return update_mutants(&session, arguments);
     }
     let matrices = with_options(&session, arguments, |options| {
         verify::matrix(session.course(), &arguments.exercises, options)
@@ -41,13 +41,15 @@ pub fn run(arguments: &MutantsArgs, host: &dyn Host) -> Result<u8, Failure> {
 
 /// Runs `mutants --messages`, which prints the failure messages that the mutants cause.
 fn print_messages(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
-    let all = with_options(session, arguments, |options| {
+    let results = with_options(session, arguments, |options| {
         verify::messages(session.course(), &arguments.exercises, options)
     })?;
-    for messages in &all {
+    for messages in &results {
         output::print(&format!("{}\n", messages.text))?;
     }
-    Ok(exit_code(all.iter().all(|messages| messages.is_complete)))
+    Ok(exit_code(
+        results.iter().all(|messages| messages.is_complete),
+    ))
 }
 
 /// Runs `mutants --public`, which shows the mutants that students can catch without hidden tests.
@@ -57,15 +59,23 @@ fn print_public_coverage(session: &Session, arguments: &MutantsArgs) -> Result<u
     } else {
         session.course()
     };
-    let all = with_options(session, arguments, |options| {
+    let results = with_options(session, arguments, |options| {
         verify::at_home(course, &arguments.exercises, options, arguments.write)
     })?;
-    for exercise in &all {
+    for exercise in &results {
         output::print(&format!("{}\n", exercise.text))?;
     }
-    match all.iter().find_map(|it| it.report.fault.as_ref()) {
+    match results
+        .iter()
+        .find_map(|result| result.report.fault.as_ref())
+    {
         Some(error) => Err(Failure::setup(error)),
-        None if all.iter().all(|it| it.report.breaches.is_empty()) => Ok(SUCCESS),
+        None if results
+            .iter()
+            .all(|result| result.report.breaches.is_empty()) =>
+        {
+            Ok(SUCCESS)
+        }
         None => Ok(FINDINGS),
     }
 }
@@ -89,7 +99,7 @@ fn exit_code(is_sound: bool) -> u8 {
 
 /// Runs `mutants --write`, which updates the mutants' headers and patches, and lists what the
 /// author still has to fix.
-fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
+fn update_mutants(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
     // Check that the course is writable before running the slow tests.
     let course = session.checkout()?;
     let matrices = with_options(session, arguments, |options| {
@@ -111,13 +121,13 @@ fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
                 "{name}: the test `{test}` does not fail on any mutant\n"
             ))?;
         }
-        anchor(session, &matrix.exercise)?;
+        reanchor_patches(session, &matrix.exercise)?;
         write_headers(course, matrix)?;
     }
     Ok(exit_code(matrices.iter().all(Matrix::is_sound)))
 }
 
-fn generated(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
+fn try_generated(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
     let try_all = if arguments.keep_survivors {
         verify::try_generated_keeping_survivors
     } else {
@@ -139,8 +149,8 @@ fn generated(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> 
 }
 
 /// Updates the line numbers in the mutants' patches to match the current reference solution.
-fn anchor(session: &Session, name: &str) -> Result<(), Failure> {
-    let exercise = open(session, name)?;
+fn reanchor_patches(session: &Session, name: &str) -> Result<(), Failure> {
+    let exercise = session.exercise(name)?;
     // If the reference cannot be read, the matrix has already reported it.
     let Ok(reference) = exercise.reference() else {
         return Ok(());
@@ -175,7 +185,7 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
              --record vote-not-persisted`",
         ));
     };
-    let exercise = open(session, exercise)?;
+    let exercise = session.exercise(exercise)?;
     let path = mutant::record(&exercise.folder, name).map_err(Failure::usage)?;
     let shown = path.strip_prefix(course.root()).unwrap_or(&path).display();
     output::print(&format!(
@@ -215,7 +225,7 @@ fn convert(session: &Session, names: &[String]) -> Result<u8, Failure> {
     };
     let mut count = 0;
     for name in &names {
-        let exercise = open(session, name)?;
+        let exercise = session.exercise(name)?;
         let reference = exercise
             .reference()
             .map_err(|error| session.failure(&error))?;
@@ -229,9 +239,4 @@ fn convert(session: &Session, names: &[String]) -> Result<u8, Failure> {
         count => format!("converted {count} mutants to patches\n"),
     })?;
     Ok(SUCCESS)
-}
-
-fn open(session: &Session, name: &str) -> Result<Exercise, Failure> {
-    let exercise = session.course().exercise(name);
-    exercise.map_err(|error| session.failure(&error))
 }

@@ -17,8 +17,8 @@ pub fn run(arguments: &NewArgs, host: &dyn Host) -> Result<u8, Failure> {
     }
     // Reopen the course, which now has the new exercise, to fill in the generated parts of the
     // handout and the README's table.
-    let course = Session::new(host)?;
-    match generated::write(course.course()) {
+    let reopened = Session::new(host)?;
+    match generated::write(reopened.course()) {
         Ok(paths) => {
             for path in paths {
                 output::print(&format!("filled in {path}\n"))?;

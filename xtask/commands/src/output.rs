@@ -31,8 +31,11 @@ pub fn style() -> Style {
 /// standard error is not a terminal, or if the terminal does not support escape codes, as in Emacs.
 pub fn stderr_columns() -> Option<usize> {
     let terminal = std::env::var_os("TERM");
-    (supports_escape_codes(terminal.as_deref()) && std::io::stderr().is_terminal())
-        .then(terminal_width)
+    if supports_escape_codes(terminal.as_deref()) && std::io::stderr().is_terminal() {
+        Some(terminal_width())
+    } else {
+        None
+    }
 }
 
 /// Whether the terminal named by the `TERM` variable supports escape codes.
@@ -63,13 +66,14 @@ pub fn print(text: &str) -> Result<(), Failure> {
 /// Writes a report to its file, or prints it if there is no file. If writing fails, the report is
 /// printed before the error is returned, so that the result is not lost.
 pub fn deliver(text: &str, outlet: Option<&Outlet>) -> Result<(), Failure> {
-    let Some(error) = outlet.map(|outlet| outlet.write(text)) else {
+    let Some(outlet) = outlet else {
         return print(text);
     };
-    error.or_else(|error| {
+    if let Err(error) = outlet.write(text) {
         print(text)?;
-        Err(Failure::setup(error))
-    })
+        return Err(Failure::setup(error));
+    }
+    Ok(())
 }
 
 /// Adds the verdicts to the step summary when running in GitHub Actions. The report has already

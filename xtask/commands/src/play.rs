@@ -43,7 +43,7 @@ fn run_simulation(exercise: &str, arguments: &[&str], host: &dyn Host) -> Result
     let path = simulation.path();
     let status = Command::new(path)
         .args(arguments)
-        .envs(target_folder(course))
+        .envs(target_variable(course))
         .current_dir(course.root())
         .status()
         .map_err(|error| Failure::setup(format!("cannot run {}: {error}", path.display())))?;
@@ -52,7 +52,7 @@ fn run_simulation(exercise: &str, arguments: &[&str], host: &dyn Host) -> Result
 
 /// Returns the environment variable that tells cargo where to build a course which is not a
 /// checkout. The simulation gets it too, because `play --web` builds again on each reload.
-fn target_folder(course: &Course) -> Option<(&'static str, PathBuf)> {
+fn target_variable(course: &Course) -> Option<(&'static str, PathBuf)> {
     (!course.is_checkout()).then(|| ("CARGO_TARGET_DIR", course.work_folder().join("play")))
 }
 
@@ -63,8 +63,10 @@ fn build(course: &Course, package: &str) -> Result<PathBuf, Failure> {
     cargo.current_dir(course.root());
     cargo.args(["build", "--package", package]);
     cargo.arg("--message-format=json-render-diagnostics");
-    cargo.args((!std::io::stderr().is_terminal()).then_some("--quiet"));
-    cargo.envs(target_folder(course));
+    if !std::io::stderr().is_terminal() {
+        cargo.arg("--quiet");
+    }
+    cargo.envs(target_variable(course));
     let output = cargo.stderr(Stdio::inherit()).output().map_err(|error| {
         Failure::setup(format!(
             "cargo cannot be started: {error}; check your installation of Rust"
@@ -81,6 +83,8 @@ fn build(course: &Course, package: &str) -> Result<PathBuf, Failure> {
         })
 }
 
+/// Returns the exit code for a simulation that has ended. Its own codes go up to [`USAGE`], and
+/// anything else, such as a panic or a signal, counts as a fault of the course.
 pub fn exit_code(status: ExitStatus) -> u8 {
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     code.filter(|code| *code <= USAGE).unwrap_or(SETUP_FAULT)

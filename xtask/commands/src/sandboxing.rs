@@ -34,11 +34,13 @@ impl Confinement {
                 limited_machine: None,
                 note: Once::new(),
             }),
-            None => sandbox::probe().map(Self::within).map_err(Failure::setup),
+            None => sandbox::probe()
+                .map(Self::for_machine)
+                .map_err(Failure::setup),
         }
     }
 
-    fn within(machine: Capabilities) -> Self {
+    fn for_machine(machine: Capabilities) -> Self {
         Self {
             // If the machine supports no sandbox, choose `full`, which refuses to start. With
             // `off`, untrusted code would run unconfined.
@@ -105,8 +107,10 @@ impl Confinement {
                 "",
             ),
         };
-        let missing = self.limited_machine.iter().flat_map(|it| &it.missing);
-        let missing: Vec<String> = missing
+        let missing: Vec<String> = self
+            .limited_machine
+            .iter()
+            .flat_map(|machine| &machine.missing)
             .map(|lack| format!("  {}: {}; {}", lack.feature, lack.reason, lack.remedy))
             .collect();
         Failure::setup(format!(
@@ -140,15 +144,18 @@ pub(crate) fn profile_and_exercises(
         return Ok((confinement.profile, names));
     }
     if names.is_empty() {
-        names = candidates(course, arguments);
+        names = submitted_exercises(course, arguments);
     }
     if names.is_empty() {
         // No exercise was found in the submission. Grading will report why.
         return Ok((Profile::Full, names));
     }
-    let exercises = names.iter().filter_map(|name| course.exercise(name).ok());
-    let refused = exercises.filter(|exercise| !confinement.permits(&exercise.spec));
-    let refused: Vec<String> = refused.map(|exercise| exercise.name).collect();
+    let refused: Vec<String> = names
+        .iter()
+        .filter_map(|name| course.exercise(name).ok())
+        .filter(|exercise| !confinement.permits(&exercise.spec))
+        .map(|exercise| exercise.name)
+        .collect();
     if !refused.is_empty() {
         return Err(confinement.refusal(&refused));
     }
@@ -160,7 +167,7 @@ pub(crate) fn profile_and_exercises(
 
 /// Lists the exercises that the submission contains, in course order. Without a single submission,
 /// as when grading a class, it lists every exercise.
-fn candidates(course: &Course, arguments: &GradeArgs) -> Vec<String> {
+fn submitted_exercises(course: &Course, arguments: &GradeArgs) -> Vec<String> {
     let all = course.written().into_iter().map(str::to_owned);
     let Some(path) = &arguments.submission else {
         return all.collect();
@@ -182,7 +189,7 @@ mod tests {
     #[test]
     fn a_machine_without_any_sandbox_permits_nothing_and_never_falls_back_to_off() {
         let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
-        let confinement = Confinement::within(Capabilities {
+        let confinement = Confinement::for_machine(Capabilities {
             profiles: vec![Profile::Off],
             landlock_abi: 0,
             private_proc: false,

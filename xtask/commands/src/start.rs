@@ -16,18 +16,22 @@ pub fn run(to: &Path, host: &dyn Host) -> Result<u8, Failure> {
     // The workspace can rebuild a checkout's program with cargo. For any other program, it has to
     // remember the path of the executable.
     let is_built_by_cargo = host.version().is_none() && course.root().join("xtask").is_dir();
-    let path = (!is_built_by_cargo).then(std::env::current_exe).transpose();
-    let path = path
-        .map_err(|error| Failure::setup(format!("cannot find this program's own path: {error}")))?;
-    output::print(&starter::start::run(course, to, path).map_err(failure)?)?;
+    let program = if is_built_by_cargo {
+        None
+    } else {
+        Some(std::env::current_exe().map_err(|error| {
+            Failure::setup(format!("cannot find this program's own path: {error}"))
+        })?)
+    };
+    output::print(&starter::start::run(course, to, program).map_err(export_failure)?)?;
     Ok(SUCCESS)
 }
 
 pub fn write_solution(exercise: &str, to: &Path, host: &dyn Host) -> Result<u8, Failure> {
-    export::write_solution(Session::new(host)?.course(), exercise, to).map_err(failure)?;
+    export::write_solution(Session::new(host)?.course(), exercise, to).map_err(export_failure)?;
     Ok(SUCCESS)
 }
 
-pub fn failure(error: ExportError) -> Failure {
+pub fn export_failure(error: ExportError) -> Failure {
     Failure::usage_if(error.is_usage(), error)
 }

@@ -39,7 +39,7 @@ fn write_counts(report: &verify::Report, path: &Path) -> Result<(), Failure> {
     let counts: Value = report
         .exercises
         .iter()
-        .map(|it| (&it.exercise, json!({ "killed": it.counts.killed })))
+        .map(|result| (&result.exercise, json!({ "killed": result.counts.killed })))
         .collect();
     let file = Outlet::open(path).map_err(Failure::usage)?;
     file.write(&counts.to_string()).map_err(Failure::setup)

@@ -23,7 +23,7 @@ pub fn answer(root: &Path, arguments: &[OsString]) -> Option<ExitCode> {
     let manual = read(CHECKOUT_PAGE)?;
     let words: Vec<&str> = arguments
         .iter()
-        .map(|it| it.to_str())
+        .map(|argument| argument.to_str())
         .collect::<Option<_>>()?;
     let help_of = |verb| quoted_output(&manual, &format!("{verb} --help"));
 

@@ -73,7 +73,7 @@ fn is_xtask_built(root: &Path) -> bool {
 
 fn in_workspace(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchError> {
     let needs_grader = arguments.first().is_some_and(|verb| verb == "grade");
-    let program = match shared::commands(root, needs_grader) {
+    let program = match shared::find_or_build_commands(root, needs_grader) {
         Some(program) => program,
         None => cargo::build(root, &["--package=student"], &["student"])?,
     };

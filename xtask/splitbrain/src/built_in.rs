@@ -32,7 +32,7 @@ const LAST_USED_MARKER: &str = "used";
 
 /// Opens the embedded course, unpacking it first if necessary.
 pub fn course() -> Result<Course, Failure> {
-    let cache = cache()?;
+    let cache = cache_folder()?;
     let folder = cache.join(FOLDER);
     let root = folder.join("course");
     if !is_intact(&root) {
@@ -54,7 +54,7 @@ pub fn course() -> Result<Course, Failure> {
 }
 
 /// This program's folder in the user's cache.
-fn cache() -> Result<PathBuf, Failure> {
+fn cache_folder() -> Result<PathBuf, Failure> {
     let named = std::env::var_os("XDG_CACHE_HOME").map(PathBuf::from);
     let cache = match named.filter(|path| path.is_absolute()) {
         Some(cache) => cache,
@@ -103,19 +103,19 @@ fn unpack(cache: &Path, root: &Path) -> io::Result<()> {
     let folder = root
         .parent()
         .expect("the course lies in its version's folder");
-    let fresh = folder.join("unpacking");
-    if fresh.exists() {
+    let temporary = folder.join("unpacking");
+    if temporary.exists() {
         // An earlier process was killed while unpacking.
-        fs::remove_dir_all(&fresh)?;
+        fs::remove_dir_all(&temporary)?;
     }
-    fs::create_dir_all(&fresh)?;
-    tar::Archive::new(GzDecoder::new(PACKED)).unpack(fresh.join("course"))?;
+    fs::create_dir_all(&temporary)?;
+    tar::Archive::new(GzDecoder::new(PACKED)).unpack(temporary.join("course"))?;
     if root.exists() {
         // Discard the modified copy, because reports would attribute its results to this version.
-        fs::rename(root, fresh.join("changed"))?;
+        fs::rename(root, temporary.join("changed"))?;
     }
-    fs::rename(fresh.join("course"), root)?;
-    fs::remove_dir_all(&fresh)
+    fs::rename(temporary.join("course"), root)?;
+    fs::remove_dir_all(&temporary)
 }
 
 /// Creates a folder that only its owner can read, since it will hold hidden tests and solutions.

@@ -68,7 +68,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         .class
         .as_deref()
         .ok_or_else(|| Failure::usage("name the class with `--class DIR|ZIP`"))?;
-    let rules = rules(flags.rules.as_deref(), class)?;
+    let rules = read_rules(flags.rules.as_deref(), class)?;
     let rules_path = rules_path(flags.rules.as_deref(), class);
     let gradebook_path = flags
         .gradebook
@@ -127,7 +127,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     }
 
     // Write the output files.
-    let overwrite = upload::students(flags, &gradebook)?;
+    let overwrite = upload::students_to_overwrite(flags, &gradebook)?;
     let upload = upload::prepare(flags, &standings, rules, &overwrite, &mut gradebook)?;
     let notes = outputs.write(&Results {
         upload: upload.as_ref(),
@@ -211,6 +211,7 @@ impl Request<'_> {
 
         match outcome {
             Ok(Ok(run)) => Ok((run, gradebook)),
+            // The sandbox is too weak for some exercises, so they were refused.
             Ok(Err(refused)) => {
                 let mut failure = machine.0.refusal(&refused.exercises);
                 if !flags.results_of.is_empty() {
@@ -251,13 +252,17 @@ impl Request<'_> {
 /// Selects the standings of the exercises that `run` has graded.
 fn standings_of_run<'a>(all: &'a [Standings], run: &Run) -> Cow<'a, [Standings]> {
     let is_graded = |standings: &Standings| {
-        let mut exercises = run.exercises.iter();
-        exercises.any(|exercise| exercise.name == standings.exercise.name)
+        run.exercises
+            .iter()
+            .any(|exercise| exercise.name == standings.exercise.name)
     };
     if all.iter().all(is_graded) {
         Cow::Borrowed(all)
     } else {
-        all.iter().filter(|one| is_graded(one)).cloned().collect()
+        all.iter()
+            .filter(|standings| is_graded(standings))
+            .cloned()
+            .collect()
     }
 }
 
@@ -302,7 +307,7 @@ fn exit_code(run: &Run) -> u8 {
 }
 
 /// Reads the rules from the named file, or else from `class.toml` beside the class if it exists.
-pub fn rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
+pub fn read_rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
     let path = rules_path(named, class);
     if named.is_none() && !path.is_file() {
         return Ok(Rules::default());

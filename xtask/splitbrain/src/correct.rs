@@ -17,12 +17,12 @@ pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
         .course()
         .package_of(&arguments.exercise)
         .map_err(Failure::usage)?;
-    let mut gradebook = open(&arguments.gradebook)?;
+    let mut gradebook = open_existing_gradebook(&arguments.gradebook)?;
     let student = gradebook
         .student(&arguments.student)
         .map_err(Failure::usage)?;
 
-    let name = name(&student);
+    let name = name_or_id(&student);
     let message = match (arguments.points, &arguments.reason) {
         (Some(points), Some(reason)) => {
             let correction = Correction {
@@ -58,7 +58,7 @@ pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
 }
 
 /// Opens a gradebook, but fails instead of creating a new one.
-pub fn open(path: &Path) -> Result<Gradebook, Failure> {
+pub fn open_existing_gradebook(path: &Path) -> Result<Gradebook, Failure> {
     if !path.is_file() {
         return Err(Failure::usage(format!(
             "there is no gradebook {}; `grade` creates it next to the class's folder or zip, so \
@@ -69,7 +69,7 @@ pub fn open(path: &Path) -> Result<Gradebook, Failure> {
     Gradebook::open(path).map_err(Failure::usage)
 }
 
-fn name(student: &Student) -> String {
+fn name_or_id(student: &Student) -> String {
     match student.person.name.as_str() {
         "" => student
             .person

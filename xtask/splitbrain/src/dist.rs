@@ -70,15 +70,16 @@ fn pack(course: &Course, built: &Path, rust: &str, folder: &Path) -> io::Result<
     let program = fs::read(built)?;
     let licence = fs::read(course.root().join("LICENSE"))?;
     let start = how_to_start(&version, rust, &program);
-    let file = format!("splitbrain{}", std::env::consts::EXE_SUFFIX);
+    let executable = format!("splitbrain{}", std::env::consts::EXE_SUFFIX);
 
-    // Use fixed times and no owners, so that the archive is reproducible.
+    // Use fixed times, no owners and the operating system "unknown" (255), so that the archive is
+    // reproducible.
     let compressed = GzBuilder::new()
         .operating_system(255)
         .write(Vec::new(), Compression::best());
     let mut archive = tar::Builder::new(compressed);
     for (path, bytes, mode) in [
-        (file.as_str(), program.as_slice(), 0o755),
+        (executable.as_str(), program.as_slice(), 0o755),
         ("LICENSE", &licence, 0o644),
         ("START.txt", start.as_bytes(), 0o644),
     ] {
@@ -137,13 +138,15 @@ fn how_to_start(version: &str, rust: &str, program: &[u8]) -> String {
 
 /// Returns the minor version of glibc that the program requires, if it uses glibc.
 fn required_glibc(program: &[u8]) -> Option<u32> {
-    let places = program.windows(GLIBC_PREFIX.len()).enumerate();
-    let places = places.filter(|(_, bytes)| *bytes == GLIBC_PREFIX);
-    let minors = places.filter_map(|(place, _)| {
-        let rest = &program[place + GLIBC_PREFIX.len()..];
-        let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
-        std::str::from_utf8(&rest[..digits]).ok()?.parse().ok()
-    });
+    let minors = program
+        .windows(GLIBC_PREFIX.len())
+        .enumerate()
+        .filter(|(_, bytes)| *bytes == GLIBC_PREFIX)
+        .filter_map(|(place, _)| {
+            let rest = &program[place + GLIBC_PREFIX.len()..];
+            let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
+            std::str::from_utf8(&rest[..digits]).ok()?.parse().ok()
+        });
     minors.max()
 }
 

@@ -14,7 +14,7 @@ use grader::authoring::exam::Scope;
 use grader::deep_stack::on_a_deep_stack;
 use grader::output_file::Outlet;
 
-use crate::class::{beside, failure, rules};
+use crate::class::{beside, failure, read_rules};
 
 pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
@@ -38,7 +38,7 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
             exercises: std::slice::from_ref(&exercise.name),
             path,
             rosters: &arguments.roster,
-            rules: &rules(arguments.rules.as_deref(), path)?,
+            rules: &read_rules(arguments.rules.as_deref(), path)?,
             prefix: arguments.prefix.as_deref(),
         };
         on_a_deep_stack(|| exam.add_hand_ins(&class))
@@ -91,11 +91,14 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
         ExamError::OtherExam => other_exam(),
         error => Failure::setup(error),
     })?;
-    let lost = [&sheets, &key]
-        .into_iter()
-        .find(|it| papers.kept > 0 && !it.exists());
-    exam.notes
-        .extend(lost.map(|it| format!("{} was missing, and has been written again", it.display())));
+    if papers.kept > 0
+        && let Some(lost) = [&sheets, &key].into_iter().find(|path| !path.exists())
+    {
+        exam.notes.push(format!(
+            "{} was missing, and has been written again",
+            lost.display()
+        ));
+    }
 
     // Write the key first, so that a failure cannot leave a sheet without its answers.
     for (path, text) in [(&key, &papers.key), (&sheets, &papers.sheets)] {

@@ -15,7 +15,9 @@ use grader::output_file::Outlet;
 use platforms::grades::Filled;
 
 use crate::class::{self, beside, overlay_failure};
-use crate::outputs::{flavour, graded, open_optional, refuse_overwriting, report_file};
+use crate::outputs::{
+    OutputFile, flavour, graded_copy_path, open_optional, refuse_overwriting, report_file,
+};
 use crate::{correct, upload};
 
 /// Writes the marks to the table `to`, and into the file of `--grades`.
@@ -24,7 +26,7 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
         .gradebook
         .clone()
         .unwrap_or_else(|| "gradebook.db".into());
-    let mut gradebook = correct::open(&gradebook_path)?;
+    let mut gradebook = correct::open_existing_gradebook(&gradebook_path)?;
     let (rules, rules_path) = read_rules(arguments, &gradebook_path)?;
     refuse_overwriting(arguments, &gradebook_path, &rules_path, &rules)?;
     let table = Outlet::open(to).map_err(Failure::usage)?;
@@ -36,16 +38,18 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
     let course = overlays.course().map_err(overlay_failure)?;
 
     // Store the roster and the upload records only if every file is accepted.
-    let upload = open_optional(arguments.grades.as_deref().map(graded))?;
+    let upload = open_optional(arguments.grades.as_deref().map(graded_copy_path))?;
     let (term, filled) = gradebook
-        .all_or_nothing(|gradebook| compute(arguments, gradebook, &course, &rules, &rules_path))
+        .all_or_nothing(|gradebook| {
+            compute_marks(arguments, gradebook, &course, &rules, &rules_path)
+        })
         .map_err(|error| class::failure(error.into()))??;
 
     // Write the files, and then print the summary.
     let mut message = term.summary();
     let what = "the marks, each with its explanation";
     report_file(&mut message, to, what, &term.notes_on_table());
-    if let (Some((path, outlet)), Some(filled)) = (upload, filled) {
+    if let (Some(OutputFile { path, outlet }), Some(filled)) = (upload, filled) {
         outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
         let what = format!("{} marks, ready to upload", filled.filled);
         report_file(&mut message, &path, &what, &filled.notes);
@@ -77,7 +81,7 @@ fn read_rules(arguments: &ClassArgs, gradebook: &Path) -> Result<(Rules, PathBuf
 }
 
 /// Computes the marks, and fills them into the file of `--grades` if there is one.
-fn compute<'a>(
+fn compute_marks<'a>(
     arguments: &ClassArgs,
     gradebook: &mut Gradebook,
     course: &Course,
@@ -112,7 +116,7 @@ fn fill(
     arguments: &ClassArgs,
     gradebook: &mut Gradebook,
 ) -> Result<Filled, Failure> {
-    let overwrite = upload::students(arguments, gradebook)?;
+    let overwrite = upload::students_to_overwrite(arguments, gradebook)?;
     let mut records = gradebook
         .upload_records(Term::RECORDS)
         .map_err(Failure::setup)?;

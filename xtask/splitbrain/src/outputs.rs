@@ -16,11 +16,17 @@ use platforms::grades::{Flavour, Note};
 /// The requested output files, which have been checked to be writable.
 pub struct Outputs<'a> {
     arguments: &'a ClassArgs,
-    html: Option<(PathBuf, Outlet)>,
+    html: Option<OutputFile>,
     similar: Vec<Similarity>,
-    csv: Option<(PathBuf, Outlet)>,
-    junit: Option<(PathBuf, Outlet)>,
-    graded: Option<(PathBuf, Outlet)>,
+    csv: Option<OutputFile>,
+    junit: Option<OutputFile>,
+    graded: Option<OutputFile>,
+}
+
+pub struct OutputFile {
+    /// The path as the user gave it, for messages.
+    pub path: PathBuf,
+    pub outlet: Outlet,
 }
 
 /// The data that goes into the output files.
@@ -49,7 +55,7 @@ impl<'a> Outputs<'a> {
             html: open_optional(arguments.html.clone())?,
             csv: open_optional(arguments.csv.clone())?,
             junit: open_optional(arguments.junit.clone())?,
-            graded: open_optional(arguments.grades.as_deref().map(graded))?,
+            graded: open_optional(arguments.grades.as_deref().map(graded_copy_path))?,
         })
     }
 
@@ -63,26 +69,26 @@ impl<'a> Outputs<'a> {
         };
         let mut message = String::new();
 
-        if let Some((path, outlet)) = &self.html {
+        if let Some(OutputFile { path, outlet }) = &self.html {
             let asked = match results.run.exercises.as_slice() {
                 [one] => one.name.as_str(),
                 _ => "",
             };
-            let all = Reports {
+            let enrolled = Reports {
                 gradebook,
                 standings: results.current,
             };
-            let overview = all.overview(results.title, asked, &results.run.questions);
+            let overview = enrolled.overview(results.title, asked, &results.run.questions);
             let mut overview = overview.map_err(Failure::setup)?;
             overview.without_names = self.arguments.without_names;
             overview.similar.clone_from(&self.similar);
             outlet
-                .write_with(|file| all.write_page(&overview, file))
+                .write_with(|file| enrolled.write_page(&overview, file))
                 .map_err(Failure::setup)?;
             report_file(&mut message, path, "an overview of the class", &[]);
         }
 
-        if let Some((path, outlet)) = &self.csv {
+        if let Some(OutputFile { path, outlet }) = &self.csv {
             let flavour = flavour(self.arguments);
             let table =
                 tables::csv_of_gradebook(gradebook, results.all, flavour, &results.rules.zone());
@@ -91,7 +97,7 @@ impl<'a> Outputs<'a> {
             report_file(&mut message, path, "a table of all grades", &[]);
         }
 
-        if let Some((path, outlet)) = &self.junit {
+        if let Some(OutputFile { path, outlet }) = &self.junit {
             outlet
                 .write_with(|file| reports.write_junit(file))
                 .map_err(Failure::setup)?;
@@ -115,7 +121,7 @@ impl<'a> Outputs<'a> {
             report_file(&mut message, folder, "feedback for every student", &notes);
         }
 
-        if let (Some(upload), Some((path, outlet))) = (results.upload, &self.graded) {
+        if let (Some(upload), Some(OutputFile { path, outlet })) = (results.upload, &self.graded) {
             let filled = &upload.as_ref().map_err(Failure::usage)?.filled;
             outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
             let what = format!("{} grades, ready to upload", filled.filled);
@@ -126,12 +132,12 @@ impl<'a> Outputs<'a> {
 }
 
 /// Opens an output file, if one was requested.
-pub fn open_optional(path: Option<PathBuf>) -> Result<Option<(PathBuf, Outlet)>, Failure> {
+pub fn open_optional(path: Option<PathBuf>) -> Result<Option<OutputFile>, Failure> {
     let Some(path) = path else {
         return Ok(None);
     };
     let outlet = Outlet::open(&path).map_err(Failure::usage)?;
-    Ok(Some((path, outlet)))
+    Ok(Some(OutputFile { path, outlet }))
 }
 
 /// Fails if an output would replace another output, an input, or the `gradebook`.
@@ -148,20 +154,29 @@ pub fn refuse_overwriting(
     files.reads("--results-of", &arguments.results_of);
     files.reads(
         "--similar",
-        arguments.similar.as_ref().map(|it| it.join("pairs.json")),
+        arguments
+            .similar
+            .as_ref()
+            .map(|folder| folder.join("pairs.json")),
     );
     files.reads("--gradebook", [gradebook]);
     files.reads("--rules", [rules_path]);
     if let Some(scheme) = rules.scheme() {
         let folder = rules_path.with_file_name("");
-        let columns = scheme.columns.values().filter_map(|it| it.file.as_ref());
+        let columns = scheme
+            .columns
+            .values()
+            .filter_map(|column| column.file.as_ref());
         files.reads(
             "a column of the final marks",
             columns.map(|file| folder.join(file)),
         );
     }
 
-    files.writes("--grades", arguments.grades.as_deref().map(graded));
+    files.writes(
+        "--grades",
+        arguments.grades.as_deref().map(graded_copy_path),
+    );
     files.writes("--final", arguments.final_marks.as_ref());
     files.writes("--html", arguments.html.as_ref());
     files.writes("--csv", arguments.csv.as_ref());
@@ -189,7 +204,7 @@ pub fn report_file(message: &mut String, path: &Path, what: &str, notes: &[Note]
 }
 
 /// Returns the path for the filled-in copy of a downloaded file.
-pub fn graded(file: &Path) -> PathBuf {
+pub fn graded_copy_path(file: &Path) -> PathBuf {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
     file.with_file_name(format!("{stem}-graded.csv"))
 }
@@ -198,14 +213,14 @@ pub fn graded(file: &Path) -> PathBuf {
 mod tests {
     use std::path::Path;
 
-    use super::graded;
+    use super::graded_copy_path;
 
     #[test]
     fn the_downloaded_file_is_never_overwritten() {
-        let path = graded(Path::new("in/Grades-HW1.csv"));
+        let path = graded_copy_path(Path::new("in/Grades-HW1.csv"));
         assert_eq!(path, Path::new("in/Grades-HW1-graded.csv"));
         assert_eq!(
-            graded(Path::new("grades.xls")),
+            graded_copy_path(Path::new("grades.xls")),
             Path::new("grades-graded.csv")
         );
     }

@@ -12,6 +12,9 @@ const LOG_INTERVAL: Duration = Duration::from_secs(60);
 /// The estimate ignores this many submissions at the start, which wait for dependencies to build.
 const WARM_UP: usize = 4;
 
+/// Moves the cursor to the start of the line, and erases the line.
+const CLEAR_LINE: &str = "\r\x1b[2K";
+
 /// A progress line, which is overwritten in place on a terminal.
 pub struct Line {
     on_terminal: bool,
@@ -56,11 +59,11 @@ impl Line {
         let mut out = std::io::stderr().lock();
         if self.on_terminal {
             let end = if progress.done == progress.of {
-                "\r\x1b[2K"
+                CLEAR_LINE
             } else {
                 ""
             };
-            let _ = write!(out, "\r\x1b[2K{text}{end}").and_then(|()| out.flush());
+            let _ = write!(out, "{CLEAR_LINE}{text}{end}").and_then(|()| out.flush());
         } else if state.written.elapsed() >= LOG_INTERVAL {
             let _ = writeln!(out, "{text}");
             state.written = Instant::now();
@@ -72,8 +75,10 @@ impl Line {
 fn time_left(progress: Progress, passed: Duration) -> Option<Duration> {
     let measured = progress.done.checked_sub(WARM_UP)?;
     let remaining = progress.of - progress.done;
-    (progress.ran > 0 && measured > 0 && remaining > 0)
-        .then(|| passed.mul_f64(remaining as f64 / measured as f64))
+    if progress.ran == 0 || measured == 0 || remaining == 0 {
+        return None;
+    }
+    Some(passed.mul_f64(remaining as f64 / measured as f64))
 }
 
 #[cfg(test)]

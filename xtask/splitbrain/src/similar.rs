@@ -8,7 +8,7 @@ use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 
-use crate::class::{beside, rules, usage_or_setup};
+use crate::class::{beside, read_rules, usage_or_setup};
 
 pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
@@ -17,7 +17,7 @@ pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {
         exercises: &arguments.exercises,
         path: &arguments.class,
         rosters: &arguments.roster,
-        rules: &rules(arguments.rules.as_deref(), &arguments.class)?,
+        rules: &read_rules(arguments.rules.as_deref(), &arguments.class)?,
         prefix: arguments.prefix.as_deref(),
     };
     let to = match &arguments.to {

@@ -11,7 +11,10 @@ use platforms::download::Platform;
 use platforms::grades::Records;
 
 /// Resolves `--overwrite` and `--overwrite-all` to the students whose grades may be replaced.
-pub fn students(arguments: &ClassArgs, gradebook: &Gradebook) -> Result<Overwrite, Failure> {
+pub fn students_to_overwrite(
+    arguments: &ClassArgs,
+    gradebook: &Gradebook,
+) -> Result<Overwrite, Failure> {
     if arguments.overwrite_all {
         return Ok(Overwrite::All);
     }
@@ -20,11 +23,10 @@ pub fn students(arguments: &ClassArgs, gradebook: &Gradebook) -> Result<Overwrit
     let students = arguments
         .overwrite
         .iter()
-        .map(|id| match directory.find(id) {
-            Ok(student) => Ok(student.key),
-            Err(error) => Err(Failure::usage(format!("--overwrite: {error}"))),
-        });
-    Ok(Overwrite::Students(students.collect::<Result<_, _>>()?))
+        .map(|id| directory.find(id).map(|student| student.key))
+        .collect::<Result<_, _>>()
+        .map_err(|error| Failure::usage(format!("--overwrite: {error}")))?;
+    Ok(Overwrite::Students(students))
 }
 
 /// Checks the flags that can only be validated once the submissions and students are known.
@@ -39,7 +41,7 @@ pub fn check(arguments: &ClassArgs, run: &Run, gradebook: &Gradebook) -> Result<
             exercises: names.collect::<Vec<_>>().join(", "),
         }));
     }
-    students(arguments, gradebook).map(drop)
+    students_to_overwrite(arguments, gradebook).map(drop)
 }
 
 /// Fills in the file of `--grades`. The inner error says why that file cannot take the grades.
@@ -63,9 +65,12 @@ pub fn prepare(
         if arguments.feedback.is_none() || records.is_empty() {
             return Ok(None);
         }
-        let rosters = arguments.roster.iter();
-        let mut uploads = rosters.flat_map(|roster| fill(roster, None, &mut records.clone()));
-        let worksheet = uploads.find(|upload| upload.destination == Platform::Moodle);
+        // A roster that cannot take grades is only a list of participants.
+        let worksheet = arguments
+            .roster
+            .iter()
+            .filter_map(|roster| fill(roster, None, &mut records.clone()).ok())
+            .find(|upload| upload.destination == Platform::Moodle);
         return Ok(worksheet.map(Ok));
     };
 

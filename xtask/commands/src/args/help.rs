@@ -95,7 +95,11 @@ fn grouped_commands(command: &Command) -> String {
             .iter()
             .filter_map(|name| command.find_subcommand(name));
         let mut group = Command::new("group")
-            .subcommands(verbs.zip(0..).map(|(it, at)| it.clone().display_order(at)))
+            .subcommands(
+                verbs
+                    .zip(0..)
+                    .map(|(verb, order)| verb.clone().display_order(order)),
+            )
             .subcommand_help_heading(heading)
             .disable_help_flag(true)
             .disable_help_subcommand(true)
