@@ -62,7 +62,7 @@ pub(super) struct Heading {
     /// versions.
     kind: Option<FindingKind>,
     /// The finding's heading. This may be a policy rule, an item or a compiler error code, such as
-    /// `no-process` or `E0308`.
+    /// `process` or `E0308`.
     subject: String,
 }
 

@@ -204,7 +204,7 @@ pub struct Row {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Finding {
     /// The finding's heading. This may be a policy rule, an item or a compiler error code, such as
-    /// `no-process` or `E0308`.
+    /// `process` or `E0308`.
     #[serde(flatten, with = "finding_kind")]
     #[cfg_attr(feature = "schema", schemars(with = "finding_kind::Heading"))]
     pub subject: String,
