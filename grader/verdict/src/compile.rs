@@ -92,7 +92,7 @@ pub fn compile(
 ) -> Result<Compiled, CompileError> {
     let name = format!("tests{}", std::env::consts::EXE_SUFFIX);
     let binary = Binary::reserve(work_folder, &name)?;
-    let command = command(recipe, staged, Kind::Program, &binary.path);
+    let command = staged_command(recipe, staged, CrateType::Program, &binary.path);
     let command = without_proc::adapt(command, recipe, profile);
     let output = slots::COMPILERS.run(|| command.run(profile))?;
     if output.success() && binary.path.exists() {
@@ -101,15 +101,15 @@ pub fn compile(
     if let Some(path) = recipe.lost_library() {
         return Err(CompileError::lost(path));
     }
-    let found = diagnostics::read(&output.stderr.text, staged);
-    if let Some(ours) = found.iter().find(|found| found.is_about_a_library()) {
-        return Err(CompileError::Dependency(ours.message.clone()));
+    let errors = diagnostics::read(&output.stderr.text, staged);
+    if let Some(error) = errors.iter().find(|error| error.is_about_a_library()) {
+        return Err(CompileError::Dependency(error.message.clone()));
     }
-    if let Some(ours) = found.iter().find(|found| found.is_about_the_machine()) {
-        return Err(CompileError::Compiler(ours.to_string()));
+    if let Some(error) = errors.iter().find(|error| error.is_about_the_machine()) {
+        return Err(CompileError::Compiler(error.to_string()));
     }
-    if !found.is_empty() {
-        return Ok(Compiled::Rejected(found));
+    if !errors.is_empty() {
+        return Ok(Compiled::Rejected(errors));
     }
     why_stopped(&output).map(Compiled::Stopped)
 }
@@ -123,7 +123,7 @@ pub(crate) fn for_replay(
 ) -> Result<bool, CompileError> {
     let folder = to.parent().expect("what is compiled lies in a folder");
     std::fs::create_dir_all(folder).map_err(|error| CompileError::io(folder, &error))?;
-    let command = command(recipe, staged, Kind::Program, to);
+    let command = staged_command(recipe, staged, CrateType::Program, to);
     let command = command.args(["--cfg=splitbrain_replay", "-Cdebuginfo=2", "-Cstrip=none"]);
     Ok(command.run(Profile::Off)?.success())
 }
@@ -131,7 +131,7 @@ pub(crate) fn for_replay(
 /// Compiles staged sources of the course itself into the library `to`. On failure, returns the
 /// compiler's first error.
 pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Result<(), String> {
-    let command = command(recipe, staged, Kind::Library, to);
+    let command = staged_command(recipe, staged, CrateType::Library, to);
     let command = command.args(tuning::library_passes(&recipe.arguments).iter().copied());
     let output = slots::COMPILERS.run(|| command.run(Profile::Off));
     let output = output.map_err(|error| error.to_string())?;
@@ -139,17 +139,21 @@ pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Result<(),
         return Ok(());
     }
     let errors = diagnostics::read(&output.stderr.text, staged);
-    let ending = || format!("rustc ended with {:?}", output.ending);
-    Err(errors.first().map_or_else(ending, ToString::to_string))
+    Err(match errors.first() {
+        Some(error) => error.to_string(),
+        None => format!("rustc ended with {:?}", output.ending),
+    })
 }
 
 /// The type of crate to build.
 #[derive(Clone, Copy)]
-enum Kind {
+enum CrateType {
     Program,
     Library,
 }
 
+/// Explains why the compiler ended without reporting an error in the sources. Fails if the sources
+/// cannot have been the cause.
 fn why_stopped(output: &Output) -> Result<String, CompileError> {
     let why = match output.ending {
         Ending::TimedOut | Ending::CpuExhausted => "did not finish in time",
@@ -165,8 +169,8 @@ fn why_stopped(output: &Output) -> Result<String, CompileError> {
     Ok(format!("the compiler {why} on these sources"))
 }
 
-fn command(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Command {
-    compiler(recipe, staged.folder(), to).args(arguments(recipe, staged, kind, to))
+fn staged_command(recipe: &Recipe, staged: &Staged, kind: CrateType, to: &Path) -> Command {
+    bare_command(recipe, staged.folder(), to).args(arguments(recipe, staged, kind, to))
 }
 
 /// Five times the compiler's limit of processor time, so that a busy machine does not stop a build
@@ -175,7 +179,7 @@ const COMPILER_DEADLINE: Duration = Duration::from_secs(300);
 
 /// Returns a compiler command without arguments. It runs in the folder `sources`, and may write to
 /// the folder that contains `to`.
-fn compiler(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
+fn bare_command(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
     let folder = to.parent().expect("what is compiled lies in a folder");
     let mut command = Command::new(&recipe.rustc)
         .env("TMPDIR", folder.display().to_string())
@@ -207,10 +211,10 @@ fn compiler(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
 
 /// Returns the compiler's arguments. The crate is built with the grader's own `main` instead of
 /// libtest, because a submission could fake a test runner's output.
-fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Vec<String> {
+fn arguments(recipe: &Recipe, staged: &Staged, kind: CrateType, to: &Path) -> Vec<String> {
     let (name, crate_type) = match kind {
-        Kind::Program => (recipe.crate_name.as_str(), "bin"),
-        Kind::Library => ("instances", "rlib"),
+        CrateType::Program => (recipe.crate_name.as_str(), "bin"),
+        CrateType::Library => ("instances", "rlib"),
     };
     let mut arguments = vec![
         "--crate-name".to_owned(),
@@ -241,14 +245,12 @@ fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Vec<Str
     // If the tests compare with the reference, the recipe links the exercise's own crate. Give that
     // crate its random name.
     let own = format!("{}=", recipe.crate_name);
-    let renamed = recipe.arguments.iter().map(|argument| {
-        let library = argument.strip_prefix(&own);
-        library.map_or_else(
-            || argument.clone(),
-            |library| format!("{}={library}", staged.reference),
-        )
-    });
-    arguments.extend(renamed);
+    for argument in &recipe.arguments {
+        arguments.push(match argument.strip_prefix(&own) {
+            Some(library) => format!("{}={library}", staged.reference),
+            None => argument.clone(),
+        });
+    }
     arguments.extend(staged.remap_arguments());
     arguments
 }

@@ -106,13 +106,16 @@ impl HandIn {
                 candidates,
             } => SubmissionError::Ambiguous {
                 exercise,
-                candidates: candidates.iter().map(|folder| self.at(folder)).collect(),
+                candidates: candidates
+                    .iter()
+                    .map(|folder| self.full_path(folder))
+                    .collect(),
             },
             error => error,
         })?;
         Ok(Submission {
             origin: self.path.clone(),
-            folder: self.at(Path::new(&candidate.folder)),
+            folder: self.full_path(Path::new(&candidate.folder)),
             ignored: unused::unused_files(&self.listing, &candidate, &files),
             files,
         })
@@ -139,7 +142,7 @@ impl HandIn {
         exercise: &str,
         known: &[Entry],
     ) -> Result<Files, SubmissionError> {
-        if candidate::all(&self.listing).is_empty() {
+        if candidate::find_crates(&self.listing).is_empty() {
             return tests_alone::read(&self.listing);
         }
         match self.test_files(exercise, known) {
@@ -148,7 +151,7 @@ impl HandIn {
         }
     }
 
-    fn at(&self, inner: &Path) -> PathBuf {
+    fn full_path(&self, inner: &Path) -> PathBuf {
         // Join the components one by one, so that the path has no trailing separator.
         self.path.iter().chain(inner.iter()).collect()
     }
@@ -187,7 +190,7 @@ fn list(path: &Path) -> Result<Listing, SubmissionError> {
         if file != path {
             return Err(SubmissionError::NoSuchPath(path.to_owned()));
         }
-        return Ok(single(file));
+        return Ok(list_single_file(file));
     }
     let listing = archive::list(file)?;
     let inner = path.strip_prefix(file).unwrap_or(Path::new(""));
@@ -202,7 +205,7 @@ fn list(path: &Path) -> Result<Listing, SubmissionError> {
 }
 
 /// Treats a single source file as the library's `lib.rs`.
-fn single(file: &Path) -> Listing {
+fn list_single_file(file: &Path) -> Listing {
     let mut listing = Listing::named(file);
     let content = Content::Disk(file.to_owned());
     let place = "lib.rs".to_owned();

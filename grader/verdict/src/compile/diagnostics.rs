@@ -188,31 +188,41 @@ pub struct CrateError {
 }
 
 /// Parses all errors from the compiler's JSON output for the crate made of `files`.
-pub(super) fn of_crate(stderr: &str, files: &Files) -> Vec<CrateError> {
-    let places = |span: &Span| -> Vec<Place> {
-        let places = span.with_calls().filter_map(|span| {
-            let file = resolve_path("", &span.file_name).filter(|it| files.contains_key(it))?;
+pub(super) fn read_crate_errors(stderr: &str, files: &Files) -> Vec<CrateError> {
+    errors(stderr)
+        .map(|message| crate_error(&message, files))
+        .collect()
+}
+
+fn crate_error(message: &Message, files: &Files) -> CrateError {
+    let mut spans: Vec<&Span> = message.spans.iter().collect();
+    spans.sort_by_key(|span| !span.is_primary);
+    let label = spans.first().and_then(|span| span.label.as_ref());
+    spans.extend(message.children.iter().flat_map(|note| &note.spans));
+    CrateError {
+        places: spans
+            .iter()
+            .map(|span| places_in(files, span))
+            .find(|places| !places.is_empty())
+            .unwrap_or_default(),
+        message: match label {
+            Some(label) if label.starts_with("expected ") => {
+                format!("{}: {label}", message.message)
+            }
+            _ => message.message.clone(),
+        },
+        code: message.code.as_ref().map(|code| code.code.clone()),
+    }
+}
+
+/// Returns the locations of `span` and of its macro calls, except for those outside `files`.
+fn places_in(files: &Files, span: &Span) -> Vec<Place> {
+    span.with_calls()
+        .filter_map(|span| {
+            let file = resolve_path("", &span.file_name).filter(|path| files.contains_key(path))?;
             Some(Place::new(&file, span.line_start, span.column_start))
-        });
-        places.collect()
-    };
-    let error = |message: Message| {
-        let notes = message.children.iter().flat_map(|note| &note.spans);
-        let mut spans: Vec<&Span> = message.spans.iter().collect();
-        spans.sort_by_key(|span| !span.is_primary);
-        let label = spans.first().and_then(|span| span.label.as_ref());
-        let label = label.filter(|label| label.starts_with("expected "));
-        let mut found = spans.iter().copied().chain(notes).map(places);
-        CrateError {
-            places: found.find(|it| !it.is_empty()).unwrap_or_default(),
-            message: match label {
-                Some(label) => format!("{}: {label}", message.message),
-                None => message.message.clone(),
-            },
-            code: message.code.as_ref().map(|code| code.code.clone()),
-        }
-    };
-    errors(stderr).map(error).collect()
+        })
+        .collect()
 }
 
 /// Returns whether a message is only the compiler's closing count of errors.
@@ -234,7 +244,7 @@ impl Reader<'_> {
         let labelled = label
             .as_ref()
             .is_some_and(|label| label.starts_with("expected "));
-        let text = match types(message) {
+        let text = match mismatched_types(message) {
             Some(types) if shows_types && !labelled => format!("{} ({types})", message.message),
             _ => message.message.clone(),
         };
@@ -248,11 +258,13 @@ impl Reader<'_> {
             unlinked: if in_submission { unlinked } else { None },
             label,
             // A suggestion about a hidden test would reveal its code.
-            help: in_submission.then(|| help(message)).flatten(),
+            help: if in_submission { help(message) } else { None },
             side,
         }
     }
 
+    /// Returns the part of the crate that the error is in. For an error in the submission, it also
+    /// returns the label at that location.
     fn side(&self, message: &Message) -> (Side, Option<String>) {
         let primary = || message.spans.iter().filter(|span| span.is_primary);
         let others = || message.spans.iter().filter(|span| !span.is_primary);
@@ -296,10 +308,10 @@ impl Reader<'_> {
     /// finds one.
     fn in_submission(&self, span: &Span) -> Option<(Side, Option<String>)> {
         span.with_calls()
-            .find_map(|span| Some((self.at(span)?, span.label.clone())))
+            .find_map(|span| Some((self.student_side(span)?, span.label.clone())))
     }
 
-    fn at(&self, span: &Span) -> Option<Side> {
+    fn student_side(&self, span: &Span) -> Option<Side> {
         let file = Staged::student_file(&span.file_name)?;
         let insertion = &self.staged.insertion;
         let is_root = file == rules::source::ROOT_FILE;
@@ -333,14 +345,15 @@ fn without_insertion(line: &str, column: usize, width: usize) -> String {
 }
 
 fn help(message: &Message) -> Option<String> {
-    let mut children = message.children.iter();
-    children
+    message
+        .children
+        .iter()
         .find(|child| child.level == "help" && !unlinked::is_about_a_manifest(&child.message))
         .map(|child| child.message.clone())
 }
 
 /// Returns the compiler's note about mismatched types as one line, if it is short enough.
-fn types(message: &Message) -> Option<String> {
+fn mismatched_types(message: &Message) -> Option<String> {
     message
         .children
         .iter()

@@ -16,7 +16,7 @@ const RECORDING_VERSION: u8 = 4;
 /// Hashes everything that could change how an exercise is compiled: the compiler, the manifests,
 /// the exercise's part of the lock file, and the sources of the workspace packages that it depends
 /// on.
-pub(super) fn of(
+pub(super) fn compute(
     course: &Course,
     exercise: &Exercise,
     compiler: &str,
@@ -67,12 +67,14 @@ fn shared_settings(manifest: &str, lines: &[&str]) -> String {
             .iter()
             .filter_map(|line| line.strip_prefix("name = \"")?.strip_suffix('"'))
             .collect();
-        let is_other = |(name, item): (&str, &Item)| {
-            let package = item.get("package").and_then(Item::as_str);
-            (!names.contains(package.unwrap_or(name))).then(|| name.to_owned())
-        };
-        let others: Vec<String> = shared.iter().filter_map(is_other).collect();
-        for name in others {
+        let mut unused = Vec::new();
+        for (name, item) in shared.iter() {
+            let package = item.get("package").and_then(Item::as_str).unwrap_or(name);
+            if !names.contains(package) {
+                unused.push(name.to_owned());
+            }
+        }
+        for name in unused {
             shared.remove(&name);
         }
     }

@@ -21,7 +21,7 @@ struct Package<'a> {
 /// parser.
 pub(super) fn lines_about<'a>(lock: &'a str, root: &str) -> Vec<&'a str> {
     let mut by_name: BTreeMap<&str, Vec<Package<'_>>> = BTreeMap::new();
-    for package in lock.split("[[package]]").skip(1).map(package) {
+    for package in lock.split("[[package]]").skip(1).map(parse_package) {
         by_name.entry(package.name).or_default().push(package);
     }
     if !by_name.contains_key(root) {
@@ -46,7 +46,7 @@ pub(super) fn lines_about<'a>(lock: &'a str, root: &str) -> Vec<&'a str> {
     lines
 }
 
-fn package(text: &str) -> Package<'_> {
+fn parse_package(text: &str) -> Package<'_> {
     let mut package = Package::default();
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
         package.lines.push(line);

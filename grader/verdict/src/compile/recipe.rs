@@ -56,7 +56,7 @@ impl Recipe {
     /// No submission is involved, so this is never the student's fault.
     pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, CompileError> {
         let toolchain = Toolchain::find()?;
-        let fingerprint = fingerprint::of(course, exercise, &toolchain.version)?;
+        let fingerprint = fingerprint::compute(course, exercise, &toolchain.version)?;
         let cache = Cache::new(&course.work_folder(), "recipes");
         if let Some(recipe) = cache.get::<Self>(&exercise.name, &fingerprint)
             && libraries::are_untouched(&recipe.libraries)
@@ -144,17 +144,17 @@ impl Recipe {
         std::fs::create_dir_all(&folder).map_err(|error| CompileError::io(&folder, &error))?;
         let tuning = Tuning::of(toolchain);
         let build = || record::build(course, exercise, toolchain, &tuning, &folder);
-        let tried = |build: &Build| {
+        let checked_recipe = |build: &Build| {
             let recipe = Self::from_build(build, exercise, toolchain, &tuning, fingerprint)?;
             usable::check(&recipe, &course.work_folder()).map(|()| recipe)
         };
         let first = build()?;
-        match tried(&first) {
+        match checked_recipe(&first) {
             Err(error) if error.is_damage() => {
                 libraries::remove(&first.libraries);
-                tried(&build()?)
+                checked_recipe(&build()?)
             }
-            tried => tried,
+            result => result,
         }
     }
 
@@ -168,7 +168,7 @@ impl Recipe {
         let Some(call) = &build.call else {
             return Err(CompileError::Dependencies {
                 exercise: exercise.name.clone(),
-                said: build.said.clone(),
+                said: build.stderr_tail.clone(),
             });
         };
         let mut arguments = kept_arguments(&call.arguments);

@@ -185,7 +185,7 @@ fn origins(real_home: Option<PathBuf>, root: &Path) -> DocumentMut {
                 .iter()
                 .filter(|(name, _)| ORIGIN_TABLES.contains(name))
             {
-                add(merged.as_table_mut(), name, item, base);
+                merge_setting(merged.as_table_mut(), name, item, base);
             }
         }
     }
@@ -193,14 +193,14 @@ fn origins(real_home: Option<PathBuf>, root: &Path) -> DocumentMut {
 }
 
 /// Adds a setting unless `table` already has it, and resolves its paths against `base`.
-fn add(table: &mut Table, name: &str, item: &Item, base: &Path) {
+fn merge_setting(table: &mut Table, name: &str, item: &Item, base: &Path) {
     if let Some(inner) = item.as_table_like() {
         let entry = table
             .entry(name)
             .or_insert_with(|| Item::Table(Table::new()));
         if let Some(known) = entry.as_table_mut() {
             for (name, item) in inner.iter() {
-                add(known, name, item, base);
+                merge_setting(known, name, item, base);
             }
         }
     } else if !table.contains_key(name) {

@@ -12,7 +12,7 @@ use sandbox::Profile;
 use super::diagnostics::{self, CrateError, LIBRARY_ERROR_CODES};
 use super::error::CompileError;
 use super::recipe::Recipe;
-use super::{Binary, compiler, slots, why_stopped, without_proc};
+use super::{Binary, bare_command, slots, why_stopped, without_proc};
 use crate::stage::{self, Names};
 
 /// The library's sources get their own folder, so that a location in them is never mistaken for one
@@ -51,7 +51,9 @@ impl CrateCompiler<'_> {
     pub fn library(&self, files: &Files, names: &Names) -> Result<CompiledCrate, CompileError> {
         let in_folder = |path: &str| format!("{LIBRARY_FOLDER}/{path}");
         let files = stage::with_selector(files, names);
-        let files = files.into_iter().map(|(it, text)| (in_folder(&it), text));
+        let files = files
+            .into_iter()
+            .map(|(path, text)| (in_folder(&path), text));
         let name = &self.recipe.crate_name;
         let arguments = [
             &in_folder(ROOT_FILE),
@@ -79,15 +81,16 @@ impl CrateCompiler<'_> {
         root: &str,
         files: &Files,
     ) -> Result<CompiledCrate, CompileError> {
-        let said = match self.compile_tests(library, root, files) {
+        let why = match self.compile_tests(library, root, files) {
             Err(CompileError::Compiler(_)) => "the compiler or the linker failed on these sources",
             Err(CompileError::Stage(_)) => {
                 "the test files cannot be written to disk under these names"
             }
             compiled => return compiled,
         };
+        // Blame the tests only if an empty test crate does compile.
         match self.compile_tests(library, "control.rs", &Files::new())? {
-            CompiledCrate::Binary(_) => Ok(CompiledCrate::Stopped(said.to_owned())),
+            CompiledCrate::Binary(_) => Ok(CompiledCrate::Stopped(why.to_owned())),
             failure => Err(CompileError::Compiler(format!("{failure:?}"))),
         }
     }
@@ -128,7 +131,7 @@ impl CrateCompiler<'_> {
     ) -> Result<CompiledCrate, CompileError> {
         let sources = stage::lay_out(&self.work_folder.join("stage"), files)?;
         let binary = Binary::reserve(self.work_folder, output)?;
-        let mut command = compiler(self.recipe, sources.path(), &binary.path)
+        let mut command = bare_command(self.recipe, sources.path(), &binary.path)
             .args(arguments.iter().copied())
             .args(self.recipe.arguments_without_reference())
             .args(["--error-format=json", "-Cembed-bitcode=no", "-Cdebuginfo=0"])
@@ -145,7 +148,7 @@ impl CrateCompiler<'_> {
         if let Some(path) = self.recipe.lost_library() {
             return Err(CompileError::lost(path));
         }
-        let mut errors = diagnostics::of_crate(&output.stderr.text, files);
+        let mut errors = diagnostics::read_crate_errors(&output.stderr.text, files);
         let is_damage = |error: &&CrateError| {
             let code = error.code.as_deref();
             code.is_some_and(|code| LIBRARY_ERROR_CODES.contains(&code))

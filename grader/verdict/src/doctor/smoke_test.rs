@@ -19,9 +19,12 @@ const TEST: &str = "#[test]\nfn the_answer_is_right() { assert_eq!(crate::answer
 /// Checks the grader's work folder and, if that is usable, grades the tiny submission.
 pub(super) fn examine(course: &Course, options: &Options) -> Vec<Finding> {
     let folder = check_folder(&course.work_folder());
-    let fit = folder.state == State::Good;
-    let grade = fit.then(|| check_grading(course, options)).flatten();
-    [folder].into_iter().chain(grade).collect()
+    if folder.state != State::Good {
+        return vec![folder];
+    }
+    let mut findings = vec![folder];
+    findings.extend(check_grading(course, options));
+    findings
 }
 
 /// Checks that the grader can write files to its folder and execute them.

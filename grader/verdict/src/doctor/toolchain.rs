@@ -34,7 +34,7 @@ pub(super) fn judge(tool: &str, said: Option<&str>, needed: Option<&str>) -> Fin
         return Finding::bad(tool, State::Missing, "cannot be run", GET_RUST);
     };
     let said = super::render::printable(said);
-    match (version(&said), needed.and_then(version)) {
+    match (parse_version(&said), needed.and_then(parse_version)) {
         (Some(have), Some(need)) if have < need => Finding::bad(
             tool,
             State::Missing,
@@ -67,7 +67,7 @@ pub(super) fn check_linker(said: Option<&str>) -> Finding {
 }
 
 /// Parses the first version number in `text`, such as `(1, 88, 0)` from `rustc 1.88.0-nightly (…)`.
-fn version(text: &str) -> Option<(u32, u32, u32)> {
+fn parse_version(text: &str) -> Option<(u32, u32, u32)> {
     let word = text
         .split(' ')
         .find(|word| word.starts_with(|first: char| first.is_ascii_digit()))?;

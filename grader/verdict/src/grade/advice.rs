@@ -15,22 +15,24 @@ use crate::score::{Finding, FindingKind, Outcome, Place, Points, TestResult, Ver
 /// types of another exercise.
 pub(super) fn other_exercise(course: &Course, exercise: &str, files: &Files) -> Option<String> {
     let declared = declared_types(files)?;
-    let known = |name: &str| {
+    let required_types = |name: &str| {
         let contract = Contract::load(&course.contract_path_of(name)).ok()?;
-        let types = types_of(&contract);
-        let shared = types.intersection(&declared).count();
-        Some((shared, types.len()))
+        Some(types_of(&contract))
     };
-    if known(exercise)?.0 > 0 {
+    if !required_types(exercise)?.is_disjoint(&declared) {
         return None;
     }
-    let mut others = course
-        .written()
-        .into_iter()
-        .filter(|name| *name != exercise);
-    others
-        .find(|name| known(name).is_some_and(|(shared, all)| shared > 1 && shared * 2 > all))
-        .map(str::to_owned)
+    for name in course.written() {
+        let Some(required) = required_types(name) else {
+            continue;
+        };
+        let shared = required.intersection(&declared).count();
+        // A single shared name may be a coincidence.
+        if shared > 1 && shared * 2 > required.len() {
+            return Some(name.to_owned());
+        }
+    }
+    None
 }
 
 fn declared_types(files: &Files) -> Option<BTreeSet<String>> {
@@ -87,7 +89,8 @@ pub(super) fn starter_advice(verdict: &Verdict, files: &Files) -> Option<Finding
             "start with `{function}`, shown here; section \"{passage}\" of the handout says \
              what it must do"
         ));
-        (finding.place, finding.source_line) = (Some(place), Some(line));
+        finding.place = Some(place);
+        finding.source_line = Some(line);
     }
     Some(finding)
 }

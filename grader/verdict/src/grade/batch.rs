@@ -78,15 +78,15 @@ fn read_and_grade(
     path: Option<&Path>,
     options: &Options,
 ) -> Result<Vec<Verdict>, BatchError> {
-    let hand_in = path.map(|path| (path, HandIn::open(path)));
-    let packages = packages(course, names, hand_in.as_ref())?;
+    let submitted = path.map(|path| (path, HandIn::open(path)));
+    let packages = packages_to_grade(course, names, submitted.as_ref())?;
     let mut tasks = Vec::new();
     for name in packages {
         let folder = course.folder_of(&name);
-        let submission = match &hand_in {
-            Some((_, Ok(hand_in))) => hand_in.submission(&name, course.entries()),
+        let submission = match &submitted {
+            Some((_, Ok(submitted))) => submitted.submission(&name, course.entries()),
             Some((_, Err(error))) => Err(error.clone()),
-            None => reference(course, &folder, &name),
+            None => read_reference(course, &folder, &name),
         };
         if let Err(error @ (SubmissionError::NoSuchPath(_) | SubmissionError::Ambiguous { .. })) =
             submission
@@ -121,18 +121,18 @@ fn read_and_grade(
 }
 
 /// Returns the packages to grade: those in `names`, or all that can be found if `names` is empty.
-fn packages(
+fn packages_to_grade(
     course: &Course,
     names: &[String],
-    hand_in: Option<&(&Path, Result<HandIn, SubmissionError>)>,
+    submitted: Option<&(&Path, Result<HandIn, SubmissionError>)>,
 ) -> Result<Vec<String>, BatchError> {
     let written: Vec<String> = course.written().into_iter().map(str::to_owned).collect();
-    match (names, hand_in) {
+    match (names, submitted) {
         ([], None) => Ok(written),
         // We cannot tell which exercise an unreadable archive was meant for.
         ([], Some((_, Err(error)))) => Err(BatchError::Submission(error.clone())),
-        ([], Some((path, Ok(hand_in)))) => {
-            let found = hand_in.exercises(course.entries());
+        ([], Some((path, Ok(submitted)))) => {
+            let found = submitted.exercises(course.entries());
             let mut packages = written;
             packages.retain(|name| found.contains(name));
             if packages.is_empty() {
@@ -147,7 +147,11 @@ fn packages(
     }
 }
 
-fn reference(course: &Course, folder: &Path, name: &str) -> Result<Submission, SubmissionError> {
+fn read_reference(
+    course: &Course,
+    folder: &Path,
+    name: &str,
+) -> Result<Submission, SubmissionError> {
     let mut submission = Submission::read(folder, name, course.entries())?;
     // A reference's folder is supposed to contain tests, mutants and a handout, so do not list
     // them.

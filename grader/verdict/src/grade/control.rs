@@ -39,7 +39,7 @@ pub(super) fn check_admission(
     if !matches!(stopped.outcome, Outcome::Refused | Outcome::ContractBroken) {
         return Ok(());
     }
-    match reference(prepared) {
+    match admit_reference(prepared) {
         Ok(_) => Ok(()),
         Err(error) => Err(Stopped::broken_exercise(&prepared.kit.exercise, &error)),
     }
@@ -100,7 +100,7 @@ fn quote_errors(exercise: &Exercise, errors: &[Diagnostic]) -> String {
 
 /// Returns the reference's sources as the compiler should see them, or the reason why they may not
 /// be compiled.
-pub(super) fn reference(prepared: &Prepared) -> Result<Files, String> {
+pub(super) fn admit_reference(prepared: &Prepared) -> Result<Files, String> {
     let exercise = &prepared.kit.exercise;
     let tree = exercise.reference().map_err(|error| error.to_string())?;
     let tags = &prepared.spec().tags;
@@ -165,7 +165,7 @@ fn digest(prepared: &Prepared) -> String {
     let mut digest = Digest::default();
     digest.add(context.recipe.fingerprint());
     digest.add(&context.probes.code);
-    let reference = reference(prepared).unwrap_or_default();
+    let reference = admit_reference(prepared).unwrap_or_default();
     digest.add_files(&context.hidden.files);
     digest.add_files(&reference);
     digest.text()
@@ -177,7 +177,7 @@ pub(super) fn build_reference(
     profile: Profile,
 ) -> Result<TestBinary, ControlError> {
     let context = &prepared.kit;
-    let files = reference(prepared).map_err(ControlError::Course)?;
+    let files = admit_reference(prepared).map_err(ControlError::Course)?;
     let request = BuildRequest {
         files: &files,
         suites: &[(HIDDEN, &context.hidden)],

@@ -103,8 +103,12 @@ impl DebugBuild {
     #[must_use]
     pub fn program(&self, test: &str) -> Program {
         let mut program = self.program.clone();
-        let staged = self.tests.iter().filter(|it| it.name == test);
-        program.arguments = staged.map(|it| it.id.to_string()).collect();
+        program.arguments = self
+            .tests
+            .iter()
+            .filter(|staged| staged.name == test)
+            .map(|staged| staged.id.to_string())
+            .collect();
         program.limit = Duration::from_millis(self.exercise.spec.timeout_ms(test));
         program
     }

@@ -134,7 +134,7 @@ impl<'a> Examiner<'a> {
             return None;
         }
         // If the overlay's spec refuses the reference, the control will report that.
-        let reference = control::reference(prepared).unwrap_or_default();
+        let reference = control::admit_reference(prepared).unwrap_or_default();
         let network = exercise.spec.permits(rules::spec::Permission::Network);
         Some(format!(
             "{} {network}",

@@ -38,7 +38,7 @@ struct Usage {
 }
 
 /// Locks the usage records, which are keyed by the library's path.
-fn usage() -> MutexGuard<'static, BTreeMap<PathBuf, Usage>> {
+fn lock_usage() -> MutexGuard<'static, BTreeMap<PathBuf, Usage>> {
     static USAGE: Mutex<BTreeMap<PathBuf, Usage>> = Mutex::new(BTreeMap::new());
     USAGE.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -49,10 +49,13 @@ fn usage() -> MutexGuard<'static, BTreeMap<PathBuf, Usage>> {
 /// The notes may quote the hidden tests, so show them only to the instructor.
 #[must_use]
 pub fn notes() -> Vec<String> {
-    usage().values().filter_map(|it| it.note.clone()).collect()
+    lock_usage()
+        .values()
+        .filter_map(|usage| usage.note.clone())
+        .collect()
 }
 
-fn note(context: &BuildContext, library: &Path, what: &str, cause: &str) {
+fn record_failure(context: &BuildContext, library: &Path, what: &str, cause: &str) {
     let note = format!(
         "the library that speeds up compiling `{}` ({}) {what}: {}. Grading without it is slower, \
          and gives the same results; if this happens again, please report it",
@@ -60,7 +63,7 @@ fn note(context: &BuildContext, library: &Path, what: &str, cause: &str) {
         library.display(),
         sanitize::line(cause),
     );
-    let mut usage = usage();
+    let mut usage = lock_usage();
     let usage = usage.entry(library.to_owned()).or_default();
     usage.note.get_or_insert(note);
 }
@@ -92,9 +95,9 @@ pub(super) fn build_submission(
     if options.jobs == 1 {
         recipe = recipe.on_one_processor();
     }
-    let failed = build_with_recipe(&recipe, context, &with_library, options.profile);
-    let is_about_the_sources = failed.is_ok();
-    let cause = match failed {
+    let first_attempt = build_with_recipe(&recipe, context, &with_library, options.profile);
+    let is_about_the_sources = first_attempt.is_ok();
+    let cause = match first_attempt {
         Ok(Built::Ready(ready)) => return Ok(Built::Ready(ready)),
         Ok(Built::Rejected(errors)) => errors.first().map(ToString::to_string).unwrap_or_default(),
         Ok(Built::Stopped(why)) => why,
@@ -108,14 +111,14 @@ pub(super) fn build_submission(
     // Compile again without the library, because a student's error messages must not mention it.
     let built = build(context, &request, options.profile)?;
     if matches!(built, Built::Ready(_)) {
-        note(
+        record_failure(
             context,
             &library,
             "failed on a submission that compiles without it",
             &cause,
         );
     } else if !is_about_the_sources {
-        note(context, &library, "failed", &cause);
+        record_failure(context, &library, "failed", &cause);
     }
     Ok(built)
 }
@@ -134,14 +137,15 @@ fn find_or_build(context: &BuildContext) -> Option<PathBuf> {
     if !library.exists() && count_miss(&library) == BUILD_THRESHOLD {
         let built = on_a_deep_stack(|| build_library(context, &folder, &library));
         if let Err(cause) = built.unwrap_or_else(|error| Err(error.into())) {
-            note(context, &library, "cannot be built", &cause.to_string());
+            record_failure(context, &library, "cannot be built", &cause.to_string());
         }
     }
     library.exists().then_some(library)
 }
 
+/// Records that a submission is compiled without `library`, and returns how many have been so far.
 fn count_miss(library: &Path) -> usize {
-    let mut usage = usage();
+    let mut usage = lock_usage();
     let usage = usage.entry(library.to_owned()).or_default();
     usage.misses += 1;
     usage.misses

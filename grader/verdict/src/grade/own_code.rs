@@ -73,7 +73,9 @@ pub fn add_backtraces_and_commands(
             );
             // Set the place only for this test. The others in its group may fail at different
             // lines.
-            places.extend(frames.first().map(|place| (name.clone(), place.clone())));
+            if let Some(place) = frames.first() {
+                places.insert(name.clone(), place.clone());
+            }
         }
     }
     for test in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
@@ -103,7 +105,10 @@ fn needs_a_backtrace(group: &FailureGroup<'_>) -> bool {
 fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
     let (mut frames, may_loop) = if kind == FindingKind::Panic {
         let panic = rerun.transcript.students_panic();
-        (panic.map(|it| it.frames.clone()).unwrap_or_default(), false)
+        (
+            panic.map(|panic| panic.frames.clone()).unwrap_or_default(),
+            false,
+        )
     } else {
         let stack = rerun.needs_a_debugger().then(|| rerun.stack());
         let stack = stack.flatten().unwrap_or_default();
@@ -116,7 +121,7 @@ fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
         let line = text_of(files, frame)
             .lines()
             .nth((frame.line as usize).saturating_sub(1));
-        let indent = line.and_then(|it| it.find(|first: char| !first.is_whitespace()));
+        let indent = line.and_then(|line| line.find(|first: char| !first.is_whitespace()));
         frame.column = frame.column.max(indent.unwrap_or(0) as u32 + 1);
     }
     // An endless loop is usually interrupted inside a function that it calls. Blame the loop, since

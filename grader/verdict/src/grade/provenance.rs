@@ -18,7 +18,9 @@ pub fn now(course: &Course) -> Provenance {
         format!(", the tests and specs in {}", overlay.display())
     });
     let toolchain = Toolchain::find().ok();
-    let rustc = toolchain.as_ref().and_then(|it| it.version.lines().next());
+    let rustc = toolchain
+        .as_ref()
+        .and_then(|toolchain| toolchain.version.lines().next());
     Provenance {
         graded_at: humantime::format_rfc3339_seconds(SystemTime::now()).to_string(),
         course: format!("{} {version}{origin}{overlay}", course.title()),
@@ -32,7 +34,8 @@ fn origin(course: &Course) -> Option<String> {
     let Some(carried) = course.carrier() else {
         return first_line("git", &["describe", "--always", "--dirty"], course.root());
     };
-    let came = "built in";
-    let commit = carried.commit.as_ref();
-    Some(commit.map_or(came.to_owned(), |commit| format!("{commit}, {came}")))
+    Some(match &carried.commit {
+        Some(commit) => format!("{commit}, built in"),
+        None => "built in".to_owned(),
+    })
 }

@@ -17,7 +17,7 @@ use crate::stage::Names;
 
 /// Returns the reference's running time for each hidden test that it passes. If the reference
 /// cannot be built, the result is empty and grading continues.
-pub(super) fn of(context: &BuildContext, options: &Options) -> ReferenceTimes {
+pub(super) fn load_or_measure(context: &BuildContext, options: &Options) -> ReferenceTimes {
     let reference = on_a_deep_stack(|| {
         let tree = context.exercise.reference().ok()?;
         Some(tree.without_tests().texts())
@@ -35,8 +35,9 @@ pub(super) fn of(context: &BuildContext, options: &Options) -> ReferenceTimes {
         let _ = cache.put(name, &fingerprint, &milliseconds);
         Some(milliseconds)
     });
-    let milliseconds = milliseconds.into_iter().flatten();
     milliseconds
+        .unwrap_or_default()
+        .into_iter()
         .map(|(test, milliseconds)| (test, Duration::from_millis(milliseconds)))
         .collect()
 }

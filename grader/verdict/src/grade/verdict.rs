@@ -91,12 +91,12 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     };
     let mut summary = wording::summary(outcome, points, spec.passing_score);
     let is_capped = points.is_some_and(|points| points < sum) && !unproven.is_empty();
-    let has_waited = score::has_hang_or_stall(&unproven, &results);
+    let hangs_or_stalls = score::has_hang_or_stall(&unproven, &results);
     let broken_rules = score::confirmed_broken(unproven, &results);
     if is_capped {
         summary.push_str(if !broken_rules.is_empty() {
             ", since an essential rule is broken"
-        } else if has_waited {
+        } else if hangs_or_stalls {
             ", since the code hangs or stalls in a test of an essential rule"
         } else {
             ", since an essential rule could not be checked"
@@ -180,8 +180,10 @@ fn outcome(results: &[TestResult]) -> Outcome {
 }
 
 fn by_name(results: Vec<TestResult>) -> BTreeMap<String, TestResult> {
-    let named = results.into_iter();
-    named.map(|result| (result.name.clone(), result)).collect()
+    results
+        .into_iter()
+        .map(|result| (result.name.clone(), result))
+        .collect()
 }
 
 pub(super) fn milliseconds(since: Instant) -> f64 {

@@ -47,22 +47,22 @@ pub(super) fn unparsed(errors: &[SyntaxError], files: &Files) -> Stopped {
     for error in errors {
         if error.too_deep {
             stopped.outcome = Outcome::Refused;
-            stopped.findings.push(nesting(error, files));
+            stopped.findings.push(nesting_finding(error, files));
         } else {
-            stopped.findings.push(syntax(error, files));
+            stopped.findings.push(syntax_finding(error, files));
         }
     }
     stopped
 }
 
-fn nesting(error: &SyntaxError, files: &Files) -> Finding {
+fn nesting_finding(error: &SyntaxError, files: &Files) -> Finding {
     let remedy =
         "store parts of the expression in variables with `let`, or move them into functions";
     let finding = Finding::new("nesting", &error.message, Some(remedy));
     located(finding, files, &error.path, error.line, error.column)
 }
 
-fn syntax(error: &SyntaxError, files: &Files) -> Finding {
+fn syntax_finding(error: &SyntaxError, files: &Files) -> Finding {
     let text = files.get(&error.path).map_or("", String::as_str);
     let hint = syntax_hints::explain(text, error.line, error.column).unwrap_or(SyntaxHint {
         line: error.line,
@@ -75,18 +75,18 @@ fn syntax(error: &SyntaxError, files: &Files) -> Finding {
 }
 
 pub(super) fn refusals(refusals: &[Refusal], files: &Files) -> Vec<Finding> {
-    let finding = |it: &Refusal| {
-        let message = format!("`{}`: {}", it.found, it.reason);
-        let finding = Finding::new(it.rule, message, Some(&it.instead));
-        located(finding, files, &it.path, it.line, it.column)
+    let finding = |refusal: &Refusal| {
+        let message = format!("`{}`: {}", refusal.found, refusal.reason);
+        let finding = Finding::new(refusal.rule, message, Some(&refusal.instead));
+        located(finding, files, &refusal.path, refusal.line, refusal.column)
     };
     refusals.iter().map(finding).collect()
 }
 
 pub(super) fn breaches(breaches: &[Breach], files: &Files) -> Vec<Finding> {
-    let finding = |it: &Breach| {
-        let finding = Finding::new(&it.item, &it.message, Some(&it.remedy));
-        match &it.place {
+    let finding = |breach: &Breach| {
+        let finding = Finding::new(&breach.item, &breach.message, Some(&breach.remedy));
+        match &breach.place {
             Some((path, line)) => located(finding, files, path, *line, 1),
             None => finding,
         }
@@ -99,7 +99,7 @@ pub(super) fn breaches(breaches: &[Breach], files: &Files) -> Vec<Finding> {
 pub(super) fn rejected(diagnostics: &[Diagnostic], context: &BuildContext) -> Stopped {
     let findings = diagnostics
         .iter()
-        .map(|found| diagnostic(found, context))
+        .map(|found| compiler_finding(found, context))
         .collect();
     let contract_only = diagnostics
         .iter()
@@ -112,7 +112,7 @@ pub(super) fn rejected(diagnostics: &[Diagnostic], context: &BuildContext) -> St
     Stopped::new(outcome, findings)
 }
 
-fn diagnostic(found: &Diagnostic, context: &BuildContext) -> Finding {
+fn compiler_finding(found: &Diagnostic, context: &BuildContext) -> Finding {
     if let (Side::Student { place, source_line }, Some(name)) = (&found.side, &found.unlinked) {
         return Finding {
             subject: policy::FOREIGN_CRATE.id.to_owned(),
@@ -121,7 +121,7 @@ fn diagnostic(found: &Diagnostic, context: &BuildContext) -> Finding {
                 "there is no module `{name}` here, and the exercise does not list a crate of that \
                  name"
             ),
-            remedy: Some(without_the_crate(found, context)),
+            remedy: Some(foreign_crate_remedy(found, context)),
             source_line: Some(source_line.clone()),
         };
     }
@@ -159,7 +159,7 @@ fn diagnostic(found: &Diagnostic, context: &BuildContext) -> Finding {
 
 /// Returns the compiler's suggestion, such as an import, followed by the crates that the exercise
 /// allows.
-fn without_the_crate(found: &Diagnostic, context: &BuildContext) -> String {
+fn foreign_crate_remedy(found: &Diagnostic, context: &BuildContext) -> String {
     let listed = policy::may_use(&context.spec().dependencies);
     match &found.help {
         Some(help) => format!("{help}; {listed}"),

@@ -20,7 +20,11 @@ const WITHHELD: &str = "The tests of this criterion passed, but its points are w
 #[must_use]
 pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
     let mut groups: Vec<Vec<&TestResult>> = Vec::new();
-    for test in row.tests.iter().filter(|it| it.failure_kind().is_some()) {
+    for test in row
+        .tests
+        .iter()
+        .filter(|test| test.failure_kind().is_some())
+    {
         match groups.iter_mut().find(|group| failed_alike(group[0], test)) {
             Some(group) => group.push(test),
             None => groups.push(vec![test]),
@@ -166,10 +170,11 @@ impl<'a> ShownFailures<'a> {
     /// Otherwise, records it as shown under `row`.
     fn reference_to_earlier(&mut self, row: &'a Row, group: &[&'a TestResult]) -> Option<String> {
         let first = group[0];
-        let before = self.groups.iter().find(|(shown_failures, _)| {
-            first.message.is_some() && failed_alike(shown_failures, first)
-        });
-        let Some((_, before)) = before else {
+        let earlier = self
+            .groups
+            .iter()
+            .find(|(shown, _)| first.message.is_some() && failed_alike(shown, first));
+        let Some((_, earlier_row)) = earlier else {
             self.groups.push((first, row));
             return None;
         };
@@ -179,7 +184,7 @@ impl<'a> ShownFailures<'a> {
         };
         Some(format!(
             "{many} for the reason given under \"{}\".",
-            before.name
+            earlier_row.name
         ))
     }
 }

@@ -56,8 +56,8 @@ struct Annotation {
 /// Renders annotations for the verdicts, then for the findings and the failed tests. Those beyond
 /// GitHub's limit are printed as plain log lines.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
-    let mut annotations: Vec<Annotation> = verdicts.iter().flat_map(of_verdict).collect();
-    annotations.sort_by_key(|it| (it.subject, Reverse(it.level)));
+    let mut annotations: Vec<Annotation> = verdicts.iter().flat_map(annotate_verdict).collect();
+    annotations.sort_by_key(|annotation| (annotation.subject, Reverse(annotation.level)));
     let mut shown: BTreeMap<Level, usize> = BTreeMap::new();
     let mut commands = String::new();
     let mut log = String::new();
@@ -87,7 +87,7 @@ pub fn summary(verdicts: &[Verdict], taken: u64) -> String {
     }
 }
 
-fn of_verdict(verdict: &Verdict) -> Vec<Annotation> {
+fn annotate_verdict(verdict: &Verdict) -> Vec<Annotation> {
     let level = match (verdict.passed, verdict.outcome) {
         (true, Outcome::Graded) => Level::Notice,
         _ => Level::Error,
@@ -118,16 +118,17 @@ fn of_verdict(verdict: &Verdict) -> Vec<Annotation> {
     let mut findings = verdict.shown_findings();
     findings.retain(|finding| !finding.is_about_failed_tests());
     for finding in &findings {
-        annotations.push(of_finding(verdict, finding, level_of_loss));
+        annotations.push(annotate_finding(verdict, finding, level_of_loss));
     }
     for row in words::rows_to_show(verdict) {
-        let groups = failures::groups(row).into_iter();
-        annotations.extend(groups.map(|group| of_tests(verdict, row, &group, level_of_loss)));
+        for group in failures::groups(row) {
+            annotations.push(annotate_tests(verdict, row, &group, level_of_loss));
+        }
     }
     annotations
 }
 
-fn of_finding(verdict: &Verdict, finding: &Finding, level: Level) -> Annotation {
+fn annotate_finding(verdict: &Verdict, finding: &Finding, level: Level) -> Annotation {
     let mut lines = sanitize::lines(&finding.message, MESSAGE);
     let remedy = finding.remedy.as_deref().unwrap_or_default();
     lines.extend(sanitize::lines(remedy, MESSAGE));
@@ -135,13 +136,13 @@ fn of_finding(verdict: &Verdict, finding: &Finding, level: Level) -> Annotation 
         subject: Subject::Finding,
         level,
         title: format!("{} {}", verdict.id, finding.subject),
-        place: of_place(verdict, finding.place.as_ref()),
+        place: locate(verdict, finding.place.as_ref()),
         lines,
     }
 }
 
 /// Builds one annotation for a group of tests that failed in the same way.
-fn of_tests(verdict: &Verdict, row: &Row, group: &[&TestResult], level: Level) -> Annotation {
+fn annotate_tests(verdict: &Verdict, row: &Row, group: &[&TestResult], level: Level) -> Annotation {
     let mut lines = reasons::names(group);
     lines.extend(reasons::of_test(group[0], MESSAGE));
     lines.push(words::passage(row));
@@ -149,12 +150,12 @@ fn of_tests(verdict: &Verdict, row: &Row, group: &[&TestResult], level: Level) -
         subject: Subject::Test,
         level,
         title: format!("{} {}", verdict.id, row.name),
-        place: of_place(verdict, group[0].place.as_ref()),
+        place: locate(verdict, group[0].place.as_ref()),
         lines,
     }
 }
 
-fn of_place(verdict: &Verdict, place: Option<&Place>) -> Option<(String, Place)> {
+fn locate(verdict: &Verdict, place: Option<&Place>) -> Option<(String, Place)> {
     place.map(|place| (words::path(verdict, place), place.clone()))
 }
 
@@ -163,14 +164,14 @@ impl Annotation {
     /// start another command.
     fn command(&self) -> String {
         let place = self.place.as_ref().map_or(String::new(), |(path, place)| {
-            let path = property(path);
+            let path = escape_property(path);
             format!("file={path},line={},col={},", place.line, place.column)
         });
         format!(
             "::{} {place}title={}::{}\n",
             self.level.name(),
-            property(&self.title),
-            data(&self.lines.join("\n"))
+            escape_property(&self.title),
+            escape_data(&self.lines.join("\n"))
         )
     }
 
@@ -188,14 +189,14 @@ impl Annotation {
     }
 }
 
-fn data(text: &str) -> String {
+fn escape_data(text: &str) -> String {
     text.replace('%', "%25")
         .replace('\r', "%0D")
         .replace('\n', "%0A")
 }
 
-fn property(raw: &str) -> String {
-    data(&sanitize::line(raw))
+fn escape_property(raw: &str) -> String {
+    escape_data(&sanitize::line(raw))
         .replace(':', "%3A")
         .replace(',', "%2C")
 }
@@ -207,8 +208,8 @@ mod tests {
 
     #[test]
     fn what_a_command_is_made_of_is_escaped() {
-        assert_eq!(data("100 %\r\na:b,c"), "100 %25%0D%0Aa:b,c");
-        assert_eq!(property("src/a,b:c%.rs"), "src/a%2Cb%3Ac%25.rs");
+        assert_eq!(escape_data("100 %\r\na:b,c"), "100 %25%0D%0Aa:b,c");
+        assert_eq!(escape_property("src/a,b:c%.rs"), "src/a%2Cb%3Ac%25.rs");
     }
 
     #[test]

@@ -139,7 +139,7 @@ pub fn render(verdicts: &[Verdict], presentation: Presentation) -> String {
     if points.is_none() {
         outputs.push(PROVISIONAL.to_owned());
     }
-    outputs.extend(verdicts.iter().map(|it| output(it, presentation)));
+    outputs.extend(verdicts.iter().map(|verdict| output(verdict, presentation)));
     let scored = if points.is_some() { verdicts } else { &[] };
     let mut results = Results {
         score: points.map_or(0.0, |points| presentation.scale(points)),
@@ -240,7 +240,7 @@ fn tests(verdict: &Verdict, alone: bool, presentation: Presentation) -> Vec<Test
         status: status(Mark::of(row) == Mark::Full),
         output: match Mark::of(row) {
             Mark::Full => String::new(),
-            _ => lost(row, &mut shown_failures),
+            _ => explain_loss(row, &mut shown_failures),
         },
         visibility: None,
     })
@@ -253,7 +253,7 @@ fn number(value: f64) -> Option<Number> {
 }
 
 /// Explains why `row` lost points, in the same words as the other reports.
-fn lost<'a>(row: &'a Row, shown_failures: &mut ShownFailures<'a>) -> String {
+fn explain_loss<'a>(row: &'a Row, shown_failures: &mut ShownFailures<'a>) -> String {
     let mut paragraphs = vec![words::passage(row)];
     for reason in shown_failures.reasons(row) {
         let (group, limit) = match reason {

@@ -80,15 +80,15 @@ fn bounded(verdict: &Verdict) -> Verdict {
     let mut verdict = verdict.clone();
     let mut texts = vec![&mut verdict.submission, &mut verdict.summary];
     texts.extend(verdict.folder.iter_mut().chain(&mut verdict.ignored));
-    for it in &mut verdict.findings {
-        texts.extend([&mut it.subject, &mut it.message]);
-        texts.extend(it.remedy.iter_mut().chain(&mut it.source_line));
-        texts.extend(it.place.iter_mut().map(|place| &mut place.file));
+    for finding in &mut verdict.findings {
+        texts.extend([&mut finding.subject, &mut finding.message]);
+        texts.extend(finding.remedy.iter_mut().chain(&mut finding.source_line));
+        texts.extend(finding.place.iter_mut().map(|place| &mut place.file));
     }
-    for it in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
-        it.map_printed(|text| sanitize::bounded(&text, MAX_TEXT_CHARS));
-        texts.extend(&mut it.message);
-        texts.extend(it.place.iter_mut().map(|place| &mut place.file));
+    for test in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
+        test.map_printed(|text| sanitize::bounded(&text, MAX_TEXT_CHARS));
+        texts.extend(&mut test.message);
+        texts.extend(test.place.iter_mut().map(|place| &mut place.file));
     }
     for text in texts {
         *text = sanitize::bounded(text, MAX_TEXT_CHARS);

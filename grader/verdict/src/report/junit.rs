@@ -7,7 +7,7 @@
 use super::markup::escaped;
 use super::sanitize::{self, Limit};
 use super::{reasons, words};
-use crate::score::{Outcome, Row, Status, TestResult, Verdict};
+use crate::score::{Outcome, Place, Row, Status, TestResult, Verdict};
 
 /// The start of a file, before the first [`suite`].
 pub const BEFORE_SUITES: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n";
@@ -22,7 +22,11 @@ const MAX_VALUE_CHARS: usize = 100;
 
 /// Renders a suite for each verdict, named after the submission's path.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
-    of_class(verdicts.iter().map(|it| (it.submission.as_str(), it)))
+    of_class(
+        verdicts
+            .iter()
+            .map(|verdict| (verdict.submission.as_str(), verdict)),
+    )
 }
 
 /// Renders a suite for each verdict, named after the student's key. The names must differ because
@@ -39,21 +43,27 @@ pub fn of_class<'a>(verdicts: impl IntoIterator<Item = (&'a str, &'a Verdict)>) 
 }
 
 /// How a case ended.
-enum End {
+enum CaseResult {
     Passed,
     Skipped,
-    /// The case failed. This holds a headline and the full message, both of them sanitized.
-    Failed(String, String),
-    /// The grader failed. This holds a headline and the full message.
-    Error(String, String),
+    Failed(Explanation),
+    /// The grader failed.
+    Error(Explanation),
+}
+
+/// Why a case did not pass. Both texts are sanitized, but not yet escaped.
+struct Explanation {
+    headline: String,
+    details: String,
 }
 
 struct Case {
     class: String,
     name: String,
     seconds: f64,
-    at: Option<(String, u32)>,
-    end: End,
+    /// Where the case failed, with a path relative to the grader's working directory.
+    place: Option<Place>,
+    result: CaseResult,
 }
 
 /// Renders the suite for one verdict, named after the student's `key`.
@@ -62,21 +72,22 @@ pub fn suite(key: &str, verdict: &Verdict) -> String {
     // Tools treat everything before the last dot as a package name.
     let undotted = |name: &str| name.replace('.', "_");
     let class = format!("{}.{}", undotted(key), undotted(&verdict.exercise));
-    let mut cases = vec![overall(verdict, class.clone())];
+    let mut cases = vec![verdict_case(verdict, class.clone())];
     for row in &verdict.criteria {
         let class = format!("{class}.{}", undotted(&row.name));
-        let tests = row.tests.iter();
-        cases.extend(tests.map(|test| case(verdict, row, test, class.clone())));
+        for test in &row.tests {
+            cases.push(test_case(verdict, row, test, class.clone()));
+        }
     }
-    let count = |is: fn(&End) -> bool| cases.iter().filter(|case| is(&case.end)).count();
+    let count = |is: fn(&CaseResult) -> bool| cases.iter().filter(|case| is(&case.result)).count();
     let mut xml = format!(
         "  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\" \
          time=\"{:.3}\">\n",
         attribute(&format!("{key} {}", verdict.exercise)),
         cases.len(),
-        count(|end| matches!(end, End::Failed(..))),
-        count(|end| matches!(end, End::Error(..))),
-        count(|end| matches!(end, End::Skipped)),
+        count(|result| matches!(result, CaseResult::Failed(..))),
+        count(|result| matches!(result, CaseResult::Error(..))),
+        count(|result| matches!(result, CaseResult::Skipped)),
         verdict.times.total_ms / 1_000.0
     );
     for case in &cases {
@@ -92,46 +103,53 @@ pub fn suite(key: &str, verdict: &Verdict) -> String {
 }
 
 /// Builds the case that represents the verdict itself, including its findings.
-fn overall(verdict: &Verdict, class: String) -> Case {
+fn verdict_case(verdict: &Verdict, class: String) -> Case {
     let headline = format!("{}: {}", words::verdict(verdict), words::score(verdict));
-    let reasons = format!("{headline}\n\n{}", reasons::of_verdict(verdict));
+    let details = format!("{headline}\n\n{}", reasons::of_verdict(verdict));
     Case {
         class,
         name: PASSING.to_owned(),
         seconds: 0.0,
-        at: None,
-        end: match verdict.outcome {
-            Outcome::GraderFault => End::Error(headline, reasons),
-            _ if verdict.passed => End::Passed,
-            _ => End::Failed(headline, reasons),
+        place: None,
+        result: match verdict.outcome {
+            Outcome::GraderFault => CaseResult::Error(Explanation { headline, details }),
+            _ if verdict.passed => CaseResult::Passed,
+            _ => CaseResult::Failed(Explanation { headline, details }),
         },
     }
 }
 
-fn case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> Case {
+fn test_case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> Case {
     let sentence = words::sentence(&test.name);
     // If two cases have the same name, some tools show only the first.
     let alike = |other: &&TestResult| words::sentence(&other.name) == sentence;
-    let alone = row.tests.iter().filter(alike).count() == 1;
-    let end = match test.status {
-        Status::Passed => End::Passed,
-        Status::NotRun => End::Skipped,
+    let is_unique = row.tests.iter().filter(alike).count() == 1;
+    let result = match test.status {
+        Status::Passed => CaseResult::Passed,
+        Status::NotRun => CaseResult::Skipped,
         _ => {
             let mut lines = reasons::of_test(test, Limit::MESSAGE);
             lines.push(String::new());
             lines.push(words::passage(row));
-            End::Failed(headline(test), lines.join("\n"))
+            CaseResult::Failed(Explanation {
+                headline: headline(test),
+                details: lines.join("\n"),
+            })
         }
     };
     Case {
         class,
-        name: if alone { sentence } else { test.name.clone() },
+        name: if is_unique {
+            sentence
+        } else {
+            test.name.clone()
+        },
         seconds: test.elapsed_ms as f64 / 1_000.0,
-        at: test
-            .place
-            .as_ref()
-            .map(|place| (words::path(verdict, place), place.line)),
-        end,
+        place: test.place.as_ref().map(|place| Place {
+            file: words::path(verdict, place),
+            ..*place
+        }),
+        result,
     }
 }
 
@@ -163,19 +181,19 @@ impl Case {
             attribute(&self.name),
             self.seconds
         );
-        if let Some((file, line)) = &self.at {
+        if let Some(Place { file, line, .. }) = &self.place {
             *xml += &format!(" file=\"{}\" line=\"{line}\"", attribute(file));
         }
-        let (element, first, reasons) = match &self.end {
-            End::Passed => return xml.push_str("/>\n"),
-            End::Skipped => return xml.push_str("><skipped/></testcase>\n"),
-            End::Failed(first, reasons) => ("failure", first, reasons),
-            End::Error(first, reasons) => ("error", first, reasons),
+        let (element, explanation) = match &self.result {
+            CaseResult::Passed => return xml.push_str("/>\n"),
+            CaseResult::Skipped => return xml.push_str("><skipped/></testcase>\n"),
+            CaseResult::Failed(explanation) => ("failure", explanation),
+            CaseResult::Error(explanation) => ("error", explanation),
         };
         *xml += &format!(
             ">\n      <{element} message=\"{}\">{}</{element}>\n    </testcase>\n",
-            escaped(&without_attachments(first)),
-            escaped(&without_attachments(reasons.trim_end()))
+            escaped(&without_attachments(&explanation.headline)),
+            escaped(&without_attachments(explanation.details.trim_end()))
         );
     }
 }

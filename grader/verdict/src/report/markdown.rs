@@ -43,7 +43,7 @@ fn blocks(verdicts: &[Verdict]) -> Vec<String> {
         blocks.push(overview(verdicts));
     }
     for verdict in verdicts {
-        in_full(&mut blocks, verdict);
+        add_verdict(&mut blocks, verdict);
     }
     blocks
 }
@@ -66,7 +66,7 @@ fn overview(verdicts: &[Verdict]) -> String {
     lines.join("\n")
 }
 
-fn in_full(blocks: &mut Vec<String>, verdict: &Verdict) {
+fn add_verdict(blocks: &mut Vec<String>, verdict: &Verdict) {
     blocks.push(format!(
         "## {} {}",
         prose(&verdict.id),
@@ -100,10 +100,12 @@ fn in_full(blocks: &mut Vec<String>, verdict: &Verdict) {
     if !rows.is_empty() {
         blocks.push(criteria(&rows));
     }
-    blocks.extend(words::measurements(verdict).map(|measured| fenced(&measured, "")));
+    if let Some(measured) = words::measurements(verdict) {
+        blocks.push(fenced(&measured, ""));
+    }
     let mut shown_failures = ShownFailures::after_findings(verdict);
     for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
-        lost(blocks, row, &mut shown_failures);
+        add_loss(blocks, row, &mut shown_failures);
     }
     if !verdict.ignored.is_empty() {
         blocks.push(prose(&words::ignored(&verdict.ignored)));
@@ -129,7 +131,7 @@ fn criteria(rows: &[&Row]) -> String {
     lines.join("\n")
 }
 
-fn lost<'a>(blocks: &mut Vec<String>, row: &'a Row, shown_failures: &mut ShownFailures<'a>) {
+fn add_loss<'a>(blocks: &mut Vec<String>, row: &'a Row, shown_failures: &mut ShownFailures<'a>) {
     blocks.push(format!(
         "### {}: {} of {} points",
         prose(&row.name),
@@ -144,14 +146,14 @@ fn lost<'a>(blocks: &mut Vec<String>, row: &'a Row, shown_failures: &mut ShownFa
     for reason in shown_failures.reasons(row) {
         match reason {
             Reason::Remark(remark) => blocks.push(prose(&remark)),
-            Reason::Failed(group, limit) => failure(blocks, &group, limit),
+            Reason::Failed(group, limit) => add_failure(blocks, &group, limit),
         }
     }
     blocks.extend(failures::not_run(row));
 }
 
 /// Adds a list of tests that failed in the same way, followed by their failure.
-fn failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
+fn add_failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
     let first = group[0];
     let mut items: Vec<String> = group
         .iter()
@@ -207,13 +209,13 @@ fn prose(raw: &str) -> String {
 /// Formats `raw` as a code span that is also safe inside a table.
 fn code(raw: &str) -> String {
     let text = sanitize::line(raw).replace('|', "\\|");
-    let ticks = "`".repeat(longest_run(&text) + 1);
+    let ticks = "`".repeat(longest_backtick_run(&text) + 1);
     format!("{ticks} {text} {ticks}")
 }
 
 /// Formats sanitized `text` as a code block, with a fence that none of its lines can close.
 fn fenced(text: &str, indent: &str) -> String {
-    let fence = "`".repeat(longest_run(text).max(2) + 1);
+    let fence = "`".repeat(longest_backtick_run(text).max(2) + 1);
     let mut block = format!("{indent}{fence}text\n");
     for line in text.lines() {
         block = block + format!("{indent}{line}").trim_end() + "\n";
@@ -221,7 +223,7 @@ fn fenced(text: &str, indent: &str) -> String {
     block + indent + &fence
 }
 
-fn longest_run(text: &str) -> usize {
+fn longest_backtick_run(text: &str) -> usize {
     text.split(|character| character != '`')
         .map(str::len)
         .max()

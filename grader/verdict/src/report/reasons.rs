@@ -19,7 +19,9 @@ pub(super) fn of_verdict(verdict: &Verdict) -> String {
     }
     paragraphs.extend(words::cap_explanation(verdict));
     let summary = sanitize::line(&words::summary(verdict));
-    paragraphs.extend(Some(summary).filter(|summary| !summary.is_empty()));
+    if !summary.is_empty() {
+        paragraphs.push(summary);
+    }
     if !verdict.findings.is_empty() {
         paragraphs.push(terminal::listing(&verdict.shown_findings()));
     }

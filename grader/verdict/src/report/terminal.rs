@@ -38,9 +38,9 @@ pub(super) fn render(verdicts: &[Verdict], style: &Style, is_brief: bool) -> Str
         .filter(|verdict| alone || !verdict.is_full())
     {
         text += &if is_brief && findings_cover_all_failures(verdict) {
-            brief(verdict, style)
+            render_brief(verdict, style)
         } else {
-            of_verdict(verdict, style, Shown::All)
+            render_verdict(verdict, style, Shown::All)
         };
         if !alone {
             text.push('\n');
@@ -54,33 +54,33 @@ pub(super) fn render(verdicts: &[Verdict], style: &Style, is_brief: bool) -> Str
     text
 }
 
-fn brief(verdict: &Verdict, style: &Style) -> String {
-    let with_related = of_verdict(verdict, style, Shown::SimplestAndRelated);
+fn render_brief(verdict: &Verdict, style: &Style) -> String {
+    let with_related = render_verdict(verdict, style, Shown::SimplestAndRelated);
     if with_related.lines().count() <= MAX_BRIEF_LINES {
         return with_related;
     }
-    of_verdict(verdict, style, Shown::Simplest)
+    render_verdict(verdict, style, Shown::Simplest)
 }
 
-fn of_verdict(verdict: &Verdict, style: &Style, shown: Shown) -> String {
+fn render_verdict(verdict: &Verdict, style: &Style, shown: Shown) -> String {
     let mut page = Page::new(style);
-    heading(&mut page, verdict);
-    broken_rules(&mut page, verdict);
+    add_heading(&mut page, verdict);
+    add_broken_rules(&mut page, verdict);
     if shown == Shown::All {
-        all_failures(&mut page, verdict);
+        add_all_failures(&mut page, verdict);
     } else {
-        simplest_failure(&mut page, verdict, shown);
+        add_simplest_failure(&mut page, verdict, shown);
     }
     if let Some(measured) = words::measurements(verdict) {
         page.paragraph("  ", "  ", Tone::Plain, &measured);
         page.blank();
     }
-    conclusion(&mut page, verdict);
+    add_conclusion(&mut page, verdict);
     page.finish()
 }
 
-fn all_failures(page: &mut Page, verdict: &Verdict) {
-    findings::list(page, &verdict.shown_findings());
+fn add_all_failures(page: &mut Page, verdict: &Verdict) {
+    findings::add_findings(page, &verdict.shown_findings());
     let rows = words::rows_to_show(verdict);
     if !rows.is_empty() {
         criteria::table(page, &rows, ShownFailures::after_findings(verdict));
@@ -101,7 +101,7 @@ fn findings_cover_all_failures(verdict: &Verdict) -> bool {
 
 /// Adds the first finding with its picture and its rule from the handout, followed by a short entry
 /// for each other failure.
-fn simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
+fn add_simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
     let mut others = verdict.shown_findings();
     let mut first = others.remove(0);
     let groups = verdict.failure_groups();
@@ -127,22 +127,22 @@ fn simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
                 &format!("\nThe following wrong value may have the same cause. {related}");
         }
     }
-    findings::one(page, &first);
+    findings::add_finding(page, &first);
     page.blank();
     let (whole, in_lines): (Vec<_>, Vec<_>) = others
         .into_iter()
         .partition(|finding| finding.kind() == FindingKind::Other);
     for finding in &in_lines {
-        findings::headline_only(page, finding);
+        findings::add_headline(page, finding);
     }
     page.line(&page.paint(Tone::Quiet, "  `--verbose` shows every failure in full."));
     page.blank();
-    findings::list(page, &whole);
+    findings::add_findings(page, &whole);
     criteria::losses(page, &verdict.criteria);
     page.blank();
 }
 
-fn heading(page: &mut Page, verdict: &Verdict) {
+fn add_heading(page: &mut Page, verdict: &Verdict) {
     let id = super::page::fit(&sanitize::line(&verdict.id), 12);
     let indent = " ".repeat(super::page::width(&id) + 2);
     let id = format!("{}  ", page.paint(Tone::Strong, &id));
@@ -157,7 +157,7 @@ fn heading(page: &mut Page, verdict: &Verdict) {
 }
 
 /// Lists the broken essential rules. They come first because they matter most.
-fn broken_rules(page: &mut Page, verdict: &Verdict) {
+fn add_broken_rules(page: &mut Page, verdict: &Verdict) {
     let rules = words::broken_rules(verdict);
     if rules.is_empty() {
         return;
@@ -170,12 +170,12 @@ fn broken_rules(page: &mut Page, verdict: &Verdict) {
     page.blank();
 }
 
-fn conclusion(page: &mut Page, verdict: &Verdict) {
+fn add_conclusion(page: &mut Page, verdict: &Verdict) {
     let tone = tone_of(verdict);
     let word = page.paint(tone, words::verdict(verdict));
     page.line(&format!("  {word}  {}", words::score(verdict)));
     if let (Some(points), Outcome::Graded) = (verdict.points, verdict.outcome) {
-        bar(page, tone, f64::from(points), verdict.passing_score);
+        add_bar(page, tone, f64::from(points), verdict.passing_score);
     }
     page.paragraph("  ", "  ", Tone::Plain, &words::summary(verdict));
     if let Some(why) = words::cap_explanation(verdict) {
@@ -196,7 +196,7 @@ fn tone_of(verdict: &Verdict) -> Tone {
 }
 
 /// Draws a bar for 100 points, with the earned part in bold and a mark at the passing score.
-fn bar(page: &mut Page, tone: Tone, points: f64, passing_score: u32) {
+fn add_bar(page: &mut Page, tone: Tone, points: f64, passing_score: u32) {
     let cells = |points: f64| ((points / 100.0 * BAR_WIDTH as f64) as usize).min(BAR_WIDTH);
     let earned = cells(points);
     let passing = cells(f64::from(passing_score)).min(BAR_WIDTH - 1);

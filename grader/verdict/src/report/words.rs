@@ -126,8 +126,12 @@ pub fn broken_rules(verdict: &Verdict) -> Vec<String> {
     if verdict.broken_rules.is_empty() || verdict.points == Some(Points::ZERO) {
         return Vec::new();
     }
-    let broken = verdict.broken_rules.iter();
-    let mut rules: Vec<String> = broken.take(MAX_LISTED).map(|it| it.rule.clone()).collect();
+    let mut rules: Vec<String> = verdict
+        .broken_rules
+        .iter()
+        .take(MAX_LISTED)
+        .map(|broken| broken.rule.clone())
+        .collect();
     if let Some(more @ 1..) = verdict.broken_rules.len().checked_sub(MAX_LISTED) {
         rules.push(format!("And {more} more."));
     }
@@ -138,13 +142,14 @@ pub fn broken_rules(verdict: &Verdict) -> Vec<String> {
 #[must_use]
 pub fn cap_explanation(verdict: &Verdict) -> Option<String> {
     let sum = crate::score::total_with(&verdict.criteria, verdict.student_tests);
-    let held = verdict.outcome == Outcome::Graded && verdict.points.is_some_and(|it| it < sum);
+    let is_capped =
+        verdict.outcome == Outcome::Graded && verdict.points.is_some_and(|points| points < sum);
     let why = if verdict.broken_rules.is_empty() {
         "one of the failed tests checks an essential rule, so the submission does not pass"
     } else {
         "a submission that breaks an essential rule does not pass"
     };
-    held.then(|| format!("The criteria sum to {sum}, but {why}."))
+    is_capped.then(|| format!("The criteria sum to {sum}, but {why}."))
 }
 
 /// Explains the outcome. If the tests ran, this adds only what the points and the criteria do not
@@ -226,7 +231,10 @@ impl Mark {
 /// Says how many tests of `row` passed, and whether the criterion is all or nothing.
 #[must_use]
 pub fn passed_tests(row: &Row) -> String {
-    let passed = row.tests.iter().filter(|it| it.status == Status::Passed);
+    let passed = row
+        .tests
+        .iter()
+        .filter(|test| test.status == Status::Passed);
     let tests = match row.tests.len() {
         1 => "test",
         _ => "tests",
@@ -258,14 +266,14 @@ pub fn rows_to_show(verdict: &Verdict) -> Vec<&Row> {
     let is_explained = verdict
         .findings
         .first()
-        .is_some_and(|it| !it.is_about_failed_tests());
+        .is_some_and(|finding| !finding.is_about_failed_tests());
     match verdict.outcome {
         // The first finding already explains the zero, and every criterion would repeat it.
         Outcome::Graded if verdict.points == Some(Points::ZERO) && is_explained => Vec::new(),
         Outcome::Graded => rows.collect(),
         Outcome::GraderFault => Vec::new(),
         _ => rows
-            .filter(|row| row.tests.iter().any(|it| it.failure_kind().is_some()))
+            .filter(|row| row.tests.iter().any(|test| test.failure_kind().is_some()))
             .collect(),
     }
 }

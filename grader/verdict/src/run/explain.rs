@@ -18,6 +18,14 @@ const RUNTIME_OVERFLOW_MESSAGE: &str = "has overflowed its stack";
 const SWALLOWED: &str =
     "the submission caught this failed assertion, but the test still counts as failed";
 
+// Signal numbers, as on Linux.
+const SIGILL: i32 = 4;
+const SIGABRT: i32 = 6;
+const SIGBUS: i32 = 7;
+const SIGKILL: i32 = 9;
+const SIGSEGV: i32 = 11;
+const SIGXFSZ: i32 = 25;
+
 /// Explains how a failed run ended. The result may contain untrusted text from the submission.
 pub(super) fn explain(status: Status, deadline: Deadline, observation: &Observation) -> String {
     let cause = cause(observation);
@@ -48,7 +56,10 @@ pub(super) fn explain(status: Status, deadline: Deadline, observation: &Observat
             )
         }
         (Status::Crashed, Ending::Signalled(signal)) => {
-            format!("the process crashed: {}", crash(signal, observation))
+            format!(
+                "the process crashed: {}",
+                describe_crash(signal, observation)
+            )
         }
         (Status::OutOfMemory, _) => {
             "the test ran out of memory: something in your code grows without bound, or is far \
@@ -77,11 +88,11 @@ fn seconds(duration: Duration) -> String {
 
 pub(super) fn has_overflowed(observation: &Observation) -> bool {
     observation.stderr.text.contains(RUNTIME_OVERFLOW_MESSAGE)
-        || matches!(observation.ending, Ending::Signalled(11 | 7))
+        || matches!(observation.ending, Ending::Signalled(SIGSEGV | SIGBUS))
 }
 
 /// Describes the most likely cause of a crash with this signal.
-fn crash(signal: i32, observation: &Observation) -> String {
+fn describe_crash(signal: i32, observation: &Observation) -> String {
     let overflow =
         format!("{STACK_OVERFLOWED}; look for a recursion that never ends or goes too deep");
     let last_panic = observation.panics.last();
@@ -89,18 +100,20 @@ fn crash(signal: i32, observation: &Observation) -> String {
         _ if observation.stderr.text.contains(RUNTIME_OVERFLOW_MESSAGE) => overflow,
         // Rust's overflow handler needs /proc on the main thread, so its message may be missing.
         // Safe code has no other way to cause these signals.
-        11 | 7 => format!("signal {signal} (invalid memory access); most likely {overflow}"),
-        6 if last_panic.is_some() => {
+        SIGSEGV | SIGBUS => {
+            format!("signal {signal} (invalid memory access); most likely {overflow}")
+        }
+        SIGABRT if last_panic.is_some() => {
             let message = last_panic.map_or("", |panic| panic.message.as_str());
             format!(
                 "your code panicked where Rust cannot recover, such as in `drop` during another \
                  panic: {message}"
             )
         }
-        6 => "signal 6 (abort); it aborted itself, or a limit was reached".to_owned(),
-        4 => "signal 4 (illegal instruction); it aborted itself".to_owned(),
-        9 => "signal 9 (killed); most likely the machine ran out of memory".to_owned(),
-        25 => "signal 25; it wrote a file beyond the size limit".to_owned(),
+        SIGABRT => "signal 6 (abort); it aborted itself, or a limit was reached".to_owned(),
+        SIGILL => "signal 4 (illegal instruction); it aborted itself".to_owned(),
+        SIGKILL => "signal 9 (killed); most likely the machine ran out of memory".to_owned(),
+        SIGXFSZ => "signal 25; it wrote a file beyond the size limit".to_owned(),
         signal => format!("signal {signal}"),
     }
 }

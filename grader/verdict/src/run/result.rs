@@ -92,7 +92,7 @@ impl TestResult {
         observation: &Observation,
         secret: &str,
     ) -> Self {
-        let status = status::of(observation);
+        let status = status::classify(observation);
         let mut result = Self {
             status,
             elapsed_ms: u64::try_from(observation.elapsed.as_millis()).unwrap_or(u64::MAX),
@@ -116,7 +116,7 @@ impl TestResult {
         result.message = Some(failure.message);
         result.picture = failure.picture;
         result.place = failure.place;
-        result.output = stored::join(output([&stdout, &stderr]), Some(failure.record));
+        result.output = stored::join(join_streams([&stdout, &stderr]), Some(failure.record));
         if observation.ending == Ending::TimedOut {
             result.shortened = deadline.in_place_of.map(|(_, why)| why);
         }
@@ -133,7 +133,7 @@ impl TestResult {
     }
 }
 
-fn output(streams: [&str; 2]) -> Option<String> {
+fn join_streams(streams: [&str; 2]) -> Option<String> {
     let parts: Vec<&str> = streams
         .map(str::trim_end)
         .into_iter()

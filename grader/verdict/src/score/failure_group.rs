@@ -51,9 +51,9 @@ impl Verdict {
                     .filter_map(|test| self.single_test_group(row, test)),
             );
         }
-        let says_more = |failure: &FailureGroup<'_>| failure.record.kind != Kind::Unreached;
-        if failures.iter().any(says_more) {
-            failures.retain(says_more);
+        let reached_its_check = |failure: &FailureGroup<'_>| failure.record.kind != Kind::Unreached;
+        if failures.iter().any(reached_its_check) {
+            failures.retain(reached_its_check);
         }
         // A tie keeps the order of the spec, where basic tests come first.
         failures.sort_by_cached_key(|failure| (failure.urgency(), failure.complexity()));
@@ -77,8 +77,10 @@ impl Verdict {
         if test.shortened == Some(ShortenedBecause::TimeIsUp) {
             return None;
         }
-        let mut broken_rules = self.broken_rules.iter();
-        let broken = broken_rules.find(|rule| rule.tests.contains(&test.name));
+        let broken = self
+            .broken_rules
+            .iter()
+            .find(|rule| rule.tests.contains(&test.name));
         let record = test.failure()?;
         let kind = match finding_kind(&record)? {
             FindingKind::WrongValue if broken.is_some() => FindingKind::BrokenGuarantee,
@@ -112,14 +114,24 @@ fn panic_message(record: &Record) -> &str {
     record.panic.as_ref().unwrap_or(&record.what)
 }
 
+/// How early a report shows a failure, starting with the most urgent.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Urgency {
+    EssentialRule,
+    Panic,
+    Hang,
+    Other,
+    Todo,
+}
+
 impl FailureGroup<'_> {
-    fn urgency(&self) -> u8 {
+    fn urgency(&self) -> Urgency {
         match self.kind {
-            _ if self.essential_rule.is_some() => 0,
-            FindingKind::Panic => 1,
-            FindingKind::Hang => 2,
-            FindingKind::Todo => 4,
-            _ => 3,
+            _ if self.essential_rule.is_some() => Urgency::EssentialRule,
+            FindingKind::Panic => Urgency::Panic,
+            FindingKind::Hang => Urgency::Hang,
+            FindingKind::Todo => Urgency::Todo,
+            _ => Urgency::Other,
         }
     }
 

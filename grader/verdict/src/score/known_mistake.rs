@@ -8,8 +8,11 @@ use crate::run::Status;
 impl Verdict {
     /// Inserts findings about known mistakes after the findings about failed tests.
     pub fn add_known_mistakes(&mut self, mistakes: Vec<Finding>) {
-        let findings = self.findings.iter();
-        let at = findings.take_while(|it| it.is_about_failed_tests()).count();
+        let at = self
+            .findings
+            .iter()
+            .take_while(|finding| finding.is_about_failed_tests())
+            .count();
         self.findings.splice(at..at, mistakes);
     }
 

@@ -62,16 +62,16 @@ pub(super) fn hidden_side(
             "(super::{module}::entry_{name}, super::{module}::control_{name})",
             name = names.harness
         ));
-        let whole = numbered(suite_name, suite_name);
+        let whole = with_random_ids(suite_name, suite_name);
         let numbered: Vec<StagedTest> = suite
             .tests
             .iter()
-            .map(|test| numbered(suite_name, &test.name))
+            .map(|test| with_random_ids(suite_name, &test.name))
             .collect();
         for (path, text) in &suite.files {
             let mut text = with_reference(text, &names.reference);
             if path == "mod.rs" {
-                text.push_str(&table(&suite.tests, &numbered, &whole, names));
+                text.push_str(&dispatch_functions(&suite.tests, &numbered, &whole, names));
             }
             files.insert(format!("{module}/{path}"), text);
         }
@@ -107,7 +107,7 @@ fn with_reference(text: &str, name: &str) -> String {
     lines.collect()
 }
 
-fn numbered(suite: &str, name: &str) -> StagedTest {
+fn with_random_ids(suite: &str, name: &str) -> StagedTest {
     let number = || uuid::Uuid::new_v4().as_u64_pair().0;
     StagedTest {
         suite: suite.to_owned(),
@@ -120,7 +120,12 @@ fn numbered(suite: &str, name: &str) -> StagedTest {
 /// Generates two functions that map an id to the test's body and to the id of its negative control.
 /// A test and its control run the same body, and they differ only in code, so there is no flag in
 /// memory for a submission to read.
-fn table(tests: &[TestFn], numbered: &[StagedTest], whole: &StagedTest, names: &Names) -> String {
+fn dispatch_functions(
+    tests: &[TestFn],
+    numbered: &[StagedTest],
+    whole: &StagedTest,
+    names: &Names,
+) -> String {
     let harness = format!("crate::{}::{}", names.module, names.harness);
     let mut bodies = String::new();
     for (test, staged) in tests.iter().zip(numbered) {

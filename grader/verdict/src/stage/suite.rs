@@ -139,12 +139,12 @@ impl Suite {
             _ => None,
         });
         let main = main.ok_or_else(|| error_at(1, "has no `fn main()`"))?;
-        let mut edits = vec![visible(main)];
+        let mut edits = vec![make_visible(main)];
         let mut runtime = Runtime::Plain;
         for attribute in &main.attrs {
             if let Some(found) = tokio_runtime(attribute, "main") {
                 runtime = found.map_err(|why| error_at(1, &why))?;
-                edits.push(without(attribute, code));
+                edits.push(blank_out(attribute, code));
             }
         }
         let files = Files::from([
@@ -156,7 +156,7 @@ impl Suite {
             tests: vec![TestFn {
                 name: "usage::main".to_owned(),
                 runtime,
-                returns: returns(main),
+                returns: has_return_type(main),
             }],
         })
     }
@@ -222,8 +222,10 @@ impl Reader<'_> {
             .extend(checker.included.iter().map(|file| module_of(file)));
         for item in &file.items {
             match item {
-                syn::Item::Fn(function) => self.function(function),
-                syn::Item::Mod(module) if module.content.is_some() => self.inline_module(module),
+                syn::Item::Fn(function) => self.read_function(function),
+                syn::Item::Mod(module) if module.content.is_some() => {
+                    self.check_inline_module(module)
+                }
                 syn::Item::Mod(module) => {
                     let name = module.ident.to_string();
                     let inner = format!("{}::{name}", self.module);
@@ -235,7 +237,7 @@ impl Reader<'_> {
         }
     }
 
-    fn function(&mut self, function: &syn::ItemFn) {
+    fn read_function(&mut self, function: &syn::ItemFn) {
         let mut runtime = None;
         for attribute in &function.attrs {
             let found = if attribute.path().is_ident("test") {
@@ -246,7 +248,7 @@ impl Reader<'_> {
             match found {
                 Some(Ok(found)) => {
                     runtime = Some(found);
-                    self.edits.push(without(attribute, self.text));
+                    self.edits.push(blank_out(attribute, self.text));
                 }
                 Some(Err(why)) => self.report(attribute.span().start().line, why),
                 None => {}
@@ -264,10 +266,10 @@ impl Reader<'_> {
             self.report(line, message);
         }
         if matches!(function.vis, syn::Visibility::Inherited) {
-            self.edits.push(visible(function));
+            self.edits.push(make_visible(function));
         }
         let name = format!("{}::{}", self.module, function.sig.ident);
-        let returns = returns(function);
+        let returns = has_return_type(function);
         self.tests.push(TestFn {
             name,
             runtime,
@@ -275,12 +277,17 @@ impl Reader<'_> {
         });
     }
 
-    fn inline_module(&mut self, module: &syn::ItemMod) {
+    fn check_inline_module(&mut self, module: &syn::ItemMod) {
         let is_a_test = |item: &syn::Item| match item {
             syn::Item::Fn(function) => function.attrs.iter().any(is_test_attribute),
             _ => false,
         };
-        if module.content.iter().flat_map(|it| &it.1).any(is_a_test) {
+        if module
+            .content
+            .iter()
+            .flat_map(|(_, items)| items)
+            .any(is_a_test)
+        {
             let line = module.span().start().line;
             self.report(
                 line,
@@ -338,7 +345,12 @@ impl<'ast> Visit<'ast> for Checker {
         {
             self.included.push(file.value());
         }
-        let is_named = |name| call.path.segments.last().is_some_and(|it| it.ident == name);
+        let is_named = |name| {
+            call.path
+                .segments
+                .last()
+                .is_some_and(|segment| segment.ident == name)
+        };
         if is_named("sides") {
             let files = call.tokens.clone().into_iter();
             let files = files.filter_map(|token| syn::parse2::<syn::LitStr>(token.into()).ok());
@@ -359,12 +371,12 @@ fn is_test_attribute(attribute: &syn::Attribute) -> bool {
     attribute.path().is_ident("test") || tokio_runtime(attribute, "test").is_some()
 }
 
-fn returns(function: &syn::ItemFn) -> bool {
+fn has_return_type(function: &syn::ItemFn) -> bool {
     !matches!(function.sig.output, syn::ReturnType::Default)
 }
 
 /// Returns an edit that makes a function visible to the harness.
-fn visible(function: &syn::ItemFn) -> Edit {
+fn make_visible(function: &syn::ItemFn) -> Edit {
     let keyword = match &function.sig.asyncness {
         Some(keyword) => keyword.span(),
         None => function.sig.fn_token.span(),
@@ -373,24 +385,27 @@ fn visible(function: &syn::ItemFn) -> Edit {
 }
 
 /// Returns an edit that blanks out an attribute, so that line numbers do not change.
-fn without(attribute: &syn::Attribute, text: &str) -> Edit {
+fn blank_out(attribute: &syn::Attribute, text: &str) -> Edit {
     let range = attribute.span().byte_range();
     Edit::replace(range.clone(), blank(&text[range]))
 }
 
 /// Returns the runtime that `#[tokio::test(…)]` or `#[tokio::main(…)]` asks for, or `None` for any
 /// other attribute.
-fn tokio_runtime(attribute: &syn::Attribute, what: &str) -> Option<Result<Runtime, String>> {
+fn tokio_runtime(
+    attribute: &syn::Attribute,
+    wanted_macro: &str,
+) -> Option<Result<Runtime, String>> {
     let segments: Vec<_> = attribute.path().segments.iter().collect();
     let [krate, macro_name] = segments.as_slice() else {
         return None;
     };
-    if krate.ident != "tokio" || macro_name.ident != what {
+    if krate.ident != "tokio" || macro_name.ident != wanted_macro {
         return None;
     }
     let mut start_paused = false;
     let mut workers = None;
-    let mut several = what == "main";
+    let mut is_multi_thread = wanted_macro == "main";
     let parsed = match &attribute.meta {
         syn::Meta::Path(_) => Ok(()),
         _ => attribute.parse_nested_meta(|meta| {
@@ -400,7 +415,7 @@ fn tokio_runtime(attribute: &syn::Attribute, what: &str) -> Option<Result<Runtim
             } else if meta.path.is_ident("worker_threads") {
                 workers = Some(value.parse::<syn::LitInt>()?.base10_parse()?);
             } else if meta.path.is_ident("flavor") {
-                several = value.parse::<syn::LitStr>()?.value() == "multi_thread";
+                is_multi_thread = value.parse::<syn::LitStr>()?.value() == "multi_thread";
             } else {
                 return Err(
                     meta.error("only flavor, worker_threads and start_paused are supported")
@@ -409,7 +424,11 @@ fn tokio_runtime(attribute: &syn::Attribute, what: &str) -> Option<Result<Runtim
             Ok(())
         }),
     };
-    let worker_threads = if several { workers.unwrap_or(2) } else { 0 };
+    let worker_threads = if is_multi_thread {
+        workers.unwrap_or(2)
+    } else {
+        0
+    };
     Some(match parsed {
         Ok(()) => Ok(Runtime::Tokio {
             start_paused,

@@ -29,7 +29,7 @@ pub(super) enum Identity {
 }
 
 /// Returns every folder with a `lib.rs`, except for those inside another crate's modules or tests.
-pub(super) fn all(listing: &Listing) -> Vec<Candidate> {
+pub(super) fn find_crates(listing: &Listing) -> Vec<Candidate> {
     let mut found: Vec<Candidate> = listing
         .entries
         .keys()

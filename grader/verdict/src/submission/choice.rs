@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use rules::source::Files;
 
-use super::candidate::{Candidate, Identity, all, identity};
+use super::candidate::{Candidate, Identity, find_crates, identity};
 use super::error::SubmissionError;
 use super::library;
 use super::listing::Listing;
@@ -24,7 +24,7 @@ pub(super) fn choose(
     exercise: &str,
     known: &[course::Entry],
 ) -> Result<(Candidate, Files), SubmissionError> {
-    let all: Vec<(Candidate, Identity)> = all(listing)
+    let crates: Vec<(Candidate, Identity)> = find_crates(listing)
         .into_iter()
         .map(|candidate| {
             let identity = identity(listing, &candidate, known);
@@ -32,8 +32,8 @@ pub(super) fn choose(
         })
         .collect();
     let is_meant = |identity: &Identity| *identity == Identity::Exercise(exercise.to_owned());
-    let some_is_meant = all.iter().any(|(_, identity)| is_meant(identity));
-    let mut open: Vec<Candidate> = all
+    let some_is_meant = crates.iter().any(|(_, identity)| is_meant(identity));
+    let mut eligible: Vec<Candidate> = crates
         .iter()
         .filter(|(_, identity)| match identity {
             Identity::Exercise(_) => is_meant(identity),
@@ -45,18 +45,24 @@ pub(super) fn choose(
         })
         .map(|(candidate, _)| candidate.clone())
         .collect();
-    if open.is_empty() {
-        let others = all.into_iter().filter_map(|(_, identity)| match identity {
-            Identity::Exercise(other) => Some(other),
-            _ => None,
-        });
-        open.push(no_library::explain(listing, exercise, others.collect())?);
+    if eligible.is_empty() {
+        let others = crates
+            .into_iter()
+            .filter_map(|(_, identity)| match identity {
+                Identity::Exercise(other) => Some(other),
+                _ => None,
+            });
+        eligible.push(no_library::fall_back_to_single_file(
+            listing,
+            exercise,
+            others.collect(),
+        )?);
     }
-    let first = open[0].clone();
-    if open.len() <= MAX_COMPARED {
+    let first = eligible[0].clone();
+    if eligible.len() <= MAX_COMPARED {
         let read =
             |candidate: &Candidate| library::read(listing, &candidate.sources, &candidate.root);
-        let mut versions = open.iter().map(read);
+        let mut versions = eligible.iter().map(read);
         let first_version = versions.next().expect("there is at least one");
         let same = match &first_version {
             Ok(files) => versions.all(|other| other.as_ref() == Ok(files)),
@@ -67,7 +73,7 @@ pub(super) fn choose(
             return first_version.map(|files| (first, files));
         }
     }
-    let folders = open.into_iter().map(|candidate| candidate.folder);
+    let folders = eligible.into_iter().map(|candidate| candidate.folder);
     Err(SubmissionError::Ambiguous {
         exercise: exercise.to_owned(),
         candidates: folders.map(Into::into).collect(),
@@ -77,7 +83,7 @@ pub(super) fn choose(
 /// Returns the exercises that the crates in `listing` are named after.
 pub(super) fn exercises_in(listing: &Listing, known: &[course::Entry]) -> Vec<String> {
     let mut found = BTreeSet::new();
-    for candidate in all(listing) {
+    for candidate in find_crates(listing) {
         if let Identity::Exercise(name) = identity(listing, &candidate, known) {
             found.insert(name);
         }

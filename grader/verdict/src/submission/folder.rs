@@ -11,17 +11,18 @@ use super::listing::{Content, Entry, Listing, is_generated_folder, is_text};
 /// folders are skipped. Symbolic links and unreadable folders are recorded, but not entered.
 pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
     let mut listing = Listing::named(folder);
-    let inner = |path: &Path| {
-        let inner = path.strip_prefix(folder).unwrap_or(path);
-        inner.to_string_lossy().replace('\\', "/")
+    let relative = |path: &Path| {
+        let relative = path.strip_prefix(folder).unwrap_or(path);
+        relative.to_string_lossy().replace('\\', "/")
     };
     let walk = walkdir::WalkDir::new(folder)
         .max_depth(MAX_FOLDER_DEPTH)
         .sort_by_file_name()
         .into_iter()
         .filter_entry(|entry| {
-            let made = entry.file_type().is_dir() && is_generated_folder(&inner(entry.path()));
-            entry.depth() == 0 || !made
+            let is_generated =
+                entry.file_type().is_dir() && is_generated_folder(&relative(entry.path()));
+            entry.depth() == 0 || !is_generated
         });
     let mut archives = Vec::new();
     for (seen, entry) in walk.enumerate() {
@@ -41,7 +42,7 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
                 if path == folder {
                     return Err(error);
                 }
-                listing.unreadable_paths.push((inner(&path), error));
+                listing.unreadable_paths.push((relative(&path), error));
                 continue;
             }
         };
@@ -49,7 +50,7 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
         if entry.depth() == 0 || entry.file_type().is_dir() {
             continue;
         }
-        let path = inner(entry.path());
+        let path = relative(entry.path());
         let found = if entry.file_type().is_symlink() {
             Entry::Link
         } else if entry.file_type().is_file() && is_text(&path) {

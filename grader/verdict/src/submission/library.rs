@@ -59,12 +59,12 @@ pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files
 /// Returns an error if `place` is missing because its folder cannot be read, which is not the
 /// student's fault.
 fn check_readable(listing: &Listing, place: &str) -> Result<(), SubmissionError> {
-    let unreadable_paths = listing.unreadable_paths.iter().find(|(folder, _)| {
-        place
-            .strip_prefix(folder.as_str())
-            .is_some_and(|rest| rest.starts_with('/'))
-    });
-    unreadable_paths.map_or(Ok(()), |(_, error)| Err(error.clone()))
+    for (folder, error) in &listing.unreadable_paths {
+        if place.starts_with(&format!("{folder}/")) {
+            return Err(error.clone());
+        }
+    }
+    Ok(())
 }
 
 /// Returns an error if a module's file has the wrong capitalisation. On Windows and macOS, `mod

@@ -80,13 +80,13 @@ impl Listing {
 
     /// Adds the contents of an archive, as if it were a folder at `place`.
     pub(super) fn mount(&mut self, place: &str, inner: Self) {
-        let below = |path: String| format!("{place}/{path}");
-        let entries = inner.entries.into_iter();
-        self.entries
-            .extend(entries.map(|(path, entry)| (below(path), entry)));
-        let unreadable_paths = inner.unreadable_paths.into_iter();
-        self.unreadable_paths
-            .extend(unreadable_paths.map(|(path, error)| (below(path), error)));
+        for (path, entry) in inner.entries {
+            self.entries.insert(format!("{place}/{path}"), entry);
+        }
+        for (path, error) in inner.unreadable_paths {
+            self.unreadable_paths
+                .push((format!("{place}/{path}"), error));
+        }
     }
 
     /// Returns the part of the listing inside the folder or archive at `place`.

@@ -13,7 +13,7 @@ const MANGLED_NAMES: [&str; 3] = ["lib.rs.txt", "lib.txt", "librs.sec"];
 
 /// Returns the only file that could be the library for `exercise`, or an error that explains why
 /// there is none. `others` are the exercises whose crates were found instead.
-pub(super) fn explain(
+pub(super) fn fall_back_to_single_file(
     listing: &Listing,
     exercise: &str,
     others: Vec<String>,
@@ -65,7 +65,7 @@ pub(super) fn explain(
         ([], []) if listing.entries.is_empty() => Unusable::NothingInside { exercise },
         _ => Unusable::NoSources {
             exercise,
-            found: found(&sources),
+            found: describe_sources(&sources),
         },
     }
     .into())
@@ -79,7 +79,7 @@ fn is_called(path: &str, name: &str) -> bool {
     file_name(path).eq_ignore_ascii_case(name)
 }
 
-fn found(sources: &[&str]) -> String {
+fn describe_sources(sources: &[&str]) -> String {
     if sources.is_empty() {
         return "and no other Rust file either".to_owned();
     }

@@ -16,7 +16,9 @@ pub(super) fn read(listing: &Listing) -> Result<Files, SubmissionError> {
         starts.map(|at| path.split_at(at))
     });
     let crates = folders.filter(|(_, rest)| rest.starts_with("tests/") || rest.starts_with("src/"));
-    let outermost = crates.map(|(folder, _)| folder).min_by_key(|it| it.len());
+    let outermost = crates
+        .map(|(folder, _)| folder)
+        .min_by_key(|folder| folder.len());
     if let Some(folder) = outermost {
         let candidate = Candidate {
             folder: folder.to_owned(),

@@ -19,7 +19,7 @@ pub(super) fn unused_files(listing: &Listing, candidate: &Candidate, files: &Fil
         .map(|path| format!("{}{path}", candidate.sources))
         .chain([root.clone()])
         .collect();
-    let mut named: Vec<String> = listing
+    let mut unused: Vec<String> = listing
         .entries
         .keys()
         .chain(listing.unreadable_paths.iter().map(|(path, _)| path))
@@ -28,26 +28,33 @@ pub(super) fn unused_files(listing: &Listing, candidate: &Candidate, files: &Fil
         .filter(|path| !is_supplied(path))
         .map(|path| shortened(path, candidate, &used))
         .collect();
-    named.sort_by_key(|path| (rank(path), path.clone()));
-    named.dedup();
-    named
+    unused.sort_by_key(|path| (rank(path), path.clone()));
+    unused.dedup();
+    unused
 }
 
 /// Returns the outermost folder around `path` that has no used files, or else `path` itself.
 fn shortened(path: &str, candidate: &Candidate, used: &BTreeSet<String>) -> String {
     let folders = path.match_indices('/').map(|(at, _)| &path[..=at]);
-    let idle = |folder: &&str| {
+    let is_unused = |folder: &&str| {
         let whole = format!("{}{folder}", candidate.folder);
         !used.iter().any(|used| used.starts_with(&whole))
     };
-    folders.into_iter().find(idle).unwrap_or(path).to_owned()
+    folders
+        .into_iter()
+        .find(is_unused)
+        .unwrap_or(path)
+        .to_owned()
 }
 
+/// Returns a sort key that puts Rust files first and hidden files last.
 fn rank(path: &str) -> u8 {
     let name = path.rsplit('/').next().unwrap_or(path);
-    match () {
-        () if name.starts_with('.') => 2,
-        () if name.ends_with(".rs") => 0,
-        () => 1,
+    if name.starts_with('.') {
+        2
+    } else if name.ends_with(".rs") {
+        0
+    } else {
+        1
     }
 }

@@ -7,16 +7,16 @@ use crate::report::words;
 use crate::score::{Finding, Place};
 
 /// Adds `findings` to the page, up to the same limit as in the other reports.
-pub(super) fn list(html: &mut String, findings: &[Finding]) {
+pub(super) fn add_findings(html: &mut String, findings: &[Finding]) {
     for finding in findings.iter().take(MAX_FINDINGS) {
-        one(html, finding);
+        add_finding(html, finding);
     }
     if let Some(more @ 1..) = findings.len().checked_sub(MAX_FINDINGS) {
         add!(html, "<p>{}</p>", text(&words::more_findings(more)));
     }
 }
 
-fn one(html: &mut String, finding: &Finding) {
+fn add_finding(html: &mut String, finding: &Finding) {
     add!(
         html,
         "<div class=\"failure\">\n<p><strong>{}</strong></p>",
@@ -27,7 +27,7 @@ fn one(html: &mut String, finding: &Finding) {
     if let Some(place) = &finding.place {
         let at = text(&place.to_string());
         add!(html, "<p>at <code>{at}</code></p>");
-        excerpt(html, place, finding.source_line.as_deref());
+        add_excerpt(html, place, finding.source_line.as_deref());
     }
     if let Some(remedy) = &finding.remedy {
         let remedy = sanitize::lines(remedy, Limit::MESSAGE).join("\n");
@@ -37,7 +37,7 @@ fn one(html: &mut String, finding: &Finding) {
 }
 
 /// Adds the line of code, with a caret under the column of `place`.
-fn excerpt(html: &mut String, place: &Place, code: Option<&str>) {
+fn add_excerpt(html: &mut String, place: &Place, code: Option<&str>) {
     let Some(code) = code.filter(|code| !code.trim().is_empty()) else {
         return;
     };

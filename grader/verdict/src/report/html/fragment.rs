@@ -14,7 +14,7 @@ use crate::score::{Outcome, Row, TestResult, Verdict};
 #[must_use]
 pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     let mut html = String::from("<div class=\"verdict\">\n");
-    result(&mut html, verdict);
+    add_result(&mut html, verdict);
     let provenance = words::provenance(verdict).map_or(String::new(), |said| format!(", {said}"));
     add!(
         html,
@@ -35,31 +35,31 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
         Some(words::summary(verdict)),
         words::cap_explanation(verdict),
     ] {
-        paragraph(&mut html, &remark.unwrap_or_default());
+        add_paragraph(&mut html, &remark.unwrap_or_default());
     }
-    findings::list(&mut html, &verdict.shown_findings());
+    findings::add_findings(&mut html, &verdict.shown_findings());
     let rows = words::rows_to_show(verdict);
     if !rows.is_empty() {
-        criteria(&mut html, &rows);
+        add_criteria(&mut html, &rows);
     }
     if let Some(measured) = words::measurements(verdict) {
         add!(html, "<p class=\"lines\">{}</p>", escaped(&measured));
     }
     let mut shown_failures = ShownFailures::after_findings(verdict);
     for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
-        lost(&mut html, row, heading.clamp(2, 6), &mut shown_failures);
+        add_loss(&mut html, row, heading.clamp(2, 6), &mut shown_failures);
     }
     html.push_str("<footer class=\"quiet\">\n");
     if !verdict.ignored.is_empty() {
-        paragraph(&mut html, &words::ignored(&verdict.ignored));
+        add_paragraph(&mut html, &words::ignored(&verdict.ignored));
     }
-    paragraph(&mut html, &words::times(verdict));
+    add_paragraph(&mut html, &words::times(verdict));
     html.push_str("</footer>\n</div>\n");
     html
 }
 
 /// Adds the result, the points, and a bar with a mark at the passing score.
-fn result(html: &mut String, verdict: &Verdict) {
+fn add_result(html: &mut String, verdict: &Verdict) {
     let tone = match (verdict.passed, verdict.outcome.is_our_fault()) {
         (_, true) => "half",
         (true, false) => "good",
@@ -84,7 +84,7 @@ fn result(html: &mut String, verdict: &Verdict) {
     }
 }
 
-fn criteria(html: &mut String, rows: &[&Row]) {
+fn add_criteria(html: &mut String, rows: &[&Row]) {
     html.push_str(
         "<div class=\"wide\" tabindex=\"0\"><table>\n<thead><tr><th scope=\"col\">Criterion</th>\
          <th scope=\"col\">Category</th>\
@@ -118,7 +118,12 @@ fn sign(mark: Mark) -> String {
     )
 }
 
-fn lost<'a>(html: &mut String, row: &'a Row, heading: u8, shown_failures: &mut ShownFailures<'a>) {
+fn add_loss<'a>(
+    html: &mut String,
+    row: &'a Row,
+    heading: u8,
+    shown_failures: &mut ShownFailures<'a>,
+) {
     add!(
         html,
         "<h{heading}>{} {}: {} of {} points</h{heading}>",
@@ -136,23 +141,23 @@ fn lost<'a>(html: &mut String, row: &'a Row, heading: u8, shown_failures: &mut S
     );
     for reason in shown_failures.reasons(row) {
         match reason {
-            Reason::Remark(remark) => paragraph(html, &remark),
-            Reason::Failed(group, limit) => failure(html, &group, limit),
+            Reason::Remark(remark) => add_paragraph(html, &remark),
+            Reason::Failed(group, limit) => add_failure(html, &group, limit),
         }
     }
-    paragraph(html, &failures::not_run(row).unwrap_or_default());
+    add_paragraph(html, &failures::not_run(row).unwrap_or_default());
 }
 
 /// Adds the names of tests that failed in the same way, followed by their failure.
-fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
+fn add_failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     let first = group[0];
     html.push_str("<div class=\"failure\">\n<ul>\n");
     for test in group {
         add!(html, "<li>{}</li>", text(&words::failed(test)));
     }
     html.push_str("</ul>\n");
-    paragraph(html, words::remark(first).unwrap_or_default());
-    quoted(
+    add_paragraph(html, words::remark(first).unwrap_or_default());
+    add_preformatted(
         html,
         &sanitize::lines_keeping_rule(&first.message_without_picture(), limit),
     );
@@ -167,21 +172,21 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     }
     let output = first.printed();
     if !output.trim().is_empty() {
-        paragraph(html, "It printed:");
-        quoted(html, &sanitize::last_lines(output));
+        add_paragraph(html, "It printed:");
+        add_preformatted(html, &sanitize::last_lines(output));
     }
     html.push_str("</div>\n");
 }
 
 /// Adds `lines` as preformatted text, unless there are none.
-fn quoted(html: &mut String, lines: &[String]) {
+fn add_preformatted(html: &mut String, lines: &[String]) {
     if !lines.is_empty() {
         add!(html, "<pre>{}</pre>", escaped(&lines.join("\n")));
     }
 }
 
 /// Adds a paragraph, unless `raw` is blank.
-fn paragraph(html: &mut String, raw: &str) {
+fn add_paragraph(html: &mut String, raw: &str) {
     if !raw.trim().is_empty() {
         add!(html, "<p>{}</p>", text(raw));
     }

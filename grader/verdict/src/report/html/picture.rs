@@ -29,7 +29,7 @@ const MAX_LABEL_CHARS: usize = 32;
 
 /// Adds the diagram. On a narrow page it shrinks to 400 pixels, and below that it scrolls.
 pub(super) fn picture(html: &mut String, run: &Run) {
-    let drawing = Drawing::of(run);
+    let drawing = Drawing::lay_out(run);
     let labels = drawing.labels();
     let ends = labels
         .iter()
@@ -46,13 +46,13 @@ pub(super) fn picture(html: &mut String, run: &Run) {
         "<title>Diagram of the steps that led to the broken rule. The table below has the same \
          steps.</title>"
     );
-    drawing.lanes(html);
+    drawing.draw_lanes(html);
     // Draw the arrows first, so that they never cover a state.
     for place in 0..run.rows.len() {
-        drawing.arrow(html, place);
+        drawing.draw_arrow(html, place);
     }
     for (place, label) in labels.iter().enumerate() {
-        drawing.step(html, place, label);
+        drawing.draw_step(html, place, label);
     }
     add!(html, "</svg></div>");
     let marked = run.rows.iter().filter(|row| row.is_marked);
@@ -69,8 +69,8 @@ pub(super) fn picture(html: &mut String, run: &Run) {
         run.rows.len(),
         run.steps
     );
-    table(html, run);
-    last_states(html, run);
+    add_table(html, run);
+    add_last_states(html, run);
 }
 
 fn name(run: &Run, node: u64) -> String {
@@ -78,7 +78,7 @@ fn name(run: &Run, node: u64) -> String {
 }
 
 /// Adds a table of the diagram's steps, with the messages and states in full.
-fn table(html: &mut String, run: &Run) {
+fn add_table(html: &mut String, run: &Run) {
     html.push_str(
         "<details><summary>The steps as a table</summary><div class=\"wide\" tabindex=\"0\">\
          <table class=\"steps\">\n\
@@ -95,14 +95,16 @@ fn table(html: &mut String, run: &Run) {
             );
         }
         let mut event = text(&row.cause);
-        event.extend(row.from.map(|from| format!(" from {}", name(run, from))));
-        let sent = row.sent_in.and_then(|place| run.rows.get(place));
-        event.extend(sent.map(|sent| format!(", sent in step {}", sent.step)));
+        if let Some(from) = row.from {
+            event += &format!(" from {}", name(run, from));
+        }
+        if let Some(sent) = row.sent_in.and_then(|index| run.rows.get(index)) {
+            event += &format!(", sent in step {}", sent.step);
+        }
         let mut state = text(row.state.as_deref().unwrap_or("unchanged"));
-        state.extend(
-            row.is_marked
-                .then_some(" <strong class=\"bad\">(breaks the rule)</strong>"),
-        );
+        if row.is_marked {
+            state += " <strong class=\"bad\">(breaks the rule)</strong>";
+        }
         add!(
             html,
             "<tr><th scope=\"row\">{}</th><td>{}</td><td>{event}</td><td>{state}</td></tr>",
@@ -115,7 +117,7 @@ fn table(html: &mut String, run: &Run) {
 
 /// Adds the last state of each node in full. The diagram has room only for a node's role, and the
 /// rest of its state often explains the failure.
-fn last_states(html: &mut String, run: &Run) {
+fn add_last_states(html: &mut String, run: &Run) {
     let last_state = |node: u64| {
         let mut own = run.rows.iter().rev().filter(|row| row.node == node);
         let (step, state) = own.find_map(|row| Some((row.step, row.state.as_deref()?)))?;
@@ -163,20 +165,20 @@ struct Drawing<'a> {
     run: &'a Run,
     nodes: Vec<u64>,
     /// The y coordinate of each step.
-    heights: Vec<f64>,
+    step_ys: Vec<f64>,
     height: f64,
-    gap: f64,
+    node_gap: f64,
     /// Half the width of a state's box.
-    half: f64,
+    half_width: f64,
 }
 
 impl<'a> Drawing<'a> {
-    fn of(run: &'a Run) -> Self {
+    fn lay_out(run: &'a Run) -> Self {
         let mut height = 30.0;
-        let mut heights = Vec::new();
+        let mut step_ys = Vec::new();
         for row in &run.rows {
             height += FAULT_HEIGHT * row.faults.len() as f64 + STEP_HEIGHT;
-            heights.push(height - STEP_HEIGHT / 2.0);
+            step_ys.push(height - STEP_HEIGHT / 2.0);
         }
         let nodes = run.nodes();
         // If there are many nodes, move them as close together as their names and states allow.
@@ -186,27 +188,27 @@ impl<'a> Drawing<'a> {
         let least = (CHAR_WIDTH * letters as f64 / 2.0 + 4.0)
             .clamp(STATE_HALF_WIDTH / 2.0, STATE_HALF_WIDTH);
         let share = (NODES_WIDTH / nodes.len() as f64).min(MAX_NODE_GAP);
-        let half = (share / 2.0 - 4.0).clamp(least, STATE_HALF_WIDTH).floor();
+        let half_width = (share / 2.0 - 4.0).clamp(least, STATE_HALF_WIDTH).floor();
         Self {
             run,
-            gap: share.floor().max(2.0 * half + 4.0),
-            half,
+            node_gap: share.floor().max(2.0 * half_width + 4.0),
+            half_width,
             nodes,
-            heights,
+            step_ys,
             height: height + 4.0,
         }
     }
 
     fn width(&self) -> f64 {
-        LEFT_MARGIN + self.gap * self.nodes.len() as f64
+        LEFT_MARGIN + self.node_gap * self.nodes.len() as f64
     }
 
     fn column(&self, node: u64) -> f64 {
         let lane = self.nodes.iter().position(|other| *other == node);
-        LEFT_MARGIN + self.gap * (lane.unwrap_or(0) as f64 + 0.5)
+        LEFT_MARGIN + self.node_gap * (lane.unwrap_or(0) as f64 + 0.5)
     }
 
-    fn lanes(&self, html: &mut String) {
+    fn draw_lanes(&self, html: &mut String) {
         for &node in &self.nodes {
             let x = self.column(node);
             let name = name(self.run, node);
@@ -219,23 +221,27 @@ impl<'a> Drawing<'a> {
     }
 
     /// Returns half the width of a step, which is drawn as a state's box or as a dot.
-    fn half_of(&self, row: &Row) -> f64 {
-        if row.state.is_some() { self.half } else { 7.0 }
+    fn half_width_of(&self, row: &Row) -> f64 {
+        if row.state.is_some() {
+            self.half_width
+        } else {
+            7.0
+        }
     }
 
     /// Returns the start and end points of the message that triggered a step.
-    fn path(&self, place: usize) -> Option<(Point, Point)> {
+    fn arrow_ends(&self, place: usize) -> Option<(Point, Point)> {
         let row = &self.run.rows[place];
         let to = self.column(row.node);
-        let down = self.heights[place];
+        let down = self.step_ys[place];
         let start = self.column(row.from?);
         let way = (to - start).signum();
-        let end = to - way * self.half_of(row);
+        let end = to - way * self.half_width_of(row);
         // The step that sent the message may not be in the diagram.
         let start = match row.sent_in {
             Some(sent) => (
-                start + way * self.half_of(&self.run.rows[sent]),
-                self.heights[sent],
+                start + way * self.half_width_of(&self.run.rows[sent]),
+                self.step_ys[sent],
             ),
             None => (end - way * 40.0, down - 8.0),
         };
@@ -245,8 +251,8 @@ impl<'a> Drawing<'a> {
     /// Returns the space taken by everything except the steps' labels.
     fn occupied(&self) -> Occupied {
         let mut areas = Vec::new();
-        for (row, &y) in self.run.rows.iter().zip(&self.heights) {
-            let half = self.half_of(row);
+        for (row, &y) in self.run.rows.iter().zip(&self.step_ys) {
+            let half_width = self.half_width_of(row);
             let area = |left, width| Area {
                 left,
                 top: y - 12.0,
@@ -255,7 +261,7 @@ impl<'a> Drawing<'a> {
             };
             let faults = FAULT_HEIGHT * row.faults.len() as f64;
             areas.push(area(0.0, LEFT_MARGIN));
-            areas.push(area(self.column(row.node) - half, 2.0 * half));
+            areas.push(area(self.column(row.node) - half_width, 2.0 * half_width));
             if !row.faults.is_empty() {
                 areas.push(Area {
                     top: y - STEP_HEIGHT / 2.0 - 5.0 - faults,
@@ -267,15 +273,15 @@ impl<'a> Drawing<'a> {
         let places = 0..self.run.rows.len();
         Occupied {
             width: self.width().max(LEFT_MARGIN + NODES_WIDTH),
-            arrows: places.filter_map(|place| self.path(place)).collect(),
+            arrows: places.filter_map(|place| self.arrow_ends(place)).collect(),
             areas,
         }
     }
 
     /// Draws the message that triggered a step.
-    fn arrow(&self, html: &mut String, place: usize) {
+    fn draw_arrow(&self, html: &mut String, place: usize) {
         let row = &self.run.rows[place];
-        let Some(((start, up), (end, down))) = self.path(place) else {
+        let Some(((start, up), (end, down))) = self.arrow_ends(place) else {
             return;
         };
         let turn = (down - up).atan2(end - start).to_degrees();
@@ -288,9 +294,9 @@ impl<'a> Drawing<'a> {
         );
     }
 
-    fn step(&self, html: &mut String, place: usize, label: &Label) {
+    fn draw_step(&self, html: &mut String, place: usize, label: &Label) {
         let row = &self.run.rows[place];
-        let (x, y) = (self.column(row.node), self.heights[place]);
+        let (x, y) = (self.column(row.node), self.step_ys[place]);
         for (nth, fault) in row.faults.iter().rev().enumerate() {
             // Leave room for the label above the step.
             let y = y - STEP_HEIGHT / 2.0 - 7.0 - FAULT_HEIGHT * nth as f64;
@@ -325,9 +331,9 @@ impl<'a> Drawing<'a> {
         );
         match row.state_in_brief() {
             Some(state) => {
-                let left = x - self.half;
+                let left = x - self.half_width;
                 let top = y - 12.0;
-                let width = 2.0 * self.half;
+                let width = 2.0 * self.half_width;
                 add!(
                     html,
                     "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"24\" rx=\"5\"/>"
@@ -347,7 +353,7 @@ impl<'a> Drawing<'a> {
 
     fn labels(&self) -> Vec<Label> {
         let mut occupied = self.occupied();
-        let rows = self.run.rows.iter().zip(&self.heights);
+        let rows = self.run.rows.iter().zip(&self.step_ys);
         rows.map(|(row, &y)| self.label(row, y, &mut occupied))
             .collect()
     }
@@ -371,7 +377,7 @@ impl<'a> Drawing<'a> {
             width,
             height: LABEL_HEIGHT,
         };
-        let away = self.half_of(row) + 6.0;
+        let away = self.half_width_of(row) + 6.0;
         let (before, behind) = (x - away - width, x + away);
         let above = at(x - width / 2.0, y - 15.0 - LABEL_HEIGHT);
         let level = y - LABEL_HEIGHT / 2.0;

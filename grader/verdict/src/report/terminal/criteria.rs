@@ -20,16 +20,16 @@ struct Columns {
 
 /// Adds a row for each criterion, followed by the reasons if it lost points.
 pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut shown_failures: ShownFailures<'a>) {
-    let columns = Columns::of(rows, page.width());
+    let columns = Columns::measure(rows, page.width());
     let mut after_details = false;
     for row in rows {
         if after_details {
             page.blank();
         }
-        head(page, row, &columns);
+        add_row(page, row, &columns);
         after_details = Mark::of(row) != Mark::Full;
         if after_details {
-            details(page, row, &mut shown_failures);
+            add_loss(page, row, &mut shown_failures);
         }
     }
 }
@@ -40,9 +40,9 @@ pub(super) fn losses(page: &mut Page, rows: &[Row]) {
         .iter()
         .filter(|row| Mark::of(row) != Mark::Full)
         .collect();
-    let columns = Columns::of(&lost, page.width());
+    let columns = Columns::measure(&lost, page.width());
     for row in &lost {
-        head(page, row, &columns);
+        add_row(page, row, &columns);
     }
     let others = match rows.len() - lost.len() {
         0 => return,
@@ -56,7 +56,7 @@ pub(super) fn losses(page: &mut Page, rows: &[Row]) {
 }
 
 impl Columns {
-    fn of(rows: &[&Row], page_width: usize) -> Self {
+    fn measure(rows: &[&Row], page_width: usize) -> Self {
         let widest =
             |text: fn(&Row) -> String| rows.iter().map(|row| width(&text(row))).max().unwrap_or(0);
         let points = widest(score);
@@ -77,7 +77,7 @@ fn score(row: &Row) -> String {
     format!("{} / {:>2}", row.points, row.max)
 }
 
-fn head(page: &mut Page, row: &Row, columns: &Columns) {
+fn add_row(page: &mut Page, row: &Row, columns: &Columns) {
     let mark = Mark::of(row);
     let tone = match mark {
         Mark::Full => Tone::Good,
@@ -106,7 +106,7 @@ fn head(page: &mut Page, row: &Row, columns: &Columns) {
     }
 }
 
-fn details<'a>(page: &mut Page, row: &'a Row, shown_failures: &mut ShownFailures<'a>) {
+fn add_loss<'a>(page: &mut Page, row: &'a Row, shown_failures: &mut ShownFailures<'a>) {
     let bar = page.paint(Tone::Quiet, "    │");
     let edge = format!("{bar} ");
     for (at, reason) in shown_failures.reasons(row).into_iter().enumerate() {
@@ -115,7 +115,7 @@ fn details<'a>(page: &mut Page, row: &'a Row, shown_failures: &mut ShownFailures
         }
         match reason {
             Reason::Remark(remark) => page.paragraph(&edge, &edge, Tone::Plain, &remark),
-            Reason::Failed(group, limit) => failure(page, &edge, &group, limit),
+            Reason::Failed(group, limit) => add_failure(page, &edge, &group, limit),
         }
     }
     if let Some(remark) = failures::not_run(row) {
@@ -129,7 +129,7 @@ fn details<'a>(page: &mut Page, row: &'a Row, shown_failures: &mut ShownFailures
 }
 
 /// Adds the names of tests that failed in the same way, followed by their failure.
-fn failure(page: &mut Page, edge: &str, group: &[&TestResult], limit: Limit) {
+fn add_failure(page: &mut Page, edge: &str, group: &[&TestResult], limit: Limit) {
     let inner = format!("{edge}  ");
     let first = group[0];
     for test in group {

@@ -10,9 +10,9 @@ use crate::score::{Finding, Place};
 pub(crate) const MAX_FINDINGS: usize = 20;
 
 /// Adds `findings`, with a blank line after each.
-pub(super) fn list(page: &mut Page, findings: &[Finding]) {
+pub(super) fn add_findings(page: &mut Page, findings: &[Finding]) {
     for finding in findings.iter().take(MAX_FINDINGS) {
-        one(page, finding);
+        add_finding(page, finding);
         page.blank();
     }
     if let Some(more @ 1..) = findings.len().checked_sub(MAX_FINDINGS) {
@@ -27,12 +27,12 @@ pub(crate) fn listing(findings: &[Finding]) -> String {
         colour: false,
         width: usize::MAX,
     });
-    list(&mut page, findings);
+    add_findings(&mut page, findings);
     page.finish().trim_end().to_owned()
 }
 
 /// Adds only the subject of `finding` and, if it is about failed tests, the line that names them.
-pub(super) fn headline_only(page: &mut Page, finding: &Finding) {
+pub(super) fn add_headline(page: &mut Page, finding: &Finding) {
     let mut line = finding.subject.clone();
     if let Some(tests) = finding.failed_tests() {
         line = sanitize::long_line(&format!("{line}. {tests}"));
@@ -47,12 +47,12 @@ fn sign(page: &Page, finding: &Finding) -> String {
     }
 }
 
-pub(super) fn one(page: &mut Page, finding: &Finding) {
+pub(super) fn add_finding(page: &mut Page, finding: &Finding) {
     let subject = sanitize::line(&finding.subject);
     page.paragraph(&sign(page, finding), "    ", Tone::Strong, &subject);
     page.paragraph("    ", "    ", Tone::Plain, &finding.message);
     if let Some(place) = &finding.place {
-        excerpt(page, place, finding.source_line.as_deref());
+        add_excerpt(page, place, finding.source_line.as_deref());
     }
     if let Some(remedy) = &finding.remedy {
         let arrow = page.paint(Tone::Good, "    → ");
@@ -66,7 +66,7 @@ pub(super) fn one(page: &mut Page, finding: &Finding) {
 }
 
 /// Adds the location, the line of code, and a caret under the column.
-fn excerpt(page: &mut Page, place: &Place, code: Option<&str>) {
+fn add_excerpt(page: &mut Page, place: &Place, code: Option<&str>) {
     page.paragraph(
         "    at ",
         "       ",

@@ -30,28 +30,28 @@ pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionErro
 
 /// The type of a file, as detected from its first bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Kind {
+enum Format {
     Zip,
     Gzip,
     Tar,
     /// An unsupported format, with its description for the error message.
     Foreign(&'static str),
-    Nothing,
+    Empty,
     Unknown,
 }
 
-impl Kind {
-    fn of(begin: &[u8]) -> Self {
-        let text = String::from_utf8_lossy(begin).trim_start().to_lowercase();
-        match begin {
-            [] => Self::Nothing,
+impl Format {
+    fn from_magic(head: &[u8]) -> Self {
+        let text = String::from_utf8_lossy(head).trim_start().to_lowercase();
+        match head {
+            [] => Self::Empty,
             [b'P', b'K', 3 | 5 | 7, 4 | 6 | 8, ..] => Self::Zip,
             [0x1f, 0x8b, ..] => Self::Gzip,
             [b'7', b'z', 0xbc, 0xaf, ..] => Self::Foreign("a 7z archive"),
             [b'R', b'a', b'r', b'!', ..] => Self::Foreign("a RAR archive"),
             [0xfd, b'7', b'z', b'X', b'Z', ..] => Self::Foreign("an xz archive"),
             [b'B', b'Z', b'h', ..] => Self::Foreign("a bzip2 archive"),
-            _ if begin.get(257..262) == Some(b"ustar") => Self::Tar,
+            _ if head.get(257..262) == Some(b"ustar") => Self::Tar,
             _ if text.starts_with("<!doctype html") || text.starts_with("<html") => {
                 Self::Foreign("a web page, probably from a download that required a login")
             }
@@ -61,11 +61,11 @@ impl Kind {
 
     /// Detects the file type from the first bytes of `reader`, and falls back to the extension of
     /// `path`.
-    fn find(path: &Path, reader: &mut (impl Read + Seek)) -> std::io::Result<Self> {
-        let mut begin = Vec::new();
-        reader.by_ref().take(512).read_to_end(&mut begin)?;
+    fn detect(path: &Path, reader: &mut (impl Read + Seek)) -> std::io::Result<Self> {
+        let mut head = Vec::new();
+        reader.by_ref().take(512).read_to_end(&mut head)?;
         reader.rewind()?;
-        let kind = Self::of(&begin);
+        let kind = Self::from_magic(&head);
         if kind != Self::Unknown {
             return Ok(kind);
         }
@@ -81,20 +81,20 @@ impl Kind {
 struct Collector {
     listing: Listing,
     /// The number of bytes of source code read so far.
-    taken: u64,
+    source_bytes: u64,
     /// The number of files seen so far.
-    seen: usize,
+    files_seen: usize,
     /// The number of nested archives opened so far.
-    opened: usize,
+    archives_opened: usize,
 }
 
 impl Collector {
     fn new(listing: Listing) -> Self {
         Self {
             listing,
-            taken: 0,
-            seen: 0,
-            opened: 0,
+            source_bytes: 0,
+            files_seen: 0,
+            archives_opened: 0,
         }
     }
 
@@ -104,35 +104,35 @@ impl Collector {
         mut reader: impl Read + Seek,
         depth: usize,
     ) -> Result<(), Unusable> {
-        match Kind::find(path, &mut reader).map_err(broken)? {
-            Kind::Zip => self.zip(reader, depth),
-            Kind::Gzip => self.tar(flate2::read::MultiGzDecoder::new(reader), depth),
-            Kind::Tar => self.tar(reader, depth),
-            Kind::Nothing => Err(Unusable::Empty { path: path.into() }),
-            Kind::Foreign(what) => Err(Unusable::ForeignFormat {
+        match Format::find(path, &mut reader).map_err(broken)? {
+            Format::Zip => self.add_zip(reader, depth),
+            Format::Gzip => self.add_tar(flate2::read::MultiGzDecoder::new(reader), depth),
+            Format::Tar => self.add_tar(reader, depth),
+            Format::Empty => Err(Unusable::Empty { path: path.into() }),
+            Format::Foreign(what) => Err(Unusable::ForeignFormat {
                 path: path.into(),
                 what,
             }),
-            Kind::Unknown => Err(Unusable::UnknownFormat { path: path.into() }),
+            Format::Unknown => Err(Unusable::UnknownFormat { path: path.into() }),
         }
     }
 
-    fn zip(&mut self, reader: impl Read + Seek, depth: usize) -> Result<(), Unusable> {
+    fn add_zip(&mut self, reader: impl Read + Seek, depth: usize) -> Result<(), Unusable> {
         let mut archive = zip::ZipArchive::new(reader).map_err(broken)?;
         for index in 0..archive.len() {
             let (path, kind, method) = {
                 let file = archive.by_index_raw(index).map_err(broken)?;
                 let kind = match (file.is_dir(), file.is_symlink()) {
                     (true, _) => continue,
-                    (_, true) => Found::Link,
-                    _ => Found::File,
+                    (_, true) => EntryKind::Link,
+                    _ => EntryKind::File,
                 };
                 let name = file.name().map_err(broken)?.into_owned();
                 (name, kind, file.compression())
             };
             // Unpack only the files that we may need. The others may use any compression method or
             // password.
-            self.add(&path, kind, depth, || match unknown_method(method) {
+            self.add_entry(&path, kind, depth, || match unknown_method(method) {
                 Some(method) => Err(Unusable::UnknownMethod {
                     path: path.clone(),
                     method,
@@ -146,7 +146,7 @@ impl Collector {
         Ok(())
     }
 
-    fn tar(&mut self, reader: impl Read, depth: usize) -> Result<(), Unusable> {
+    fn add_tar(&mut self, reader: impl Read, depth: usize) -> Result<(), Unusable> {
         let mut archive = tar::Archive::new(reader.take(MAX_UNPACKED_BYTES));
         for entry in archive.entries().map_err(broken)? {
             let mut entry = entry.map_err(broken)?;
@@ -156,11 +156,11 @@ impl Collector {
             }
             let path = entry.path().map_err(broken)?.to_string_lossy().into_owned();
             let found = if kind.is_file() {
-                Found::File
+                EntryKind::File
             } else {
-                Found::Link
+                EntryKind::Link
             };
-            self.add(&path, found, depth, || {
+            self.add_entry(&path, found, depth, || {
                 Ok(Box::new(&mut entry) as Box<dyn Read + '_>)
             })?;
         }
@@ -170,10 +170,10 @@ impl Collector {
         Ok(())
     }
 
-    fn add<'a>(
+    fn add_entry<'a>(
         &mut self,
         path: &str,
-        found: Found,
+        found: EntryKind,
         depth: usize,
         open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
     ) -> Result<(), Unusable> {
@@ -186,20 +186,20 @@ impl Collector {
         if is_in_generated_folder(&path) {
             return Ok(());
         }
-        self.seen += 1;
-        if self.seen > MAX_ENTRIES {
+        self.files_seen += 1;
+        if self.files_seen > MAX_ENTRIES {
             return Err(Unusable::TooMuchBeside);
         }
         let entry = match found {
-            Found::Link => Entry::Link,
-            Found::File if is_text(&path) => Entry::Text(self.text(open)?),
-            Found::File => {
+            EntryKind::Link => Entry::Link,
+            EntryKind::File if is_text(&path) => Entry::Text(self.read_text(open)?),
+            EntryKind::File => {
                 if has_archive_extension(&path)
                     && depth < MAX_ARCHIVE_DEPTH
-                    && self.opened < MAX_ARCHIVES
+                    && self.archives_opened < MAX_ARCHIVES
                 {
-                    self.opened += 1;
-                    self.inner(&path, depth, open);
+                    self.archives_opened += 1;
+                    self.add_nested_archive(&path, depth, open);
                 }
                 Entry::Other
             }
@@ -210,7 +210,7 @@ impl Collector {
 
     /// Adds the contents of a nested archive. If it cannot be opened, that is reported only when no
     /// sources are found elsewhere.
-    fn inner<'a>(
+    fn add_nested_archive<'a>(
         &mut self,
         path: &str,
         depth: usize,
@@ -243,7 +243,7 @@ impl Collector {
 
     /// Reads a text file, stopping one byte past the size limit. The size that the archive declares
     /// cannot be trusted.
-    fn text<'a>(
+    fn read_text<'a>(
         &mut self,
         open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
     ) -> Result<Content, Unusable> {
@@ -258,8 +258,8 @@ impl Collector {
         if bytes.len() as u64 > LARGEST_FILE {
             return Ok(Content::TooLarge);
         }
-        self.taken += bytes.len() as u64;
-        if self.taken > MAX_ARCHIVE_SOURCE_BYTES {
+        self.source_bytes += bytes.len() as u64;
+        if self.source_bytes > MAX_ARCHIVE_SOURCE_BYTES {
             return Err(Unusable::TooMuchBeside);
         }
         Ok(Content::Memory(bytes))
@@ -268,7 +268,7 @@ impl Collector {
 
 /// The type of an archive entry.
 #[derive(Debug, Clone, Copy)]
-enum Found {
+enum EntryKind {
     File,
     Link,
 }
