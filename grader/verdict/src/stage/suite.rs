@@ -170,11 +170,13 @@ impl Suite {
 /// Returns the module path of a file in the suite, which is empty for `mod.rs`.
 fn module_of(path: &str) -> String {
     let inner = path.strip_suffix(".rs").unwrap_or(path);
-    let inner = inner
-        .strip_suffix("mod")
+    if inner == "mod" {
+        return String::new();
+    }
+    inner
+        .strip_suffix("/mod")
         .unwrap_or(inner)
-        .trim_end_matches('/');
-    inner.replace('/', "::")
+        .replace('/', "::")
 }
 
 /// Who wrote a suite.

@@ -143,3 +143,18 @@ fn only_a_student_may_use_glob_imports() {
     assert_eq!(suite.names().collect::<Vec<_>>(), ["order::a"]);
     assert!(Suite::read(&files, Path::new("tests")).is_err());
 }
+
+#[test]
+fn a_file_whose_name_ends_in_mod_keeps_its_whole_name() {
+    let test = "#[test] fn a() {}";
+    let files = files(&[
+        ("mod.rs", "mod hash_mod; mod ring;"),
+        ("hash_mod.rs", test),
+        ("ring/mod.rs", test),
+    ]);
+    let suite = Suite::read(&files, Path::new("hidden")).unwrap();
+    assert_eq!(
+        suite.names().collect::<Vec<_>>(),
+        ["hash_mod::a", "ring::a"]
+    );
+}
