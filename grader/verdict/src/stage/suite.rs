@@ -139,7 +139,10 @@ impl Suite {
             _ => None,
         });
         let main = main.ok_or_else(|| error_at(1, "has no `fn main()`"))?;
-        let mut edits = vec![make_visible(main)];
+        let mut edits = Vec::new();
+        if matches!(main.vis, syn::Visibility::Inherited) {
+            edits.push(make_visible(main));
+        }
         let mut runtime = Runtime::Plain;
         for attribute in &main.attrs {
             if let Some(found) = tokio_runtime(attribute, "main") {

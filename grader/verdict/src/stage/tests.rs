@@ -158,3 +158,9 @@ fn a_file_whose_name_ends_in_mod_keeps_its_whole_name() {
         ["hash_mod::a", "ring::a"]
     );
 }
+
+#[test]
+fn the_main_of_a_usage_example_may_already_be_public() {
+    let suite = Suite::of_example("pub fn main() {}", Path::new("README.md")).unwrap();
+    assert_eq!(suite.files["usage.rs"], "pub fn main() {}");
+}
