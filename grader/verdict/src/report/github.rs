@@ -203,7 +203,7 @@ fn escape_property(raw: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{data, property, render, summary};
+    use super::{escape_data, escape_property, render, summary};
     use crate::report::samples;
 
     #[test]

@@ -104,7 +104,7 @@ impl Collector {
         mut reader: impl Read + Seek,
         depth: usize,
     ) -> Result<(), Unusable> {
-        match Format::find(path, &mut reader).map_err(broken)? {
+        match Format::detect(path, &mut reader).map_err(broken)? {
             Format::Zip => self.add_zip(reader, depth),
             Format::Gzip => self.add_tar(flate2::read::MultiGzDecoder::new(reader), depth),
             Format::Tar => self.add_tar(reader, depth),
