@@ -82,16 +82,17 @@ impl Button {
     fn for_input(game: &Game, node: usize, label: &str, input: &str) -> Self {
         let mut key = format!("do {}", game.names[node]);
         let mut choices = Vec::new();
+        // Every input that the choices can produce. The button is enabled if the node accepts one.
         let mut examples = vec![String::new()];
         for word in input.split_whitespace() {
             let choice = Choice::parse(word);
             key += &format!(" {}", if choice.is_some() { GAP } else { word });
             let plain = [with_fresh_value(game, word)];
-            let options = choice.as_ref().map_or(&plain[..], |it| &it.options);
+            let options = choice.as_ref().map_or(&plain[..], |choice| &choice.options);
             let continued = |start: &String| {
                 options
                     .iter()
-                    .map(|it| format!("{start} {it}"))
+                    .map(|option| format!("{start} {option}"))
                     .collect::<Vec<_>>()
             };
             examples = examples.iter().flat_map(continued).collect();
@@ -102,7 +103,9 @@ impl Button {
             line: with_fresh_value(game, &key),
             key,
             choices,
-            is_enabled: examples.iter().any(|it| game.accepts(node, it.trim())),
+            is_enabled: examples
+                .iter()
+                .any(|example| game.accepts(node, example.trim())),
         }
     }
 
@@ -115,14 +118,15 @@ impl Button {
         for (pattern, word) in self.key.split(' ').zip(self.line.split(' ')) {
             if pattern == GAP {
                 let choice = choices.next()?;
-                let is_option = |word: &&str| choice.options.iter().any(|it| it == word);
+                let is_option = |word: &&str| choice.options.iter().any(|option| option == word);
                 words.push(wanted.next_if(is_option)?);
-                while let Some(more) = wanted.next_if(|it| choice.is_multiple && is_option(it)) {
+                while let Some(more) = wanted.next_if(|next| choice.is_multiple && is_option(next))
+                {
                     words.push(more);
                 }
             } else {
-                wanted.next_if(|it| {
-                    *it == word || pattern.contains(FRESH_NUMBER) || *pattern == *FRESH_LETTER
+                wanted.next_if(|next| {
+                    *next == word || pattern.contains(FRESH_NUMBER) || *pattern == *FRESH_LETTER
                 })?;
                 words.push(word);
             }
@@ -160,7 +164,7 @@ pub(crate) fn of_node(protocol: &Protocol, game: &Game, node: usize) -> Vec<Butt
         Button::plain(
             format!("Fire the {timer} timer"),
             format!("timeout {name} {timer}"),
-            !is_down && pending.iter().any(|it| it == timer),
+            !is_down && pending.iter().any(|other| other == timer),
         )
     }));
 
@@ -200,7 +204,7 @@ pub(crate) fn offers(protocol: &Protocol, game: &Game, waits: &[String], line: &
         ]);
     }
     lines.extend(game.kept.keys().map(|name| format!("release {name}")));
-    lines.iter().any(|it| it == line)
+    lines.iter().any(|offered| offered == line)
 }
 
 /// Returns whether the protocol defines its own buttons, or has no inputs that would need any.
@@ -223,9 +227,11 @@ fn sample_inputs(protocol: &Protocol, game: &Game) -> Vec<String> {
     }
 
     let usages = protocol.vocabulary.inputs.iter().map(|(usage, _)| *usage);
-    let bare = usages.filter(|it| !it.contains(' ')).map(str::to_owned);
+    let bare = usages
+        .filter(|usage| !usage.contains(' '))
+        .map(str::to_owned);
     for input in sample(2).into_iter().chain(bare) {
-        let is_like = |it: &String| without_digits(it) == without_digits(&input);
+        let is_like = |known: &String| without_digits(known) == without_digits(&input);
         if !inputs.iter().any(is_like) {
             inputs.push(input);
         }
@@ -251,7 +257,10 @@ pub(crate) fn selector_among<'a>(
         .into_iter()
         .filter(|message| (message.from, message.to) == (from, to));
     let kinds: Vec<_> = on_link.map(|message| message.kind).collect();
-    match (kinds.len(), kinds.iter().filter(|it| **it == kind).count()) {
+    match (
+        kinds.len(),
+        kinds.iter().filter(|other| **other == kind).count(),
+    ) {
         (1, _) => link,
         (_, 1) => format!("{link} only {kind}"),
         _ => format!("#{}", message.number),

@@ -2,11 +2,9 @@
 //! derives them from the change in a node's state, so they also fit the runs that a search finds,
 //! and a learner's own code.
 
-use std::fmt::Display;
-
 use testbed::{NodeId, Process, World};
 
-use crate::sentence::{capitalised, enumeration};
+use crate::sentence::{and_list, capitalised};
 use crate::words::shorten;
 
 /// The maximum number of captions in one step of a figure. The timeline shows every event of a
@@ -16,6 +14,7 @@ const MAX_HEADLINE_PHRASES: usize = 2;
 /// The value of a fact that is empty, as [`list`](crate::list) writes it.
 const EMPTY: &str = "-";
 
+/// The name and the value of each fact that a node shows about its state.
 pub(crate) type Facts = Vec<(&'static str, String)>;
 
 /// What one event has done to one node. [`Playable::caption`](crate::Playable::caption) reads it,
@@ -69,13 +68,13 @@ impl<'a, P: Process> Step<'a, P> {
     /// Returns the value of a fact before the event, or `-` if the node did not have that fact.
     #[must_use]
     pub fn before(&self, fact: &str) -> &'a str {
-        value(self.before, fact)
+        fact_value(self.before, fact)
     }
 
     /// Returns the value of a fact after the event, or `-` if the node does not have that fact.
     #[must_use]
     pub fn after(&self, fact: &str) -> &'a str {
-        value(self.after, fact)
+        fact_value(self.after, fact)
     }
 
     /// Returns the new value of a fact, if the event has changed it.
@@ -117,7 +116,7 @@ impl<'a, P: Process> Step<'a, P> {
     /// Returns what a sentence calls several nodes, such as "member 1 and member 3".
     #[must_use]
     pub fn titles(&self, ids: impl IntoIterator<Item = NodeId>) -> String {
-        enumeration(ids.into_iter().map(|id| self.title(id)).collect())
+        and_list(ids.into_iter().map(|id| self.title(id)))
     }
 
     /// Returns the caption that the phrases make, if there are any.
@@ -131,7 +130,7 @@ impl<'a, P: Process> Step<'a, P> {
     }
 }
 
-fn value<'a>(facts: &'a Facts, fact: &str) -> &'a str {
+fn fact_value<'a>(facts: &'a Facts, fact: &str) -> &'a str {
     let found = facts.iter().find(|(name, _)| *name == fact);
     found.map_or(EMPTY, |(_, value)| value)
 }
@@ -151,8 +150,8 @@ fn difference<'a>(list: &'a str, other: &str) -> Vec<&'a str> {
 pub(crate) fn changed_facts(before: &Facts, after: &Facts) -> Option<String> {
     let names = after.iter().chain(before).map(|(name, _)| *name);
     let mut changes = Vec::new();
-    for name in names.filter(|name| value(before, name) != value(after, name)) {
-        let change = match value(after, name) {
+    for name in names.filter(|name| fact_value(before, name) != fact_value(after, name)) {
+        let change = match fact_value(after, name) {
             EMPTY => format!("an empty `{name}`"),
             value => format!("{name} `{value}`"),
         };
@@ -160,17 +159,13 @@ pub(crate) fn changed_facts(before: &Facts, after: &Facts) -> Option<String> {
             changes.push(change);
         }
     }
-    (!changes.is_empty()).then(|| enumeration(changes))
-}
-
-/// Joins items for a sentence, as in "A, B and C".
-pub fn and_list(items: impl IntoIterator<Item = impl Display>) -> String {
-    enumeration(items.into_iter().map(|item| item.to_string()).collect())
+    (!changes.is_empty()).then(|| and_list(changes))
 }
 
 /// What one event means for one node.
 #[derive(Clone)]
 pub(crate) struct Caption {
+    /// The node's title, such as "member 2".
     pub(crate) subject: String,
     /// What the node does. This is never empty.
     phrases: Vec<String>,
@@ -220,14 +215,17 @@ impl Caption {
         self.sentence(&match alike.len() {
             0 => predicate,
             1 => format!("{predicate}, as does {}", alike[0]),
-            _ => format!("{predicate}, as do {}", enumeration(alike)),
+            _ => format!("{predicate}, as do {}", and_list(alike)),
         })
     }
 
     /// Returns the titles of the other nodes that have a caption with the same phrases.
-    fn others_doing_the_same<'a>(&self, all: impl IntoIterator<Item = &'a Self>) -> Vec<String> {
+    fn others_doing_the_same<'a>(
+        &self,
+        captions: impl IntoIterator<Item = &'a Self>,
+    ) -> Vec<String> {
         let mut titles = Vec::new();
-        for other in all {
+        for other in captions {
             let is_new = other.subject != self.subject && !titles.contains(&other.subject);
             if is_new && other.phrases == self.phrases {
                 titles.push(other.subject.clone());
@@ -236,6 +234,7 @@ impl Caption {
         titles
     }
 
+    /// Joins the phrases, as in "wins, and sends a heartbeat".
     fn predicate(&self) -> String {
         match self.phrases.as_slice() {
             [earlier @ .., last] if !earlier.is_empty() => {
@@ -246,7 +245,7 @@ impl Caption {
     }
 
     /// Returns a sentence for each phrase.
-    pub(crate) fn statements(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn phrase_sentences(&self) -> impl Iterator<Item = String> {
         self.phrases.iter().map(|phrase| self.sentence(phrase))
     }
 
@@ -258,20 +257,21 @@ impl Caption {
 /// Leaves out the progress of each node that goes on to a main event, such as the count of votes
 /// before a win.
 pub(crate) fn without_outdated_progress(captions: &[&Caption]) -> Vec<Caption> {
-    let shortened = captions.iter().enumerate().map(|(index, &caption)| {
+    let mut remaining = Vec::new();
+    for (index, &caption) in captions.iter().enumerate() {
         let is_outcome =
             |other: &&Caption| other.subject == caption.subject && other.is_main_event();
         let mut shortened = caption.clone();
         if !caption.progress_phrases.is_empty() && captions[index..].iter().any(is_outcome) {
             shortened
                 .phrases
-                .retain(|it| !caption.progress_phrases.contains(it));
+                .retain(|phrase| !caption.progress_phrases.contains(phrase));
         }
-        shortened
-    });
-    shortened
-        .filter(|other| !other.phrases.is_empty())
-        .collect()
+        if !shortened.phrases.is_empty() {
+            remaining.push(shortened);
+        }
+    }
+    remaining
 }
 
 /// Writes captions as sentences. Nodes that do the same thing one after another share a sentence.
@@ -287,7 +287,7 @@ pub(crate) fn sentences<'a>(captions: impl IntoIterator<Item = &'a Caption>) -> 
             .rposition(|group| group[0].main_phrases.is_empty());
         groups.remove(detail.unwrap_or(MAX_CAPTIONS));
     }
-    let mut sentences: Vec<_> = groups.into_iter().map(sentence).collect();
+    let mut sentences: Vec<_> = groups.into_iter().map(describe_group).collect();
     if is_cut_short {
         sentences.push("The timeline has the rest.".to_owned());
     }
@@ -295,7 +295,7 @@ pub(crate) fn sentences<'a>(captions: impl IntoIterator<Item = &'a Caption>) -> 
 }
 
 /// Writes captions that have the same phrases.
-fn sentence(group: &[&Caption]) -> String {
+fn describe_group(group: &[&Caption]) -> String {
     let first = group[0].sentence(&group[0].predicate());
     let others = group[0].others_doing_the_same(group.iter().copied());
     let verb = match others.len() {
@@ -303,7 +303,7 @@ fn sentence(group: &[&Caption]) -> String {
         1 => "does",
         _ => "do",
     };
-    let others = capitalised(&enumeration(others));
+    let others = capitalised(&and_list(others));
     format!("{first} {others} {verb} the same.")
 }
 

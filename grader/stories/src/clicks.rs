@@ -24,7 +24,31 @@ enum Click {
     /// Releases a held message, or simply delivers it if it is still in flight.
     Release(Message),
     /// `deliver` or `settle`, for all messages or for a link that has one in flight.
-    Several(&'static str, Option<(usize, usize)>),
+    DeliverMany(Delivery, Option<(usize, usize)>),
+}
+
+#[derive(Clone, Copy)]
+enum Delivery {
+    /// Responses stay in flight.
+    Once,
+    /// Responses are delivered too.
+    UntilQuiet,
+}
+
+impl Delivery {
+    fn verb(self) -> &'static str {
+        match self {
+            Self::Once => "deliver",
+            Self::UntilQuiet => "settle",
+        }
+    }
+}
+
+/// The clicks did not break a guarantee.
+#[derive(Default)]
+struct NotBroken {
+    /// The first line that was skipped because its node had no button for it.
+    line_without_button: Option<String>,
 }
 
 /// A run whose last click breaks a guarantee.
@@ -41,31 +65,30 @@ struct Search<'a> {
 }
 
 /// Searches for the fewest clicks that break a guarantee, by playing the story hundreds of times.
-/// `all` holds every story of the exercise. The error says why the buttons are not enough.
+/// `stories` are all those of the exercise. The error says why the buttons are not enough.
 pub(crate) fn shortest_run(
     protocol: &Protocol,
     story: &Story,
-    all: &[Story],
+    stories: &[Story],
 ) -> Result<Vec<String>, String> {
     let search = Search {
         protocol,
         start: &story.start,
-        waits: buttons::waits(all),
+        waits: buttons::waits(stories),
     };
     let clicks = search.clicks_of(story)?;
-    let mut missing = Vec::new();
-    let Some(run) = search.play(&clicks, &mut missing) else {
-        return Err(match missing.first() {
+    let run = search
+        .play(&clicks)
+        .map_err(|error| match error.line_without_button {
             Some(line) => format!("no button plays `{line}`"),
             None => "the buttons' values break no guarantee".to_owned(),
-        });
-    };
+        })?;
 
     // Try both orders. A message that the run does not need may do no harm when it is delivered
     // along with others, but it may also prevent the failure.
     let combined = search.shorten(search.combine(run.clone()));
     let thinned = search.shorten(run);
-    Ok(std::cmp::min_by_key(thinned, combined, |it| it.lines.len()).lines)
+    Ok(std::cmp::min_by_key(thinned, combined, |run| run.lines.len()).lines)
 }
 
 impl Search<'_> {
@@ -79,7 +102,7 @@ impl Search<'_> {
         let mut game = self.open().ok_or("the story does not begin")?;
         let mut played = Vec::new();
         for line in story.lines() {
-            played.extend(game.play_and_list(&line).map_err(|it| it.to_string())?);
+            played.extend(game.play_and_list(&line).map_err(|stop| stop.to_string())?);
             if game.frame.findings.iter().any(Finding::is_broken_guarantee) {
                 break;
             }
@@ -103,7 +126,9 @@ impl Search<'_> {
                         .waits
                         .iter()
                         .find(|line| wait_time(line) == Some(*time));
-                    clicks.extend(line.cloned().map(Click::Always));
+                    if let Some(line) = line {
+                        clicks.push(Click::Always(line.clone()));
+                    }
                 }
                 Command::Cut(links) | Command::Heal(links) => {
                     let verb = first_word(&text);
@@ -136,33 +161,37 @@ impl Search<'_> {
         Ok(clicks)
     }
 
-    /// Plays the clicks until a guarantee breaks. A click is skipped if its button is unavailable,
-    /// and added to `missing` if that button belongs to a node.
-    fn play(&self, wanted: &[Click], missing: &mut Vec<String>) -> Option<ClickedRun> {
+    /// Plays the clicks until a guarantee breaks. A click is skipped if its button is unavailable.
+    fn play(&self, wanted: &[Click]) -> Result<ClickedRun, NotBroken> {
         within(TIME_LIMIT, "the story of this hunt", || {
-            self.play_until_broken(wanted, missing)
+            self.play_until_broken(wanted)
         })
     }
 
-    fn play_until_broken(&self, wanted: &[Click], missing: &mut Vec<String>) -> Option<ClickedRun> {
-        let mut game = self.open()?;
+    fn play_until_broken(&self, wanted: &[Click]) -> Result<ClickedRun, NotBroken> {
+        let mut game = self.open().ok_or_else(NotBroken::default)?;
+        let mut line_without_button = None;
         let mut clicks = Vec::new();
         let mut lines = Vec::new();
         for click in wanted {
             let Some((click, line)) = self.find_button(&game, click) else {
                 if let Click::AtNode(_, line) = click {
-                    missing.push(line.clone());
+                    line_without_button.get_or_insert_with(|| line.clone());
                 }
                 continue;
             };
-            game.play(&line).ok()?;
+            if game.play(&line).is_err() {
+                break;
+            }
             clicks.push(click);
             lines.push(line);
             if !game.frame.findings.is_empty() {
-                return Some(ClickedRun { clicks, lines });
+                return Ok(ClickedRun { clicks, lines });
             }
         }
-        None
+        Err(NotBroken {
+            line_without_button,
+        })
     }
 
     /// Adapts a click to the current state of the game, and returns it with the line that it plays.
@@ -193,13 +222,14 @@ impl Search<'_> {
                 ),
                 None => self.find_button(game, &Click::Deliver(wanted.clone()))?,
             },
-            Click::Several(verb, None) => {
+            Click::DeliverMany(delivery, None) => {
                 game.in_flight.first()?;
-                (click.clone(), (*verb).to_owned())
+                (click.clone(), delivery.verb().to_owned())
             }
-            Click::Several(verb, Some((from, to))) => {
+            Click::DeliverMany(delivery, Some((from, to))) => {
                 let mut messages = game.in_flight.iter();
                 messages.find(|message| (message.from, message.to) == (*from, *to))?;
+                let verb = delivery.verb();
                 let line = format!("{verb} {} {}", game.names[*from], game.names[*to]);
                 (click.clone(), line)
             }
@@ -219,8 +249,11 @@ impl Search<'_> {
     /// Leaves out the clicks that the run does not need.
     fn remove_needless_clicks(&self, mut run: ClickedRun) -> ClickedRun {
         testbed::minimise(run.clicks.clone(), &mut |clicks| {
-            let shorter = self.play(clicks, &mut Vec::new());
-            Some(shorter.map(|shorter| run = shorter).is_some())
+            let Ok(shorter) = self.play(clicks) else {
+                return Some(false);
+            };
+            run = shorter;
+            Some(true)
         });
         run
     }
@@ -230,17 +263,17 @@ impl Search<'_> {
         for index in 0..run.clicks.len() {
             let link = match run.clicks.get(index) {
                 Some(Click::Deliver(message)) => Some((message.from, message.to)),
-                Some(Click::Several(_, link)) => *link,
+                Some(Click::DeliverMany(_, link)) => *link,
                 _ => continue,
             };
             let is_delivery =
-                |click: &Click| matches!(click, Click::Deliver(_) | Click::Several(..));
+                |click: &Click| matches!(click, Click::Deliver(_) | Click::DeliverMany(..));
             let earlier = run.clicks[..index].iter().rposition(is_delivery);
             let original = run.clicks.clone();
             for link in [None, link] {
-                for verb in ["settle", "deliver"] {
+                for delivery in [Delivery::UntilQuiet, Delivery::Once] {
                     let mut clicks = original.clone();
-                    clicks[index] = Click::Several(verb, link);
+                    clicks[index] = Click::DeliverMany(delivery, link);
                     self.keep_if_shorter(&mut run, &clicks);
                     if let Some(earlier) = earlier {
                         clicks.remove(earlier);
@@ -253,7 +286,7 @@ impl Search<'_> {
     }
 
     fn keep_if_shorter(&self, run: &mut ClickedRun, clicks: &[Click]) {
-        if let Some(other) = self.play(clicks, &mut Vec::new())
+        if let Ok(other) = self.play(clicks)
             && other.lines.len() < run.lines.len()
         {
             *run = other;

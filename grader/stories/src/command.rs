@@ -167,12 +167,12 @@ pub(crate) struct Parser<'a> {
 impl Parser<'_> {
     /// Parses a line of commands separated by `;`. An `until` takes the rest of the line as its
     /// body.
-    pub(crate) fn line(&self, line: &str) -> Result<Vec<Move>, String> {
+    pub(crate) fn parse_line(&self, line: &str) -> Result<Vec<Move>, String> {
         lines::check_length(line)?;
-        self.nested(&with_plain_spaces(line), 0)
+        self.parse_nested(&with_plain_spaces(line), 0)
     }
 
-    fn nested(&self, mut line: &str, depth: usize) -> Result<Vec<Move>, String> {
+    fn parse_nested(&self, mut line: &str, depth: usize) -> Result<Vec<Move>, String> {
         if depth > MAX_NESTING {
             return Err(format!(
                 "`until` and shorthands are nested more than {MAX_NESTING} deep, which is the \
@@ -184,11 +184,14 @@ impl Parser<'_> {
             if let Some((goal, body)) = line
                 .trim()
                 .strip_prefix("until ")
-                .and_then(|it| it.split_once(": "))
+                .and_then(|rest| rest.split_once(": "))
             {
                 let goal: Vec<&str> = goal.split_whitespace().collect();
                 commands.push(Move {
-                    command: Command::Until(self.condition(&goal)?, self.nested(body, depth + 1)?),
+                    command: Command::Until(
+                        self.parse_condition(&goal)?,
+                        self.parse_nested(body, depth + 1)?,
+                    ),
                     text: line.trim().to_owned(),
                     origin: Origin::Written,
                 });
@@ -210,24 +213,24 @@ impl Parser<'_> {
         // An exercise's own shorthand keeps its meaning when a common command of that name is
         // added.
         let mut shorthands = self.vocabulary.shorthands.iter();
-        let Some((usage, _, meaning)) = shorthands.find(|(usage, ..)| first_word(usage) == name)
+        let Some((usage, _, expansion)) = shorthands.find(|(usage, ..)| first_word(usage) == name)
         else {
             return Ok(vec![Move {
-                command: self.command(name, arguments, COMMANDS[index].0)?,
+                command: self.parse_command(name, arguments, COMMANDS[index].0)?,
                 text: written,
                 origin: Origin::Written,
             }]);
         };
 
         // Fill in the arguments, and parse the expansion as a line of its own.
-        let mut text = meaning.replace("$*", &arguments.join(" "));
+        let mut text = expansion.replace("$*", &arguments.join(" "));
         for (number, argument) in (1..).zip(arguments) {
             text = text.replace(&format!("${number}"), argument);
         }
         if text.contains('$') {
             return Err(format!("expected `{usage}`"));
         }
-        let mut moves = self.nested(&text, depth + 1)?;
+        let mut moves = self.parse_nested(&text, depth + 1)?;
         mark_as_shorthand(&mut moves);
         if let Some(first) = moves.first_mut() {
             first.origin = Origin::OpensShorthand(written);
@@ -235,42 +238,48 @@ impl Parser<'_> {
         Ok(moves)
     }
 
-    fn command(&self, name: &str, arguments: &[&str], usage: &str) -> Result<Command, String> {
+    fn parse_command(
+        &self,
+        name: &str,
+        arguments: &[&str],
+        usage: &str,
+    ) -> Result<Command, String> {
         let timers = self.vocabulary.timers;
         Ok(match (name, arguments) {
             ("do", [node, input, ..]) => {
-                let node = self.node(node)?;
+                let node = self.parse_node(node)?;
                 position("input", input, &self.vocabulary.input_names())?;
                 Command::Input(node, arguments[1..].join(" "))
             }
             ("timeout", [node]) => Command::Timeout(
-                self.node(node)?,
+                self.parse_node(node)?,
                 timers.first().ok_or("these nodes have no timers")?,
             ),
-            ("timeout", [node, timer]) => {
-                Command::Timeout(self.node(node)?, timers[position("timer", timer, timers)?])
-            }
-            ("deliver", messages) => Command::Deliver(self.messages(messages)?),
-            ("drop", messages) => Command::Drop(self.messages(messages)?),
+            ("timeout", [node, timer]) => Command::Timeout(
+                self.parse_node(node)?,
+                timers[position("timer", timer, timers)?],
+            ),
+            ("deliver", messages) => Command::Deliver(self.parse_selection(messages)?),
+            ("drop", messages) => Command::Drop(self.parse_selection(messages)?),
             ("keep", [messages @ .., "as", name]) => {
-                Command::Keep(self.messages(messages)?, (*name).to_owned())
+                Command::Keep(self.parse_selection(messages)?, (*name).to_owned())
             }
             ("release", [name]) => Command::Release((*name).to_owned()),
             ("settle", words) => {
                 let (nodes, selection) = self.split_off_kinds(words)?;
-                let from = self.nodes(nodes)?;
+                let from = self.parse_nodes(nodes)?;
                 Command::Settle(Selection {
                     to: from.clone(),
                     from,
                     ..selection
                 })
             }
-            ("cut", sides) => Command::Cut(self.links(sides, usage)?),
-            ("heal", sides) => Command::Heal(self.links(sides, usage)?),
-            ("crash", [node]) => Command::Crash(self.node(node)?),
+            ("cut", sides) => Command::Cut(self.parse_links(sides, usage)?),
+            ("heal", sides) => Command::Heal(self.parse_links(sides, usage)?),
+            ("crash", [node]) => Command::Crash(self.parse_node(node)?),
             ("restart", [node]) => match self.vocabulary.no_restart {
                 Some(reason) => return Err(reason.to_owned()),
-                None => Command::Restart(self.node(node)?),
+                None => Command::Restart(self.parse_node(node)?),
             },
             ("wait", time) => match humantime::parse_duration(&time.concat()) {
                 Ok(time) if time <= MAX_WAIT => Command::Wait(time),
@@ -281,27 +290,28 @@ impl Parser<'_> {
                     );
                 }
             },
-            ("expect", condition) => Command::Expect(self.condition(condition)?),
-            ("given", condition) => Command::Given(self.condition(condition)?),
+            ("expect", condition) => Command::Expect(self.parse_condition(condition)?),
+            ("given", condition) => Command::Given(self.parse_condition(condition)?),
             _ => return Err(format!("expected `{usage}`")),
         })
     }
 
-    fn node(&self, name: &str) -> Result<usize, String> {
+    fn parse_node(&self, name: &str) -> Result<usize, String> {
         position("node", name, self.nodes)
     }
 
-    fn nodes(&self, names: &[&str]) -> Result<Vec<usize>, String> {
+    /// Returns the indices of these nodes. For `*` the list is empty, as in a [`Selection`].
+    fn parse_nodes(&self, names: &[&str]) -> Result<Vec<usize>, String> {
         if names.contains(&"*") {
             Ok(Vec::new())
         } else {
-            names.iter().map(|name| self.node(name)).collect()
+            names.iter().map(|name| self.parse_node(name)).collect()
         }
     }
 
     /// Parses two sets of nodes, and returns all links between them. As the second set, `*` means
     /// all other nodes.
-    fn links(&self, words: &[&str], usage: &str) -> Result<Vec<Link>, String> {
+    fn parse_links(&self, words: &[&str], usage: &str) -> Result<Vec<Link>, String> {
         let sides = match words {
             [_, _] => words.chunks(1).collect::<Vec<_>>(),
             _ => words.split(|word| *word == "|").collect::<Vec<_>>(),
@@ -309,12 +319,12 @@ impl Parser<'_> {
         let [first @ [_, ..], second @ [_, ..]] = sides[..] else {
             return Err(format!("expected `{usage}`"));
         };
-        let first = self.nodes(first)?;
-        let mut second = self.nodes(second)?;
+        let first = self.parse_nodes(first)?;
+        let mut second = self.parse_nodes(second)?;
         if second.is_empty() {
             second.extend((0..self.nodes.len()).filter(|node| !first.contains(node)));
         }
-        if first.is_empty() || second.is_empty() || first.iter().any(|it| second.contains(it)) {
+        if first.is_empty() || second.is_empty() || first.iter().any(|node| second.contains(node)) {
             return Err("expected two different nodes".to_owned());
         }
         let from = |one: &usize| {
@@ -326,6 +336,7 @@ impl Parser<'_> {
         Ok(first.iter().flat_map(from).collect())
     }
 
+    /// Returns the words before `only`, and a selection of the kinds of message after it.
     fn split_off_kinds<'w>(
         &self,
         words: &'w [&'w str],
@@ -348,7 +359,7 @@ impl Parser<'_> {
         Ok((&words[..end], selection))
     }
 
-    fn messages(&self, words: &[&str]) -> Result<Selection, String> {
+    fn parse_selection(&self, words: &[&str]) -> Result<Selection, String> {
         let (words, selection) = self.split_off_kinds(words)?;
         let numbers = words
             .iter()
@@ -359,8 +370,8 @@ impl Parser<'_> {
                 ..selection
             }),
             (None, [from, to]) => Ok(Selection {
-                from: self.nodes(&[from])?,
-                to: self.nodes(&[to])?,
+                from: self.parse_nodes(&[from])?,
+                to: self.parse_nodes(&[to])?,
                 ..selection
             }),
             (None, _) => Err(
@@ -369,14 +380,14 @@ impl Parser<'_> {
         }
     }
 
-    fn condition(&self, words: &[&str]) -> Result<Condition, String> {
+    fn parse_condition(&self, words: &[&str]) -> Result<Condition, String> {
         let [node, fact, relation @ ("=" | "!="), _, ..] = words else {
             return Err(
                 "expected a condition: `NODE FACT = VALUE` or `NODE FACT != VALUE`".to_owned(),
             );
         };
         Ok(Condition {
-            node: self.node(node)?,
+            node: self.parse_node(node)?,
             fact: (*fact).to_owned(),
             is_equal: *relation == "=",
             value: words[3..].join(" "),

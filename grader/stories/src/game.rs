@@ -93,6 +93,7 @@ pub(crate) struct Game {
     world: Box<dyn Steered>,
     pub(crate) names: Vec<String>,
     pub(crate) in_flight: Vec<Message>,
+    /// The messages that `keep` has held back, under the names that it gave them.
     pub(crate) kept: BTreeMap<String, Vec<Message>>,
     /// The names in `kept` whose messages have all been delivered.
     pub(crate) released: BTreeSet<String>,
@@ -137,9 +138,10 @@ impl Game {
                 forget_panics();
                 let mut game = Self::in_world(protocol, failure.world, failure.names);
                 let warning = format!("This run is about to fail: {}.", failure.broken);
-                let next = failure.next.map(|event| game.describe_next(&event));
-                game.notes
-                    .extend([warning].into_iter().chain(next).map(words::shorten));
+                game.notes.push(words::shorten(warning));
+                if let Some(event) = &failure.next {
+                    game.notes.push(words::shorten(game.describe_next(event)));
+                }
                 game
             })),
         })
@@ -173,7 +175,7 @@ impl Game {
             last_pictures: None,
         };
         let booted = game.world.boot();
-        game.after_step(booted, None);
+        game.record_effects(booted, None);
         game
     }
 
@@ -196,7 +198,7 @@ impl Game {
             vocabulary: &self.vocabulary,
             nodes: &self.names,
         };
-        let commands = parser.line(line).map_err(Stop::Invalid)?;
+        let commands = parser.parse_line(line).map_err(Stop::Invalid)?;
         guarded(|| commands.iter().try_for_each(|command| self.run(command)))
     }
 
@@ -223,13 +225,14 @@ impl Game {
     /// Returns what these entries of the timeline mean.
     pub(crate) fn meaning(&self, entries: Range<usize>) -> Meaning {
         let noun = self.wording().common_noun();
-        Meaning::of_entries(&self.timeline[entries], noun.as_deref().unwrap_or("node"))
+        Meaning::from_entries(&self.timeline[entries], noun.as_deref().unwrap_or("node"))
     }
 
     pub(crate) fn shared_links(&self) -> Option<&Links> {
         self.world.links()
     }
 
+    /// Returns the current frame, and begins a new one without events or findings.
     pub(crate) fn take_frame(&mut self) -> Frame {
         let frame = self.frame.clone();
         self.frame.events.clear();
@@ -241,7 +244,8 @@ impl Game {
         self.world.timers(node)
     }
 
-    pub(crate) fn picture(&mut self, node: usize) -> Option<&Picture> {
+    /// Updates the node's picture and returns it, or returns `None` if the game keeps no pictures.
+    pub(crate) fn redraw(&mut self, node: usize) -> Option<&Picture> {
         Some(
             self.last_pictures
                 .as_mut()?
@@ -253,6 +257,7 @@ impl Game {
         catch_panic(|| self.world.accepts(node, input, &self.names)).unwrap_or(false)
     }
 
+    /// Executes a move, counts it, and lists it for [`Game::play_and_list`].
     fn run(&mut self, source: &Move) -> Result<(), Stop> {
         let first_entry = self.timeline.len();
         if let Some(played) = &mut self.played {
@@ -289,14 +294,14 @@ impl Game {
                     .world
                     .input(*node, text, &self.names)
                     .map_err(Stop::Refused)?;
-                self.after_local_step(*node, text, step);
+                self.record_local_step(*node, text, step);
             }
             Command::Timeout(node, timer) => {
-                match self.timers(*node).iter().position(|it| it == timer) {
+                match self.timers(*node).iter().position(|name| name == timer) {
                     Some(index) => {
                         let step = self.world.fire_timer(*node, index);
                         let entry = self.timeline.len();
-                        self.after_local_step(*node, &format!("{timer} timer fires"), step);
+                        self.record_local_step(*node, &format!("{timer} timer fires"), step);
                         self.timeline[entry].is_timer = true;
                     }
                     None => self.notes.push(format!(
@@ -306,13 +311,13 @@ impl Game {
                 }
             }
             Command::Deliver(selection) => {
-                for message in self.take(selection) {
+                for message in self.take_selected(selection) {
                     self.deliver(message);
                 }
             }
             Command::Settle(selection) => self.settle(selection)?,
             Command::Drop(selection) => {
-                for message in self.take(selection) {
+                for message in self.take_selected(selection) {
                     self.lose(message);
                 }
             }
@@ -325,7 +330,7 @@ impl Game {
                 self.set_links(links, false);
             }
             Command::Keep(selection, name) => {
-                let messages = self.take(selection);
+                let messages = self.take_selected(selection);
                 self.kept.entry(name.clone()).or_default().extend(messages);
                 self.released.remove(name);
             }
@@ -342,13 +347,13 @@ impl Game {
                 }
             }
             Command::Crash(node) if !self.frame.nodes[*node].is_down => {
-                self.picture(*node);
+                self.redraw(*node);
                 self.world.crash(*node);
-                self.after_local_step(*node, "crashes", Ok(()));
+                self.record_local_step(*node, "crashes", Ok(()));
             }
             Command::Restart(node) if self.frame.nodes[*node].is_down => {
                 let step = self.world.restart(*node);
-                self.after_local_step(*node, "restarts", step);
+                self.record_local_step(*node, "restarts", step);
             }
             Command::Crash(node) => self
                 .notes
@@ -358,37 +363,44 @@ impl Game {
                 .push(format!("{} is up; crash it first.", self.names[*node])),
             Command::Wait(time) => {
                 self.world.wait(*time);
-                self.note(Event::Waited(time.as_millis() as u64), None);
+                self.record_event(Event::Waited(time.as_millis() as u64), None);
                 if let Some(tracer) = &mut self.tracer {
                     tracer.note(&self.frame, None, &[]);
                 }
             }
             Command::Until(goal, body) => self.repeat_until(goal, body)?,
             Command::Expect(condition) => {
-                let unmet = self.unmet(condition)?;
-                self.frame.findings.extend(unmet.map(Finding::Unmet));
+                if let Some(mismatch) = self.find_mismatch(condition)? {
+                    self.frame.findings.push(Finding::Unmet(mismatch));
+                }
             }
-            Command::Given(condition) => self.unmet(condition)?.map_or(Ok(()), stall)?,
+            Command::Given(condition) => {
+                if let Some(mismatch) = self.find_mismatch(condition)? {
+                    return stall(mismatch);
+                }
+            }
         }
         Ok(())
     }
 
-    /// The goal is tested after each command, so that no timer fires once it is reached.
+    /// Repeats `body` until `goal` holds. The goal is tested after each command, so that no timer
+    /// fires once it is reached.
     fn repeat_until(&mut self, goal: &Condition, body: &[Move]) -> Result<(), Stop> {
         for command in body.iter().cycle().take(MAX_ROUNDS * body.len()) {
-            if self.unmet(goal)?.is_none() {
+            if self.find_mismatch(goal)?.is_none() {
                 break;
             }
             self.run(command)?;
         }
         self.notes.clear();
-        self.unmet(goal)?.map_or(Ok(()), |text| {
-            stall(format!("after {MAX_ROUNDS} rounds, {text}"))
-        })
+        match self.find_mismatch(goal)? {
+            Some(mismatch) => stall(format!("after {MAX_ROUNDS} rounds, {mismatch}")),
+            None => Ok(()),
+        }
     }
 
     fn settle(&mut self, selection: &Selection) -> Result<(), Stop> {
-        self.note_if_none(selection);
+        self.note_if_none_selected(selection);
         for _ in 0..MAX_DELIVERIES {
             let Some(index) = self
                 .in_flight
@@ -405,7 +417,7 @@ impl Game {
         ))
     }
 
-    fn note_if_none(&mut self, selection: &Selection) {
+    fn note_if_none_selected(&mut self, selection: &Selection) {
         if self.notes.is_empty()
             && !self
                 .in_flight
@@ -423,8 +435,8 @@ impl Game {
 
     /// Takes the selected messages out of the network. If they are selected by number, they are
     /// returned in the order given.
-    fn take(&mut self, selection: &Selection) -> Vec<Message> {
-        self.note_if_none(selection);
+    fn take_selected(&mut self, selection: &Selection) -> Vec<Message> {
+        self.note_if_none_selected(selection);
         let mut taken: Vec<Message> = self
             .in_flight
             .extract_if(.., |message| selects(selection, message))
@@ -438,13 +450,13 @@ impl Game {
         taken
     }
 
-    fn note(&mut self, event: Event, sent_in: Option<usize>) {
+    fn record_event(&mut self, event: Event, sent_in: Option<usize>) {
         self.timeline.push(Entry::new(event.clone(), sent_in));
         self.frame.events.push(event);
     }
 
     fn lose(&mut self, message: Message) {
-        self.note(
+        self.record_event(
             Event::Lost(message.from, message.to, message.text),
             message.sent_in,
         );
@@ -498,20 +510,22 @@ impl Game {
             }
             Event::Delivered
         };
-        self.note(
+        self.record_event(
             event(message.from, message.to, message.text),
             message.sent_in,
         );
         let step = self.world.deliver(message.number);
-        self.after_step(step, Some(message.number));
+        self.record_effects(step, Some(message.number));
     }
 
-    fn after_local_step(&mut self, node: usize, text: &str, step: Check) {
-        self.note(Event::Local(node, text.to_owned()), None);
-        self.after_step(step, None);
+    fn record_local_step(&mut self, node: usize, text: &str, step: Check) {
+        self.record_event(Event::Local(node, text.to_owned()), None);
+        self.record_effects(step, None);
     }
 
-    fn after_step(&mut self, step: Check, delivered: Option<usize>) {
+    /// Records what the last event has caused: a broken guarantee, messages and changed facts.
+    /// `delivered` is the number of the message, if the event was a delivery.
+    fn record_effects(&mut self, step: Check, delivered: Option<usize>) {
         if let Err(broken) = step {
             if let Some(entry) = self.timeline.last_mut() {
                 entry.broken = Some(format!("Broken guarantee: {}", broken.rule()));
@@ -557,7 +571,7 @@ impl Game {
     }
 
     /// Returns `None` if the condition holds, or else a description of the mismatch.
-    fn unmet(&self, condition: &Condition) -> Result<Option<String>, Stop> {
+    fn find_mismatch(&self, condition: &Condition) -> Result<Option<String>, Stop> {
         let Condition {
             node,
             fact,
@@ -567,17 +581,18 @@ impl Game {
         let node = &self.frame.nodes[*node];
         let known: Vec<_> = node.facts.iter().map(|(name, _)| name).collect();
         let (_, found) = &node.facts[position("fact", fact, &known).map_err(Stop::Invalid)?];
+        if (found == value) == *is_equal {
+            return Ok(None);
+        }
         let expected = if *is_equal {
             format!("`{value}`")
         } else {
             "another value".to_owned()
         };
-        Ok(((found == value) != *is_equal).then(|| {
-            format!(
-                "`{fact}` of {} is `{found}`, expected {expected}",
-                node.name
-            )
-        }))
+        Ok(Some(format!(
+            "`{fact}` of {} is `{found}`, expected {expected}",
+            node.name
+        )))
     }
 }
 

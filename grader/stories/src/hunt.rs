@@ -32,8 +32,11 @@ pub(crate) struct Hunt {
     hints: Vec<String>,
     hints_shown: usize,
     guarantees: Vec<String>,
+    /// The number of moves in `shortest`.
     par: usize,
+    /// The lines of the shortest known run that breaks a guarantee.
     shortest: Vec<String>,
+    /// Describes the moves of `shortest` in English.
     sentences: Vec<String>,
     /// The fewest moves in which the player has broken a guarantee.
     best: Option<usize>,
@@ -61,26 +64,26 @@ struct WinningRun {
     sentences: Vec<String>,
     finding: Finding,
     /// The first line that has no button.
-    typed: Option<String>,
+    line_without_button: Option<String>,
 }
 
 impl WinningRun {
     fn play(
         protocol: &Protocol,
         story: &Story,
-        all: &[Story],
+        stories: &[Story],
         lines: Vec<String>,
     ) -> Result<Self, String> {
         let mut game = open(protocol, story)?;
-        let waits = buttons::waits(all);
+        let waits = buttons::waits(stories);
         let mut sentences = Vec::new();
-        let mut typed = None;
+        let mut line_without_button = None;
         for line in &lines {
             if !game.frame.findings.is_empty() {
                 return Err(format!("a guarantee is broken before `{line}`"));
             }
             if !buttons::offers(protocol, &game, &waits, line) {
-                typed.get_or_insert_with(|| line.clone());
+                line_without_button.get_or_insert_with(|| line.clone());
             }
             let played = within(TIME_LIMIT, CONTEXT, || game.play_and_list(line));
             let played = played.map_err(|stop| format!("`{line}` is not possible: {stop}"))?;
@@ -102,21 +105,21 @@ impl WinningRun {
             game,
             lines,
             sentences,
-            typed,
+            line_without_button,
         })
     }
 
     /// Plays the story's `par:` line. If that does not win, it searches for a short run that does.
-    fn shortest(protocol: &Protocol, story: &Story, all: &[Story]) -> Result<Self, String> {
-        let play = |lines| Self::play(protocol, story, all, lines);
-        play(story.par.clone()).or_else(|_| {
-            let clicked =
-                has_buttons(protocol, story).then(|| clicks::shortest_run(protocol, story, all));
-            match clicked {
-                Some(Ok(lines)) => play(lines),
-                _ => play(typed_run(protocol, story)?),
-            }
-        })
+    fn shortest(protocol: &Protocol, story: &Story, stories: &[Story]) -> Result<Self, String> {
+        if let Ok(run) = Self::play(protocol, story, stories, story.par.clone()) {
+            return Ok(run);
+        }
+        if has_buttons(protocol, story)
+            && let Ok(lines) = clicks::shortest_run(protocol, story, stories)
+        {
+            return Self::play(protocol, story, stories, lines);
+        }
+        Self::play(protocol, story, stories, typed_run(protocol, story)?)
     }
 }
 
@@ -141,18 +144,18 @@ fn typed_run(protocol: &Protocol, story: &Story) -> Result<Vec<String>, String> 
         moves.extend(effective.map(|played| played.source.text));
     }
     let failure = random::replay(protocol, &story.start, moves, CONTEXT)
-        .filter(|(_, finding)| finding.is_broken_guarantee())
+        .filter(|failure| failure.finding.is_broken_guarantee())
         .ok_or(
             "the story of this hunt breaks no guarantee; `cargo xtask verify` in the course \
             says why",
         )?;
-    Ok(random::shrink(protocol, &story.start, failure, CONTEXT).0)
+    Ok(random::shrink(protocol, &story.start, failure, CONTEXT).moves)
 }
 
 /// Returns the rules of the stories that this story names after `also-fits:`.
-fn also_fitting(story: &Story, all: &[Story]) -> Result<Vec<String>, String> {
+fn also_fitting(story: &Story, stories: &[Story]) -> Result<Vec<String>, String> {
     let own = &story.narration;
-    let rule_of = |name: &String| match story::named(all, name) {
+    let rule_of = |name: &String| match story::named(stories, name) {
         Ok(other) if other.narration.rule != own.rule => Ok(other.narration.rule.clone()),
         _ => Err(format!(
             "`also-fits:` in {}.story names `{name}`; expected the name of another story of this \
@@ -169,19 +172,23 @@ fn also_fitting(story: &Story, all: &[Story]) -> Result<Vec<String>, String> {
 pub(crate) fn check_buttons(
     protocol: &Protocol,
     story: &Story,
-    all: &[Story],
+    stories: &[Story],
 ) -> Result<(), String> {
-    also_fitting(story, all)?;
-    let error = match WinningRun::play(protocol, story, all, story.par.clone()) {
+    also_fitting(story, stories)?;
+    let error = match WinningRun::play(protocol, story, stories, story.par.clone()) {
         _ if story.par.is_empty() && !has_buttons(protocol, story) => return Ok(()),
         _ if story.par.is_empty() => "The story has no line `par:`".to_owned(),
-        Ok(WinningRun { typed: None, .. }) => return Ok(()),
         Ok(WinningRun {
-            typed: Some(line), ..
+            line_without_button: None,
+            ..
+        }) => return Ok(()),
+        Ok(WinningRun {
+            line_without_button: Some(line),
+            ..
         }) => format!("In `par:`, no button plays `{line}`"),
         Err(error) => format!("In `par:`, {error}"),
     };
-    Err(match clicks::shortest_run(protocol, story, all) {
+    Err(match clicks::shortest_run(protocol, story, stories) {
         Ok(lines) => format!("{error}. This line would do:\npar: {}", lines.join("; ")),
         Err(reason) => {
             format!("{error}. In the story itself, {reason}; add to `Playable::buttons`.")
@@ -194,7 +201,7 @@ impl Hunt {
         protocol: &Protocol,
         exercise: &str,
         story: &Story,
-        all: &[Story],
+        stories: &[Story],
     ) -> Result<Self, String> {
         let WinningRun {
             game,
@@ -202,9 +209,13 @@ impl Hunt {
             sentences,
             finding,
             ..
-        } = WinningRun::shortest(protocol, story, all)?;
+        } = WinningRun::shortest(protocol, story, stories)?;
         let narration = story.narration.clone();
-        let plot: Vec<_> = narration.scenes.iter().map(|it| it.text.as_str()).collect();
+        let plot: Vec<_> = narration
+            .scenes
+            .iter()
+            .map(|scene| scene.text.as_str())
+            .collect();
         Ok(Self {
             hints: vec![
                 format!("The shortest known run ends like this. {finding}"),
@@ -213,11 +224,11 @@ impl Hunt {
             ],
             narration,
             exercise: exercise.to_owned(),
-            rules: all
+            rules: stories
                 .iter()
                 .map(|story| story.narration.rule.clone())
                 .collect(),
-            also_fitting: also_fitting(story, all)?,
+            also_fitting: also_fitting(story, stories)?,
             hints_shown: 0,
             par: game.move_count,
             guarantees: game.guarantees,
@@ -228,7 +239,7 @@ impl Hunt {
         })
     }
 
-    pub(crate) fn sheet(mut self) -> Sheet {
+    pub(crate) fn into_sheet(mut self) -> Sheet {
         self.rules.retain(|rule| !self.also_fitting.contains(rule));
         Sheet {
             par: self.par,
@@ -245,7 +256,11 @@ impl Hunt {
             "",
             "These nodes run a solution with one mistake. Make them break one of these guarantees:",
         );
-        text.extend(self.guarantees.iter().map(|it| wrap("  - ", it)));
+        text.extend(
+            self.guarantees
+                .iter()
+                .map(|guarantee| wrap("  - ", guarantee)),
+        );
         let advice = format!(
             "Then say which rule is missing. Par, the shortest run that the course knows, is {} \
              moves. If you are stuck, type `hint`.",
@@ -272,7 +287,7 @@ impl Hunt {
         text
     }
 
-    pub(crate) fn hint(&mut self) -> String {
+    pub(crate) fn next_hint(&mut self) -> String {
         self.hints_shown = self.hints.len().min(self.hints_shown + 1);
         let prefix = format!("  Hint {} of {}: ", self.hints_shown, self.hints.len());
         wrap(&prefix, &self.hints[self.hints_shown - 1])
@@ -288,7 +303,7 @@ impl Hunt {
         let rule = number
             .parse()
             .ok()
-            .and_then(|it: usize| self.rules.get(it.checked_sub(1)?));
+            .and_then(|number: usize| self.rules.get(number.checked_sub(1)?));
         let rule = rule.ok_or_else(|| {
             format!(
                 "expected a number from 1 to {}, as in `answer 1`",

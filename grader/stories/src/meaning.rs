@@ -1,5 +1,12 @@
 //! Sums up a step of a figure. A step can consist of dozens of events, so the page shows only what
 //! began it and its most important event, and offers the full account on request.
+//!
+//! The text of a step has two parts, each in a full and a short form:
+//!
+//! - A [`MoveDescription`] says what was done to the cluster: "The election timer of node 1 fires."
+//! - A [`Meaning`] says how the nodes reacted: "Node 1 starts term 2, and asks for votes." It is
+//!   made of [`Caption`]s, each of which pairs a node with phrases such as "asks for votes". Its
+//!   short form is the [`Headline`].
 
 use serde::Serialize;
 use spacetime::story::Event;
@@ -7,14 +14,36 @@ use spacetime::story::Event;
 use crate::caption::{self, Caption};
 use crate::timeline::Entry;
 
+/// The moves of one step, in English.
+#[derive(Serialize)]
+pub(crate) struct MoveDescription {
+    #[serde(rename = "sentence")]
+    pub(crate) full: String,
+    /// What began the step. The page's summary shows this, followed by the [`Headline`].
+    #[serde(rename = "opening")]
+    pub(crate) short: String,
+}
+
+impl MoveDescription {
+    /// Joins the sentences, and uses the first one as the short form.
+    pub(crate) fn from_sentences(sentences: &[String]) -> Self {
+        Self {
+            full: sentences.join(" "),
+            short: sentences.first().cloned().unwrap_or_default(),
+        }
+    }
+}
+
 /// What the events of one step mean.
 #[derive(Default, Serialize)]
 pub(crate) struct Meaning {
     /// The full account, in the order of the events.
     #[serde(rename = "meaning")]
     pub(crate) sentences: Vec<String>,
-    /// One short sentence for each phrase. The page compares these to find out what a rule changes.
-    pub(crate) statements: Vec<String>,
+    /// Each phrase as a sentence of its own, such as "Node 1 asks for votes." The page compares
+    /// these between the runs with and without a rule, to point out where the two first differ.
+    #[serde(rename = "statements")]
+    pub(crate) phrase_sentences: Vec<String>,
     pub(crate) headline: Option<Headline>,
     /// Whether the step has no visible effect, so that the page may skip it.
     pub(crate) is_idle: bool,
@@ -24,8 +53,9 @@ pub(crate) struct Meaning {
 #[derive(Default, Serialize)]
 pub(crate) struct Headline {
     text: String,
-    /// The statements of the step that `text` covers.
-    statements: Vec<String>,
+    /// Those of [`Meaning::phrase_sentences`] that `text` covers.
+    #[serde(rename = "statements")]
+    phrase_sentences: Vec<String>,
     /// The same node's previous main event in this step, such as the election before a commit.
     #[serde(skip)]
     pub(crate) lead_up: Option<String>,
@@ -33,24 +63,27 @@ pub(crate) struct Headline {
 
 impl Meaning {
     /// Describes these entries of a timeline. `noun` is the protocol's word for a node.
-    pub(crate) fn of_entries(entries: &[Entry], noun: &str) -> Self {
+    pub(crate) fn from_entries(entries: &[Entry], noun: &str) -> Self {
         if !entries.is_empty() && entries.iter().all(is_idle) {
             return Self {
                 is_idle: true,
-                ..Self::of_sentence(format!("No {noun} changes its role or its data."))
+                ..Self::from_sentence(format!("No {noun} changes its role or its data."))
             };
         }
         let captions: Vec<_> = entries.iter().flat_map(|entry| &entry.captions).collect();
         let captions = caption::without_outdated_progress(&captions);
         Self {
             sentences: caption::sentences(&captions),
-            statements: captions.iter().flat_map(Caption::statements).collect(),
+            phrase_sentences: captions
+                .iter()
+                .flat_map(Caption::phrase_sentences)
+                .collect(),
             headline: Headline::choose(&captions),
             is_idle: false,
         }
     }
 
-    pub(crate) fn of_sentence(text: String) -> Self {
+    pub(crate) fn from_sentence(text: String) -> Self {
         Self {
             sentences: vec![text.clone()],
             headline: Some(Headline {
@@ -62,7 +95,8 @@ impl Meaning {
     }
 }
 
-/// Inputs and faults are never idle, because the reader needs them to follow the run.
+/// Returns whether the entry is a timeout or a delivery to which no node visibly reacted. Inputs
+/// and faults are never idle, because the reader needs them to follow the run.
 fn is_idle(entry: &Entry) -> bool {
     let is_routine = entry.is_timer || matches!(entry.event, Event::Delivered(..));
     is_routine && !entry.has_sent && entry.changes.is_empty() && entry.captions.is_empty()
@@ -84,7 +118,7 @@ impl Headline {
             .rfind(|earlier| earlier.is_main_event() && earlier.subject == chosen.subject);
         Some(Self {
             text: chosen.headline(&abridged),
-            statements: chosen.statements().collect(),
+            phrase_sentences: chosen.phrase_sentences().collect(),
             lead_up: lead_up.map(|caption| caption.headline(&[])),
         })
     }
@@ -114,7 +148,7 @@ mod tests {
             delivery("node 1", &["commits A"], &["sends a heartbeat"]),
             delivery("node 2", &[], &["answers"]),
         ];
-        let meaning = Meaning::of_entries(&entries, "node");
+        let meaning = Meaning::from_entries(&entries, "node");
         assert_eq!(meaning.sentences.len(), 4);
         let headline = meaning.headline.unwrap();
         assert_eq!(headline.text, "Node 1 commits A.");
@@ -129,13 +163,13 @@ mod tests {
             delivery("node 1", &[], &["waits"]),
         ];
         entries[1].captions[0].changes_facts = true;
-        let headline = Meaning::of_entries(&entries, "node").headline.unwrap();
+        let headline = Meaning::from_entries(&entries, "node").headline.unwrap();
         assert_eq!(headline.text, "Node 2 stores A, as does node 3.");
     }
 
     #[test]
     fn a_step_that_sends_or_loses_a_message_is_not_idle() {
-        let is_idle = |entry| Meaning::of_entries(&[entry], "node").is_idle;
+        let is_idle = |entry| Meaning::from_entries(&[entry], "node").is_idle;
         let ignored = || delivery("node 1", &[], &[]);
         assert!(is_idle(ignored()));
         assert!(!is_idle(Entry {

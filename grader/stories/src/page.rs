@@ -27,13 +27,13 @@ use crate::story::{self, Story};
 
 /// The name and the text of each story. The book sends them, since WebAssembly has no files to
 /// read.
-type Texts = Option<Vec<(String, String)>>;
+type StoryTexts = Option<Vec<(String, String)>>;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case", tag = "ask")]
 enum Request {
     /// Lists the stories and the protocol's commands.
-    Outline { stories: Texts },
+    Outline { stories: StoryTexts },
     /// The failing run of a seed, as a story.
     Failure { seed: String },
     /// Where a reader stops in these steps of a story.
@@ -45,13 +45,14 @@ enum Request {
     View { start: String, moves: Vec<String> },
     /// Returns the par, the hints and the solution of a hunt. The code must contain this story's
     /// mistake.
-    Hunt { story: String, stories: Texts },
+    Hunt { story: String, stories: StoryTexts },
     /// A playground at this millisecond of its run.
     Frame { run: Run, at: u64 },
     /// Tries runs with random faults for a moment, counting up from this run's seed.
     Search {
         run: Run,
-        most_runs: u32,
+        #[serde(rename = "most_runs")]
+        max_runs: u32,
         guarantee: Option<String>,
     },
     /// The few moves that a failing run needs.
@@ -138,31 +139,36 @@ impl Service {
 
     fn answer(&mut self, request: Request) -> Result<Value, String> {
         let protocol = &self.protocol;
-        let read = |texts: Texts| -> Result<Vec<Story>, String> {
+        let read_stories = |texts: StoryTexts| -> Result<Vec<Story>, String> {
             match texts {
                 Some(texts) => story::parse_all(&texts, &protocol.vocabulary),
                 None => story::read_any(&self.folder, &protocol.vocabulary),
             }
         };
         Ok(match request {
-            Request::Outline { stories } => json!(outline::of_exercise(protocol, &read(stories)?)),
-            Request::Failure { seed } => json!(outline::of_failure(protocol, &seed)?),
-            Request::Stops { start, steps } => json!(stops::of_story(protocol, &start, &steps)?),
-            Request::View { start, moves } => json!(view::after(protocol, &start, &moves)?),
+            Request::Outline { stories } => {
+                json!(outline::build(protocol, &read_stories(stories)?))
+            }
+            Request::Failure { seed } => json!(outline::plot_failure(protocol, &seed)?),
+            Request::Stops { start, steps } => json!(stops::find(protocol, &start, &steps)?),
+            Request::View { start, moves } => json!(view::replay(protocol, &start, &moves)?),
             Request::Hunt { story, stories } => {
-                let stories = read(stories)?;
-                json!(Hunt::new(protocol, "", story::named(&stories, &story)?, &stories)?.sheet())
+                let stories = read_stories(stories)?;
+                json!(
+                    Hunt::new(protocol, "", story::named(&stories, &story)?, &stories)?
+                        .into_sheet()
+                )
             }
             Request::Frame { run, at } => json!(self.runner.frame(protocol, &run, at)?),
             Request::Search {
                 run,
-                most_runs,
+                max_runs,
                 guarantee,
             } => {
                 json!(playground::search(
                     protocol,
                     &run,
-                    most_runs,
+                    max_runs,
                     guarantee.as_deref()
                 )?)
             }

@@ -99,7 +99,8 @@ impl Run<'_> {
                     Event::Delivered(_, node, _) => has_acted[side(*node)] = true,
                     Event::Local(node, text) => {
                         has_acted[side(*node)] = true;
-                        let values = values(text).filter(|it| it.contains(&number.to_string()));
+                        let values =
+                            values(text).filter(|value| value.contains(&number.to_string()));
                         secrets[side(*node)].extend(values.map(str::to_owned));
                     }
                     _ => {}

@@ -12,6 +12,7 @@
 //! can change without breaking links.
 
 mod cluster;
+mod faults;
 mod frame;
 mod narration;
 mod news;
@@ -21,7 +22,6 @@ mod search;
 mod steps;
 #[cfg(test)]
 mod tests;
-mod weather;
 mod workload;
 
 pub(crate) use frame::Runner;

@@ -102,7 +102,7 @@ impl Program {
         ExitCode::from(self.run(&arguments, console).unwrap_or_else(|error| {
             if error
                 .downcast_ref::<io::Error>()
-                .is_none_or(|it| it.kind() != io::ErrorKind::BrokenPipe)
+                .is_none_or(|error| error.kind() != io::ErrorKind::BrokenPipe)
             {
                 eprintln!("error: {error}");
             }
@@ -117,8 +117,10 @@ impl Program {
     /// Panics if a story fails or cannot be read.
     #[track_caller]
     pub fn assert_stories_pass(&self) {
-        let (all_pass, report) = self.test().unwrap_or_else(|error| (false, error));
-        assert!(all_pass, "{report}");
+        match self.test() {
+            Ok(report) => assert!(report.all_pass, "{}", report.text),
+            Err(error) => panic!("{error}"),
+        }
     }
 
     pub(crate) fn run(&self, arguments: &[&str], mut console: Console<'_>) -> Outcome {
@@ -141,19 +143,19 @@ impl Program {
                 Ok(0)
             }
             ["why"] => {
-                let list = why::list(&self.exercise, &self.stories()?);
+                let list = why::list(&self.exercise, &self.read_stories()?);
                 write!(console.out, "{list}")?;
                 Ok(0)
             }
             ["why", wanted] => self.why(wanted, console),
             ["test"] => {
-                let (all_pass, report) = self.test()?;
+                let report = self.test()?;
                 testbed::rerun::end_of_runs();
-                write!(console.out, "{report}")?;
-                Ok(u8::from(!all_pass))
+                write!(console.out, "{}", report.text)?;
+                Ok(u8::from(!report.all_pass))
             }
             ["test", name] => {
-                let frames = run::run(&self.protocol, story::named(&self.stories()?, name)?)?;
+                let frames = run::run(&self.protocol, story::named(&self.read_stories()?, name)?)?;
                 testbed::rerun::end_of_runs();
                 let finding = main_finding(&frames);
                 let text = finding.map_or("The story passes.".to_owned(), ToString::to_string);
@@ -164,7 +166,7 @@ impl Program {
             ["cuts"] | ["buttons", _] if !self.uses_buttons()? => Ok(0),
             ["cuts"] => report(partition::check(&self.protocol), console.out),
             ["buttons", name] => {
-                let stories = self.stories()?;
+                let stories = self.read_stories()?;
                 let story = story::named(&stories, name)?;
                 report(
                     hunt::check_buttons(&self.protocol, story, &stories),
@@ -172,7 +174,7 @@ impl Program {
                 )
             }
             ["vary", seed] => {
-                let drawn = variations::draw(&self.protocol, &self.stories()?, seed.parse()?)?;
+                let drawn = variations::draw(&self.protocol, &self.read_stories()?, seed.parse()?)?;
                 console.out.write_all(&serde_json::to_vec(&drawn)?)?;
                 Ok(0)
             }
@@ -180,7 +182,7 @@ impl Program {
                 let scripts: Vec<String> = serde_json::from_reader(console.input)?;
                 let traces: Result<Vec<_>, _> = scripts
                     .iter()
-                    .map(|it| variations::trace(&self.protocol, it))
+                    .map(|script| variations::trace(&self.protocol, script))
                     .collect();
                 console.out.write_all(&serde_json::to_vec(&traces?)?)?;
                 Ok(0)
@@ -192,7 +194,7 @@ impl Program {
         }
     }
 
-    fn stories(&self) -> Result<Vec<Story>, String> {
+    fn read_stories(&self) -> Result<Vec<Story>, String> {
         story::read_all(&self.stories, &self.protocol.vocabulary)
     }
 
@@ -202,17 +204,17 @@ impl Program {
         let names = words::split(self.protocol.vocabulary.nodes);
         let has_button = |name: &String| !(self.protocol.buttons)(name, &names).is_empty();
         let has_par = |story: &Story| !story.par.is_empty();
-        Ok(names.iter().any(has_button) || self.stories()?.iter().any(has_par))
+        Ok(names.iter().any(has_button) || self.read_stories()?.iter().any(has_par))
     }
 
-    fn test(&self) -> Result<(bool, String), String> {
-        run::test(&self.protocol, &self.exercise, &self.stories()?)
+    fn test(&self) -> Result<run::TestReport, String> {
+        run::test(&self.protocol, &self.exercise, &self.read_stories()?)
     }
 
     /// Prints the narration and the frames of each story as JSON, for the authors' tools.
     fn record(&self, out: &mut dyn Write) -> Outcome {
         let mut runs = Vec::new();
-        for story in self.stories()? {
+        for story in self.read_stories()? {
             let frames = run::run(&self.protocol, &story)?;
             runs.push((story.narration, frames));
         }
@@ -264,9 +266,9 @@ impl Program {
         Ok(0)
     }
 
-    /// This program must have been built with the mutant of the story `name`.
+    /// Plays the hunt of the story `name`. This program must have been built with its mutant.
     fn hunt(&self, name: &str, console: Console<'_>) -> Outcome {
-        let stories = self.stories()?;
+        let stories = self.read_stories()?;
         let story = story::named(&stories, name)?;
         let hunt = Hunt::new(&self.protocol, &self.exercise, story, &stories)?;
         writeln!(console.out, "{}", hunt.task())?;
@@ -291,11 +293,15 @@ impl Program {
     }
 
     fn why(&self, wanted: &str, mut console: Console<'_>) -> Outcome {
-        let stories = self.stories()?;
+        let stories = self.read_stories()?;
         let wanted = wanted.trim_end_matches(".story");
         let is_wanted = |story: &&Story| {
             story.narration.name == wanted
-                || story.narration.sections.iter().any(|story| story == wanted)
+                || story
+                    .narration
+                    .sections
+                    .iter()
+                    .any(|section| section == wanted)
         };
         let chosen: Vec<&Story> = stories.iter().filter(is_wanted).collect();
         if chosen.is_empty() {

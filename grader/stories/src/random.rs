@@ -48,12 +48,12 @@ pub(crate) fn try_seed(protocol: &Protocol, seed: u64) -> Option<Counterexample>
             &context,
         ),
     };
-    if let Some((moves, _)) = &failure {
+    if let Some(Failure { moves, .. }) = &failure {
         rerun::start_run(&|| moves.join("\n"));
     }
     search.end(failure.is_some());
 
-    let (moves, finding) = failure?;
+    let Failure { moves, finding } = failure?;
     Some(Counterexample {
         seed,
         start,
@@ -63,8 +63,13 @@ pub(crate) fn try_seed(protocol: &Protocol, seed: u64) -> Option<Counterexample>
 }
 
 /// The moves of a run up to its first finding, and that finding.
-type Failure = (Vec<String>, Finding);
+pub(crate) struct Failure {
+    pub(crate) moves: Vec<String>,
+    pub(crate) finding: Finding,
+}
 
+/// Plays `moves` in a new game, and returns their failure if they have one. `context` names the run
+/// if the code hangs.
 pub(crate) fn replay(
     protocol: &Protocol,
     start: &Start,
@@ -84,12 +89,12 @@ pub(crate) fn shrink(
     mut best: Failure,
     context: &str,
 ) -> Failure {
-    let is_broken_guarantee = best.1.is_broken_guarantee();
+    let is_broken_guarantee = best.finding.is_broken_guarantee();
     minimise(
-        best.0.clone(),
+        best.moves.clone(),
         &mut |moves| match replay(protocol, start, moves.to_vec(), context) {
-            Some((shorter, finding)) if finding.is_broken_guarantee() == is_broken_guarantee => {
-                best = (shorter, finding);
+            Some(shorter) if shorter.finding.is_broken_guarantee() == is_broken_guarantee => {
+                best = shorter;
                 Some(true)
             }
             _ => Some(false),
@@ -109,8 +114,11 @@ fn play_until_failure(
     let mut moves = Vec::new();
     let mut game = match Game::new(protocol, start) {
         Ok(game) => game?,
-        Err(Stop::Failed(finding)) => return Some((moves, finding)),
-        Err(stop) => return Some((moves, Finding::Stalled(stop.to_string()))),
+        Err(Stop::Failed(finding)) => return Some(Failure { moves, finding }),
+        Err(stop) => {
+            let finding = Finding::Stalled(stop.to_string());
+            return Some(Failure { moves, finding });
+        }
     };
     while game.frame.findings.is_empty() {
         let line = next(&game)?;
@@ -122,7 +130,8 @@ fn play_until_failure(
         }
         moves.push(line);
     }
-    Some((moves, game.frame.findings.remove(0)))
+    let finding = game.frame.findings.remove(0);
+    Some(Failure { moves, finding })
 }
 
 fn pick<'a, T>(random: &mut Random, items: &'a [T]) -> Option<&'a T> {
@@ -141,8 +150,8 @@ pub(crate) fn draw_move(
         let node = random.below(game.names.len());
         let name = &game.names[node];
         let link = pick(random, &game.in_flight)
-            .map(|it| format!("{} {}", game.names[it.from], game.names[it.to]));
-        let down = game.frame.nodes.iter().find(|it| it.is_down);
+            .map(|message| format!("{} {}", game.names[message.from], game.names[message.to]));
+        let down = game.frame.nodes.iter().find(|node| node.is_down);
 
         // If the drawn kind of move is impossible now, draw again.
         let drawn = match random.below(50) {
@@ -158,7 +167,7 @@ pub(crate) fn draw_move(
             }
             36..45 => pick(random, &(protocol.sample_inputs)(number, &game.names))
                 .map(|input| format!("do {name} {input}")),
-            45..48 => down.map(|it| format!("restart {}", it.name)),
+            45..48 => down.map(|node| format!("restart {}", node.name)),
             48 => down.is_none().then(|| format!("crash {name}")),
             _ => Some(format!("wait {}s", 1 + random.below(10))),
         };

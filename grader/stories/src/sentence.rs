@@ -1,6 +1,7 @@
 //! Describes moves in English. A protocol can supply its own sentences for inputs, timers and
 //! shorthands.
 
+use std::fmt::Display;
 use std::time::Duration;
 
 use spacetime::story::Event;
@@ -23,7 +24,7 @@ impl Wording<'_> {
             vocabulary: self.vocabulary,
             nodes: self.names,
         };
-        Ok(self.describe_moves(&parser.line(line)?))
+        Ok(self.describe_moves(&parser.parse_line(line)?))
     }
 
     fn describe_moves(&self, moves: &[Move]) -> String {
@@ -35,10 +36,14 @@ impl Wording<'_> {
             };
             match own {
                 Some(sentence) => sentences.push(sentence),
-                None => sentences.extend(group.iter().map(|it| self.describe_command(&it.command))),
+                None => sentences.extend(
+                    group
+                        .iter()
+                        .map(|part| self.describe_command(&part.command)),
+                ),
             }
         }
-        sentences.retain(|it| !it.is_empty());
+        sentences.retain(|sentence| !sentence.is_empty());
         sentences.join(" ")
     }
 
@@ -63,11 +68,14 @@ impl Wording<'_> {
             Command::Timeout(node, timer) => self
                 .custom_sentence(&format!("timeout {} {timer}", self.names[*node]))
                 .unwrap_or_else(|| format!("the {timer} timer of {} fires.", self.title(*node))),
-            Command::Deliver(selection) => format!("{} arrive.", self.messages(selection)),
-            Command::Drop(selection) => format!("{} are lost.", self.messages(selection)),
+            Command::Deliver(selection) => format!("{} arrive.", self.describe_messages(selection)),
+            Command::Drop(selection) => format!("{} are lost.", self.describe_messages(selection)),
             Command::Settle(selection) => self.describe_exchange(selection),
             Command::Keep(selection, _) => {
-                format!("the network holds back {}.", self.messages(selection))
+                format!(
+                    "the network holds back {}.",
+                    self.describe_messages(selection)
+                )
             }
             Command::Release(_) => "the network releases what it has held back.".to_owned(),
             Command::Cut(links) => match self.sides(links) {
@@ -86,7 +94,7 @@ impl Wording<'_> {
             Command::Until(goal, body) => format!(
                 "{} This repeats until {}.",
                 self.describe_moves(body),
-                self.condition(goal)
+                self.describe_condition(goal)
             ),
             Command::Expect(_) | Command::Given(_) => String::new(),
         })
@@ -95,11 +103,16 @@ impl Wording<'_> {
     /// Describes a move with the first matching pattern in `Playable::SENTENCES`.
     pub(crate) fn custom_sentence(&self, text: &str) -> Option<String> {
         let words: Vec<_> = text.split_whitespace().collect();
-        let mut sentences = self.vocabulary.sentences.iter();
-        sentences.find_map(|(pattern, sentence)| self.fill(pattern, sentence, &words))
+        self.vocabulary
+            .sentences
+            .iter()
+            .find_map(|(pattern, sentence)| self.fill_template(pattern, sentence, &words))
     }
 
-    fn fill(&self, pattern: &str, sentence: &str, mut words: &[&str]) -> Option<String> {
+    /// Matches `words` against `pattern`, and fills in the placeholders of `sentence`. `@1` stands
+    /// for a node, `$1` for any word, and a placeholder that ends in `*` takes all remaining words.
+    /// Returns `None` if the words do not match.
+    fn fill_template(&self, pattern: &str, sentence: &str, mut words: &[&str]) -> Option<String> {
         let mut sentence = sentence.to_owned();
         let mut nodes = Vec::new();
         for part in pattern.split_whitespace() {
@@ -115,10 +128,9 @@ impl Wording<'_> {
                 }
                 nodes.push((part, taken));
                 let titles = taken.iter().map(|name| (self.vocabulary.title)(name));
-                sentence = sentence.replace(part, &enumeration(titles.collect()));
+                sentence = sentence.replace(part, &and_list(titles));
             } else if part.starts_with('$') {
-                let values = taken.iter().map(|word| (*word).to_owned());
-                sentence = sentence.replace(part, &enumeration(values.collect()));
+                sentence = sentence.replace(part, &and_list(taken));
             } else if taken != [part] {
                 return None;
             }
@@ -162,14 +174,14 @@ impl Wording<'_> {
     }
 
     /// Describes a selection as a plural noun phrase, such as "the messages from node 1".
-    fn messages(&self, selection: &Selection) -> String {
+    fn describe_messages(&self, selection: &Selection) -> String {
         let mut text = format!("the {}messages", kinds(selection));
         let Selection {
             numbers, from, to, ..
         } = selection;
         if !numbers.is_empty() {
             let numbers = numbers.iter().map(|number| format!("#{number}"));
-            return format!("{text} {}", enumeration(numbers.collect()));
+            return format!("{text} {}", and_list(numbers));
         }
         for (preposition, nodes) in [("from", from), ("to", to)] {
             if !nodes.is_empty() {
@@ -193,7 +205,7 @@ impl Wording<'_> {
         (side(|link| link.0), side(|link| link.1))
     }
 
-    fn condition(&self, condition: &Condition) -> String {
+    fn describe_condition(&self, condition: &Condition) -> String {
         let Condition { fact, value, .. } = condition;
         let relation = if condition.is_equal { "is" } else { "is not" };
         let node = self.title(condition.node);
@@ -218,7 +230,7 @@ impl Wording<'_> {
     }
 
     fn titles(&self, nodes: &[usize]) -> String {
-        enumeration(nodes.iter().map(|node| self.title(*node)).collect())
+        and_list(nodes.iter().map(|node| self.title(*node)))
     }
 }
 
@@ -230,7 +242,9 @@ fn kinds(selection: &Selection) -> String {
     }
 }
 
-pub(crate) fn enumeration(mut items: Vec<String>) -> String {
+/// Joins items for a sentence, as in "A, B and C".
+pub fn and_list(items: impl IntoIterator<Item = impl Display>) -> String {
+    let mut items: Vec<_> = items.into_iter().map(|item| item.to_string()).collect();
     let last = items.pop().unwrap_or_default();
     if items.is_empty() {
         return last;

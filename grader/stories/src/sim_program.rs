@@ -29,9 +29,9 @@ Exit codes: 0 no failure was found; 1 a run failed; 2 the arguments are wrong.";
 ///
 /// The whole program can be `fn main() -> ExitCode { stories::run(my_crate::sim) }`.
 pub fn run<S: Service>(sim: impl FnOnce() -> Sim<S>) -> ExitCode {
-    let arguments = std::env::args_os().skip(1);
-    let arguments: Vec<_> = arguments
-        .map(|it| it.to_string_lossy().into_owned())
+    let arguments: Vec<_> = std::env::args_os()
+        .skip(1)
+        .map(|argument| argument.to_string_lossy().into_owned())
         .collect();
     let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
     if let ["play" | "frames" | "test" | "why", ..] = arguments[..]
@@ -54,12 +54,15 @@ pub fn run<S: Service>(sim: impl FnOnce() -> Sim<S>) -> ExitCode {
 fn asks_for_help(arguments: &[&str]) -> bool {
     arguments
         .iter()
-        .any(|it| ["--help", "-h", "help"].contains(it))
+        .any(|argument| ["--help", "-h", "help"].contains(argument))
 }
 
 /// Returns the exit code and the output for any command other than `play`.
 pub(crate) fn answer<S: Service>(sim: &Sim<S>, arguments: &[&str]) -> (u8, String) {
-    let words: Vec<_> = arguments.iter().filter(|it| **it != "--all").collect();
+    let words: Vec<_> = arguments
+        .iter()
+        .filter(|argument| **argument != "--all")
+        .collect();
     let search = match words[..] {
         _ if asks_for_help(arguments) => return (0, HELP.to_owned()),
         [] => Search::default(),

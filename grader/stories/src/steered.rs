@@ -39,6 +39,7 @@ pub(crate) struct Sent {
     pub(crate) to: usize,
 }
 
+/// A [`World`] in which the caller chooses each event. Nodes are given by index, starting at 0.
 pub(crate) trait Steered {
     fn boot(&mut self) -> Check;
     /// The messages that were sent since the last call.
@@ -110,7 +111,7 @@ impl Interrupted {
         let names = failure.world.ids().map(|id| format!("{prefix}{id}"));
         Self {
             names: names.collect(),
-            world: Box::new(Typed::new(failure.world)),
+            world: Box::new(TypedWorld::new(failure.world)),
             next: failure.next,
             broken: failure.broken,
         }
@@ -161,7 +162,7 @@ impl Protocol {
             open: |names| {
                 let mut world = P::cluster(names)?.steer(SEED);
                 P::guarantees(&mut world, names);
-                Ok(Box::new(Typed::new(world)))
+                Ok(Box::new(TypedWorld::new(world)))
             },
             open_failure: |seed| {
                 let failure = scenarios::<P>().iter().find_map(|scenario| {
@@ -173,10 +174,12 @@ impl Protocol {
             },
             replay: || {
                 let mut replay: Option<Replay> = None;
-                for it in scenarios::<P>() {
-                    replay
-                        .get_or_insert_default()
-                        .add(it.name, it.cluster, it.script);
+                for scenario in scenarios::<P>() {
+                    replay.get_or_insert_default().add(
+                        scenario.name,
+                        scenario.cluster,
+                        scenario.script,
+                    );
                 }
                 replay
             },
@@ -195,15 +198,23 @@ fn scenarios<P: Playable>() -> Vec<Scenario<P>> {
     }
 }
 
-struct Typed<P: Playable> {
+/// Implements [`Steered`] for the nodes of one protocol.
+struct TypedWorld<P: Playable> {
     world: World<P>,
     sent: Vec<Envelope<P::Message>>,
     links: Option<Links>,
     /// The facts of each node at its last caption. It is `None` while no captions are wanted.
-    captioned: Option<Vec<Facts>>,
-    /// The last event, if it has no captions yet: its node, its cause, and the earlier length of
-    /// `sent`.
-    last_event: Option<(usize, Cause, usize)>,
+    captioned_facts: Option<Vec<Facts>>,
+    /// The last event, if it has no captions yet.
+    last_event: Option<NodeEvent>,
+}
+
+/// A step that one node has taken.
+struct NodeEvent {
+    node: usize,
+    cause: Cause,
+    /// The index in [`TypedWorld::sent`] at which the messages of this step begin.
+    first_sent: usize,
 }
 
 /// What has made a node take a step.
@@ -215,32 +226,36 @@ enum Cause {
     Restart,
 }
 
-impl<P: Playable> Typed<P> {
+impl<P: Playable> TypedWorld<P> {
     fn new(world: World<P>) -> Self {
         let links = world.nodes().find_map(|(_, node)| node.links());
         Self {
             world,
             sent: Vec::new(),
             links,
-            captioned: None,
+            captioned_facts: None,
             last_event: None,
         }
     }
 
     fn note_event(&mut self, node: usize, cause: Cause) {
-        self.last_event = Some((node, cause, self.sent.len()));
+        self.last_event = Some(NodeEvent {
+            node,
+            cause,
+            first_sent: self.sent.len(),
+        });
     }
 
     /// Describes how a node's facts have changed. `event` is set if this node took the step itself.
     fn caption(
         &self,
         node: usize,
-        event: Option<(&Cause, usize)>,
+        event: Option<&NodeEvent>,
         [before, after]: [&Facts; 2],
         names: &[String],
     ) -> Option<Caption> {
-        let cause = event.map(|(cause, _)| cause);
-        let sent = event.map_or(&[][..], |(_, first)| &self.sent[first..]);
+        let cause = event.map(|event| &event.cause);
+        let sent = event.map_or(&[][..], |event| &self.sent[event.first_sent..]);
         let sent: Vec<_> = sent
             .iter()
             .map(|envelope| (envelope.link().1, &envelope.message))
@@ -279,7 +294,7 @@ fn id(node: usize) -> NodeId {
     node as NodeId + 1
 }
 
-impl<P: Playable> Steered for Typed<P> {
+impl<P: Playable> Steered for TypedWorld<P> {
     fn boot(&mut self) -> Check {
         self.world.boot()
     }
@@ -330,15 +345,17 @@ impl<P: Playable> Steered for Typed<P> {
     }
 
     fn timer_spans(&self, node: usize) -> Vec<(String, Range<Duration>)> {
-        let spans = self.world.timer_spans(id(node));
-        spans
+        self.world
+            .timer_spans(id(node))
             .map(|(timer, span)| (P::timer_name(timer), span))
             .collect()
     }
 
     fn next_deadline(&self, node: usize) -> Option<Duration> {
-        let spans = self.world.timer_spans(id(node));
-        spans.map(|(_, span)| span.end).min()
+        self.world
+            .timer_spans(id(node))
+            .map(|(_, span)| span.end)
+            .min()
     }
 
     fn postpone_timers(&mut self, node: usize, time: Duration) {
@@ -365,7 +382,7 @@ impl<P: Playable> Steered for Typed<P> {
     fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool {
         let words: Vec<_> = text.split(' ').collect();
         let process = self.world.get(id(node));
-        process.is_some_and(|it| it.input(&words, names).is_ok())
+        process.is_some_and(|process| process.input(&words, names).is_ok())
     }
 
     fn client_inputs(
@@ -412,20 +429,21 @@ impl<P: Playable> Steered for Typed<P> {
     }
 
     fn start_captions(&mut self) {
-        if self.captioned.is_none() {
+        if self.captioned_facts.is_none() {
             let facts = |id| unless_it_panics(|| self.world.get(id).map(P::facts)).flatten();
-            let all = self.world.ids().map(|id| facts(id).unwrap_or_default());
-            self.captioned = Some(all.collect());
+            let initial = self.world.ids().map(|id| facts(id).unwrap_or_default());
+            self.captioned_facts = Some(initial.collect());
         }
     }
 
     fn take_captions(&mut self, names: &[String]) -> Vec<Caption> {
-        let Some((actor, cause, first_sent)) = self.last_event.take() else {
+        let Some(last_event) = self.last_event.take() else {
             return Vec::new();
         };
-        let Some(mut known) = self.captioned.take() else {
+        let Some(mut known) = self.captioned_facts.take() else {
             return Vec::new();
         };
+        let actor = last_event.node;
         // A step can change other nodes only if the nodes share their state.
         let others = (0..known.len()).filter(|node| *node != actor && self.links.is_some());
         let mut captions = Vec::new();
@@ -433,14 +451,14 @@ impl<P: Playable> Steered for Typed<P> {
             unless_it_panics(|| {
                 let after = self.world.get(id(node))?.facts();
                 let before = std::mem::replace(&mut known[node], after);
-                let event = (node == actor).then_some((&cause, first_sent));
+                let event = (node == actor).then_some(&last_event);
                 if event.is_some() || before != known[node] {
                     captions.extend(self.caption(node, event, [&before, &known[node]], names));
                 }
                 Some(())
             });
         }
-        self.captioned = Some(known);
+        self.captioned_facts = Some(known);
         captions
     }
 

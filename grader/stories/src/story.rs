@@ -78,9 +78,10 @@ impl Story {
             "sections:" => self.narration.sections = words::split(rest),
             "mistake:" => append(&mut self.narration.mistake, rest),
             "rule:" => append(&mut self.narration.rule, rest),
-            "par:" => self
-                .par
-                .extend(rest.split(';').map(|it| words::split(it).join(" "))),
+            "par:" => self.par.extend(
+                rest.split(';')
+                    .map(|command| words::split(command).join(" ")),
+            ),
             "also-fits:" => self.also_fits.extend(words::split(rest)),
             "exam:" if rest == "no" => self.is_examined = false,
             "exam:" => return Err("expected `exam: no`".to_owned()),
@@ -104,7 +105,8 @@ impl Story {
                     "?" => append(&mut scene.question, rest),
                     "!" => append(&mut scene.answer, rest),
                     LINKS => {
-                        let is_about_links = |it| ["cut", "heal"].contains(&first_word(it));
+                        let is_about_links =
+                            |command| ["cut", "heal"].contains(&first_word(command));
                         if !rest.split(';').all(is_about_links) {
                             return Err(format!("expected only `cut` and `heal` after `{LINKS}`"));
                         }
@@ -186,10 +188,10 @@ pub(crate) fn read_any(folder: &Path, vocabulary: &Vocabulary) -> Result<Vec<Sto
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect())
         .map_err(|error| unreadable(folder, error))?;
     let mut stories = Vec::new();
-    for path in paths
-        .iter()
-        .filter(|path| path.extension().is_some_and(|it| it == EXTENSION))
-    {
+    for path in paths.iter().filter(|path| {
+        path.extension()
+            .is_some_and(|extension| extension == EXTENSION)
+    }) {
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
         // Editors and macOS leave such files beside the real ones.
         if !name.starts_with('.') {

@@ -47,7 +47,7 @@ impl Entry {
 
     /// Notes the `facts` that the node with this index did not have `before`.
     pub(crate) fn note_changes(&mut self, node: usize, before: &Node, facts: &[(String, String)]) {
-        let changed = facts.iter().filter(|it| !before.facts.contains(it));
+        let changed = facts.iter().filter(|fact| !before.facts.contains(fact));
         let changes = changed
             .cloned()
             .map(|(fact, value)| Change { node, fact, value });

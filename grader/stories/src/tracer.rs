@@ -19,7 +19,7 @@ impl Tracer {
         let Some(event) = frame
             .events
             .last()
-            .filter(|it| !matches!(it, Event::Lost(..)))
+            .filter(|event| !matches!(event, Event::Lost(..)))
         else {
             return;
         };

@@ -11,9 +11,11 @@ use crate::steered::Protocol;
 use crate::story::{self, Story};
 use crate::words::first_word;
 
-const PER_STORY: usize = 80;
+const VARIATIONS_PER_STORY: usize = 80;
 /// The number of moves added after a story's end, so that the decisive step is not always the last.
 const TRAILING_MOVES: usize = 3;
+/// A slot for a random move stays empty if this many draws give no move that can be played.
+const MAX_DRAWS_PER_SLOT: usize = 20;
 
 pub(crate) fn draw(
     protocol: &Protocol,
@@ -25,7 +27,7 @@ pub(crate) fn draw(
     protocol.legend.clone_into(&mut variations.legend);
     for story in stories.iter().filter(|story| story.is_examined) {
         let mut scripts = vec![story::script(&story.start, &story.lines())];
-        for _ in 0..PER_STORY {
+        for _ in 0..VARIATIONS_PER_STORY {
             scripts.push(within(TIME_LIMIT, &story.narration.name, || {
                 vary(protocol, story, &mut random)
             })?);
@@ -54,7 +56,7 @@ fn vary(protocol: &Protocol, story: &Story, random: &mut Random) -> Result<Strin
     let [one, other] = [(); 2].map(|()| &game.frame.nodes[random.below(game.names.len())]);
     if one.facts == other.facts {
         for line in &mut plot {
-            *line = swap(line, &one.name, &other.name);
+            *line = swap_names(line, &one.name, &other.name);
         }
     }
 
@@ -85,16 +87,19 @@ fn vary(protocol: &Protocol, story: &Story, random: &mut Random) -> Result<Strin
                 break;
             }
         } else {
-            moves.extend((0..20).find_map(|_| {
+            for _ in 0..MAX_DRAWS_PER_SLOT {
                 let line = draw_move(protocol, &game, random, unique);
-                (verbs.contains(&first_word(&line)) && game.play(&line).is_ok()).then_some(line)
-            }));
+                if verbs.contains(&first_word(&line)) && game.play(&line).is_ok() {
+                    moves.push(line);
+                    break;
+                }
+            }
         }
     }
     Ok(story::script(&story.start, &moves))
 }
 
-fn swap(line: &str, one: &str, other: &str) -> String {
+fn swap_names(line: &str, one: &str, other: &str) -> String {
     let swapped = |word: &str| match word.trim_end_matches([' ', ';']) {
         name if name == one => word.replacen(one, other, 1),
         name if name == other => word.replacen(other, one, 1),
@@ -108,10 +113,12 @@ pub(crate) fn trace(protocol: &Protocol, script: &str) -> Result<Trace, String> 
     within(TIME_LIMIT, script, || {
         let mut game = open(protocol, &story)?;
         game.tracer.get_or_insert_default().trace.start = game.frame.nodes.clone();
-        let stop = story.lines().iter().find_map(|line| game.play(line).err());
-        game.frame
-            .findings
-            .extend(stop.map(|it| Finding::Stalled(it.to_string())));
+        for line in story.lines() {
+            if let Err(stop) = game.play(&line) {
+                game.frame.findings.push(Finding::Stalled(stop.to_string()));
+                break;
+            }
+        }
         let mut trace = game.tracer.unwrap_or_default().trace;
         trace.finding = main_finding(&[game.frame]).cloned();
         Ok(trace)

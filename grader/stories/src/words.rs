@@ -69,13 +69,14 @@ pub(crate) fn with_plain_spaces(text: &str) -> String {
 /// alternatives.
 pub(crate) fn position(what: &str, word: &str, known: &[impl AsRef<str>]) -> Result<usize, String> {
     let known: Vec<&str> = known.iter().map(AsRef::as_ref).collect();
-    known.iter().position(|it| *it == word).ok_or_else(|| {
+    known.iter().position(|name| *name == word).ok_or_else(|| {
         let distance =
-            |it: &str| strsim::damerau_levenshtein(&word.to_lowercase(), &it.to_lowercase());
+            |name: &str| strsim::damerau_levenshtein(&word.to_lowercase(), &name.to_lowercase());
         let comparable = known
             .iter()
-            .filter(|it| it.len().max(word.len()) <= MAX_COMPARED_LEN);
-        let advice = match comparable.min_by_key(|it| distance(it)) {
+            .filter(|name| name.len().max(word.len()) <= MAX_COMPARED_LEN);
+        // Suggest a name only if at most a third of it is mistyped.
+        let advice = match comparable.min_by_key(|name| distance(name)) {
             Some(near) if distance(near) <= near.len() / 3 => format!("did you mean `{near}`?"),
             _ if known.is_empty() => "there is none".to_owned(),
             _ => format!("expected one of: {}", known.join(", ")),

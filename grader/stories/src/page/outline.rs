@@ -28,6 +28,7 @@ pub(super) struct Outline {
     plots: Vec<Plot>,
 }
 
+/// A story or a failing run, divided into the steps that the page plays.
 #[derive(Serialize)]
 pub(super) struct Plot {
     narration: Narration,
@@ -46,12 +47,15 @@ pub(super) struct Step {
     pub(super) sentence: String,
 }
 
-pub(super) fn of_exercise(protocol: &Protocol, stories: &[Story]) -> Outline {
+pub(super) fn build(protocol: &Protocol, stories: &[Story]) -> Outline {
     let vocabulary = &protocol.vocabulary;
-    let inputs = vocabulary.inputs.iter();
-    let inputs = inputs.map(|(usage, help)| (format!("do NODE {usage}"), *help));
-    let moves = command::moves(vocabulary).into_iter();
-    let moves = moves.map(|(usage, help)| (usage.to_owned(), help));
+    let inputs = vocabulary
+        .inputs
+        .iter()
+        .map(|(usage, help)| (format!("do NODE {usage}"), *help));
+    let moves = command::moves(vocabulary)
+        .into_iter()
+        .map(|(usage, help)| (usage.to_owned(), help));
     Outline {
         legend: protocol.legend,
         start: Start::Nodes(words::split(vocabulary.nodes)).line(),
@@ -60,11 +64,14 @@ pub(super) fn of_exercise(protocol: &Protocol, stories: &[Story]) -> Outline {
         waits: buttons::waits(stories),
         has_messages: !vocabulary.kinds.is_empty(),
         no_restart: vocabulary.no_restart,
-        plots: stories.iter().map(|it| plot(protocol, it)).collect(),
+        plots: stories
+            .iter()
+            .map(|story| plot_story(protocol, story))
+            .collect(),
     }
 }
 
-fn plot(protocol: &Protocol, story: &Story) -> Plot {
+fn plot_story(protocol: &Protocol, story: &Story) -> Plot {
     let mut steps: Vec<Step> = Vec::new();
     for (scene, moves) in story.moves.iter().enumerate() {
         for (number, line) in moves {
@@ -112,7 +119,7 @@ impl Plot {
 
 /// Turns the failing run of a seed into a plot. For a graded simulation, the plot starts just
 /// before the failure and has no steps. For random moves, it ends with the step that fails.
-pub(super) fn of_failure(protocol: &Protocol, seed: &str) -> Result<Plot, String> {
+pub(super) fn plot_failure(protocol: &Protocol, seed: &str) -> Result<Plot, String> {
     let seed = words::seed(seed)?;
     let (start, moves) = if (protocol.replay)().is_some() {
         (Start::BeforeFailure(seed), Vec::new())

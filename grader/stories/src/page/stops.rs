@@ -9,7 +9,7 @@ use super::outline::Step;
 use crate::command::{Command, Origin};
 use crate::game::{Game, Played, Start};
 use crate::guard::{TIME_LIMIT, within};
-use crate::meaning::Meaning;
+use crate::meaning::{Meaning, MoveDescription};
 use crate::steered::Protocol;
 
 const NOTHING: &str = "Nothing happens.";
@@ -24,10 +24,9 @@ pub(super) struct Stop {
     last_step: usize,
     /// The moves of the next step that have already been played.
     lines: Vec<String>,
-    /// What has happened since the stop before.
-    sentence: String,
-    /// The part of `sentence` that the step's summary shows.
-    opening: String,
+    /// The moves since the previous stop.
+    #[serde(flatten)]
+    description: MoveDescription,
     #[serde(flatten)]
     meaning: Meaning,
     /// The index of this stop's first entry in the timeline, or `None` once a step has failed.
@@ -35,7 +34,7 @@ pub(super) struct Stop {
 }
 
 /// The moves between two stops.
-pub(super) struct Passage {
+pub(super) struct MoveGroup {
     lines: Vec<String>,
     /// Describes the moves. It is never empty.
     pub(super) sentences: Vec<String>,
@@ -45,52 +44,49 @@ pub(super) struct Passage {
 
 /// Plays a story and returns its stops. Once the code fails to play a step, each remaining step
 /// becomes a single stop, whose view reports the problem.
-pub(super) fn of_story(
-    protocol: &Protocol,
-    start: &str,
-    steps: &[Step],
-) -> Result<Vec<Stop>, String> {
+pub(super) fn find(protocol: &Protocol, start: &str, steps: &[Step]) -> Result<Vec<Stop>, String> {
     let start = Start::parse(start)?;
     let game = within(TIME_LIMIT, "the start of the game.", || {
         Game::new(protocol, &start)
     });
     let mut game = game.ok().flatten();
-    game.iter_mut().for_each(Game::start_captions);
+    if let Some(game) = &mut game {
+        game.start_captions();
+    }
 
     let mut stops: Vec<Stop> = Vec::new();
     for (index, step) in steps.iter().enumerate() {
-        let whole = |sentences: &[String], first_entry| Stop {
+        let end_of_step = |sentences: &[String], first_entry| Stop {
             scene: step.scene,
             step: index + 1,
             last_step: index + 1,
             lines: Vec::new(),
-            sentence: sentences.join(" "),
-            opening: sentences[0].clone(),
+            description: MoveDescription::from_sentences(sentences),
             meaning: Meaning::default(),
             first_entry,
         };
-        let Some(mut passages) = game.as_mut().and_then(|game| play(game, step)) else {
+        let Some(mut groups) = game.as_mut().and_then(|game| play_step(game, step)) else {
             game = None;
-            stops.push(whole(std::slice::from_ref(&step.sentence), None));
+            stops.push(end_of_step(std::slice::from_ref(&step.sentence), None));
             continue;
         };
 
-        // Each passage becomes a stop. A step without any joins a neighbour in its scene.
-        if let Some(last) = passages.pop() {
+        // Each group becomes a stop. A step without any joins a neighbour in its scene.
+        if let Some(last) = groups.pop() {
             let mut lines = Vec::new();
-            for passage in passages {
-                lines.extend(passage.lines);
+            for group in groups {
+                lines.extend(group.lines);
                 stops.push(Stop {
                     step: index,
                     last_step: index,
                     lines: lines.clone(),
-                    meaning: passage.meaning,
-                    ..whole(&passage.sentences, Some(passage.first_entry))
+                    meaning: group.meaning,
+                    ..end_of_step(&group.sentences, Some(group.first_entry))
                 });
             }
             stops.push(Stop {
                 meaning: last.meaning,
-                ..whole(&last.sentences, Some(last.first_entry))
+                ..end_of_step(&last.sentences, Some(last.first_entry))
             });
         } else if let Some(last) = stops.last_mut().filter(|other| other.scene == step.scene) {
             last.last_step = index + 1;
@@ -98,16 +94,17 @@ pub(super) fn of_story(
             .get(index + 1)
             .is_none_or(|other| other.scene != step.scene)
         {
-            stops.push(whole(
+            stops.push(end_of_step(
                 &[NOTHING.to_owned()],
-                game.as_ref().map(|it| it.timeline.len()),
+                game.as_ref().map(|game| game.timeline.len()),
             ));
         }
     }
     Ok(stops)
 }
 
-fn play(game: &mut Game, step: &Step) -> Option<Vec<Passage>> {
+/// Plays the lines of a step and groups their moves. Returns `None` if a line cannot be played.
+fn play_step(game: &mut Game, step: &Step) -> Option<Vec<MoveGroup>> {
     let mut played = Vec::new();
     for line in &step.lines {
         let moves = within(TIME_LIMIT, &format!("`{line}`."), || {
@@ -115,12 +112,12 @@ fn play(game: &mut Game, step: &Step) -> Option<Vec<Passage>> {
         });
         played.extend(moves.ok()?);
     }
-    Some(passages(game, &played))
+    Some(group_moves(game, &played))
 }
 
 /// Returns whether the end of `before` and the start of `after` form one series of timeouts on
-/// three or more nodes.
-fn is_tick(before: &[&Played], after: &[&Played]) -> bool {
+/// three or more nodes. Such a series stands for the passing of time, and gets a single stop.
+fn is_timeout_series(before: &[&Played], after: &[&Played]) -> bool {
     let node = |played: &&Played| match played.source.command {
         Command::Timeout(node, _) => Some(node),
         _ => None,
@@ -131,19 +128,22 @@ fn is_tick(before: &[&Played], after: &[&Played]) -> bool {
     !earlier.is_empty() && !later.is_empty() && nodes.len() >= 3
 }
 
-/// Groups moves into passages, normally one for each move that has an effect. Moves stay together
+/// Divides moves into groups, normally one for each move that has an effect. Moves stay together
 /// if they form a shorthand with a sentence of its own, an exchange that ends in a `drop`, or a
 /// shorthand's series of timeouts on many nodes.
-pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
+pub(super) fn group_moves(game: &Game, played: &[Played]) -> Vec<MoveGroup> {
     let wording = game.wording();
-    let mut passages: Vec<Passage> = Vec::new();
-    for group in played.chunk_by(|_, next| next.source.origin == Origin::InShorthand) {
-        let effective: Vec<_> = group.iter().filter(|played| played.has_effect).collect();
-        if let Origin::OpensShorthand(text) = &group[0].source.origin
+    let mut groups: Vec<MoveGroup> = Vec::new();
+    for expansion in played.chunk_by(|_, next| next.source.origin == Origin::InShorthand) {
+        let effective: Vec<_> = expansion
+            .iter()
+            .filter(|played| played.has_effect)
+            .collect();
+        if let Origin::OpensShorthand(text) = &expansion[0].source.origin
             && let Some(sentence) = wording.custom_sentence(text)
             && effective.len() > 1
         {
-            passages.push(Passage {
+            groups.push(MoveGroup {
                 lines: effective
                     .iter()
                     .map(|played| played.source.text.clone())
@@ -154,13 +154,13 @@ pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
             });
             continue;
         }
-        for (index, one) in effective.iter().enumerate() {
-            let line = one.source.text.clone();
-            let sentences = wording.describe_played(&one.source.command, &one.events);
-            let ends_exchange = index > 0 && matches!(one.source.command, Command::Drop(_));
-            let continues_tick = is_tick(&effective[..index], &effective[index..]);
-            match passages.last_mut() {
-                Some(last) if continues_tick => {
+        for (index, current) in effective.iter().enumerate() {
+            let line = current.source.text.clone();
+            let sentences = wording.describe_played(&current.source.command, &current.events);
+            let ends_exchange = index > 0 && matches!(current.source.command, Command::Drop(_));
+            let continues_timeouts = is_timeout_series(&effective[..index], &effective[index..]);
+            match groups.last_mut() {
+                Some(last) if continues_timeouts => {
                     last.lines.push(line);
                     last.sentences = vec![TIME_PASSES.to_owned()];
                 }
@@ -168,21 +168,21 @@ pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
                     last.lines.push(line);
                     last.sentences.extend(sentences);
                 }
-                _ => passages.push(Passage {
+                _ => groups.push(MoveGroup {
                     lines: vec![line],
                     sentences,
                     meaning: Meaning::default(),
-                    first_entry: one.first_entry,
+                    first_entry: current.first_entry,
                 }),
             }
         }
     }
 
-    // A passage's events end where those of the next one begin.
+    // A group's events end where those of the next one begin.
     let mut end = game.timeline.len();
-    for passage in passages.iter_mut().rev() {
-        passage.meaning = game.meaning(passage.first_entry..end);
-        end = passage.first_entry;
+    for group in groups.iter_mut().rev() {
+        group.meaning = game.meaning(group.first_entry..end);
+        end = group.first_entry;
     }
-    passages
+    groups
 }

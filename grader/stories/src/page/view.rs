@@ -1,7 +1,7 @@
 //! A game after some moves, with the moves that can follow.
 
 use serde::Serialize;
-use spacetime::story::{Finding, Node};
+use spacetime::story::Node;
 
 use super::stops;
 use crate::buttons::{self, Button};
@@ -9,7 +9,7 @@ use crate::game::{Game, Played, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
 use crate::last_pictures::LastPictures;
 use crate::lines::MAX_LINES;
-use crate::meaning::Meaning;
+use crate::meaning::{Meaning, MoveDescription};
 use crate::picture::Picture;
 use crate::sentence::capitalised;
 use crate::session::SEED_PASSES;
@@ -19,7 +19,7 @@ use crate::timeline::Entry;
 #[derive(Serialize)]
 pub(super) struct View {
     nodes: Vec<NodeView>,
-    /// One for each node.
+    /// The picture of each node, in the order of `nodes`.
     pictures: Vec<Picture>,
     in_flight: Vec<MessageView>,
     kept: Vec<KeptView>,
@@ -29,10 +29,9 @@ pub(super) struct View {
     first_entries: Vec<usize>,
     findings: Vec<FindingView>,
     guarantees: Vec<String>,
-    /// What the last move has done.
-    sentence: String,
-    /// The part of `sentence` that the move's summary shows.
-    opening: String,
+    #[serde(flatten)]
+    last_move: MoveDescription,
+    /// How the nodes reacted to the last move.
     #[serde(flatten)]
     meaning: Meaning,
     /// Why the last move had no effect.
@@ -70,16 +69,20 @@ struct KeptView {
 
 #[derive(Serialize)]
 struct FindingView {
-    /// The index of the move in which it arose.
-    after: usize,
+    /// The index of the move that caused the finding. A finding at boot counts towards move 0.
+    #[serde(rename = "after")]
+    move_index: usize,
+    /// The finding as the terminal prints it.
     text: String,
-    /// The text as the page shows it, beginning with the harm.
+    /// The finding as the page shows it. For a broken guarantee, it first says what users would
+    /// suffer, from [`Playable::HARMS`](crate::Playable::HARMS).
     verdict: String,
     is_broken_guarantee: bool,
 }
 
-/// Plays the moves and returns the resulting view. The error says why a move is not possible.
-pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Result<View, String> {
+/// Plays a new game from `start` through all `moves`, and returns a view of its final state. The
+/// error says why a move is not possible.
+pub(super) fn replay(protocol: &Protocol, start: &str, moves: &[String]) -> Result<View, String> {
     if moves.len() > MAX_LINES {
         return Err(format!(
             "This run has {} moves, and the limit is {MAX_LINES}.",
@@ -96,19 +99,7 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
 
     // Play the moves, and note which of them causes each finding.
     let mut first_entries = Vec::new();
-    let mut findings = Vec::new();
-    let mut note_findings =
-        |after, game: &mut Game| {
-            findings.extend(game.take_frame().findings.iter().map(|finding: &Finding| {
-                FindingView {
-                    after,
-                    text: finding.to_string(),
-                    verdict: protocol.vocabulary.verdict(finding),
-                    is_broken_guarantee: finding.is_broken_guarantee(),
-                }
-            }));
-        };
-    note_findings(0, &mut game);
+    let mut findings = take_findings(protocol, &mut game, 0);
     let mut last_played = Vec::new();
     for (index, line) in moves.iter().enumerate() {
         first_entries.push(game.timeline.len());
@@ -119,37 +110,35 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
             Err(Stop::Failed(finding)) => return Err(finding.to_string()),
             Err(stop) => return Err(format!("`{line}` is not possible: {stop}")),
         }
-        note_findings(index, &mut game);
+        findings.extend(take_findings(protocol, &mut game, index));
     }
 
     let pictures = within(TIME_LIMIT, "the pictures of the nodes.", || {
         (0..game.names.len())
-            .filter_map(|node| game.picture(node).cloned())
+            .filter_map(|node| game.redraw(node).cloned())
             .collect::<Vec<_>>()
     });
-    let messages = |list: &[Message]| list.iter().map(|it| message(&game, it)).collect::<Vec<_>>();
-    let sentences = describe_moves(&game, &last_played);
+    let last_move_start = first_entries.last().copied().unwrap_or(0);
     Ok(View {
         nodes: (0..game.names.len())
-            .map(|index| node(protocol, &game, index))
+            .map(|index| node_view(protocol, &game, index))
             .collect(),
         pictures,
-        in_flight: messages(&game.in_flight),
+        in_flight: message_views(&game, &game.in_flight),
         kept: game
             .kept
             .iter()
             .map(|(name, kept)| KeptView {
                 name: name.clone(),
-                messages: messages(kept),
+                messages: message_views(&game, kept),
                 is_released: game.released.contains(name),
             })
             .collect(),
         cut_links: game.cut_links.iter().copied().collect(),
-        meaning: game.meaning(first_entries.last().map_or(0, |it| *it)..game.timeline.len()),
+        meaning: game.meaning(last_move_start..game.timeline.len()),
         first_entries,
         findings,
-        sentence: sentences.join(" "),
-        opening: sentences.first().cloned().unwrap_or_default(),
+        last_move: describe_moves(&game, &last_played),
         move_count: game.move_count,
         guarantees: game.guarantees,
         notes: game.notes,
@@ -157,21 +146,36 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
     })
 }
 
-/// Describes the moves of one line. A long loop is cut short.
-fn describe_moves(game: &Game, played: &[Played]) -> Vec<String> {
-    const MAX_PASSAGES: usize = 3;
-    let passages = stops::passages(game, played);
-    let first = passages.iter().take(MAX_PASSAGES);
-    let mut sentences: Vec<_> = first
-        .flat_map(|passage| passage.sentences.clone())
-        .collect();
-    if passages.len() > MAX_PASSAGES {
-        sentences.push("The timeline has the rest.".to_owned());
-    }
-    sentences
+/// Takes the game's new findings, and attributes them to the move with this index.
+fn take_findings(protocol: &Protocol, game: &mut Game, move_index: usize) -> Vec<FindingView> {
+    game.take_frame()
+        .findings
+        .iter()
+        .map(|finding| FindingView {
+            move_index,
+            text: finding.to_string(),
+            verdict: protocol.vocabulary.verdict(finding),
+            is_broken_guarantee: finding.is_broken_guarantee(),
+        })
+        .collect()
 }
 
-fn node(protocol: &Protocol, game: &Game, index: usize) -> NodeView {
+/// Describes the moves of one line. A long loop is cut short.
+fn describe_moves(game: &Game, played: &[Played]) -> MoveDescription {
+    const MAX_GROUPS: usize = 3;
+    let groups = stops::group_moves(game, played);
+    let mut sentences: Vec<_> = groups
+        .iter()
+        .take(MAX_GROUPS)
+        .flat_map(|group| group.sentences.clone())
+        .collect();
+    if groups.len() > MAX_GROUPS {
+        sentences.push("The timeline has the rest.".to_owned());
+    }
+    MoveDescription::from_sentences(&sentences)
+}
+
+fn node_view(protocol: &Protocol, game: &Game, index: usize) -> NodeView {
     NodeView {
         state: game.frame.nodes[index].clone(),
         title: capitalised(&game.wording().title(index)),
@@ -179,21 +183,17 @@ fn node(protocol: &Protocol, game: &Game, index: usize) -> NodeView {
     }
 }
 
-fn message(game: &Game, message: &Message) -> MessageView {
-    let Message {
-        number,
-        from,
-        to,
-        kind,
-        ..
-    } = *message;
-    MessageView {
-        number,
-        from,
-        to,
-        kind,
-        text: message.text.clone(),
-        sent_in: message.sent_in,
-        selector: buttons::selector(game, message),
-    }
+fn message_views(game: &Game, messages: &[Message]) -> Vec<MessageView> {
+    messages
+        .iter()
+        .map(|message| MessageView {
+            number: message.number,
+            from: message.from,
+            to: message.to,
+            kind: message.kind,
+            text: message.text.clone(),
+            sent_in: message.sent_in,
+            selector: buttons::selector(game, message),
+        })
+        .collect()
 }

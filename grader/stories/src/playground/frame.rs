@@ -77,7 +77,7 @@ impl Runner {
         within(TIME_LIMIT, "the playground.", || {
             let mut cluster = match self.0.take().filter(|last| last.leads_to(run, at)) {
                 Some(last) => last,
-                None => Cluster::new(protocol, run, Log::none())?,
+                None => Cluster::new(protocol, run, Log::disabled())?,
             };
             cluster.last_pictures.get_or_insert_default();
             cluster.world.start_captions();
@@ -109,13 +109,13 @@ impl Frame {
                 .map(|flight| message_view(cluster, flight))
                 .collect(),
             cut_links: cluster.cut_links.iter().copied().collect(),
-            is_weather_bad: cluster.weather.is_some(),
+            is_weather_bad: cluster.faults.is_some(),
             guarantees: cluster.world.guarantees(),
             failure: cluster.failure.clone(),
             verdict: cluster
                 .failure
                 .as_ref()
-                .map(|it| protocol.vocabulary.verdict(&it.finding)),
+                .map(|failure| protocol.vocabulary.verdict(&failure.finding)),
             news: cluster.news.latest(),
             last_actor: cluster.last_actor,
             is_over: cluster.is_over(),

@@ -6,8 +6,8 @@ use crate::command::Command;
 use crate::game::{Game, Played, Start};
 use crate::guard::{TIME_LIMIT, within};
 use crate::lines::MAX_LINES;
-use crate::meaning::Meaning;
-use crate::sentence::{duration, enumeration};
+use crate::meaning::{Meaning, MoveDescription};
+use crate::sentence::{and_list, duration};
 use crate::steered::{Message, Protocol};
 use crate::words::with_plain_spaces;
 
@@ -31,9 +31,8 @@ pub(crate) struct Narrated {
 #[derive(Serialize)]
 struct Step {
     /// What begins the step: a timer, an input, a fault or a late message.
-    sentence: String,
-    /// The sentence with which the step's summary begins.
-    opening: String,
+    #[serde(flatten)]
+    description: MoveDescription,
     #[serde(flatten)]
     meaning: Meaning,
 }
@@ -41,7 +40,7 @@ struct Step {
 impl Step {
     fn text(&self) -> String {
         [
-            std::slice::from_ref(&self.sentence),
+            std::slice::from_ref(&self.description.full),
             &self.meaning.sentences,
         ]
         .concat()
@@ -74,17 +73,20 @@ pub(crate) fn narrate(
             history.first_entries.push(first_entry);
             let outcome = game.play_and_list(line);
             let step = match &outcome {
-                Ok(played) => history.describe(&game, played, meaning(&game, played, first_entry)),
+                Ok(played) => history.describe(
+                    &game,
+                    played,
+                    meaning_with_delays(&game, played, first_entry),
+                ),
                 Err(stop) => {
                     let sentence = game.wording().describe_line(line)?;
                     Step {
-                        opening: sentence.clone(),
-                        sentence,
-                        meaning: Meaning::of_sentence(stop.to_string()),
+                        description: MoveDescription::from_sentences(&[sentence]),
+                        meaning: Meaning::from_sentence(stop.to_string()),
                     }
                 }
             };
-            let text = with_plain_spaces(&step.sentence);
+            let text = with_plain_spaces(&step.description.full);
             story += &format!("\n> {text}\n{}", with_plain_spaces(line));
             steps.push(step);
             if outcome.is_err() {
@@ -105,7 +107,9 @@ pub(crate) fn narrate(
             sentences: steps.iter().map(Step::text).collect(),
             steps,
             story,
-            verdict: findings.first().map(|it| protocol.vocabulary.verdict(it)),
+            verdict: findings
+                .first()
+                .map(|finding| protocol.vocabulary.verdict(finding)),
         })
     })
 }
@@ -130,7 +134,9 @@ impl History {
                 Command::Keep(..) | Command::Drop(_) => {}
                 Command::Deliver(_) | Command::Release(_) => {
                     for message in &step.delivered {
-                        causes.extend(self.arrival(game, message).map(|text| (command, text)));
+                        if let Some(text) = self.note_arrival(game, message) {
+                            causes.push((command, text));
+                        }
                     }
                 }
                 _ => causes.push((command, game.wording().describe_command(command))),
@@ -141,7 +147,7 @@ impl History {
             .headline
             .as_ref()
             .and_then(|headline| headline.lead_up.as_ref());
-        let opening = match (causes.as_slice(), lead_up) {
+        let short = match (causes.as_slice(), lead_up) {
             ([], _) => "No message arrives.".to_owned(),
             // What a node does says more than the timer that made it act.
             ([(Command::Timeout(..), _), ..], Some(lead_up)) => lead_up.clone(),
@@ -151,23 +157,23 @@ impl History {
             ([(_, first), ..], _) => first.clone(),
         };
         let sentences: Vec<_> = causes.into_iter().map(|(_, text)| text).collect();
-        let sentence = if sentences.is_empty() {
-            opening.clone()
+        let full = if sentences.is_empty() {
+            short.clone()
         } else {
             sentences.join(" ")
         };
         Step {
-            sentence,
-            opening,
+            description: MoveDescription { full, short },
             meaning,
         }
     }
 
     /// Notes that a message has arrived, and describes it if it is late or a duplicate.
-    fn arrival(&mut self, game: &Game, message: &Message) -> Option<String> {
+    fn note_arrival(&mut self, game: &Game, message: &Message) -> Option<String> {
         let is_duplicate = self.delivered.contains(&message.number);
         self.delivered.push(message.number);
 
+        // Steps count from 1 here, and a message that was sent at boot comes from step 0.
         let has_begun = |first: &usize| Some(*first) <= message.sent_in;
         let origin = self.first_entries.partition_point(has_begun);
         let present = self.first_entries.len();
@@ -186,7 +192,7 @@ impl History {
 }
 
 /// Returns the captions of a step, and says which of its messages are delayed.
-fn meaning(game: &Game, played: &[Played], first_entry: usize) -> Meaning {
+fn meaning_with_delays(game: &Game, played: &[Played], first_entry: usize) -> Meaning {
     let mut meaning = game.meaning(first_entry..game.timeline.len());
     let title = |node| game.wording().title(node);
     let mut delayed = Vec::new();
@@ -208,7 +214,7 @@ fn meaning(game: &Game, played: &[Played], first_entry: usize) -> Meaning {
         } else {
             "the messages"
         };
-        let text = format!("The network delays {noun} {}.", enumeration(delayed));
+        let text = format!("The network delays {noun} {}.", and_list(delayed));
         meaning.sentences.push(text);
     }
     meaning

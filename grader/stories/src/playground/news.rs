@@ -37,8 +37,8 @@ impl News {
             Action::Revive(node) => format!("you revive {}.", title(node)),
             Action::Cut(one, other) => format!("you cut {}.", link(one, other)),
             Action::Heal(one, other) => format!("you heal {}.", link(one, other)),
-            Action::BadWeather(true) => "bad weather begins.".to_owned(),
-            Action::BadWeather(false) => {
+            Action::SetRandomFaults(true) => "bad weather begins.".to_owned(),
+            Action::SetRandomFaults(false) => {
                 "the bad weather ends, and every node and link is back.".to_owned()
             }
         };

@@ -23,7 +23,8 @@ pub(super) enum Action {
     Cut(usize, usize),
     Heal(usize, usize),
     /// Turns random faults on or off. Turning them off heals all links and revives all nodes.
-    BadWeather(bool),
+    #[serde(rename = "bad_weather")]
+    SetRandomFaults(bool),
 }
 
 impl Action {
@@ -34,7 +35,7 @@ impl Action {
             Self::Cut(one, other) | Self::Heal(one, other) => {
                 one != other && one.max(other) < nodes
             }
-            Self::BadWeather(_) => true,
+            Self::SetRandomFaults(_) => true,
         }
     }
 }

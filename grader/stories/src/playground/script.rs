@@ -59,7 +59,7 @@ pub(super) fn write(
 
 fn belong_together(steps: &[Step], one: usize, next: usize) -> bool {
     match (&steps[one], &steps[next]) {
-        (Step::Wait(_), _) | (Step::SetLink(..), Step::SetLink(..)) => true,
+        (Step::Wait(_), _) | (Step::Cut(_) | Step::Heal(_), Step::Cut(_) | Step::Heal(_)) => true,
         _ => origin(steps, one) == origin(steps, next),
     }
 }
@@ -102,12 +102,12 @@ impl Writer<'_> {
             Step::Input(node, text) => format!("do {} {text}", names[*node]),
             Step::Crash(node) => format!("crash {}", names[*node]),
             Step::Restart(node) => format!("restart {}", names[*node]),
-            Step::SetLink(cut @ (one, other), true) => {
+            Step::Cut(cut @ (one, other)) => {
                 self.in_flight
                     .retain(|(_, message)| link(message.from, message.to) != *cut);
                 format!("cut {} {}", names[*one], names[*other])
             }
-            Step::SetLink((one, other), false) => format!("heal {} {}", names[*one], names[*other]),
+            Step::Heal((one, other)) => format!("heal {} {}", names[*one], names[*other]),
             Step::Wait(time) => {
                 // Consecutive waits are merged into one command.
                 if earlier_wait.is_some() {

@@ -46,9 +46,9 @@ pub(crate) fn search(
             let run = Run {
                 nodes: first.nodes.clone(),
                 seed: first.seed.wrapping_add(result.runs),
-                actions: vec![(0, Action::BadWeather(true))],
+                actions: vec![(0, Action::SetRandomFaults(true))],
             };
-            let mut cluster = Cluster::new(protocol, &run, Log::none())?;
+            let mut cluster = Cluster::new(protocol, &run, Log::disabled())?;
             cluster.play(&run, TURNS_PER_RUN * cluster.settings.client_interval)?;
             result.runs += 1;
             if let Some(failure) = &cluster.failure
@@ -133,13 +133,14 @@ impl Shrinker<'_> {
     fn remove_steps(&mut self) {
         let steps = self.steps;
         self.try_without(&|index| matches!(steps[index], Step::Wait(_)));
-        self.try_without(&|index| matches!(steps[index], Step::SetLink(..)));
+        self.try_without(&|index| matches!(steps[index], Step::Cut(_) | Step::Heal(_)));
 
         loop {
             let length = self.kept.len();
             let latest_first = self.kept.iter().rev().copied().collect();
             testbed::minimise(latest_first, &mut |rest| {
-                let is_removed = |index: usize| rest.binary_search_by(|it| index.cmp(it)).is_err();
+                let is_removed =
+                    |index: usize| rest.binary_search_by(|kept| index.cmp(kept)).is_err();
                 self.try_without(&is_removed);
                 Some(!self.kept.iter().copied().any(is_removed))
             });

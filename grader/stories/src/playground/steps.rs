@@ -18,8 +18,8 @@ pub(super) enum Step {
     Input(usize, String),
     Crash(usize),
     Restart(usize),
-    /// Cuts the link if the flag is set, and heals it otherwise.
-    SetLink(Link, bool),
+    Cut(Link),
+    Heal(Link),
     /// Advances the clock by this many milliseconds.
     Wait(u64),
 }
@@ -58,7 +58,7 @@ impl Log {
         Self(Some(Vec::new()))
     }
 
-    pub(super) fn none() -> Self {
+    pub(super) fn disabled() -> Self {
         Self(None)
     }
 
@@ -109,6 +109,8 @@ impl Replay {
         }
     }
 
+    /// Runs `work` as the step with this index, or as the boot for `None`, and records its failure
+    /// and its messages. Returns whether the step was possible.
     fn guarded(
         &mut self,
         index: Option<usize>,
@@ -139,13 +141,13 @@ impl Replay {
             Step::Input(node, text) => return self.world.input(*node, text, names).ok(),
             Step::Restart(node) => return Some(self.world.restart(*node)),
             Step::Crash(node) => self.world.crash(*node),
-            Step::SetLink(changed, true) => {
+            Step::Cut(changed) => {
                 self.cut_links.insert(*changed);
                 self.world.set_link(changed.0, changed.1, true);
                 self.messages
                     .retain(|_, sent| link(sent.from, sent.to) != *changed);
             }
-            Step::SetLink(changed, false) => {
+            Step::Heal(changed) => {
                 self.cut_links.remove(changed);
                 self.world.set_link(changed.0, changed.1, false);
             }

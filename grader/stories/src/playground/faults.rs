@@ -9,7 +9,7 @@ use testbed::Random;
 use super::run::Action;
 use super::workload::Workload;
 
-pub(super) struct Weather {
+pub(super) struct RandomFaults {
     random: Random,
     mix: Mix,
     nodes: usize,
@@ -81,7 +81,7 @@ impl Mix {
     }
 }
 
-impl Weather {
+impl RandomFaults {
     pub(super) fn new(seed: u64, nodes: usize, latency: u64, now: u64) -> Self {
         let mut random = Random::from_seed(seed);
         let mix = Mix::draw(&mut random);
@@ -148,7 +148,7 @@ impl Weather {
         self.next_change += 1 + self.below(2 * self.mix.change_interval * self.latency);
         let any_node = self.random.below(self.nodes);
         let outage = match (self.mix.outages, self.below(4)) {
-            (Outages::None, _) | (_, 0) => partition(0, self.nodes),
+            (Outages::None, _) | (_, 0) => heal_all(self.nodes),
             (Outages::Bridges, _) => self.bridge(any_node),
             (_, 1) => partition(self.random.next(), self.nodes),
             (Outages::PartitionsAndCrashes, 2) => {
@@ -185,9 +185,13 @@ fn restart(node: usize) -> [Action; 2] {
     [Action::Kill(node), Action::Revive(node)]
 }
 
+pub(super) fn heal_all(nodes: usize) -> Vec<Action> {
+    partition(0, nodes)
+}
+
 /// Cuts the links between two sides, and heals all others. Bit `n` of `sides` says which side node
 /// `n` is on.
-pub(super) fn partition(sides: u64, nodes: usize) -> Vec<Action> {
+fn partition(sides: u64, nodes: usize) -> Vec<Action> {
     let side = |node: usize| (sides >> node) & 1;
     let mut actions = Vec::new();
     for other in 0..nodes {
