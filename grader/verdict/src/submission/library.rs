@@ -88,7 +88,7 @@ fn check_capitalisation(
         let mut paths = listing.entries.keys();
         if let Some(found) = paths.find(|path| path.to_lowercase() == place) {
             return Err(Unusable::Misspelt {
-                found: found[sources.len()..].to_owned(),
+                found: found.get(sources.len()..).unwrap_or(found).to_owned(),
                 wanted: file.to_string(),
             });
         }
