@@ -56,7 +56,7 @@ impl Pool {
         let reference = complete.without_tests();
         let variants = patches::fit_variants(exercise, &complete)?;
         let mut mutants = BTreeMap::new();
-        for (story, name) in patches::mutant_names(exercise) {
+        for (story, name) in patches::mutant_names(exercise)? {
             mutants.insert(story, patches::fit_mutant(exercise, &name, &complete)?);
         }
 

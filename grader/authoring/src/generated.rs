@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::derive::contract_text;
 use crate::errata::{self, Errata};
 use crate::marked;
+use crate::optional_file;
 use crate::scaffold::MARKER;
 use rules::spec::Spec;
 use verdict::course::{Course, CourseError, Exercise};
@@ -56,7 +57,11 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
     let mut stale = Vec::new();
     let mut files = schemas();
     for exercise in &readable {
-        files.extend(exercise_files(course, exercise));
+        match exercise_files(course, exercise) {
+            Ok(filled) => files.extend(filled),
+            // This sends the author to `generate`, which shows the error.
+            Err(_) => stale.push(relative_path(course, &exercise.handout_path())),
+        }
     }
     if readable.len() == course.written().len() {
         files.extend(overview::files(course));
@@ -94,7 +99,7 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     let mut modules = Vec::new();
     let exercises: Vec<_> = exercises(course).collect::<Result<_, _>>()?;
     for exercise in &exercises {
-        files.extend(exercise_files(course, exercise));
+        files.extend(exercise_files(course, exercise)?);
         if let Some(path) = protobuf::out_of_date(course, exercise) {
             modules.push((path, exercise));
         }
@@ -128,9 +133,8 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
 pub fn write_contract(course: &Course, name: &str) -> Result<String, GenerateError> {
     let exercise = course.exercise(name)?;
     let file = exercise.contract_path();
-    let path = file.strip_prefix(course.root()).unwrap_or(&file);
-    let path = path.display().to_string();
-    let is_written = rules::text::read(&file).is_ok_and(|text| !text.contains(MARKER));
+    let path = relative_path(course, &file);
+    let is_written = optional_file::read(&file)?.is_some_and(|text| !text.contains(MARKER));
     if is_written {
         return Err(GenerateError::Taken { path });
     }
@@ -156,8 +160,8 @@ fn schemas() -> Vec<Generated> {
 }
 
 /// Fills the generated regions in an exercise's handout and in each suite's `mod.rs`.
-fn exercise_files(course: &Course, exercise: &Exercise) -> Vec<Generated> {
-    let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
+fn exercise_files(course: &Course, exercise: &Exercise) -> Result<Vec<Generated>, CourseError> {
+    let contract = optional_file::read(&exercise.contract_path())?.unwrap_or_default();
     let part = |kind: &str| match course.outline().placement(&exercise.name) {
         Some(place) if kind == "facts" && place.part.is_some() => {
             Some(handout::facts_in_a_part(&exercise.spec, place))
@@ -171,7 +175,7 @@ fn exercise_files(course: &Course, exercise: &Exercise) -> Vec<Generated> {
         let part = |kind: &str| (kind == "modules").then(|| modules(&folder));
         files.extend(fill_file(course, &folder.join("mod.rs"), part));
     }
-    files
+    Ok(files)
 }
 
 /// Fills the generated regions of the file at `path`, or returns `None` if it cannot be read.
@@ -181,8 +185,12 @@ fn fill_file(
     part: impl Fn(&str) -> Option<String>,
 ) -> Option<Generated> {
     let text = rules::text::read(path).ok()?;
+    Some((relative_path(course, path), marked::fill(&text, part)))
+}
+
+fn relative_path(course: &Course, path: &Path) -> String {
     let relative = path.strip_prefix(course.root()).unwrap_or(path);
-    Some((relative.display().to_string(), marked::fill(&text, part)))
+    relative.display().to_string()
 }
 
 /// Returns a `mod` line for each file of a suite, except those that other files include.

@@ -4,7 +4,7 @@
 use std::error::Error;
 use std::process::Command;
 
-use verdict::course::{Course, Exercise};
+use verdict::course::{Course, CourseError, Exercise};
 
 use crate::mutant;
 use crate::simulation::{Workspace, patches};
@@ -17,14 +17,23 @@ pub struct Hunt {
 
 /// Returns an exercise's hunts. Their order is fixed but scrambled, so that a hunt's number does
 /// not give away its story.
-#[must_use]
-pub fn all(exercise: &Exercise) -> Vec<Hunt> {
-    let pairs = patches::mutant_names(exercise).into_iter();
+///
+/// # Errors
+///
+/// Fails if `mutants/stories.txt` exists but cannot be read.
+pub fn load(exercise: &Exercise) -> Result<Vec<Hunt>, CourseError> {
+    let pairs = patches::mutant_names(exercise)?.into_iter();
     let mut hunts: Vec<_> = pairs
         .map(|(story, mutant)| Hunt { story, mutant })
         .collect();
     hunts.sort_by_cached_key(|it| it.story.chars().rev().collect::<String>());
-    hunts
+    Ok(hunts)
+}
+
+/// Like [`load`], but returns no hunts if they cannot be read.
+#[must_use]
+pub fn all(exercise: &Exercise) -> Vec<Hunt> {
+    load(exercise).unwrap_or_default()
 }
 
 impl Hunt {

@@ -198,7 +198,7 @@ impl Live {
             .written()
             .into_iter()
             .filter_map(|name| course.exercise(name).ok())
-            .filter(|exercise| !patches::mutant_names(exercise).is_empty())
+            .filter(|exercise| patches::mutant_names(exercise).is_ok_and(|names| !names.is_empty()))
             .count()
     }
 
@@ -210,14 +210,14 @@ impl Live {
         begins: &dyn Fn(&str),
     ) -> Result<(), Box<dyn Error>> {
         let exercise = course.exercise(name)?;
-        if patches::mutant_names(&exercise).is_empty() {
+        if patches::mutant_names(&exercise)?.is_empty() {
             return Ok(());
         }
         begins(name);
         let mut cluster = compile_cluster(course, &exercise)?;
         cluster.add_rules(&Unit::load(course.exercise(name)?)?);
         if has_hunts {
-            cluster.hunts = hunt::all(&exercise)
+            cluster.hunts = hunt::load(&exercise)?
                 .into_iter()
                 .map(|hunt| hunt.story)
                 .collect();
@@ -245,7 +245,7 @@ fn compile_cluster(course: &Course, exercise: &Exercise) -> Result<Cluster, Box<
     let mut cluster = Cluster::default();
     let mut folded = Vec::new();
     let mut separate = Vec::new();
-    for (story, mutant) in patches::mutant_names(exercise) {
+    for (story, mutant) in patches::mutant_names(exercise)? {
         let fit = patches::fit_mutant(exercise, &mutant, &reference)?;
         let place = if fit.is_body_only() {
             folded.push(fit);

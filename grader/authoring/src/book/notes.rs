@@ -20,7 +20,7 @@ pub(super) fn page(unit: &Unit) -> Result<String, BookError> {
     }
     let total = mutants.len();
     mutants.retain(|mutant| mutant.costs == Some(Cost::Fails));
-    let stories = mutant_names(&unit.exercise);
+    let stories = mutant_names(&unit.exercise)?;
 
     let mut page = format!(
         "# {}: mistakes that fail the exercise\n\nOf the {total} known mistakes in this \

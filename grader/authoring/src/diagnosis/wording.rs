@@ -29,7 +29,8 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
         mutant.wrong, mutant.reason
     );
     let mut finding = Finding::of_known_mistake(&mutant.title, &explanation, &remedy);
-    let stories = story_mutants(folder);
+    // The diagnosis is useful without a story, and `verify` reports an unreadable list.
+    let stories = story_mutants(folder).unwrap_or_default();
     if let Some((story, _)) = stories.iter().find(|(_, name)| *name == mutant.name) {
         finding.suggest_story(exercise, story);
     }

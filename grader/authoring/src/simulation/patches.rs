@@ -4,15 +4,14 @@ use std::collections::BTreeMap;
 use std::error::Error;
 
 use rules::source::SourceTree;
-use verdict::course::Exercise;
+use verdict::course::{CourseError, Exercise};
 
 use crate::mutant::{self, Fit, Mutant};
 
 /// The names of the mutants, by story.
-pub(crate) fn mutant_names(exercise: &Exercise) -> BTreeMap<String, String> {
-    mutant::story_mutants(&exercise.folder)
-        .into_iter()
-        .collect()
+pub(crate) fn mutant_names(exercise: &Exercise) -> Result<BTreeMap<String, String>, CourseError> {
+    let pairs = mutant::story_mutants(&exercise.folder)?;
+    Ok(pairs.into_iter().collect())
 }
 
 pub(crate) fn fit_mutant(

@@ -49,8 +49,10 @@ pub(super) fn breaches(course: &Course) -> Vec<Breach> {
         };
         report(&chapter.path(), found);
     }
-    if let Ok(text) = rules::text::read(&course.root().join(GLOSSARY)) {
-        report(GLOSSARY, check_page(course, GLOSSARY, text));
+    match rules::text::read(&course.root().join(GLOSSARY)) {
+        Ok(text) => report(GLOSSARY, check_page(course, GLOSSARY, text)),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+        Err(error) => report(GLOSSARY, unreadable(&error, "repair or delete it")),
     }
     breaches
 }
@@ -132,6 +134,24 @@ mod tests {
     #[test]
     fn the_chapters_of_this_course_keep_the_rules() {
         assert_eq!(super::breaches(&real_course()), []);
+    }
+
+    #[test]
+    fn the_glossary_may_be_missing_but_not_unreadable() {
+        let folder = tempfile::tempdir().unwrap();
+        let plan =
+            json!({"title": "", "seed": "", "chapters": [{"name": "votes"}], "exercises": []});
+        write(folder.path(), "spec/course.json", &plan.to_string());
+        let course = Course::find(folder.path()).unwrap();
+        let is_reported = || {
+            super::breaches(&course)
+                .iter()
+                .any(|breach| breach.culprit == GLOSSARY)
+        };
+        assert!(!is_reported());
+
+        std::fs::create_dir_all(folder.path().join(GLOSSARY)).unwrap();
+        assert!(is_reported());
     }
 
     #[test]

@@ -178,6 +178,7 @@ fn mutant_of<'a>(
     story: &str,
 ) -> Result<&'a PreparedMutant, String> {
     let name = mutant_names(&exercise.kit.exercise)
+        .map_err(|error| error.to_string())?
         .remove(story)
         .ok_or_else(|| {
             format!(

@@ -118,3 +118,19 @@ fn every_listing_of_this_course_names_an_exercise() {
         assert!(course.written().contains(&name), "{name}");
     }
 }
+
+#[test]
+fn an_unreadable_contract_is_not_treated_as_a_missing_one() {
+    let (_folder, course) = course();
+    let contract = course.contract_path_of("votes");
+    std::fs::write(&contract, b"// f\xfcr\n").unwrap();
+    let error = generated::write(&course).unwrap_err().to_string();
+    assert!(error.contains("line 1 is not valid UTF-8"), "{error}");
+    let error = generated::write_contract(&course, "votes")
+        .unwrap_err()
+        .to_string();
+    assert!(error.contains("line 1 is not valid UTF-8"), "{error}");
+
+    std::fs::remove_file(&contract).unwrap();
+    generated::write(&course).unwrap();
+}
