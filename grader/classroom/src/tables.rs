@@ -92,7 +92,7 @@ pub(crate) struct GradesFile<'a> {
     standings: &'a Standings,
     /// The maximum grade according to the file.
     maximum: Option<f64>,
-    scale: Scale,
+    pub(crate) scale: Scale,
 }
 
 /// One student's grade for a [`GradesFile`].

@@ -56,6 +56,8 @@ pub struct Upload {
     pub destination: Platform,
     /// The grades that were entered on the platform and are left unchanged, on its scale.
     kept: BTreeMap<StudentKey, f64>,
+    /// The maximum of that scale.
+    maximum: f64,
 }
 
 impl Upload {
@@ -100,6 +102,7 @@ impl Upload {
             .map(|(&index, &points)| (rows[index].student, points));
         Ok(Self {
             kept: kept.collect(),
+            maximum: grades_file.scale.maximum,
             filled: updated.filled,
             platform: updated.platform,
             destination: updated.destination,
@@ -115,10 +118,18 @@ impl Upload {
         }
         let mut standings = standings.to_vec();
         for results in &mut standings {
-            let maximum = results.scale.maximum;
+            // The standings do not know the maximum of a worksheet that served only as a roster.
+            let scale = results.scale;
+            let rescale = |grade: f64| {
+                if scale.maximum == self.maximum {
+                    grade
+                } else {
+                    scale.of(grade / self.maximum * COURSE_MAXIMUM)
+                }
+            };
             let passing_score = results.exercise.spec.passing_score;
             let correction_to = |grade: f64| Correction {
-                points: Points::from(grade / maximum * COURSE_MAXIMUM),
+                points: Points::from(grade / self.maximum * COURSE_MAXIMUM),
                 reason: format!("this is the grade in {}", self.platform),
                 // This correction is never stored, and feedback does not show its time.
                 made_at: Timestamp::UNIX_EPOCH,
@@ -126,7 +137,7 @@ impl Upload {
             for entry in &mut results.entries {
                 if let Some(&grade) = self.kept.get(&entry.student.key) {
                     let correction = correction_to(grade);
-                    entry.grade = grade;
+                    entry.grade = rescale(grade);
                     entry.standing.passed = correction.points.reaches(passing_score);
                     entry.standing.points = correction.points;
                     entry.standing.correction = Some(correction);
@@ -138,7 +149,7 @@ impl Upload {
                     && let Some(&grade) = self.kept.get(&absent.student.key)
                 {
                     let correction = correction_to(grade);
-                    absent.grade = Some(grade);
+                    absent.grade = Some(rescale(grade));
                     absent.passed = correction.points.reaches(passing_score);
                     absent.correction = Some(correction);
                 }

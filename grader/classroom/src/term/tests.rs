@@ -11,12 +11,12 @@ use std::path::{Path, PathBuf};
 
 use gradebook::{Contradiction, Gradebook, Rules};
 use grader::course::Course;
-use platforms::grades::Flavour;
+use platforms::grades::{Flavour, Records};
 use platforms::table::Table;
 use tempfile::TempDir;
 
 use super::Term;
-use crate::Overwrite;
+use crate::{Overwrite, Upload};
 
 const PACKAGE: &str = env!("CARGO_MANIFEST_DIR");
 
@@ -143,4 +143,25 @@ fn settings_that_match_nothing_in_the_gradebook_or_the_course_are_reported() {
         let lines = crate::ineffective_settings(&gradebook, &rules, &course).unwrap();
         assert!(lines.len() == 1 && lines[0].contains(expected), "{lines:?}");
     }
+}
+
+#[test]
+fn a_grade_that_stays_in_moodle_is_read_on_the_scale_of_the_worksheet() {
+    let (mut gradebook, course, folder) = open(include_str!("tests/format-4/gradebook.sql"));
+    let worksheet = include_str!("tests/format-4/worksheet.csv")
+        .replace("100.00", "20.00")
+        .replace("3 days late,,", "3 days late,17.00,");
+    let path = folder.path().join("worksheet.csv");
+    std::fs::write(&path, worksheet).unwrap();
+    let rules = Rules::default();
+    let exercises = [course.exercise("quorum").unwrap()];
+    let standings = crate::standings(&mut gradebook, &rules, &exercises).unwrap();
+
+    let overwrite = Overwrite::Students(BTreeSet::new());
+    let mut records = Records::default();
+    let upload = Upload::new(&path, None, &standings, &rules, &overwrite, &mut records).unwrap();
+    let shown = upload.shown(&standings);
+    let ada = &shown[0].entries[0];
+    assert_eq!((ada.grade, shown[0].scale.maximum), (85.0, 100.0));
+    assert!(ada.standing.passed);
 }
