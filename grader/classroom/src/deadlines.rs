@@ -8,19 +8,26 @@ use gradebook::{
     Attempt, Directory, Enrolment, Gradebook, GradebookError, Rules, Student, StudentKey,
 };
 use jiff::Timestamp;
+use platforms::person::IdKind;
 
 /// Tracks the late days that students have used. Visit the exercises in [`Deadlines::order`].
 pub(crate) struct Deadlines<'a> {
     rules: &'a Rules,
     /// How the extensions name each student.
     names: BTreeMap<StudentKey, Vec<&'a str>>,
+    /// The groups that the extensions name.
+    extended_groups: BTreeSet<&'a str>,
     late_days_used: BTreeMap<StudentKey, u32>,
 }
 
 impl<'a> Deadlines<'a> {
     pub(crate) fn new(rules: &'a Rules, directory: &Directory<'_>) -> Self {
         let mut names: BTreeMap<StudentKey, Vec<&str>> = BTreeMap::new();
+        let mut extended_groups = BTreeSet::new();
         for name in rules.students_with_extensions() {
+            if directory.is_group(name) {
+                extended_groups.insert(name.trim());
+            }
             if let Ok(student) = directory.find(name) {
                 names.entry(student.key).or_default().push(name);
             }
@@ -28,6 +35,7 @@ impl<'a> Deadlines<'a> {
         Self {
             rules,
             names,
+            extended_groups,
             late_days_used: BTreeMap::new(),
         }
     }
@@ -48,7 +56,14 @@ impl<'a> Deadlines<'a> {
         enrolment: Option<&'s Enrolment>,
         groups: impl IntoIterator<Item = &'s str>,
     ) -> Conditions {
-        let mut ids: Vec<&str> = student.ids().map(|id| id.text.as_str()).collect();
+        let mut ids = Vec::new();
+        for id in student.ids() {
+            // An extension for the group `7` is not meant for participant 7.
+            let text = id.text.as_str();
+            if id.kind != IdKind::MoodleParticipant || !self.extended_groups.contains(text) {
+                ids.push(text);
+            }
+        }
         ids.extend(groups);
         ids.extend(enrolment.and_then(|enrolment| enrolment.group.as_deref()));
         ids.extend(self.names.get(&student.key).into_iter().flatten());
@@ -84,13 +99,11 @@ pub(crate) fn unmatched_extensions(
     if rules.students_with_extensions().next().is_none() {
         return Ok(Vec::new());
     }
-    let groups = gradebook.groups()?;
-    let groups: BTreeSet<String> = groups.iter().map(|group| group.to_lowercase()).collect();
     let students = gradebook.students()?;
-    let directory = Directory::new(&students);
+    let directory = Directory::with_groups(&students, &gradebook.groups()?);
     let mut unmatched = Vec::new();
     for name in rules.students_with_extensions() {
-        if groups.contains(&name.trim().to_lowercase()) {
+        if directory.is_group(name) {
             continue;
         }
         match directory.find(name) {

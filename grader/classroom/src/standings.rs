@@ -136,7 +136,8 @@ fn compute(
 ) -> Result<Vec<Standings>, GradebookError> {
     let mut students = gradebook.students()?;
     students.sort_by_cached_key(|student| student.person.name.to_lowercase());
-    let mut deadlines = Deadlines::new(rules, &Directory::new(&students));
+    let directory = Directory::with_groups(&students, &gradebook.groups()?);
+    let mut deadlines = Deadlines::new(rules, &directory);
 
     // Late days are spent in the order of the deadlines.
     let mut by_deadline: Vec<&Exercise> = exercises.iter().collect();

@@ -1,9 +1,9 @@
 //! Looks up a student by an id or a name that an instructor has typed.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use platforms::participant;
-use platforms::person::IdKind;
+use platforms::person::{Id, IdKind};
 
 use crate::error::GradebookError;
 use crate::people::Student;
@@ -21,12 +21,27 @@ enum Lookup {
 
 /// A case-insensitive index of students by their ids and names.
 #[derive(Debug)]
-pub struct Directory<'a>(HashMap<(Lookup, String), Vec<&'a Student>>);
+pub struct Directory<'a> {
+    students: HashMap<(Lookup, String), Vec<&'a Student>>,
+    /// The names of groups, in lower case.
+    groups: HashSet<String>,
+}
 
 impl<'a> Directory<'a> {
     /// Indexes `students`.
     #[must_use]
     pub fn new(students: &'a [Student]) -> Self {
+        Self::with_groups(students, &[])
+    }
+
+    /// Indexes `students` for looking up names that may also mean one of the `groups`. The name of
+    /// a group, such as `7`, is never taken for a participant number.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_groups(students: &'a [Student], groups: &[String]) -> Self {
+        let groups: HashSet<_> = groups.iter().map(|group| group.to_lowercase()).collect();
+        let is_shadowed =
+            |id: &Id| id.kind == IdKind::MoodleParticipant && groups.contains(&id.text);
         let mut directory: HashMap<_, Vec<&Student>> = HashMap::new();
         for student in students {
             let mut add = |lookup, text: &str| {
@@ -36,17 +51,31 @@ impl<'a> Directory<'a> {
                 }
             };
             for id in &student.person.ids {
-                add(Lookup::Id, &id.text);
+                if !is_shadowed(id) {
+                    add(Lookup::Id, &id.text);
+                }
                 if id.kind == IdKind::MoodleParticipant {
                     add(Lookup::Participant, &id.text);
                 }
             }
             for id in &student.former {
-                add(Lookup::FormerId, &id.text);
+                if !is_shadowed(id) {
+                    add(Lookup::FormerId, &id.text);
+                }
             }
             add(Lookup::Name, student.person.name.trim());
         }
-        Self(directory)
+        Self {
+            students: directory,
+            groups,
+        }
+    }
+
+    /// Checks whether `name` is one of the groups that were passed to [`Self::with_groups`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_group(&self, name: &str) -> bool {
+        self.groups.contains(&name.trim().to_lowercase())
     }
 
     /// Finds a student by any of their ids, or by a unique name.
@@ -56,11 +85,16 @@ impl<'a> Directory<'a> {
     /// No student has the id, or several do.
     pub fn find(&self, id: &str) -> Result<&'a Student, GradebookError> {
         let wanted = id.trim().to_lowercase();
-        let get = |lookup, text: &str| self.0.get(&(lookup, text.to_owned()));
+        let get = |lookup, text: &str| self.students.get(&(lookup, text.to_owned()));
+        let number = if self.is_group(id) {
+            None
+        } else {
+            participant::parse_number(&wanted)
+        };
         let matches = get(Lookup::Id, &wanted)
             .or_else(|| get(Lookup::FormerId, &wanted))
             .or_else(|| get(Lookup::Name, &wanted))
-            .or_else(|| get(Lookup::Participant, participant::parse_number(&wanted)?));
+            .or_else(|| get(Lookup::Participant, number?));
         match matches.map(Vec::as_slice) {
             None => Err(GradebookError::Unknown(id.to_owned())),
             Some([student]) => Ok(student),
@@ -91,6 +125,26 @@ mod tests {
     use platforms::person::{Id, IdKind, Person};
 
     use super::{Directory, Student};
+
+    #[test]
+    fn a_group_hides_a_participant_number_but_no_other_id() {
+        let student = |key, kind| Student {
+            key,
+            person: Person {
+                name: String::new(),
+                ids: vec![Id::new(kind, "7")],
+            },
+            former: Vec::new(),
+            is_listed: true,
+        };
+        let students = [
+            student(1, IdKind::MoodleParticipant),
+            student(2, IdKind::StudentNumber),
+        ];
+        let directory = Directory::with_groups(&students, &["7".to_owned()]);
+        assert_eq!(directory.find("7").unwrap().key, 2);
+        assert_eq!(directory.find("Participant 7").unwrap().key, 1);
+    }
 
     #[test]
     fn only_a_word_for_participant_introduces_a_participant_number() {

@@ -49,7 +49,7 @@ impl<'a> Exercises<'a> {
         rosters: &[Roster],
         notes: &mut Notes,
     ) -> Result<Self, ClassError> {
-        let directory = Directory::new(sources.students);
+        let directory = Directory::with_groups(sources.students, &gradebook.groups()?);
         let deadlines = Deadlines::new(sources.rules, &directory);
         let attempted = gradebook.exercises()?;
         let mut graded = Vec::new();

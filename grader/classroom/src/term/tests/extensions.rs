@@ -102,6 +102,16 @@ fn format_3_does_not_know_who_is_in_a_group_with_an_extension() {
 }
 
 #[test]
+fn the_extension_of_group_1_does_not_reach_participant_1() {
+    let rules = |name: &str| format!("extensions = [{{ student = '{name}', due = 2020-10-09 }}]");
+    let ed_in_group = "INSERT INTO enrolment VALUES(5, 'quorum', '1', NULL);";
+    check(&[], &rules("1"), None, "100 100 60 0 0", "");
+    for (name, expected) in [("1", "80 100 60 0 0"), ("Participant 1", "100 100 60 0 0")] {
+        check(&[ed_in_group], &rules(name), None, expected, "");
+    }
+}
+
+#[test]
 fn formats_1_and_2_settle_only_full_points() {
     let says = "Cy (cy@example.org), quorum: a submission may have had no verdict";
     let format_1 = "UPDATE attempt SET tests = NULL;";
