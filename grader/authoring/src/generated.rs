@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::derive::contract_text;
 use crate::errata::{self, Errata};
 use crate::marked;
+use crate::optional_file;
 use crate::scaffold::MARKER;
 use rules::spec::Spec;
 use verdict::course::{Course, CourseError, Exercise};
@@ -56,7 +57,11 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
     let mut stale = Vec::new();
     let mut files = schemas();
     for exercise in &readable {
-        files.extend(of_exercise(course, exercise));
+        match exercise_files(course, exercise) {
+            Ok(filled) => files.extend(filled),
+            // This sends the author to `generate`, which shows the error.
+            Err(_) => stale.push(relative_path(course, &exercise.handout_path())),
+        }
     }
     if readable.len() == course.written().len() {
         files.extend(overview::files(course));
@@ -94,9 +99,10 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     let mut modules = Vec::new();
     let exercises: Vec<_> = exercises(course).collect::<Result<_, _>>()?;
     for exercise in &exercises {
-        files.extend(of_exercise(course, exercise));
-        let path = protobuf::out_of_date(course, exercise);
-        modules.extend(path.map(|path| (path, exercise)));
+        files.extend(exercise_files(course, exercise)?);
+        if let Some(path) = protobuf::out_of_date(course, exercise) {
+            modules.push((path, exercise));
+        }
     }
     files.extend(overview::files(course));
     files.extend(syllabus::files(course, &exercises)?);
@@ -127,9 +133,8 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
 pub fn write_contract(course: &Course, name: &str) -> Result<String, GenerateError> {
     let exercise = course.exercise(name)?;
     let file = exercise.contract_path();
-    let path = file.strip_prefix(course.root()).unwrap_or(&file);
-    let path = path.display().to_string();
-    let is_written = rules::text::read(&file).is_ok_and(|text| !text.contains(MARKER));
+    let path = relative_path(course, &file);
+    let is_written = optional_file::read(&file)?.is_some_and(|text| !text.contains(MARKER));
     if is_written {
         return Err(GenerateError::Taken { path });
     }
@@ -155,32 +160,37 @@ fn schemas() -> Vec<Generated> {
 }
 
 /// Fills the generated regions in an exercise's handout and in each suite's `mod.rs`.
-fn of_exercise(course: &Course, exercise: &Exercise) -> Vec<Generated> {
-    let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
+fn exercise_files(course: &Course, exercise: &Exercise) -> Result<Vec<Generated>, CourseError> {
+    let contract = optional_file::read(&exercise.contract_path())?.unwrap_or_default();
     let part = |kind: &str| match course.outline().placement(&exercise.name) {
         Some(place) if kind == "facts" && place.part.is_some() => {
             Some(handout::facts_in_a_part(&exercise.spec, place))
         }
         _ => handout::part(kind, &exercise.spec, &contract),
     };
-    let suites = ["hidden", "public"].map(|suite| {
+    let mut files = Vec::new();
+    files.extend(fill_file(course, &exercise.handout_path(), part));
+    for suite in ["hidden", "public"] {
         let folder = exercise.folder.join(suite);
-        (folder.join("mod.rs"), folder)
-    });
-    let mut files = vec![(exercise.handout_path(), None)];
-    files.extend(suites.map(|(file, folder)| (file, Some(folder))));
-    let filled = files.into_iter().filter_map(|(path, suite)| {
-        let text = rules::text::read(&path).ok()?;
-        let filled = match suite {
-            None => marked::fill(&text, part),
-            Some(folder) => {
-                marked::fill(&text, |kind| (kind == "modules").then(|| modules(&folder)))
-            }
-        };
-        let path = path.strip_prefix(course.root()).unwrap_or(&path);
-        Some((path.display().to_string(), filled))
-    });
-    filled.collect()
+        let part = |kind: &str| (kind == "modules").then(|| modules(&folder));
+        files.extend(fill_file(course, &folder.join("mod.rs"), part));
+    }
+    Ok(files)
+}
+
+/// Fills the generated regions of the file at `path`, or returns `None` if it cannot be read.
+fn fill_file(
+    course: &Course,
+    path: &Path,
+    part: impl Fn(&str) -> Option<String>,
+) -> Option<Generated> {
+    let text = rules::text::read(path).ok()?;
+    Some((relative_path(course, path), marked::fill(&text, part)))
+}
+
+fn relative_path(course: &Course, path: &Path) -> String {
+    let relative = path.strip_prefix(course.root()).unwrap_or(path);
+    relative.display().to_string()
 }
 
 /// Returns a `mod` line for each file of a suite, except those that other files include.

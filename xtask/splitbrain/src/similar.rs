@@ -3,11 +3,12 @@
 use classroom::{Class, similar};
 use commands::args::SimilarArgs;
 use commands::exit::{Failure, SUCCESS};
+use commands::file_roles::without_detours;
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 
-use crate::class::{beside, rules, usage_or_setup};
+use crate::class::{beside, read_rules, usage_or_setup};
 
 pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
@@ -16,13 +17,13 @@ pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {
         exercises: &arguments.exercises,
         path: &arguments.class,
         rosters: &arguments.roster,
-        rules: &rules(arguments.rules.as_deref(), &arguments.class)?,
+        rules: &read_rules(arguments.rules.as_deref(), &arguments.class)?,
         prefix: arguments.prefix.as_deref(),
     };
-    let to = arguments
-        .to
-        .clone()
-        .unwrap_or_else(|| beside(class.path, "similarity"));
+    let to = match &arguments.to {
+        Some(to) => without_detours(to),
+        None => beside(class.path, "similarity"),
+    };
     let mut others = similar::OtherWork::default();
     others.earlier_terms.clone_from(&arguments.earlier);
     others.reference = arguments.reference;

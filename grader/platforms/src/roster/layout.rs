@@ -3,12 +3,13 @@
 use std::collections::HashSet;
 
 use super::cells::{
-    clean, is_email, is_formula_error, is_placeholder, is_rounded, number_at_end,
-    strip_zero_fraction,
+    clean, is_email, is_formula_error, is_placeholder, is_rounded, strip_zero_fraction,
 };
 use super::columns::{self, Column, find, simplify};
 use super::error::RosterError;
 use super::no_student::{is_canvas_test_student, is_preview_user, is_summary};
+use super::worksheet;
+use crate::participant::{Identifier, number_at_end};
 use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
 
@@ -18,15 +19,20 @@ pub(super) struct Layout {
     /// The word before each participant number, if the roster is a Moodle worksheet.
     pub(super) participant: Option<String>,
     is_canvas: bool,
-    /// The columns of the whole name, the first name and the last name.
-    names: [Option<usize>; 3],
+    full_name: Option<usize>,
+    first_name: Option<usize>,
+    last_name: Option<usize>,
 }
 
 impl Layout {
     pub(super) fn detect(table: &Table) -> Result<Self, RosterError> {
         let headers = table.headers();
         let is_canvas = columns::is_canvas(headers);
-        let participant = if is_canvas { None } else { participants(table) };
+        let participant = if is_canvas {
+            None
+        } else {
+            find_participants(table)
+        };
 
         // Start with the columns whose headers name a kind of id.
         let mut ids: Vec<(IdKind, usize)> = [
@@ -55,7 +61,7 @@ impl Layout {
             let kind = if is_canvas {
                 IdKind::CanvasUser
             } else {
-                kind_of(table, at)
+                infer_id_kind(table, at)
             };
             if is_free(&ids, kind, at) {
                 ids.push((kind, at));
@@ -63,13 +69,16 @@ impl Layout {
         }
 
         // Email addresses can be recognised under any header.
-        let addresses = |&at: &usize| {
-            is_free(&ids, IdKind::Email, at)
+        for at in 0..headers.len() {
+            // Looking for an `@` first saves cleaning every cell of a large table.
+            if is_free(&ids, IdKind::Email, at)
                 && table.rows().any(|row| row[at].contains(['@', '＠']))
-                && kind_of(table, at) == IdKind::Email
-        };
-        let addresses = (0..headers.len()).find(addresses);
-        ids.extend(addresses.map(|at| (IdKind::Email, at)));
+                && infer_id_kind(table, at) == IdKind::Email
+            {
+                ids.push((IdKind::Email, at));
+                break;
+            }
+        }
 
         if headers.iter().any(|header| is_email(header)) {
             return Err(RosterError::NoHeader {
@@ -85,9 +94,14 @@ impl Layout {
             ids,
             participant: participant.map(|(_, word)| word),
             is_canvas,
-            names: [Column::Name, Column::FirstName, Column::LastName]
-                .map(|kind| find(headers, kind)),
+            full_name: find(headers, Column::Name),
+            first_name: find(headers, Column::FirstName),
+            last_name: find(headers, Column::LastName),
         })
+    }
+
+    pub(super) fn is_worksheet(&self) -> bool {
+        self.participant.is_some()
     }
 
     /// Returns the student in a row, or `None` for a row that the platform added. A summary row
@@ -99,7 +113,7 @@ impl Layout {
     ) -> Result<Option<Person>, RosterError> {
         let name = self.name_in(row);
         let has_number = |&(kind, at): &(IdKind, usize)| {
-            kind == IdKind::MoodleParticipant && word_before_number(&row[at]).is_some()
+            kind == IdKind::MoodleParticipant && parse_identifier(&row[at]).is_some()
         };
         let ids = if !self.ids.iter().any(has_number) && is_summary(table, row, &name) {
             Vec::new()
@@ -113,7 +127,8 @@ impl Layout {
 
     /// Returns the name in the form `Ada Example`. Moodle's full names are never reordered.
     fn name_in(&self, row: Row<'_>) -> String {
-        let [full, first, last] = self.names.map(|at| at.map_or("", |at| row[at].trim()));
+        let [full, first, last] = [self.full_name, self.first_name, self.last_name]
+            .map(|at| at.map_or("", |at| row[at].trim()));
         let name = match (full, first, last) {
             ("", first, last) => format!("{first} {last}"),
             // Some rosters use the header "Name" for the last name.
@@ -121,7 +136,7 @@ impl Layout {
                 format!("{first} {full}")
             }
             (full, ..) => match full.split_once(',') {
-                Some((last, first)) if !first.contains(',') && self.participant.is_none() => {
+                Some((last, first)) if !first.contains(',') && !self.is_worksheet() => {
                     format!("{} {last}", first.trim())
                 }
                 _ => full.to_owned(),
@@ -166,54 +181,75 @@ impl Layout {
     }
 }
 
-/// Finds Moodle's column of participants, and the word before their numbers. Its header depends on
-/// the language, so we look for a column in which most cells resemble `Participant 4711` or the
-/// German `Teilnehmer/in4711`.
-fn participants(table: &Table) -> Option<(usize, String)> {
+/// Finds Moodle's column of participants, and the word before their numbers.
+///
+/// The header depends on the language, so we look for a column in which most cells resemble
+/// `Participant 4711`. Logins such as `Student1` do so too, and therefore a word that we do not
+/// know counts only if the table is laid out like a worksheet.
+fn find_participants(table: &Table) -> Option<(usize, String)> {
     let headers = table.headers();
-    let others = [
+    let taken = [
         Column::Group,
         Column::Name,
         Column::Id(IdKind::Username),
+        Column::Id(IdKind::GitLogin),
         Column::Id(IdKind::Folder),
-    ];
-    let others = others.map(|kind| find(headers, kind));
-    let is_section = |at: usize| simplify(&headers[at]).starts_with("section");
-    let free = (0..headers.len()).filter(|&at| !others.contains(&Some(at)) && !is_section(at));
-    free.into_iter().find_map(|at| {
+    ]
+    .map(|kind| find(headers, kind));
+
+    for (at, header) in headers.iter().enumerate() {
+        if taken.contains(&Some(at)) || simplify(header).starts_with("section") {
+            continue;
+        }
         let cells = table.rows().map(|row| table.cell(row.position(), at));
-        let word = cells.clone().find_map(word_before_number)?;
+        let Some(first) = cells.clone().find_map(parse_identifier) else {
+            continue;
+        };
+        let is_from_moodle =
+            first.has_known_word() || at == 0 && worksheet::has_modification_times(table);
         // Count distinct values, to rule out a column that repeats a text such as `Autumn 2026`.
-        let different: HashSet<&str> = cells
-            .filter(|cell| word_before_number(cell) == Some(word))
+        let distinct: HashSet<&str> = cells
+            .filter(|cell| parse_identifier(cell).is_some_and(|other| other.word == first.word))
             .collect();
-        (different.len() * 2 > table.rows().len()).then(|| (at, word.to_owned()))
-    })
+        if is_from_moodle && distinct.len() * 2 > table.rows().len() {
+            return Some((at, first.word.to_owned()));
+        }
+    }
+    None
 }
 
-/// Returns the word in `Participant 4711`, but `None` for ids such as `student4711` and `ST4711`.
-fn word_before_number(text: &str) -> Option<&str> {
-    let text = text.trim();
-    let number = number_at_end(text);
-    let word = text[..text.len() - number.len()].trim_end();
-    let initial = word.chars().next()?;
-    let letters = word.chars().filter(|letter| letter.is_alphabetic());
-    let is_long = letters.count() > 4 || !word.is_ascii();
-    (!number.is_empty() && is_long && !initial.is_lowercase()).then_some(word)
+/// Parses `Participant 4711`, but returns `None` for ids such as `student4711` and `ST4711`.
+fn parse_identifier(text: &str) -> Option<Identifier<'_>> {
+    /// Up to this many ASCII letters are an abbreviation. In other scripts they can be a word.
+    const MAX_ABBREVIATION_LEN: usize = 4;
+    let identifier = Identifier::parse(text)?;
+    let word = identifier.word;
+    let letters = word.chars().filter(|letter| letter.is_alphabetic()).count();
+    let is_abbreviation = word.is_ascii() && letters <= MAX_ABBREVIATION_LEN;
+    if is_abbreviation || word.starts_with(char::is_lowercase) {
+        return None;
+    }
+    Some(identifier)
 }
 
 /// Infers the kind of id in a column from the majority of its cells.
-fn kind_of(table: &Table, at: usize) -> IdKind {
+fn infer_id_kind(table: &Table, at: usize) -> IdKind {
     let cells = table.rows().map(|row| clean(&row[at]));
     let cells: Vec<String> = cells.filter(|text| !is_placeholder(text)).collect();
-    let most =
-        |is: &dyn Fn(&str) -> bool| cells.iter().filter(|cell| is(cell)).count() * 2 > cells.len();
-    let digits = |text: &str| text.bytes().filter(u8::is_ascii_digit).count();
-    if most(&is_email) {
+    let is_mostly =
+        |test: fn(&str) -> bool| cells.iter().filter(|cell| test(cell)).count() * 2 > cells.len();
+    if is_mostly(is_email) {
         IdKind::Email
-    } else if most(&|text| digits(text) > 0 && text.chars().count() - digits(text) <= 2) {
+    } else if is_mostly(resembles_student_number) {
         IdKind::StudentNumber
     } else {
         IdKind::Username
     }
+}
+
+fn resembles_student_number(text: &str) -> bool {
+    /// This allows for a prefix or separators, as in `ST4711` and `21-947-110`.
+    const MAX_NON_DIGITS: usize = 2;
+    let digits = text.bytes().filter(u8::is_ascii_digit).count();
+    digits > 0 && text.chars().count() - digits <= MAX_NON_DIGITS
 }

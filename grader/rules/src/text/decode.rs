@@ -23,14 +23,14 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
     if is_utf_16(bytes) {
         return Err(Undecodable::Utf16);
     }
-    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     let text = std::str::from_utf8(bytes).map_err(|error| {
-        let good = &bytes[..error.valid_up_to()];
+        let valid = &bytes[..error.valid_up_to()];
         Undecodable::NotUtf8 {
-            line: good.iter().filter(|byte| **byte == b'\n').count() + 1,
+            line: valid.iter().filter(|byte| **byte == b'\n').count() + 1,
             offset: error.valid_up_to(),
         }
     })?;
+    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     // Rustc converts line endings too, so this keeps our byte positions equal to those in its
     // diagnostics.
     let text = text.replace("\r\n", "\n");
@@ -46,10 +46,12 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
 /// Whether the bytes start with a UTF-16 byte order mark, or every second byte at the start is
 /// zero.
 fn is_utf_16(bytes: &[u8]) -> bool {
-    let begin = &bytes[..bytes.len().min(64) & !1];
-    let zeros = |rest: usize| begin.iter().skip(rest).step_by(2).all(|byte| *byte == 0);
+    // Look at up to 64 bytes, rounded down to whole UTF-16 code units.
+    let start = &bytes[..bytes.len().min(64) & !1];
+    let every_second_is_zero =
+        |offset: usize| start.iter().skip(offset).step_by(2).all(|byte| *byte == 0);
     matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..])
-        || begin.len() >= 4 && (zeros(0) || zeros(1))
+        || start.len() >= 4 && (every_second_is_zero(0) || every_second_is_zero(1))
 }
 
 #[cfg(test)]
@@ -71,6 +73,12 @@ mod tests {
         for text in ["\u{feff}fn a() {}", "fn a() {}"] {
             assert_eq!(decode(&utf_16(text)), Err(Undecodable::Utf16));
         }
+    }
+
+    #[test]
+    fn the_offset_of_a_bad_byte_includes_the_byte_order_mark() {
+        let expected = Undecodable::NotUtf8 { line: 1, offset: 7 };
+        assert_eq!(decode(b"\xef\xbb\xbf// f\xfcr\n"), Err(expected));
     }
 
     #[test]
