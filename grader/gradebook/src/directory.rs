@@ -2,12 +2,14 @@
 
 use std::collections::{HashMap, HashSet};
 
-use platforms::participant;
 use platforms::person::{Id, IdKind};
 
 use crate::error::GradebookError;
 use crate::people::Student;
 use crate::store::Gradebook;
+
+/// Parts of the usual words for a group. They identify a group that has not submitted anything yet.
+const GROUP_WORDS: [&str; 6] = ["team", "group", "grup", "groep", "equip", "équip"];
 
 /// The ways to refer to a student, in the order in which they are tried.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -86,10 +88,12 @@ impl<'a> Directory<'a> {
     pub fn find(&self, id: &str) -> Result<&'a Student, GradebookError> {
         let wanted = id.trim().to_lowercase();
         let get = |lookup, text: &str| self.students.get(&(lookup, text.to_owned()));
-        let number = if self.is_group(id) {
+        // Moodle translates `Participant 53`, so the number may follow any word but a group's.
+        let has_group_word = GROUP_WORDS.iter().any(|word| wanted.contains(word));
+        let number = if has_group_word || self.is_group(id) {
             None
         } else {
-            participant::parse_number(&wanted)
+            wanted.rsplit(' ').next()
         };
         let matches = get(Lookup::Id, &wanted)
             .or_else(|| get(Lookup::FormerId, &wanted))
@@ -147,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_word_for_participant_introduces_a_participant_number() {
+    fn the_number_of_a_group_is_no_participant_number() {
         let student = |key: i64, name: &str| Student {
             key,
             person: Person {
@@ -158,19 +162,18 @@ mod tests {
             is_listed: true,
         };
         let students = [student(7, "Ada"), student(8, "Candidate 8")];
-        let directory = Directory::new(&students);
+        let directory = Directory::with_groups(&students, &["Table 7".to_owned()]);
         for (name, expected) in [
             ("7", Some(7)),
             ("Participant 7", Some(7)),
             ("participante 7", Some(7)),
             ("Teilnehmer/in 7", Some(7)),
-            ("Teilnehmer/in7", Some(7)),
+            ("Candidate 7", Some(7)),
             ("参加者 7", Some(7)),
-            // An anonymous student is found by name, whichever word Moodle uses.
             ("Candidate 8", Some(8)),
             ("Team 7", None),
             ("Teilnehmergruppe 7", None),
-            ("Team 8", None),
+            ("Table 7", None),
         ] {
             let found = directory.find(name).ok().map(|student| student.key);
             assert_eq!(found, expected, "{name}");

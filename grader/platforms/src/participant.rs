@@ -12,7 +12,6 @@ const TRANSLATIONS: &str = "participant participante partecipante partaidea teil
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Identifier<'a> {
     pub(crate) word: &'a str,
-    number: &'a str,
 }
 
 impl<'a> Identifier<'a> {
@@ -24,7 +23,7 @@ impl<'a> Identifier<'a> {
         if number.is_empty() || !word.contains(char::is_alphabetic) {
             return None;
         }
-        Some(Self { word, number })
+        Some(Self { word })
     }
 
     /// Checks whether the word means "participant", ignoring an ending as in `Teilnehmer/in`.
@@ -33,13 +32,6 @@ impl<'a> Identifier<'a> {
         let stem = word.split(['/', '(', ':', '*', '·']).next();
         TRANSLATIONS.split(' ').any(|known| Some(known) == stem)
     }
-}
-
-/// Returns the number in `Participant 7` or a translation of it, but `None` for `Team 7`.
-#[must_use]
-pub fn parse_number(text: &str) -> Option<&str> {
-    let identifier = Identifier::parse(text)?;
-    identifier.has_known_word().then_some(identifier.number)
 }
 
 /// Returns the digits at the end of `text`, if any.
