@@ -24,36 +24,72 @@ const FAULTS: [Mode; 10] = [
     Mode::Status(503),
 ];
 
+/// The errors that both clients return for a faulty server.
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Failure {
+    ConnectionFailed,
+    Timeout,
+    /// An HTTP status, in an error that also quotes the server's message.
+    Status(u16),
+    InvalidResponse,
+}
+
+trait ClientError: std::fmt::Debug {
+    fn failure(&self) -> Option<Failure>;
+}
+
+impl ClientError for EtcdError {
+    fn failure(&self) -> Option<Failure> {
+        match self {
+            Self::ConnectionFailed => Some(Failure::ConnectionFailed),
+            Self::Timeout => Some(Failure::Timeout),
+            Self::Status(status, body) if body.contains("refused") => {
+                Some(Failure::Status(*status))
+            }
+            Self::InvalidResponse => Some(Failure::InvalidResponse),
+            _ => None,
+        }
+    }
+}
+
+impl ClientError for ConsulError {
+    fn failure(&self) -> Option<Failure> {
+        match self {
+            Self::ConnectionFailed => Some(Failure::ConnectionFailed),
+            Self::Timeout => Some(Failure::Timeout),
+            Self::Status(status, body) if body.contains("refused") => {
+                Some(Failure::Status(*status))
+            }
+            Self::InvalidResponse => Some(Failure::InvalidResponse),
+            _ => None,
+        }
+    }
+}
+
 /// Runs `call` with a timeout of 2 s against `mode`, and checks the variant of its error and its duration.
-async fn check_failure<T, E: std::fmt::Debug>(
+async fn check_failure<T, E: ClientError>(
     name: &str,
     mode: Mode,
     call: impl Future<Output = Result<T, E>>,
 ) {
     let (expected, seconds) = match mode {
-        Mode::Down | Mode::BodyBreaks => ("ConnectionFailed".to_owned(), 0),
-        Mode::Silent | Mode::BodyStalls | Mode::LateHeaders => ("Timeout".to_owned(), 2),
-        Mode::Status(status) => (format!("Status({status}, "), 0),
-        _ => ("InvalidResponse".to_owned(), 0),
+        Mode::Down | Mode::BodyBreaks => (Failure::ConnectionFailed, 0),
+        Mode::Silent | Mode::BodyStalls | Mode::LateHeaders => (Failure::Timeout, 2),
+        Mode::Status(status) => (Failure::Status(status), 0),
+        _ => (Failure::InvalidResponse, 0),
     };
     let action = format!("`{name}` with a timeout of 2 s, when the server {mode}");
     let started = Instant::now();
     let result = within(60, &action, call).await.map(|_| "a result");
-    let fits = result.as_ref().is_err_and(|error| {
-        let text = format!("{error:?}");
-        // A body without a line may count as a connection that has ended.
-        (text.starts_with(&expected) && text.contains("refused") == matches!(mode, Mode::Status(_)))
-            || (mode == Mode::Empty && text == "ConnectionFailed")
-    });
-    check(
-        fits,
-        &action,
-        &result,
-        &format!(
-            "Err({expected}{}) (1.5)",
-            if expected.ends_with(' ') { "…)" } else { "" }
-        ),
-    );
+    let failure = result.as_ref().err().and_then(E::failure);
+    // A body without a line may count as a connection that has ended.
+    let fits = failure == Some(expected)
+        || (mode == Mode::Empty && failure == Some(Failure::ConnectionFailed));
+    let expected = match expected {
+        Failure::Status(status) => format!("Err(Status({status}, …)) (1.5)"),
+        other => format!("Err({other:?}) (1.5)"),
+    };
+    check(fits, &action, &result, &expected);
     let took = started.elapsed();
     let in_time = (secs(seconds)..secs(seconds) + Duration::from_millis(100)).contains(&took);
     check(
