@@ -12,16 +12,27 @@ use crate::proto::taskservice::{
 };
 use crate::{GrpcServerBuilder, Interceptor};
 
+/// A call of one of an interceptor's methods.
+#[derive(Clone, Copy, PartialEq)]
+enum Call {
+    Request,
+    Response,
+    Ended(Code),
+}
+
+/// The calls so far, each with the name of its interceptor.
+type Log = Mutex<Vec<(&'static str, Call)>>;
+
 /// Writes down what it sees, and refuses what it is told to.
 struct Witness {
     name: &'static str,
-    log: Arc<Mutex<Vec<String>>>,
+    log: Arc<Log>,
     refuses_request: bool,
     refuses_response: bool,
 }
 
 impl Witness {
-    fn new(name: &'static str, log: &Arc<Mutex<Vec<String>>>) -> Self {
+    fn new(name: &'static str, log: &Arc<Log>) -> Self {
         Self {
             name,
             log: Arc::clone(log),
@@ -30,17 +41,14 @@ impl Witness {
         }
     }
 
-    fn note(&self, call: &str) {
-        self.log
-            .lock()
-            .unwrap()
-            .push(format!("{}.{call}", self.name));
+    fn note(&self, call: Call) {
+        self.log.lock().unwrap().push((self.name, call));
     }
 }
 
 impl Interceptor for Witness {
     fn intercept_request(&self, request: &mut Request<()>) -> Result<(), Status> {
-        self.note("intercept_request");
+        self.note(Call::Request);
         let value = self.name.parse().expect("a header");
         if request.metadata_mut().remove("forged").is_some() {
             request.metadata_mut().remove("passed");
@@ -55,7 +63,7 @@ impl Interceptor for Witness {
     }
 
     fn intercept_response<T>(&self, response: &mut Response<T>) -> Result<(), Status> {
-        self.note("intercept_response");
+        self.note(Call::Response);
         let value = self.name.parse().expect("a header");
         response.metadata_mut().append("passed", value);
         if self.refuses_response {
@@ -65,7 +73,7 @@ impl Interceptor for Witness {
     }
 
     fn call_ended(&self, _method: &str, status: Code, _duration_ms: u64) {
-        self.note(&format!("call_ended({status:?})"));
+        self.note(Call::Ended(status));
     }
 
     fn name(&self) -> &str {
@@ -73,8 +81,17 @@ impl Interceptor for Witness {
     }
 }
 
-fn calls(log: &Mutex<Vec<String>>) -> String {
-    log.lock().unwrap().join(", ")
+fn describe(&(name, call): &(&str, Call)) -> String {
+    match call {
+        Call::Request => format!("{name}.intercept_request"),
+        Call::Response => format!("{name}.intercept_response"),
+        Call::Ended(status) => format!("{name}.call_ended({status:?})"),
+    }
+}
+
+fn calls(log: &Log) -> String {
+    let calls: Vec<_> = log.lock().unwrap().iter().map(describe).collect();
+    calls.join(", ")
 }
 
 pub(super) fn create(title: &str) -> CreateTaskRequest {
@@ -252,8 +269,12 @@ async fn only_successful_responses_pass_the_interceptors() {
         "If `intercept_response` returns an error, the client must get that error in place of the response. (1.4)",
     );
     let ends = || {
-        let mut ends = log.lock().unwrap().clone();
-        ends.retain(|call| call.contains("call_ended"));
+        let log = log.lock().unwrap();
+        let mut ends: Vec<_> = log
+            .iter()
+            .filter(|(_, call)| matches!(call, Call::Ended(_)))
+            .map(describe)
+            .collect();
         ends.sort();
         ends.join(", ")
     };
@@ -267,7 +288,7 @@ async fn only_successful_responses_pass_the_interceptors() {
     .await;
     check_eq(
         "whether a sees the response that b has refused",
-        calls(&log).contains("a.intercept_response"),
+        log.lock().unwrap().contains(&("a", Call::Response)),
         false,
         "Once an interceptor has replaced the response with an error, the server must not call \
          `intercept_response` on the remaining interceptors. (1.4)",

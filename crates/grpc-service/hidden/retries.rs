@@ -315,10 +315,15 @@ async fn the_result_says_how_the_call_ended() {
     let none_left = "If an attempt fails with a retryable code and no retry is left, the result is `RetriesExhausted`.";
     let no_time = "If the next pause would reach the deadline, the result is `Timeout`.";
     for (max_retries, code, expected, rule) in [
-        (0, Code::NotFound, "GrpcError", not_retryable),
-        (0, Code::Unavailable, "RetriesExhausted", none_left),
-        (1, Code::DeadlineExceeded, "RetriesExhausted", none_left),
-        (2, Code::Unavailable, "Timeout", no_time),
+        (0, Code::NotFound, ErrorKind::GrpcError, not_retryable),
+        (0, Code::Unavailable, ErrorKind::RetriesExhausted, none_left),
+        (
+            1,
+            Code::DeadlineExceeded,
+            ErrorKind::RetriesExhausted,
+            none_left,
+        ),
+        (2, Code::Unavailable, ErrorKind::Timeout, no_time),
     ] {
         let mut config = policy(|policy| policy.max_retries = max_retries);
         config.request_timeout_ms = 250;
@@ -334,11 +339,29 @@ async fn the_result_says_how_the_call_ended() {
                 "call {round} that always fails with {code:?}: `max_retries` {max_retries}, pauses of 100 and 200 ms, deadline 250 ms"
             );
             check(
-                format!("{result:?}").starts_with(&format!("Err({expected}")),
+                result.as_ref().is_err_and(|error| expected.matches(error)),
                 &action,
                 &result,
-                &format!("{expected}. {rule} (1.10)"),
+                &format!("{expected:?}. {rule} (1.10)"),
             );
+        }
+    }
+}
+
+/// A variant of `ClientError`, without its data.
+#[derive(Debug, Clone, Copy)]
+enum ErrorKind {
+    GrpcError,
+    RetriesExhausted,
+    Timeout,
+}
+
+impl ErrorKind {
+    fn matches(self, error: &ClientError) -> bool {
+        match self {
+            Self::GrpcError => matches!(error, ClientError::GrpcError(_)),
+            Self::RetriesExhausted => matches!(error, ClientError::RetriesExhausted),
+            Self::Timeout => matches!(error, ClientError::Timeout),
         }
     }
 }
