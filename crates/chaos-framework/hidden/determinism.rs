@@ -17,14 +17,23 @@ fn lossy() -> NetworkConfig {
     }
 }
 
-/// One letter per message from a: `.` if it arrives, `x` if not.
-async fn fates(network: &NetworkSimulator, to: &str, count: u32) -> String {
-    let mut letters = String::new();
+/// Sends `count` messages from a, and returns whether each one arrived.
+async fn arrivals(network: &NetworkSimulator, to: &str, count: u32) -> Vec<bool> {
+    let mut arrivals = Vec::new();
     for _ in 0..count {
-        let arrived = network.send(&id("a"), &id(to), 1).await.is_ok();
-        letters.push(if arrived { '.' } else { 'x' });
+        arrivals.push(network.send(&id("a"), &id(to), 1).await.is_ok());
     }
-    letters
+    arrivals
+}
+
+/// One letter per message: `.` if it arrived, `x` if not.
+fn letters(arrivals: &[bool]) -> String {
+    let letter = |&arrived: &bool| if arrived { '.' } else { 'x' };
+    arrivals.iter().map(letter).collect()
+}
+
+async fn fates(network: &NetworkSimulator, to: &str, count: u32) -> String {
+    letters(&arrivals(network, to, count).await)
 }
 
 #[tokio::test(start_paused = true)]
@@ -91,20 +100,21 @@ async fn one_seed_gives_one_network() {
 
 #[tokio::test(start_paused = true)]
 async fn traffic_on_other_links_shifts_nothing() {
-    let alone = fates(&NetworkSimulator::new(lossy(), Some(7)), "b", 60).await;
+    let alone = arrivals(&NetworkSimulator::new(lossy(), Some(7)), "b", 60).await;
     let network = NetworkSimulator::new(lossy(), Some(7));
-    let (mut mixed, mut others) = (String::new(), String::new());
+    let mut mixed = Vec::new();
+    let mut others = Vec::new();
     for round in 0..60 {
-        others += &fates(&network, "c", 1 + round % 3).await;
+        others.extend(arrivals(&network, "c", 1 + round % 3).await);
         for (from, to) in [("b", "a"), ("c", "b"), ("ab", "")] {
             let _ = network.send(&id(from), &id(to), 1).await;
         }
-        mixed += &fates(&network, "b", 1).await;
+        mixed.extend(arrivals(&network, "b", 1).await);
     }
     check(
         alone == mixed,
         "the losses of 60 messages from a to b, without and with traffic on four other links",
-        &(&alone, &mixed),
+        &(letters(&alone), letters(&mixed)),
         "the same messages to be lost (x marks a loss), because a loss depends only on the seed, the link and \
          the message's number on that link (1.4)",
     );
@@ -112,14 +122,16 @@ async fn traffic_on_other_links_shifts_nothing() {
     check(
         !others.starts_with(&alone),
         done,
-        &(&alone, &others),
+        &(letters(&alone), letters(&others)),
         "different messages to be lost (x marks a loss), because each link has its own random numbers (1.4)",
     );
-    let long = fates(&network, "b", testbed::MANY as u32).await;
+    let long = arrivals(&network, "b", testbed::MANY as u32).await;
+    let repeats = long.windows(alone.len()).any(|window| window == alone);
+    let last = &long[long.len() - 60..];
     check(
-        !long.contains(&alone) && long[long.len() - 60..].contains(".x"),
+        !repeats && last.windows(2).any(|pair| pair == [true, false]),
         "the last of 4,200 more messages",
-        &long[long.len() - 60..],
+        &letters(last),
         "random losses that never repeat those of the first 60 (1.4)",
     );
 }

@@ -1,8 +1,9 @@
 //! Criterion "faults": which nodes they hit, and for how long.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use testbed::lock;
 use testbed::strategy::{
     BoxedStrategy, Just, Strategy, option, prop_oneof, select, subsequence, vec,
 };
@@ -21,33 +22,66 @@ fn nodes(names: &[&str]) -> FaultTarget {
     FaultTarget::Nodes(names.iter().copied().map(id).collect())
 }
 
+/// A part of a node that a fault can affect.
+#[derive(Clone, Copy, PartialEq)]
+enum Part {
+    Clock,
+    Network,
+    Processor,
+    Disk,
+    Memory,
+}
+
+impl Part {
+    fn name(self) -> &'static str {
+        match self {
+            Self::Clock => "clock",
+            Self::Network => "network",
+            Self::Processor => "processor",
+            Self::Disk => "disk",
+            Self::Memory => "memory",
+        }
+    }
+}
+
+/// One line for each node and its affected parts, sorted by node.
+fn describe(findings: &[(&str, Vec<Part>)]) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (node, parts) in findings {
+        let parts: Vec<_> = parts.iter().copied().map(Part::name).collect();
+        lines.push(format!("{node} {}", parts.join(" ")));
+    }
+    lines.sort();
+    lines
+}
+
 /// The parts of a node that a fault affects: it tries all of them.
-async fn ailments(node: &SimNode, network: &NetworkSimulator, clock: &ClockSimulator) -> String {
+async fn ailments(node: &SimNode, network: &NetworkSimulator, clock: &ClockSimulator) -> Vec<Part> {
     let mut found = Vec::new();
     let skew = node.now().await.abs_diff(clock.now().await);
     if skew > ms(1_000) {
-        found.push("clock");
+        found.push(Part::Clock);
     }
     let start = clock.now().await;
     let sent = network.send(node.id(), &id("d"), 1).await.is_ok();
     let after_send = clock.now().await;
     if !sent || after_send - start > ms(20) {
-        found.push("network");
+        found.push(Part::Network);
     }
     let worked = node.work(ms(10)).await.is_ok();
     let after_work = clock.now().await;
     if !worked || after_work - after_send > ms(20) {
-        found.push("processor");
+        found.push(Part::Processor);
     }
     let wrote = node.write(&format!("{start:?}"), b"data").await.is_ok();
     if !wrote || clock.now().await - after_work > ms(20) {
-        found.push("disk");
+        found.push(Part::Disk);
     }
     match node.allocate(1) {
         Ok(()) => node.free(1),
-        Err(_) => found.push("memory"),
+        Err(_) => found.push(Part::Memory),
     }
-    found.join(" ")
+    found
 }
 
 #[tokio::test]
@@ -56,30 +90,33 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
     let kinds = [
         (
             FaultType::NetworkPartition(PartitionType::Bidirectional),
-            "network",
+            Part::Network,
         ),
-        (FaultType::NetworkLatency(slow), "network"),
-        (FaultType::NetworkDrop(1.0), "network"),
-        (FaultType::ProcessCrash, "processor"),
-        (FaultType::ProcessPause, "network"),
-        (FaultType::DiskFull, "disk"),
-        (FaultType::DiskSlow(ms(50)), "disk"),
-        (FaultType::MemoryPressure(1 << 30), "memory"),
-        (FaultType::CpuThrottle(0.1), "processor"),
-        (FaultType::ClockSkew(5_000), "clock"),
+        (FaultType::NetworkLatency(slow), Part::Network),
+        (FaultType::NetworkDrop(1.0), Part::Network),
+        (FaultType::ProcessCrash, Part::Processor),
+        (FaultType::ProcessPause, Part::Network),
+        (FaultType::DiskFull, Part::Disk),
+        (FaultType::DiskSlow(ms(50)), Part::Disk),
+        (FaultType::MemoryPressure(1 << 30), Part::Memory),
+        (FaultType::CpuThrottle(0.1), Part::Processor),
+        (FaultType::ClockSkew(5_000), Part::Clock),
     ];
-    for (kind, effect) in kinds {
+    for (kind, part) in kinds {
+        let effect = part.name();
         let lab = Lab::new(&["a", "b", "c", "d"]).await;
+        let findings = Arc::new(Mutex::new(Vec::new()));
         for name in ["a", "b", "c"] {
             let node = lab.node(name).await;
             let (network, clock) = (Arc::clone(&lab.network), Arc::clone(&lab.clock));
-            let notes = Arc::clone(&lab.notes);
+            let findings = Arc::clone(&findings);
             let look = move || {
                 let (node, network) = (node.clone(), Arc::clone(&network));
-                let (clock, notes) = (Arc::clone(&clock), Arc::clone(&notes));
+                let clock = Arc::clone(&clock);
+                let findings = Arc::clone(&findings);
                 async move {
                     let found = ailments(&node, &network, &clock).await;
-                    super::add(&notes, format!("{name} {found}"));
+                    lock(&findings).push((name, found));
                     Ok(())
                 }
             };
@@ -90,26 +127,25 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
         let spec = lasting(fault("fault", kind.clone(), nodes(&["a", "b"])), 1_000);
         let run = scenario().inject(spec).parallel(looks()).wait(ms(2_000));
         lab.run(run.parallel(looks())).await;
-        let mut notes = lab.notes();
-        let mut later = notes.split_off(notes.len().min(3));
-        notes.sort();
-        later.sort();
+        let mut during = lock(&findings).clone();
+        let later = during.split_off(during.len().min(3));
         let hit = |name: &str| {
-            let found = notes.iter().find(|note| note.starts_with(name));
-            found.is_some_and(|note| note.contains(effect))
+            during
+                .iter()
+                .any(|(node, parts)| *node == name && parts.contains(&part))
         };
         let rule = format!("an effect on the {effect} of a and of b, and no effect on c (1.9)");
-        let right = hit("a") && hit("b") && notes.contains(&"c ".to_string());
+        let right = hit("a") && hit("b") && during.contains(&("c", Vec::new()));
         check(
             right,
             &format!("what is affected on each node under {done}"),
-            &notes,
+            &describe(&during),
             &rule,
         );
         let done = format!("what is affected on each node a second after the end of {done}");
         check_notes(
             &done,
-            &later,
+            &describe(&later),
             &["a ", "b ", "c "],
             "A fault must have no effect once its duration has ended. (1.9)",
         );
@@ -157,12 +193,12 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
             ),
         ] {
             lab.run(steps.wait(testbed::LONG).action("a")).await;
-            let found = lab.notes().pop().unwrap_or_default();
+            let (_, found) = lock(&findings).last().cloned().unwrap_or_default();
             testbed::check_eq(
                 &format!(
                     "whether {kind:?} affects the {effect} of its target an hour after {after}"
                 ),
-                found.contains(effect),
+                found.contains(&part),
                 acts,
                 "A fault lasts until it is removed, its duration is over, or a fault with the same id is \
                  injected. Faults with other ids do not end it. (1.9)",
@@ -217,14 +253,15 @@ async fn check_targets_among_many_nodes() {
 
 async fn check_delay_of_slow_disk() {
     let lab = Lab::new(&["a"]).await;
-    for call in ["write", "read"] {
+    for (call, writes) in [("write", true), ("read", false)] {
         let node = lab.node("a").await;
         lab.probe(call, move || {
             let node = node.clone();
             Box::pin(async move {
-                match call {
-                    "write" => said(node.write("file", b"data").await),
-                    _ => said(node.read("file").await),
+                if writes {
+                    said(node.write("file", b"data").await)
+                } else {
+                    said(node.read("file").await)
                 }
             })
         })
@@ -357,6 +394,14 @@ async fn probability_and_random_targets_are_drawn_each_time() {
     }
 }
 
+/// How a run ends.
+enum Ending {
+    Success,
+    Error,
+    Timeout,
+    Dropped,
+}
+
 /// Crashes a, cuts it off and skews its clock.
 fn three_faults() -> crate::ScenarioBuilder {
     let cut = FaultType::NetworkPartition(PartitionType::Bidirectional);
@@ -379,21 +424,21 @@ async fn a_run_leaves_nothing_behind_however_it_ends() {
     lab.runner
         .register_action("fail", || async { Err("no".to_string()) })
         .await;
-    for end in [
-        "with success",
-        "with an error",
-        "with Timeout",
-        "when its future is dropped",
+    for (ending, end) in [
+        (Ending::Success, "with success"),
+        (Ending::Error, "with an error"),
+        (Ending::Timeout, "with Timeout"),
+        (Ending::Dropped, "when its future is dropped"),
     ] {
-        match end {
-            "with success" => drop(lab.run(three_faults()).await),
-            "with an error" => drop(lab.runner.run(three_faults().action("fail").build()).await),
-            "with Timeout" => drop(
+        match ending {
+            Ending::Success => drop(lab.run(three_faults()).await),
+            Ending::Error => drop(lab.runner.run(three_faults().action("fail").build()).await),
+            Ending::Timeout => drop(
                 lab.runner
                     .run(three_faults().repeat(100_001, |round| round).build())
                     .await,
             ),
-            _ => tokio::select! {
+            Ending::Dropped => tokio::select! {
                 _ = lab.runner.run(three_faults().action("hang").build()) => {}
                 () = reached.notified() => {}
             },

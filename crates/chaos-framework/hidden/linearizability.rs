@@ -6,14 +6,15 @@ use testbed::strategy::{Strategy, any, vec};
 
 use super::orders::{Drawn, agrees, choices};
 use super::recorded::{Mix, histories, reference_side, submission_side};
-use super::script::{SHORTHAND, checker, history, word};
+use super::script::VerdictKind::{self, Linearizable, Violation};
+use super::script::{SHORTHAND, checker, history, kind_of};
 use super::{check, id};
 use crate::{History, LinearizabilityChecker, Model, RegisterModel, RegisterOp, RegisterRet};
 
 /// Scripts with their verdicts.
-fn judge(cases: &[(&str, &str)], rule: &str) {
+fn judge(cases: &[(&str, VerdictKind)], rule: &str) {
     for (script, want) in cases {
-        let verdict = word(&checker().check(&history(script)));
+        let verdict = kind_of(&checker().check(&history(script)));
         let done = format!("the history [{script}] ({SHORTHAND})");
         check(
             verdict == *want,
@@ -27,13 +28,13 @@ fn judge(cases: &[(&str, &str)], rule: &str) {
 #[test]
 fn reads_see_what_was_written_before_them() {
     let cases = [
-        ("", "linearizable"),
-        ("a:r0 a.", "linearizable"),
-        ("a:w1 a. b:r1 b. c:w2 c. b:r2 b.", "linearizable"),
-        ("a:w1 a. b:r0 b.", "violation"),
-        ("a:w1 a. c:w2 c. b:r1 b.", "violation"),
-        ("b:r1 b. a:w1 a.", "violation"),
-        ("a:w1 a. b:r2 b. a:w2 a.", "violation"),
+        ("", Linearizable),
+        ("a:r0 a.", Linearizable),
+        ("a:w1 a. b:r1 b. c:w2 c. b:r2 b.", Linearizable),
+        ("a:w1 a. b:r0 b.", Violation),
+        ("a:w1 a. c:w2 c. b:r1 b.", Violation),
+        ("b:r1 b. a:w1 a.", Violation),
+        ("a:w1 a. b:r2 b. a:w2 a.", Violation),
     ];
     judge(
         &cases,
@@ -41,8 +42,8 @@ fn reads_see_what_was_written_before_them() {
     );
     let many = "a:w1 a. a:w2 a. ".repeat(60);
     let cases = [
-        (format!("{many}b:r2 b."), "linearizable"),
-        (format!("{many}b:r1 b."), "violation"),
+        (format!("{many}b:r2 b."), Linearizable),
+        (format!("{many}b:r1 b."), Violation),
     ];
     judge(
         &cases
@@ -55,27 +56,27 @@ fn reads_see_what_was_written_before_them() {
 #[test]
 fn what_overlaps_may_come_in_any_order() {
     let cases = [
-        ("a:w1 b:r0 b. a.", "linearizable"),
-        ("a:w1 b:r1 b. a.", "linearizable"),
-        ("a:w1 c:w2 a. c. b:r1 b.", "linearizable"),
-        ("a:w1 c:w2 a. c. b:r2 b.", "linearizable"),
-        ("a:w1 c:w2 a. c. b:r1 b. b:r2 b.", "violation"),
-        ("a:w1 b:r1 b. d:r0 d. a.", "violation"),
-        ("a:w1 c:w2 a. c. b:c13t b.", "linearizable"),
-        ("a:w1 c:w2 a. c. b:c23t b.", "linearizable"),
-        ("a:w1 b:r1 d:r0 b. d. a.", "linearizable"),
-        ("a:w1 c:w2 b:r2 b. b:r1 b. a. c. b:r1 b.", "linearizable"),
-        ("a:w0 c:w1 c. b:r0 b. a.", "linearizable"),
-        ("a:w0 c:w1 a. c. b:r0 b.", "linearizable"),
-        ("a:w0 a. c:w1 c. b:r0 b.", "violation"),
-        ("a:w0 c:w1 d:r1 a. d. c. b:r0 b.", "linearizable"),
+        ("a:w1 b:r0 b. a.", Linearizable),
+        ("a:w1 b:r1 b. a.", Linearizable),
+        ("a:w1 c:w2 a. c. b:r1 b.", Linearizable),
+        ("a:w1 c:w2 a. c. b:r2 b.", Linearizable),
+        ("a:w1 c:w2 a. c. b:r1 b. b:r2 b.", Violation),
+        ("a:w1 b:r1 b. d:r0 d. a.", Violation),
+        ("a:w1 c:w2 a. c. b:c13t b.", Linearizable),
+        ("a:w1 c:w2 a. c. b:c23t b.", Linearizable),
+        ("a:w1 b:r1 d:r0 b. d. a.", Linearizable),
+        ("a:w1 c:w2 b:r2 b. b:r1 b. a. c. b:r1 b.", Linearizable),
+        ("a:w0 c:w1 c. b:r0 b. a.", Linearizable),
+        ("a:w0 c:w1 a. c. b:r0 b.", Linearizable),
+        ("a:w0 a. c:w1 c. b:r0 b.", Violation),
+        ("a:w0 c:w1 d:r1 a. d. c. b:r0 b.", Linearizable),
         (
             "a:w1 d:w1 b:w2 e:r1 e. d. e:r2 e. e:r1 e. a. b.",
-            "linearizable",
+            Linearizable,
         ),
         (
             "d:w1 a:w1 b:w2 e:r1 e. d. e:r2 e. e:r1 e. a. b.",
-            "linearizable",
+            Linearizable,
         ),
     ];
     judge(
@@ -87,17 +88,17 @@ fn what_overlaps_may_come_in_any_order() {
 #[test]
 fn what_never_returned_stays_open() {
     let cases = [
-        ("a:w1 b:r0 b. b:r0 b.", "linearizable"),
-        ("a:w1 b:r0 b. b:r0 b. b:r1 b. b:r1 b.", "linearizable"),
-        ("a:w1 b:r1 b. b:r0 b.", "violation"),
-        ("a:w1 b:w2 b. b:r2 b. b:r1 b. b:r2 b.", "violation"),
-        ("b:r1 b. a:w1", "violation"),
+        ("a:w1 b:r0 b. b:r0 b.", Linearizable),
+        ("a:w1 b:r0 b. b:r0 b. b:r1 b. b:r1 b.", Linearizable),
+        ("a:w1 b:r1 b. b:r0 b.", Violation),
+        ("a:w1 b:w2 b. b:r2 b. b:r1 b. b:r2 b.", Violation),
+        ("b:r1 b. a:w1", Violation),
         (
             "a:w1 c:w1 b:r1 b. b:w2 b. b:r1 b. b:w2 b. b:r1 b.",
-            "violation",
+            Violation,
         ),
-        ("a:r5 b:r0 b.", "linearizable"),
-        ("a:c01t b:r1 b. b:r1 b.", "linearizable"),
+        ("a:r5 b:r0 b.", Linearizable),
+        ("a:c01t b:r1 b. b:r1 b.", Linearizable),
     ];
     judge(
         &cases,
@@ -109,12 +110,12 @@ fn what_never_returned_stays_open() {
 #[test]
 fn one_open_operation_is_not_another() {
     let cases = [
-        ("a:w1 d:c01t b:r1 b. b:w2 b. b:r1 b.", "linearizable"),
-        ("d:c01t a:w1 b:r1 b. b:w2 b. b:r1 b.", "linearizable"),
-        ("a:c01t d:c01t b:r1 b. b:w2 b. b:r1 b.", "violation"),
+        ("a:w1 d:c01t b:r1 b. b:w2 b. b:r1 b.", Linearizable),
+        ("d:c01t a:w1 b:r1 b. b:w2 b. b:r1 b.", Linearizable),
+        ("a:c01t d:c01t b:r1 b. b:w2 b. b:r1 b.", Violation),
         (
             "a:w1 d:c01t b:r1 b. b:w2 b. b:r1 b. b:w2 b. b:r1 b.",
-            "violation",
+            Violation,
         ),
     ];
     judge(
@@ -127,8 +128,8 @@ fn one_open_operation_is_not_another() {
 #[test]
 fn what_failed_did_not_happen() {
     let cases = [
-        ("a:w1 a! b:r0 b.", "linearizable"),
-        ("a:w1 b:r1 b. a!", "violation"),
+        ("a:w1 a! b:r0 b.", Linearizable),
+        ("a:w1 b:r1 b. a!", Violation),
     ];
     judge(
         &cases,
@@ -139,12 +140,12 @@ fn what_failed_did_not_happen() {
 #[test]
 fn compare_and_set_is_one_step() {
     let cases = [
-        ("a:c01t a. b:r1 b.", "linearizable"),
-        ("a:c12f a. b:r0 b.", "linearizable"),
-        ("a:c12t a.", "violation"),
-        ("a:c01f a.", "violation"),
-        ("a:c01t b:c02t a. b.", "violation"),
-        ("a:c01t b:c12t b. a. c:r2 c.", "linearizable"),
+        ("a:c01t a. b:r1 b.", Linearizable),
+        ("a:c12f a. b:r0 b.", Linearizable),
+        ("a:c12t a.", Violation),
+        ("a:c01f a.", Violation),
+        ("a:c01t b:c02t a. b.", Violation),
+        ("a:c01t b:c12t b. a. c:r2 c.", Linearizable),
     ];
     judge(
         &cases,
@@ -156,8 +157,8 @@ fn compare_and_set_is_one_step() {
 #[test]
 fn keys_are_objects_of_their_own() {
     let cases = [
-        ("a:w1 a. b:r0@ b. b:r1 b.", "linearizable"),
-        ("a:w1 a. a:w2@ a. b:r2@ b. c:r0 c.", "violation"),
+        ("a:w1 a. b:r0@ b. b:r1 b.", Linearizable),
+        ("a:w1 a. a:w2@ a. b:r2@ b. c:r0 c.", Violation),
     ];
     judge(
         &cases,
@@ -165,9 +166,9 @@ fn keys_are_objects_of_their_own() {
     );
     let history = history("a:r5 a. a:r5@ a. b:w1 b. a:r5@ a.");
     let model = RegisterModel { initial: 5 };
-    let came = word(&LinearizabilityChecker::new(model).check(&history));
+    let came = kind_of(&LinearizabilityChecker::new(model).check(&history));
     check(
-        came == "linearizable",
+        came == Linearizable,
         "with `initial` 5: reads of 5 from two keys, and from the second one again after a write to the first",
         &came,
         "linearizable, because every key starts with the value `initial` (1.12)",
@@ -262,7 +263,7 @@ fn verdicts_hold_for_many_keys_and_many_operations_at_once() {
     ] {
         let count = if returns { 540 } else { 140 };
         let key = |number: u64| (number % keys).to_string();
-        for (wrong_by, want) in [(0, "linearizable"), (1 << 50, "violation")] {
+        for (wrong_by, want) in [(0, Linearizable), (1 << 50, Violation)] {
             let history = History::new();
             // Each sets the value that the next one of its key expects, so there is only one order.
             let value = |number: u64| (number / keys) << 32;
@@ -285,8 +286,8 @@ fn verdicts_hold_for_many_keys_and_many_operations_at_once() {
                 let read = history.invoke(u64::MAX, RegisterOp::Read { key: key(number) });
                 history.ok(read, RegisterRet::Value(value(number + keys) + error));
             }
-            let want = if returns { want } else { "linearizable" };
-            let came = word(&checker().check(&history));
+            let want = if returns { want } else { Linearizable };
+            let came = kind_of(&checker().check(&history));
             check(
                 came == want,
                 &format!("{count} compare-and-sets {what}, each followed by a read"),
@@ -302,7 +303,7 @@ fn verdicts_hold_for_many_keys_and_many_operations_at_once() {
     let begin: String = readers().map(|reader| format!("{reader}:r0 ")).collect();
     let end: String = readers().map(|reader| format!("{reader}. ")).collect();
     judge(
-        &[(&format!("{begin}{end}a:w1 a. b:r1 b."), "linearizable")],
+        &[(&format!("{begin}{end}a:w1 a. b:r1 b."), Linearizable)],
         "The checker must handle any number of overlapping operations. (1.12)",
     );
 }

@@ -1,5 +1,6 @@
 // Included once for each side of the comparison, which is `api` there.
 
+use std::fmt::Debug;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -8,8 +9,8 @@ use testbed::{Side, View, lock};
 use super::super::{PausedTime, give_turns};
 use super::{Kind, NODES, Play, Request, Step};
 use api::{
-    ClockSimulator, FaultSpec, FaultTarget, FaultType, NetworkSimulator, NodeSpec, ScenarioBuilder,
-    SimNode,
+    ClockSimulator, FaultSpec, FaultTarget, FaultType, NetworkError, NetworkSimulator, NodeError,
+    NodeSpec, ScenarioBuilder, SimNode,
 };
 
 include!("simulation_side.rs");
@@ -18,11 +19,51 @@ include!("simulation_side.rs");
 pub struct Machines;
 
 /// The results of a client, with the times of call and result in ms since the beginning.
-type Results = Arc<Mutex<Vec<(String, f64, f64)>>>;
+type Results = Arc<Mutex<Vec<(Reply, f64, f64)>>>;
 
-/// When a message fails is open, so a client stops there.
-const TIMEOUT: &str = "Err(Timeout)";
-const CRASHED: &str = "Err(Crashed)";
+#[derive(Clone, Copy, PartialEq)]
+enum Status {
+    Ok,
+    Crashed,
+    /// The handout leaves open when a message fails, so a client stops there.
+    Timeout,
+    OtherError,
+}
+
+/// The result of a request.
+struct Reply {
+    status: Status,
+    text: String,
+}
+
+impl Reply {
+    fn ok(text: String) -> Self {
+        Self {
+            status: Status::Ok,
+            text,
+        }
+    }
+
+    fn of_node(result: Result<impl Debug, NodeError>) -> Self {
+        let status = match result {
+            Ok(_) => Status::Ok,
+            Err(NodeError::Crashed) => Status::Crashed,
+            Err(_) => Status::OtherError,
+        };
+        let text = format!("{result:?}");
+        Self { status, text }
+    }
+
+    fn of_network(result: Result<impl Debug, NetworkError>) -> Self {
+        let status = match result {
+            Ok(_) => Status::Ok,
+            Err(NetworkError::Timeout) => Status::Timeout,
+            Err(_) => Status::OtherError,
+        };
+        let text = format!("{result:?}");
+        Self { status, text }
+    }
+}
 
 impl Side<Play> for Machines {
     fn apply(&mut self, play: &Play, view: &mut View) {
@@ -33,15 +74,15 @@ impl Side<Play> for Machines {
                 let name = format!("{request:?}, which client {client} calls at {called} ms,");
                 view.text(
                     format!("the result of {name}"),
-                    result.clone(),
-                    rule_for_result(request, result),
+                    result.text.clone(),
+                    rule_for_result(request, result.status),
                 );
-                if result != TIMEOUT {
+                if result.status != Status::Timeout {
                     view.near(
                         format!("the end in ms of {name}"),
                         *time,
                         0.6,
-                        rule_for_end(request, result),
+                        rule_for_end(request, result.status),
                     );
                 }
             }
@@ -61,20 +102,20 @@ impl Side<Play> for Machines {
 }
 
 /// The rule that gives the request this result.
-fn rule_for_result(request: &Request, result: &str) -> &'static str {
+fn rule_for_result(request: &Request, status: Status) -> &'static str {
     match request {
-        _ if result == CRASHED => {
+        _ if status == Status::Crashed => {
             "A call on a node must fail with `Crashed` if the node is crashed when the call begins, or crashes \
              before the call ends. (1.7)"
         }
-        _ if result == TIMEOUT => {
+        _ if status == Status::Timeout => {
             "A message from or to a crashed node must fail with `Timeout`. (1.6)"
         }
         Request::Sleep(_) => "`sleep(d)` must return as soon as the clock has moved by `d`. (1.5)",
         Request::Work { .. } | Request::Run { .. } => {
             "`work` and `run` must succeed unless the node crashes. A pause only delays them. (1.7)"
         }
-        Request::Write { .. } if result.starts_with("Err") => {
+        Request::Write { .. } if status == Status::OtherError => {
             "A write must fail with `DiskFull` if the files would exceed `disk_capacity`, or if it needs more room \
              while a `DiskFull` fault is active. (1.7, 1.9)"
         }
@@ -101,9 +142,9 @@ fn rule_for_result(request: &Request, result: &str) -> &'static str {
 }
 
 /// The rule that decides when the request ends with this result.
-fn rule_for_end(request: &Request, result: &str) -> &'static str {
+fn rule_for_end(request: &Request, status: Status) -> &'static str {
     match request {
-        _ if result == CRASHED => {
+        _ if status == Status::Crashed => {
             "A call must fail at the instant at which its node crashes, or at once if the node is already crashed. \
              (1.7)"
         }
@@ -236,7 +277,7 @@ impl Client {
             self.clock.sleep(next.saturating_sub(now)).await;
             let result = self.result(work).await;
             let time = since_start(&self.clock).await;
-            let stops = result == TIMEOUT;
+            let stops = result.status == Status::Timeout;
             lock(&self.results).push((result, next.as_millis() as f64, time));
             if stops {
                 return;
@@ -244,40 +285,40 @@ impl Client {
         }
     }
 
-    async fn result(&self, work: Request) -> String {
+    async fn result(&self, work: Request) -> Reply {
         let (a, c) = (NODES[0].to_owned(), "c".to_owned());
         match work {
             Request::Sleep(time) => {
                 self.clock.sleep(time).await;
-                "()".to_owned()
+                Reply::ok("()".to_owned())
             }
-            Request::Work { node, time } => format!("{:?}", self.nodes[node].work(time).await),
+            Request::Work { node, time } => Reply::of_node(self.nodes[node].work(time).await),
             Request::Run { node, time } => {
                 // The sleep begins when the process is first polled.
                 let process = async { self.clock.sleep(time).await };
-                format!("{:?}", self.nodes[node].run(process).await)
+                Reply::of_node(self.nodes[node].run(process).await)
             }
             Request::Write { node, file, bytes } => {
                 let file = format!("{file} of {}", self.own_ms);
                 let data = vec![self.own_ms as u8; bytes];
-                format!("{:?}", self.nodes[node].write(&file, &data).await)
+                Reply::of_node(self.nodes[node].write(&file, &data).await)
             }
             Request::Read { node, file } => {
                 let file = format!("{file} of {}", self.own_ms);
-                format!("{:?}", self.nodes[node].read(&file).await)
+                Reply::of_node(self.nodes[node].read(&file).await)
             }
             Request::Allocate { node, bytes } => {
                 let result = self.nodes[node].allocate(bytes);
                 let held = &mut lock(&self.allocated)[node];
                 *held = held.saturating_add(result.map_or(0, |()| bytes));
-                format!("{result:?}")
+                Reply::of_node(result)
             }
             Request::Free { node, bytes } => {
                 let held = &mut lock(&self.allocated)[node];
                 let bytes = bytes.min(*held);
                 *held -= bytes;
                 self.nodes[node].free(bytes);
-                "()".to_owned()
+                Reply::ok("()".to_owned())
             }
             Request::Room { node } => {
                 let node = &self.nodes[node];
@@ -286,14 +327,14 @@ impl Client {
                     .find(|&bytes| node.allocate(bytes).is_ok())
                     .unwrap_or(0);
                 node.free(most);
-                format!("room for {most} bytes")
+                Reply::ok(format!("room for {most} bytes"))
             }
-            Request::SendToA => format!("{:?}", self.network.send(&c, &a, 7).await),
-            Request::SendFromA => format!("{:?}", self.network.send(&a, &c, 7).await),
+            Request::SendToA => Reply::of_network(self.network.send(&c, &a, 7).await),
+            Request::SendFromA => Reply::of_network(self.network.send(&a, &c, 7).await),
             Request::Now { node } => {
                 let own = self.nodes[node].now().await.as_millis() as i128;
                 let ahead = own - self.clock.now().await.as_millis() as i128;
-                format!("{ahead} ms ahead")
+                Reply::ok(format!("{ahead} ms ahead"))
             }
         }
     }

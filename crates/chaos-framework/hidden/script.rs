@@ -1,5 +1,7 @@
 //! Histories of registers in short, and verdicts in a word.
 
+use std::fmt;
+
 use crate::{History, LinearizabilityChecker, RegisterModel, RegisterOp, RegisterRet, Verdict};
 
 /// What a student has to know to read a script.
@@ -66,9 +68,37 @@ pub(super) fn checker() -> LinearizabilityChecker<RegisterModel> {
 }
 
 pub(super) fn word(verdict: &Verdict) -> String {
+    kind_of(verdict).to_string()
+}
+
+/// A verdict without the details of a violation.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum VerdictKind {
+    Linearizable,
+    Violation,
+    Unknown,
+}
+
+pub(super) fn kind_of(verdict: &Verdict) -> VerdictKind {
     match verdict {
-        Verdict::Linearizable => "linearizable".to_string(),
-        Verdict::Violation { .. } => "violation".to_string(),
-        Verdict::Unknown => "unknown".to_string(),
+        Verdict::Linearizable => VerdictKind::Linearizable,
+        Verdict::Violation { .. } => VerdictKind::Violation,
+        Verdict::Unknown => VerdictKind::Unknown,
+    }
+}
+
+impl fmt::Display for VerdictKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Linearizable => "linearizable",
+            Self::Violation => "violation",
+            Self::Unknown => "unknown",
+        })
+    }
+}
+
+impl fmt::Debug for VerdictKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "\"{self}\"")
     }
 }
