@@ -129,6 +129,23 @@ fn query(quorum: bool) -> &'static str {
     if quorum { "?read=quorum" } else { "" }
 }
 
+/// An HTTP status, as precisely as the handout specifies it.
+#[derive(Clone, Copy, PartialEq)]
+enum Status {
+    Code(u16),
+    /// Any status from 400 to 499.
+    ClientError,
+}
+
+impl fmt::Display for Status {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Code(code) => write!(f, "{code}"),
+            Self::ClientError => f.write_str("4xx"),
+        }
+    }
+}
+
 struct Accepted {
     id: u64,
     changed: Instant,
@@ -388,12 +405,12 @@ impl<N> Side<N> {
         !(is_cut || self.one_way.contains(&(other, node)) || self.killed.contains(&other))
     }
 
-    async fn ask(&self, node: usize, method: Method, path: &str, body: &str) -> (String, Value) {
+    async fn ask(&self, node: usize, method: Method, path: &str, body: &str) -> (Status, Value) {
         let Answer(status, answer) = self.cluster.ask(node, method.clone(), path, body).await;
         let status = match status {
-            404 if method == Method::GET && !path.ends_with("first") => "404".to_owned(),
-            400..500 => "4xx".to_owned(),
-            _ => status.to_string(),
+            404 if method == Method::GET && !path.ends_with("first") => Status::Code(404),
+            400..500 => Status::ClientError,
+            _ => Status::Code(status),
         };
         (status, answer)
     }
@@ -410,18 +427,23 @@ impl<N> Side<N> {
         let (status, answer) = self.ask(node, Method::POST, "/orders", body).await;
         self.tried += 1;
         let name = format!("the status of POST /orders at node {node}");
-        let rule = match status.as_str() {
-            "201" => {
+        let rule = match status {
+            Status::Code(201) => {
                 "A valid order gets 201 if any two nodes can store it, even nodes that are not its homes. (1.5, 1.6)"
             }
-            "503" => "An order gets 503 if fewer than two nodes can store it. (1.5, 1.6)",
+            Status::Code(503) => {
+                "An order gets 503 if fewer than two nodes can store it. (1.5, 1.6)"
+            }
             _ => {
                 "An order needs a symbol that is not empty, and a price and a quantity above 0. Any other body \
                  gets a 4xx status. (1.6)"
             }
         };
-        view.text(name, status.clone(), rule);
-        if let Some(id) = answer["id"].as_u64().filter(|_| status == "201") {
+        view.text(name, status.to_string(), rule);
+        if let Some(id) = answer["id"]
+            .as_u64()
+            .filter(|_| status == Status::Code(201))
+        {
             view.equal(
                 "the id of the new order, divided by 2^40",
                 id >> 40,
@@ -459,14 +481,14 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}{query}");
         let (status, answer) = self.ask(node, Method::GET, &path, "").await;
         if is_certain {
-            let rule = match status.as_str() {
-                "200" => {
+            let rule = match status {
+                Status::Code(200) => {
                     "A read of an accepted order gets 200 as long as at most one node is out of reach. (1.5, 1.6)"
                 }
-                "404" => {
+                Status::Code(404) => {
                     "A read gets 404 once at least four of the five nodes have said that they lack the order. (1.6, 1.8)"
                 }
-                "503" => {
+                Status::Code(503) => {
                     "If two or more nodes do not answer, they may have the only copies of an order. A read \
                      that finds no copy then gets 503. (1.6)"
                 }
@@ -474,16 +496,16 @@ impl<N> Side<N> {
             };
             view.text(
                 format!("the status of GET {order:?}{query} at node {node}"),
-                status.clone(),
+                status.to_string(),
                 rule,
             );
         } else {
-            let is_wrong = status == "404";
+            let is_wrong = status == Status::Code(404);
             let name = format!("GET {order:?}{query} at node {node} is not 404");
             view.holds(name, !is_wrong, "An order that was accepted must never get 404. If the nodes that have it cannot be reached, the \
                  answer is 503. (1.6)");
         }
-        if is_certain && status == "200" {
+        if is_certain && status == Status::Code(200) {
             self.show_order(&id, &answer, view);
         }
     }
@@ -538,11 +560,11 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}/status");
         let (status, answer) = self.ask(node, Method::PUT, &path, body).await;
         let name = format!("the status of PUT {order:?}/status {body} at node {node}");
-        let rule = match status.as_str() {
-            "200" => {
+        let rule = match status {
+            Status::Code(200) => {
                 "A valid change of an order's status gets 200 if two nodes can store it. (1.5, 1.6)"
             }
-            "503" => {
+            Status::Code(503) => {
                 "A change of an order's status gets 503 if too few nodes answer to find the order or to store \
                  the change. (1.6)"
             }
@@ -554,8 +576,8 @@ impl<N> Side<N> {
                  status. (1.6)"
             }
         };
-        view.text(name, status.clone(), rule);
-        if status == "200" {
+        view.text(name, status.to_string(), rule);
+        if status == Status::Code(200) {
             self.show_order(&id, &answer, view);
             let mut known = self.accepted.iter_mut();
             if let Some(known) = known.find(|known| known.id.to_string() == id) {
@@ -572,18 +594,18 @@ impl<N> Side<N> {
         let path = format!("/prices/{symbol}");
         let (status, _) = self.ask(node, Method::PUT, &path, body).await;
         let name = format!("the status of PUT {path} {body} at node {node}");
-        let rule = match status.as_str() {
-            "200" => {
+        let rule = match status {
+            Status::Code(200) => {
                 "Setting a valid price gets 200 if a majority of the nodes can store it. (1.7)"
             }
-            "503" => {
+            Status::Code(503) => {
                 "Setting a price gets 503 if fewer than three of the five nodes can store it. (1.6, 1.7)"
             }
             _ => "A price must be a number above 0. Any other body gets a 4xx status. (1.6)",
         };
-        view.text(name, status.clone(), rule);
-        match &status[..] {
-            "200" => {
+        view.text(name, status.to_string(), rule);
+        match status {
+            Status::Code(200) => {
                 self.written = Instant::now();
                 if self.is_faulty() {
                     self.priced = Some((node, self.written));
@@ -591,7 +613,7 @@ impl<N> Side<N> {
                     self.in_doubt.remove(symbol);
                 }
             }
-            "503" => {
+            Status::Code(503) => {
                 self.in_doubt.insert(symbol);
                 self.without_version.insert(symbol);
             }
@@ -602,11 +624,11 @@ impl<N> Side<N> {
     async fn get_prices(&self, node: usize, symbol: &'static str, view: &mut View) {
         let path = format!("/prices/{symbol}");
         let (status, answer) = self.ask(node, Method::GET, &path, "").await;
-        let rule = match status.as_str() {
-            "503" => {
+        let rule = match status {
+            Status::Code(503) => {
                 "A read of a price gets 503 if fewer than three of the five nodes answer. (1.7)"
             }
-            "404" => {
+            Status::Code(404) => {
                 "If a majority of the nodes answers, a read of a symbol that has no price gets 404. (1.6, 1.7)"
             }
             _ => {
@@ -616,10 +638,14 @@ impl<N> Side<N> {
         let name = format!("the status of GET {path} at node {node}");
         // A price that was refused may be there or not.
         if self.in_doubt.contains(symbol) {
-            let status = if status == "503" { "503" } else { "200 or 404" };
+            let status = if status == Status::Code(503) {
+                "503"
+            } else {
+                "200 or 404"
+            };
             return view.text(name, status.to_owned(), rule);
         }
-        view.text(name, status, rule);
+        view.text(name, status.to_string(), rule);
         let Ok(updates) = serde_json::from_value::<Vec<PriceUpdate>>(answer) else {
             return;
         };
@@ -667,7 +693,7 @@ impl<N> Side<N> {
         let (status, list) = self.ask(node, Method::GET, "/replication", "").await;
         view.text(
             "the status of GET /replication",
-            status,
+            status.to_string(),
             "`GET /replication` answers 200 with a list that has one `ReplicaStatus` for each node, including \
              the one that is asked. (1.6)",
         );

@@ -32,6 +32,8 @@ pub(crate) const UNIQUE_IDS: &str = "No two orders may get the same id. A node w
 pub(crate) struct World {
     pub(crate) cluster: ThreeRegions,
     pub(crate) orders: BTreeMap<u64, Accepted>,
+    /// The ids of the accepted orders, oldest first.
+    ids: Vec<u64>,
     count: usize,
 }
 
@@ -50,6 +52,7 @@ impl World {
             let mut world = Self {
                 cluster: ThreeRegions::with_intervals(INTERVAL, INTERVAL * 2),
                 orders: BTreeMap::new(),
+                ids: Vec::new(),
                 count: 0,
             };
             sleep(INTERVAL).await;
@@ -102,6 +105,7 @@ impl World {
                 tried: 0,
             };
             self.orders.insert(id, order);
+            self.ids.push(id);
         }
         Ok(ids)
     }
@@ -159,13 +163,7 @@ impl World {
 
     /// The order that was accepted last, or one before it.
     pub(crate) fn recent(&self, back: usize) -> u64 {
-        let ids: Vec<_> = self
-            .orders
-            .iter()
-            .map(|(id, order)| (number(&order.symbol), *id))
-            .collect();
-        let ids: BTreeMap<_, _> = ids.into_iter().collect();
-        let found = ids.values().rev().nth(back % ids.len().max(1));
+        let found = self.ids.iter().rev().nth(back % self.ids.len().max(1));
         found.copied().unwrap_or_default()
     }
 
@@ -190,13 +188,6 @@ impl World {
             self.cluster.machines.start(node);
         }
     }
-}
-
-fn number(symbol: &str) -> usize {
-    let number = symbol.strip_prefix("order ");
-    number
-        .and_then(|number| number.parse().ok())
-        .unwrap_or_default()
 }
 
 fn id_broken(what: String, found: String, expected: String) -> BrokenRule {
