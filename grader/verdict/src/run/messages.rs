@@ -126,22 +126,43 @@ fn with_panic(message: &str, text: &str) -> String {
 /// - been caught and quoted by a hidden test, or
 /// - ended a task or a thread, so that the test timed out or saw a wrong value.
 fn submissions_panic(status: Status, observation: &Observation) -> Option<&PanicReport> {
-    let mut panics = observation.panics.iter().filter(|panic| !panic.hidden);
-    let in_background = |panic: &&PanicReport| {
-        let is_theirs = place(panic).is_some() || panic.file.starts_with("/rustc/");
-        is_theirs && panic.message.ends_with(IN_THE_BACKGROUND)
+    let reports = observation.panics.iter().filter(|report| !report.hidden);
+    let mut panics = reports.map(Panic::decode);
+    let in_background = |panic: &Panic<'_>| {
+        let is_theirs = place(panic.report).is_some() || panic.report.file.starts_with("/rustc/");
+        is_theirs && panic.is_in_background
     };
-    let is_quoted = |panic: &&PanicReport| {
-        let text = panic.message.trim_end_matches(IN_THE_BACKGROUND);
-        !text.is_empty() && cause(observation).is_some_and(|cause| cause.message.contains(text))
+    let is_quoted = |panic: &Panic<'_>| {
+        !panic.text.is_empty()
+            && cause(observation).is_some_and(|cause| cause.message.contains(panic.text))
     };
-    match status {
-        Status::Panicked => cause(observation),
+    let panic = match status {
+        Status::Panicked => return cause(observation),
         Status::Failed => panics
             .clone()
             .find(in_background)
             .or(panics.rfind(is_quoted)),
         Status::TimedOut => panics.find(in_background),
         _ => None,
+    };
+    panic.map(|panic| panic.report)
+}
+
+/// A panic whose message has been separated from the note that the test harness appends to it.
+struct Panic<'a> {
+    report: &'a PanicReport,
+    /// The message that the code panicked with.
+    text: &'a str,
+    /// Whether the panic happened in a task or on another thread.
+    is_in_background: bool,
+}
+
+impl<'a> Panic<'a> {
+    fn decode(report: &'a PanicReport) -> Self {
+        Self {
+            report,
+            text: report.message.trim_end_matches(IN_THE_BACKGROUND),
+            is_in_background: report.message.ends_with(IN_THE_BACKGROUND),
+        }
     }
 }
