@@ -5,6 +5,8 @@ use std::fmt;
 use super::{Event, Finding, Frame, Node, Recording};
 
 const COLUMNS: usize = 78;
+/// The panic message of `todo!()`.
+const TODO_MESSAGE: &str = "not yet implemented";
 
 /// Wraps `text` for a terminal. The first line begins with `prefix`, and the others are indented to
 /// match.
@@ -56,7 +58,7 @@ impl fmt::Display for Finding {
             Self::Broken(text) => write!(f, "Broken guarantee: {text}"),
             Self::Unmet(text) => write!(f, "Unexpected: {text}"),
             Self::Stalled(text) => write!(f, "The plot stalls: {text}"),
-            Self::Panicked(text) if text.contains("not yet implemented") => {
+            Self::Panicked(text) if text.contains(TODO_MESSAGE) => {
                 write!(f, "The run reaches a `todo!()` {text}")
             }
             Self::Panicked(text) => write!(f, "The code panics {text}"),

@@ -5,6 +5,8 @@ use rules::rerun::{Finished, Program, Transcript};
 use crate::excerpt;
 
 const MAX_MESSAGE_LINES: usize = 20;
+/// The panic message of `todo!()`.
+const TODO_MESSAGE: &str = "not yet implemented";
 
 #[derive(Debug, PartialEq, Eq)]
 pub struct Cause {
@@ -41,7 +43,7 @@ impl Cause {
         };
 
         let text = excerpt::message(&panic.message, MAX_MESSAGE_LINES);
-        let (kind, message) = if text.starts_with("not yet implemented") {
+        let (kind, message) = if text.starts_with(TODO_MESSAGE) {
             (Kind::Todo, "the test has reached a `todo!()`".to_owned())
         } else if students_panic.is_some() {
             (Kind::PanicOrHang, format!("your code panics: {text}"))
