@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
-use rules::source::{Edit, Files, apply, blank, parse_file};
+use rules::source::{Edit, Files, apply, blank, parse_file, resolve_path};
 
 /// A test suite, rewritten for the grader's harness: the test attributes are removed, and the test
 /// functions are visible in the crate.
@@ -85,6 +85,7 @@ impl Suite {
             let mut reader = Reader {
                 author,
                 file: folder.join(path),
+                folder: path.rsplit_once('/').map_or("", |(folder, _)| folder),
                 module: module_of(path),
                 text,
                 edits: Vec::new(),
@@ -192,6 +193,8 @@ pub(super) enum Author {
 struct Reader<'a> {
     author: Author,
     file: PathBuf,
+    /// The file's folder within the suite, to which the paths of included files are relative.
+    folder: &'a str,
     module: String,
     text: &'a str,
     edits: Vec<Edit>,
@@ -223,8 +226,11 @@ impl Reader<'_> {
         }
         // An included file counts as declared. It is compiled where it is included, once for each
         // side of a comparison.
-        self.children
-            .extend(checker.included.iter().map(|file| module_of(file)));
+        for included in &checker.included {
+            if let Some(path) = resolve_path(self.folder, included) {
+                self.children.push(module_of(&path));
+            }
+        }
         for item in &file.items {
             match item {
                 syn::Item::Fn(function) => self.read_function(function),

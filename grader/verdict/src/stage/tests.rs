@@ -67,6 +67,30 @@ fn a_side_file_belongs_to_the_suite_that_includes_it() {
 }
 
 #[test]
+fn an_included_path_is_relative_to_the_including_file() {
+    let undeclared = |text| -> Vec<String> {
+        let files = files(&[
+            ("mod.rs", "mod order;"),
+            ("order.rs", "mod ties;"),
+            ("order/ties.rs", text),
+            ("order/side.rs", ""),
+            ("side.rs", ""),
+        ]);
+        let errors = Suite::read(&files, Path::new("hidden")).unwrap_err();
+        errors
+            .iter()
+            .map(|error| error.file.display().to_string())
+            .collect()
+    };
+    assert_eq!(undeclared(r#"include!("side.rs");"#), ["hidden/side.rs"]);
+    assert_eq!(undeclared(r#"sides!("./side.rs");"#), ["hidden/side.rs"]);
+    assert_eq!(
+        undeclared(r#"include!("../side.rs");"#),
+        ["hidden/order/side.rs"]
+    );
+}
+
+#[test]
 fn a_tokio_test_keeps_what_its_attribute_asks_for() {
     let suite = suite("#[tokio::test(start_paused = true)]\nasync fn a() {}\n");
     assert_eq!(
