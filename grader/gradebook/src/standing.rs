@@ -1,7 +1,7 @@
 //! Applies deadlines, late penalties and corrections to a student's attempts.
 
 use grader::score::{Points, Verdict};
-use jiff::{SignedDuration, Timestamp, ToSpan, Zoned};
+use jiff::{SignedDuration, Span, Timestamp, Zoned};
 
 use crate::attempts::Attempt;
 use crate::corrections::Correction;
@@ -219,12 +219,14 @@ fn effective_deadline(due: &Zoned, extension: Option<Timestamp>) -> Zoned {
     }
 }
 
-/// Adds `span` to `due`. Whole days are calendar days, which may have 23 or 25 hours.
+/// Adds `span` to `due`. Whole days are calendar days, which may have 23 or 25 hours. A result
+/// beyond the end of the calendar becomes [`Timestamp::MAX`].
 fn add_span(due: &Zoned, span: SignedDuration) -> Timestamp {
     let days = span.as_hours() / 24;
     let rest = span.saturating_sub(SignedDuration::from_hours(days * 24));
-    let end = due
-        .checked_add(days.days())
+    let end = Span::new()
+        .try_days(days)
+        .and_then(|days| due.checked_add(days))
         .and_then(|end| end.checked_add(rest));
     end.map_or(Timestamp::MAX, |end| end.timestamp())
 }
@@ -234,11 +236,7 @@ fn started_days(due: &Zoned, time: Timestamp) -> i64 {
     let hours = time.duration_since(due.timestamp()).as_hours();
     // Start with an underestimate, since clocks change by less than a day.
     let mut days = (hours / 24 - 1).max(0);
-    let ends = |days: i64| {
-        due.checked_add(days.days())
-            .is_ok_and(|end| end.timestamp() >= time)
-    };
-    while !ends(days) && days <= hours {
+    while add_span(due, SignedDuration::from_hours(days * 24)) < time {
         days += 1;
     }
     days

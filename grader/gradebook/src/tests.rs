@@ -305,6 +305,20 @@ fn a_deadline_includes_its_minute_and_closing_counts_days_of_the_calendar() {
 }
 
 #[test]
+fn a_span_that_outlasts_the_calendar_never_ends() {
+    let class = |late| format!("time-zone = 'UTC'\ndue = 2026-10-05\n[late]\nper-day = 10\n{late}");
+    let points = |late| points_at(&class(late), 100.0, "2026-10-07T12:00:00Z");
+    assert_eq!(points("closes-after = '9999999d'"), 80.0);
+    assert_eq!(points("grace = '9999999d'"), 100.0);
+}
+
+#[test]
+fn a_submission_at_the_end_of_the_calendar_gets_the_largest_penalty() {
+    let class = "time-zone = 'UTC'\ndue = 2026-10-05\n[late]\nper-day = 10\nat-most = 40";
+    assert_eq!(points_at(class, 100.0, "9999-12-30T21:00:00Z"), 60.0);
+}
+
+#[test]
 fn an_extension_never_shortens_a_deadline() {
     let moved = CLASS.replace("2026-10-05T23:59:00", "2026-10-19T23:59:00");
     let rules = parsed(&moved);
