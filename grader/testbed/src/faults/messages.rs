@@ -193,8 +193,11 @@ pub(crate) fn kind_of(message: &dyn Debug) -> String {
     impl Write for Names {
         fn write_str(&mut self, text: &str) -> fmt::Result {
             for letter in text.chars() {
+                // A digit can continue a name, but after `(` it begins a number.
+                let is_in_name = !self.0.is_empty() && !self.0.ends_with(' ');
                 match letter {
                     '(' => self.0.push(' '),
+                    '0'..='9' if is_in_name => self.0.push(letter),
                     _ if letter.is_alphabetic() || letter == '_' => self.0.push(letter),
                     _ => return Err(fmt::Error),
                 }
@@ -207,4 +210,17 @@ pub(crate) fn kind_of(message: &dyn Debug) -> String {
     let _ = write!(names, "{message:?}");
     names.0.truncate(names.0.trim_end().len());
     names.0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::kind_of;
+
+    #[test]
+    fn a_kind_has_the_digits_of_its_names_but_no_numbers() {
+        assert_eq!(kind_of(&format_args!("Phase1a {{ ballot: 2 }}")), "Phase1a");
+        assert_eq!(kind_of(&format_args!("Paxos(Phase2b(7))")), "Paxos Phase2b");
+        assert_eq!(kind_of(&Some(7)), "Some");
+        assert_eq!(kind_of(&7), "");
+    }
 }
