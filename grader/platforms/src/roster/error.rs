@@ -101,15 +101,34 @@ pub enum RosterError {
     },
 }
 
+/// Quotes the first few headers that are not empty, and counts the rest.
 fn quoted(headers: &[String]) -> String {
+    const MAX_LISTED: usize = 12;
     let names: Vec<String> = headers
         .iter()
         .filter(|name| !name.is_empty())
-        .take(12)
         .map(|name| format!("`{}`", excerpt(name)))
         .collect();
     match names.len() {
         0 => "without names".to_owned(),
-        _ => names.join(", "),
+        1..=MAX_LISTED => names.join(", "),
+        count => format!(
+            "{} and {} more",
+            names[..MAX_LISTED].join(", "),
+            count - MAX_LISTED
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::quoted;
+
+    #[test]
+    fn a_long_list_of_columns_says_how_many_are_left_out() {
+        let headers: Vec<String> = ('a'..='o').map(String::from).collect();
+        let twelve = "`a`, `b`, `c`, `d`, `e`, `f`, `g`, `h`, `i`, `j`, `k`, `l`";
+        assert_eq!(quoted(&headers[..12]), twelve);
+        assert_eq!(quoted(&headers), format!("{twelve} and 3 more"));
     }
 }
