@@ -16,6 +16,7 @@ use crate::mutant::{self, Fit};
 use crate::simulation::{Workspace, patches};
 pub use open::OpenQuestion;
 pub use oral::Place;
+use runs::Run;
 pub use runs::{Case, reaction};
 pub use scope::Scope;
 
@@ -40,9 +41,22 @@ pub struct Topic {
     pub narration: Narration,
     /// Runs in which the story's mutant takes a step that is not allowed.
     pub breaches: Vec<Case>,
-    /// Runs with a similar step in which the mistake does not show. Without them, "it refuses"
-    /// would always be right.
+    /// Runs in which the mutant handles a similar event correctly. Without them, a student could
+    /// score by always answering that the node rejects the message.
     pub near_misses: Vec<Case>,
+}
+
+/// A mutant or a correct variant.
+struct Patch {
+    fit: Fit,
+    /// The number that selects it in the shared binary, or `None` if it needs a binary of its own.
+    number: Option<u32>,
+}
+
+impl Patch {
+    fn new(fit: Fit) -> Self {
+        Self { fit, number: None }
+    }
 }
 
 impl Pool {
@@ -55,25 +69,27 @@ impl Pool {
         let complete = exercise.reference()?;
         let reference = complete.without_tests();
         let variants = patches::fit_variants(exercise, &complete)?;
+        let mut variants: Vec<Patch> = variants.into_iter().map(Patch::new).collect();
         let mut mutants = BTreeMap::new();
         for (story, name) in patches::mutant_names(exercise)? {
-            mutants.insert(story, patches::fit_mutant(exercise, &name, &complete)?);
+            let fit = patches::fit_mutant(exercise, &name, &complete)?;
+            mutants.insert(story, Patch::new(fit));
         }
 
         // Build one simulation with all versions that can share a binary.
         let foldable = mutants
-            .values()
-            .chain(&variants)
-            .filter(|fit| fit.is_body_only());
-        let folded: Vec<(u32, &Fit)> = (1..).zip(foldable).collect();
+            .values_mut()
+            .chain(&mut variants)
+            .filter(|patch| patch.fit.is_body_only());
+        let mut folded = Vec::new();
+        for (number, patch) in (1..).zip(foldable) {
+            patch.number = Some(number);
+            folded.push((number, &patch.fit));
+        }
         let workspace = Workspace::open(exercise, &course.work_folder())?
             .fold(|selector| mutant::fold(&reference, &folded, selector))?;
-        let version = |fit: &Fit| {
-            let number = folded
-                .iter()
-                .find(|(_, other)| std::ptr::eq(*other, fit))
-                .map(|(number, _)| *number);
-            workspace.version(number, &mutant::splice(&reference, fit))
+        let version = |patch: &Patch| {
+            workspace.version(patch.number, &mutant::splice(&reference, &patch.fit))
         };
 
         // Vary the stories, and trace every variation on the correct versions.
@@ -83,9 +99,14 @@ impl Pool {
             .iter()
             .flat_map(|(_, scripts)| scripts.clone())
             .collect();
-        let mut correct = vec![workspace.reference().trace(&scripts)?.into_iter()];
+        let traces = workspace.reference().trace(&scripts)?;
+        let mut correct_by_script: Vec<Vec<Trace>> =
+            traces.into_iter().map(|trace| vec![trace]).collect();
         for variant in &variants {
-            correct.push(version(variant)?.trace(&scripts)?.into_iter());
+            let traces = version(variant)?.trace(&scripts)?;
+            for (correct, trace) in correct_by_script.iter_mut().zip(traces) {
+                correct.push(trace);
+            }
         }
 
         // Trace each story's variations on its mutant, and keep those that make fair questions.
@@ -94,31 +115,29 @@ impl Pool {
             ..Self::default()
         };
         for (narration, scripts) in variations.stories {
-            let fit = mutants.get(&narration.name);
-            let fit = fit.ok_or_else(|| {
+            let patch = mutants.get(&narration.name).ok_or_else(|| {
                 format!(
                     "{} lacks the story `{}`",
                     mutant::STORIES_FILE,
                     narration.name
                 )
             })?;
-            let with_correct = |wrong: Trace| {
-                (
-                    wrong,
-                    correct.iter_mut().filter_map(Iterator::next).collect(),
-                )
-            };
-            let traces = version(fit)?.trace(&scripts)?.into_iter().map(with_correct);
-            let (breaches, near_misses) = runs::select(traces.collect());
+            let runs: Vec<Run> = version(patch)?
+                .trace(&scripts)?
+                .into_iter()
+                .zip(correct_by_script.drain(..scripts.len()))
+                .map(|(mutant, correct)| Run { mutant, correct })
+                .collect();
+            let selection = runs::select(&runs);
             pool.landmarks.push(oral::Landmark::new(
                 &narration,
                 &reference.texts(),
-                &mutant::splice(&reference, fit),
+                &mutant::splice(&reference, &patch.fit),
             ));
             pool.topics.push(Topic {
                 narration,
-                breaches,
-                near_misses,
+                breaches: selection.breaches,
+                near_misses: selection.near_misses,
             });
         }
         let lesson = exercise.folder.join(crate::lesson::FILE);

@@ -1,9 +1,11 @@
 //! Decides which runs make a fair question.
 //!
-//! A step is not wrong merely because the reference takes another. It counts as wrong only if the
-//! mutant goes on to break a guarantee, all correct versions pass the same script, none of them
-//! takes that step, and it differs from the reference's in the same respects as in the story that
-//! an author has written.
+//! A mutant's step is not wrong merely because the reference takes another. It counts as wrong only
+//! if all of these hold:
+//!
+//! - The mutant goes on to break a guarantee.
+//! - All correct versions pass the same script, and none of them takes that step.
+//! - The step differs from the reference's in the same aspects as it does in the original story.
 
 use std::collections::BTreeSet;
 
@@ -21,6 +23,22 @@ pub struct Case {
     pub allowed: Vec<String>,
     /// What the mutant does instead; none if it acts correctly here.
     pub forbidden: Option<String>,
+}
+
+/// The traces of one script on a mutant and on the correct versions.
+pub(super) struct Run {
+    pub(super) mutant: Trace,
+    /// The reference's trace, followed by those of the correct variants.
+    pub(super) correct: Vec<Trace>,
+}
+
+/// The cases that make fair questions about one story.
+#[derive(Default)]
+pub(super) struct Selection {
+    /// The cases in which the mutant takes a wrong step.
+    pub(super) breaches: Vec<Case>,
+    /// The cases in which the mutant handles a similar event correctly.
+    pub(super) near_misses: Vec<Case>,
 }
 
 /// Describes what a step changes and sends.
@@ -74,13 +92,27 @@ enum Difference<'a> {
     Fact { node: usize, name: &'a str },
 }
 
+/// What a [`Difference`] is about, regardless of the node.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Aspect<'a> {
+    SentMessages,
+    Fact(&'a str),
+}
+
 impl<'a> Difference<'a> {
-    fn fact_name(&self) -> Option<&'a str> {
+    fn aspect(&self) -> Aspect<'a> {
         match self {
-            Self::SentMessages => None,
-            Self::Fact { name, .. } => Some(name),
+            Self::SentMessages => Aspect::SentMessages,
+            Self::Fact { name, .. } => Aspect::Fact(name),
         }
     }
+}
+
+/// A step of a mutant that is provably wrong.
+struct WrongStep<'a> {
+    index: usize,
+    /// The aspects in which its result differs from the reference's.
+    aspects: BTreeSet<Aspect<'a>>,
 }
 
 fn differences<'a>(
@@ -155,6 +187,7 @@ fn case_at(wrong: &Trace, step: usize, correct: &[Trace]) -> Case {
             allowed.push(text);
         }
     }
+    // Reactions are compared as text, because students cannot tell apart two that read the same.
     let forbidden = Some(reaction(wrong, step)).filter(|text| !allowed.contains(text));
     Case {
         trace: wrong.clone(),
@@ -164,62 +197,70 @@ fn case_at(wrong: &Trace, step: usize, correct: &[Trace]) -> Case {
     }
 }
 
-/// Returns the index of a run's provably wrong step, and the aspects in which its result is wrong.
-fn wrong_step<'a>(
-    wrong: &'a Trace,
-    correct: &[Trace],
-) -> Option<(usize, BTreeSet<Option<&'a str>>)> {
-    let step = first_difference(wrong, &correct[0])?;
-    let deviations = differences(wrong, step, &correct[0], step);
+/// Returns the step at which the mutant departs from the reference, if it is provably wrong.
+fn wrong_step(run: &Run) -> Option<WrongStep<'_>> {
+    let mutant = &run.mutant;
+    let reference = &run.correct[0];
+    let step = first_difference(mutant, reference)?;
+    let deviations = differences(mutant, step, reference, step);
     let does_the_same = |variant: &Trace| {
-        counterparts(wrong, step, variant)
-            .any(|index| differences(wrong, step, variant, index).is_disjoint(&deviations))
+        counterparts(mutant, step, variant)
+            .any(|index| differences(mutant, step, variant, index).is_disjoint(&deviations))
     };
-    let is_proven = wrong
+    let is_proven = mutant
         .finding
         .as_ref()
         .is_some_and(Finding::is_broken_guarantee)
-        && wrong.steps[step].event == correct[0].steps[step].event
-        && correct
+        && mutant.steps[step].event == reference.steps[step].event
+        && run
+            .correct
             .iter()
             .all(|trace| trace.finding.is_none() && !does_the_same(trace));
-    is_proven.then(|| (step, deviations.iter().map(Difference::fact_name).collect()))
+    is_proven.then(|| WrongStep {
+        index: step,
+        aspects: deviations.iter().map(Difference::aspect).collect(),
+    })
 }
 
-/// The breaches and the near misses among `runs`. Each is the mutant's trace with those of the
-/// correct versions, the reference first. The first run is the story unchanged.
-pub(super) fn select(runs: Vec<(Trace, Vec<Trace>)>) -> (Vec<Case>, Vec<Case>) {
-    let mut breaches = Vec::new();
-    let mut near_misses = Vec::new();
-    let (story, correct) = &runs[0];
-    let Some((decisive, expected)) = wrong_step(story, correct) else {
-        return (breaches, near_misses);
+/// Picks the runs that make fair questions. The first of `runs` must be the original story, and the
+/// others its variations.
+pub(super) fn select(runs: &[Run]) -> Selection {
+    let mut selection = Selection::default();
+    let Some(decisive) = wrong_step(&runs[0]) else {
+        return selection;
     };
-    for (wrong, correct) in &runs[1..] {
-        let is_alike = |step: &usize| {
-            event_kind(&wrong.steps[*step].event) == event_kind(&story.steps[decisive].event)
-        };
-        if wrong.steps == correct[0].steps {
-            // Look from shortly before the story's decisive step, but skip the first two steps.
-            let first = decisive.saturating_sub(2).max(2);
-            if let Some(step) = (first..wrong.steps.len()).find(is_alike) {
-                near_misses.push(case_at(wrong, step, correct));
+    let story = &runs[0].mutant;
+    let decisive_kind = event_kind(&story.steps[decisive.index].event);
+
+    for run in &runs[1..] {
+        let Run { mutant, correct } = run;
+        let is_alike = |step: &usize| event_kind(&mutant.steps[*step].event) == decisive_kind;
+        if mutant.steps == correct[0].steps {
+            // The mistake does not show in this run, so ask about an event of the decisive kind.
+            // It may come up to two steps earlier than in the story, but not before the third step.
+            let first = decisive.index.saturating_sub(2).max(2);
+            if let Some(step) = (first..mutant.steps.len()).find(is_alike) {
+                selection.near_misses.push(case_at(mutant, step, correct));
             }
-        } else if let Some((step, deviations)) = wrong_step(wrong, correct)
-            && deviations == expected
-            && is_alike(&step)
+        } else if let Some(wrong) = wrong_step(run)
+            && wrong.aspects == decisive.aspects
+            && is_alike(&wrong.index)
             // Students know the story itself from the lesson.
-            && wrong.steps[..=step] != story.steps[..=decisive]
+            && mutant.steps[..=wrong.index] != story.steps[..=decisive.index]
         {
-            breaches.push(case_at(wrong, step, correct));
+            selection
+                .breaches
+                .push(case_at(mutant, wrong.index, correct));
         }
     }
-    (breaches, near_misses)
+    selection
 }
 
 #[cfg(test)]
 mod tests {
     use spacetime::story::{Event, Finding, Node, Step, Trace};
+
+    use super::{Run, select};
 
     /// Builds a trace in which a voter is asked by each candidate in turn, and sends these replies.
     fn run(replies: &[(&str, &str)], is_broken: bool) -> Trace {
@@ -240,15 +281,15 @@ mod tests {
     fn a_step_is_forbidden_only_if_it_does_harm_and_no_correct_variant_takes_it() {
         let second = |event, reply, is_broken| run(&[("ask a", "yes"), (event, reply)], is_broken);
         let breaches = |event, does_harm, variant| {
-            let story = (
-                second("ask b", "yes", true),
-                vec![second("ask b", "no", false)],
-            );
-            let varied = (
-                second(event, "yes", does_harm),
-                vec![second(event, "no", false), variant],
-            );
-            super::select(vec![story, varied]).0
+            let story = Run {
+                mutant: second("ask b", "yes", true),
+                correct: vec![second("ask b", "no", false)],
+            };
+            let varied = Run {
+                mutant: second(event, "yes", does_harm),
+                correct: vec![second(event, "no", false), variant],
+            };
+            select(&[story, varied]).breaches
         };
         let polite = || second("ask c", "sorry", false);
         let case = &breaches("ask c", true, polite())[0];
