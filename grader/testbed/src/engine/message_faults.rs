@@ -1,6 +1,7 @@
 //! Applies the planned faults that strike messages.
 
 use std::fmt::Debug;
+use std::time::Duration;
 
 use super::{Engine, Phase, PlanEntry, Sent};
 use crate::faults::category;
@@ -13,6 +14,23 @@ use crate::time::{Time, micros};
 
 /// The messages of a burst arrive within this many microseconds.
 const BURST_US: u64 = 4_000;
+
+/// Identifies a message by when it is sent, and by how many were sent before it at that instant.
+///
+/// Beyond 4,096 messages at one instant, ids may repeat. Such messages can then share a random
+/// draw, but the run stays deterministic.
+fn message_id(sent_at: Time, earlier_sends: u64) -> u64 {
+    sent_at.micros() << 12 | earlier_sends
+}
+
+/// Returns the key of the random draws with which a fault decides about the messages on `link`.
+///
+/// Keys are distinct for node ids below 65,536 and faults that begin within 2^32 microseconds, or
+/// about 71 minutes. Beyond that, two faults or links may share their draws.
+fn strike_key(fault_begins: Duration, link: (NodeId, NodeId)) -> u64 {
+    let (from, to) = link;
+    micros(fault_begins) << 32 | from << 16 | to
+}
 
 impl Engine {
     /// Applies the active message faults of the `allowed` kinds to a message, and returns what
@@ -41,7 +59,7 @@ impl Engine {
             self.last_sent_at = self.now;
             self.earlier_sends = 0;
         }
-        let message_id = self.now.micros() << 12 | self.earlier_sends;
+        let message_id = message_id(self.now, self.earlier_sends);
 
         self.aim_faults(link);
         for index in 0..self.plan.len() {
@@ -56,7 +74,7 @@ impl Engine {
             };
 
             // Decide whether this fault affects the message.
-            let key = micros(planned.begins) << 32 | link.0 << 16 | link.1;
+            let key = strike_key(planned.begins, link);
             let bits = self.draws.at(Purpose::Strike, key, message_id);
             if !allowed.contains(&kind) || !fault.strikes(link, bits) {
                 continue;
@@ -107,7 +125,8 @@ impl Engine {
         Sent::Underway { tag, at, copy_at }
     }
 
-    /// Begins the faults that are aimed at the message that is now sent on `link`.
+    /// Counts a message on `link` for each fault that is waiting for its target. If this message is
+    /// the target, the fault begins now, and the trace is updated with its time and route.
     fn aim_faults(&mut self, link: (NodeId, NodeId)) {
         for PlanEntry {
             fault: planned,
@@ -127,7 +146,7 @@ impl Engine {
         }
     }
 
-    /// Whether a fault loses what `node` now sends to a client.
+    /// Returns whether an active fault would drop a response that `node` sends to a client now.
     pub(crate) fn loses_responses(&self, node: NodeId) -> bool {
         self.plan
             .iter()
