@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use grader::course::Course;
+use grader::rules::outline::{Outline, Plan};
 
 use super::{Exact, Excuse, Scheme, WrittenGroup};
 
-/// A validated scheme whose groups list all of their items.
+/// How much each group and each item counts towards the final mark, according to a valid scheme.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Weighting<'a> {
@@ -55,33 +56,47 @@ pub(super) struct Curriculum<'a> {
 impl<'a> Curriculum<'a> {
     fn from_course(course: &'a Course) -> Self {
         let outline = course.outline();
-        let plan = |name: &'a str| {
-            // `core` has no calendar, so it takes the weeks of the other plans.
-            let has_weeks = outline.plans.iter().any(|plan| plan.name == name);
-            let weeks = |exercise: &str| {
-                let plans = outline.plans.iter();
-                let plans = plans.filter(|plan| plan.name == name || !has_weeks);
-                let counts = plans.map(|plan| {
-                    let weeks = plan.weeks.iter();
-                    weeks
-                        .filter(|week| week.exercises.iter().any(|name| name == exercise))
-                        .count()
-                });
-                counts.max().unwrap_or_default().max(1)
-            };
-            let exercises = outline.exercises_of(name).into_iter().flatten();
-            (
-                name,
-                exercises
-                    .map(|exercise| (exercise, weeks(exercise)))
-                    .collect(),
-            )
-        };
+        let plans = outline
+            .plan_names()
+            .into_iter()
+            .map(|name| (name, exercises_with_weeks(outline, name)))
+            .collect();
         Self {
             exercises: course.written(),
-            plans: outline.plan_names().into_iter().map(plan).collect(),
+            plans,
         }
     }
+}
+
+/// Lists the exercises of the plan with this `name`, each with the number of weeks that it takes.
+fn exercises_with_weeks<'a>(outline: &'a Outline, name: &str) -> Vec<(&'a str, usize)> {
+    let mut calendars: Vec<&Plan> = outline
+        .plans
+        .iter()
+        .filter(|plan| plan.name == name)
+        .collect();
+    // `core` has no calendar, so each exercise takes as long as it does at most in the other plans.
+    if calendars.is_empty() {
+        calendars.extend(&outline.plans);
+    }
+
+    let mut exercises = Vec::new();
+    for exercise in outline.exercises_of(name).unwrap_or_default() {
+        let weeks = calendars
+            .iter()
+            .map(|plan| count_weeks(plan, exercise))
+            .max();
+        exercises.push((exercise, weeks.unwrap_or_default().max(1)));
+    }
+    exercises
+}
+
+/// Counts the weeks of `plan` in which students work on `exercise`.
+fn count_weeks(plan: &Plan, exercise: &str) -> usize {
+    plan.weeks
+        .iter()
+        .filter(|week| week.exercises.iter().any(|name| name == exercise))
+        .count()
 }
 
 impl Scheme {
@@ -204,58 +219,42 @@ impl Scheme {
         let name = name.ok_or("a group has no name; add one, such as `name = \"labs\"`")?;
         let to_error = |text: String| format!("the group `{name}` {text}");
         let items = self.items(written, curriculum).map_err(to_error)?;
-
-        let count = items.len();
-        let dropped = match (written.best, written.drop_lowest) {
-            _ if count == 0 => Err("is empty; give it `items` or a `plan`".to_owned()),
-            (Some(_), Some(_)) => Err("has both `best` and `drop-lowest`; keep one".to_owned()),
-            (Some(best), _) if !(1..=count).contains(&best) => Err(format!(
-                "has `best = {best}`, but that must be from 1 to the number of its items, {count}"
-            )),
-            (_, Some(dropped)) if dropped >= count => Err(format!(
-                "has `drop-lowest = {dropped}`, but that must be less than the number of its \
-                 items, {count}"
-            )),
-            (Some(best), _) => Ok(count - best),
-            (_, dropped) => Ok(dropped.unwrap_or_default()),
-        };
-
-        if written.bonus && written.weight.as_ref().is_none_or(Exact::is_zero) {
-            return Err(to_error(
-                "is a bonus without a `weight`; set `weight` to the percentage that it can add \
-                 to the mark"
-                    .to_owned(),
-            ));
-        }
-        match &written.at_least {
-            Some(_) if written.bonus => {
-                return Err(to_error(
-                    "is a bonus, which cannot be required; remove `at-least`".to_owned(),
-                ));
-            }
-            Some(_) if self.letters.is_empty() => {
-                return Err(to_error(
-                    "has `at-least`, which gives students below it the lowest letter, but no \
-                     letters are defined; add `letters` to [final]"
-                        .to_owned(),
-                ));
-            }
-            Some(least) if *least > Exact::hundred() => {
-                return Err(to_error(format!(
-                    "has `at-least = {least}`; write a percentage of at most 100"
-                )));
-            }
-            _ => {}
-        }
+        self.check_bonus_and_hurdle(written).map_err(to_error)?;
+        let dropped = count_dropped(written, items.len()).map_err(to_error)?;
 
         Ok(Group {
             name: name.clone(),
             weight: written.weight.clone().unwrap_or_else(|| 1.into()),
             items,
-            dropped: dropped.map_err(to_error)?,
+            dropped,
             at_least: written.at_least.clone(),
             is_bonus: written.bonus,
         })
+    }
+
+    /// Checks a group's `bonus` and `at-least`. The caller prefixes an error with the group's name.
+    fn check_bonus_and_hurdle(&self, written: &WrittenGroup) -> Result<(), String> {
+        if written.bonus && written.weight.as_ref().is_none_or(Exact::is_zero) {
+            return Err(
+                "is a bonus without a `weight`; set `weight` to the percentage that it can add \
+                 to the mark"
+                    .to_owned(),
+            );
+        }
+        match &written.at_least {
+            Some(_) if written.bonus => {
+                Err("is a bonus, which cannot be required; remove `at-least`".to_owned())
+            }
+            Some(_) if self.letters.is_empty() => Err(
+                "has `at-least`, which gives students below it the lowest letter, but no \
+                 letters are defined; add `letters` to [final]"
+                    .to_owned(),
+            ),
+            Some(least) if *least > Exact::hundred() => Err(format!(
+                "has `at-least = {least}`; write a percentage of at most 100"
+            )),
+            _ => Ok(()),
+        }
     }
 
     /// Lists a group's items with their weights. The caller prefixes an error with the group's
@@ -379,6 +378,24 @@ impl Group {
     #[must_use]
     pub fn is_named_after_its_only_item(&self) -> bool {
         matches!(&self.items[..], [only] if only.name == self.name)
+    }
+}
+
+/// Returns how many of a group's `count` items are dropped. The caller prefixes an error with the
+/// group's name.
+fn count_dropped(written: &WrittenGroup, count: usize) -> Result<usize, String> {
+    match (written.best, written.drop_lowest) {
+        _ if count == 0 => Err("is empty; give it `items` or a `plan`".to_owned()),
+        (Some(_), Some(_)) => Err("has both `best` and `drop-lowest`; keep one".to_owned()),
+        (Some(best), _) if !(1..=count).contains(&best) => Err(format!(
+            "has `best = {best}`, but that must be from 1 to the number of its items, {count}"
+        )),
+        (_, Some(dropped)) if dropped >= count => Err(format!(
+            "has `drop-lowest = {dropped}`, but that must be less than the number of its \
+             items, {count}"
+        )),
+        (Some(best), _) => Ok(count - best),
+        (_, dropped) => Ok(dropped.unwrap_or_default()),
     }
 }
 
