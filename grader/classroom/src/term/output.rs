@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use gradebook::scheme::{Exact, Score};
+use gradebook::scheme::{self, Exact, Item, Score, Weighting};
 use platforms::grades::{self, Assignment, Filled, Flavour, Grade, Note, Records, Value};
 use platforms::person::IdKind;
 use platforms::table::Table;
@@ -12,7 +12,7 @@ use super::{Row, Term, TermError, Topic};
 use crate::page::stats::median;
 use crate::settings;
 use crate::summary::{Group, attention, display_name};
-use crate::tables::{IDS, identity_cells};
+use crate::tables::IDS;
 use crate::upload::{Overwrite, saved_at};
 
 const PLATFORM_MARK: &str = "platform mark";
@@ -30,6 +30,79 @@ impl Row {
     }
 }
 
+/// A column of the table of final marks.
+enum Column<'a> {
+    Name,
+    Id {
+        header: &'static str,
+        kind: IdKind,
+    },
+    Mark,
+    Letter,
+    MarkSoFar,
+    Explanation,
+    /// The percentage in the group that has this index in [`Weighting::groups`].
+    Group(usize),
+    Item(&'a scheme::Group, &'a Item),
+    PlatformMark,
+}
+
+impl Column<'_> {
+    fn header(&self, weighting: &Weighting<'_>) -> String {
+        match *self {
+            Self::Name => "name".to_owned(),
+            Self::Id { header, .. } => header.to_owned(),
+            Self::Mark => "mark".to_owned(),
+            Self::Letter => "letter".to_owned(),
+            Self::MarkSoFar => "so far".to_owned(),
+            Self::Explanation => "explanation".to_owned(),
+            Self::Group(index) => format!("{} (%)", weighting.groups[index].name),
+            Self::Item(_, item) => {
+                let column = weighting.scheme.columns.get(&item.name);
+                let maximum = column.map_or_else(Exact::hundred, |column| column.maximum.clone());
+                format!("{} (of {maximum})", item.name)
+            }
+            Self::PlatformMark => PLATFORM_MARK.to_owned(),
+        }
+    }
+
+    fn value(&self, row: &Row, weighting: &Weighting<'_>) -> Value {
+        let person = &row.student.person;
+        match *self {
+            Self::Name => person.name.as_str().into(),
+            Self::Id { kind, .. } => person.id(kind).map(|id| id.text.clone()).into(),
+            Self::Mark => row.final_mark().into(),
+            Self::Letter => row.mark.letter.clone().into(),
+            Self::MarkSoFar => row.mark.rounded.as_ref().map(Exact::to_f64).into(),
+            Self::Explanation => explain(row, weighting).into(),
+            Self::Group(index) => {
+                let group = &weighting.groups[index];
+                let percent = row.mark.groups[index].percent.as_ref();
+                percent.map(|percent| number_in(group, percent)).into()
+            }
+            Self::Item(group, item) => {
+                let cell = &row.cells[&item.name];
+                match &cell.score {
+                    Score::Earned(percent) | Score::Provisional(percent) => {
+                        number_in(group, cell.points.as_ref().unwrap_or(percent)).into()
+                    }
+                    score => word(score).into(),
+                }
+            }
+            Self::PlatformMark => row.platform_mark().into(),
+        }
+    }
+}
+
+/// Converts a result in `group` to the number that the table shows.
+fn number_in(group: &scheme::Group, result: &Exact) -> f64 {
+    match group.at_least {
+        // Rounded to the nearest, a result below the hurdle could be shown as reaching it.
+        Some(_) => result.to_hundredths().to_f64(),
+        None => result.to_f64(),
+    }
+}
+
 impl Term<'_> {
     /// The name under which the gradebook keeps the [`Records`] of [`fill`](Self::fill). No package
     /// can have it.
@@ -39,73 +112,39 @@ impl Term<'_> {
     #[must_use]
     pub fn csv(&self, flavour: Flavour) -> Vec<u8> {
         let weighting = &self.weighting;
-        let scheme = self.weighting.scheme;
-        let has_letters = !scheme.letters.is_empty();
-        let is_open = !self.is_complete();
-        let fixed = ["name"]
-            .into_iter()
-            .chain(IDS.map(|(name, _)| name))
-            .chain(["mark"]);
-        let fixed = fixed
-            .chain(has_letters.then_some("letter"))
-            .chain(is_open.then_some("so far"));
-        let mut columns: Vec<String> = fixed.chain(["explanation"]).map(str::to_owned).collect();
-        for group in &weighting.groups {
-            columns.push(format!("{} (%)", group.name));
-            columns.extend(group.items.iter().map(|item| {
-                let maximum = scheme
-                    .columns
-                    .get(&item.name)
-                    .map(|column| column.maximum.clone());
-                format!(
-                    "{} (of {})",
-                    item.name,
-                    maximum.unwrap_or_else(Exact::hundred)
-                )
-            }));
-        }
-        let has_hurdle = weighting
-            .groups
+        let columns = self.table_columns();
+        let headers: Vec<String> = columns
             .iter()
-            .any(|group| group.at_least.is_some());
-        if has_hurdle {
-            columns.push(PLATFORM_MARK.to_owned());
-        }
+            .map(|column| column.header(weighting))
+            .collect();
+        let rows = self
+            .rows
+            .iter()
+            .map(|row| columns.iter().map(|column| column.value(row, weighting)));
+        grades::csv(&headers, rows, flavour)
+    }
 
-        let rows = self.rows.iter().map(|row| {
-            let mut values = identity_cells(&row.student.person);
-            values.push(row.final_mark().into());
-            if has_letters {
-                values.push(row.mark.letter.clone().into());
-            }
-            if is_open {
-                values.push(row.mark.rounded.as_ref().map(Exact::to_f64).into());
-            }
-            values.push(explain(row, weighting).into());
-            for (group, result) in weighting.groups.iter().zip(&row.mark.groups) {
-                let number = |number: Option<&Exact>| match group.at_least {
-                    // Rounded to the nearest, a result below the hurdle could be shown as reaching
-                    // it.
-                    Some(_) => Value::from(number.map(|number| number.to_hundredths().to_f64())),
-                    None => Value::from(number.map(Exact::to_f64)),
-                };
-                values.push(number(result.percent.as_ref()));
-                values.extend(group.items.iter().map(|item| {
-                    let cell = &row.cells[&item.name];
-                    match &cell.score {
-                        Score::Earned(percent) | Score::Provisional(percent) => {
-                            number(cell.points.as_ref().or(Some(percent)))
-                        }
-                        score => word(score).into(),
-                    }
-                }));
-            }
-            if has_hurdle {
-                values.push(row.platform_mark().into());
-            }
-            values
-        });
-        grades::csv(&columns, rows, flavour)
+    fn table_columns(&self) -> Vec<Column<'_>> {
+        let mut columns = vec![Column::Name];
+        columns.extend(IDS.map(|(header, kind)| Column::Id { header, kind }));
+        columns.push(Column::Mark);
+        if !self.weighting.scheme.letters.is_empty() {
+            columns.push(Column::Letter);
+        }
+        if !self.is_complete() {
+            columns.push(Column::MarkSoFar);
+        }
+        columns.push(Column::Explanation);
+
+        let groups = &self.weighting.groups;
+        for (index, group) in groups.iter().enumerate() {
+            columns.push(Column::Group(index));
+            columns.extend(group.items.iter().map(|item| Column::Item(group, item)));
+        }
+        if groups.iter().any(|group| group.at_least.is_some()) {
+            columns.push(Column::PlatformMark);
+        }
+        columns
     }
 
     /// Returns warnings about importing the [table](Self::csv) into a platform.
@@ -136,8 +175,8 @@ impl Term<'_> {
             };
             notes.push(Note {
                 text: format!(
-                    "These students have no email address, so Moodle cannot import the \
-                               table by `email`; {remedy}"
+                    "These students have no email address, so Moodle cannot import the table by \
+                     `email`; {remedy}"
                 ),
                 people: lacking,
             });
