@@ -15,6 +15,8 @@ use rules::source::Files;
 
 /// The front page's template. It replaces mdBook's `index.html`, a copy of the first chapter.
 const TEMPLATE: &str = "front.html";
+/// The template's placeholder for the address of the lectures' page.
+const LECTURES_LINK: &str = "{{lectures}}";
 /// The topic and the one-sentence summary of each exercise in the gallery.
 const CARDS: &str = "gallery.json";
 /// For each exercise, a frame of its playground. `docs/images/record.mjs` writes this file and the
@@ -48,10 +50,9 @@ pub(super) fn files(
         return Ok(None);
     }
     let template = read(&folder.join(TEMPLATE))?;
-    let is_shown =
-        |unit: &&Unit| template.contains(&format!("data-playground=\"{}\"", unit.name()));
     let running = units.iter().filter(|unit| unit.live_hunts.is_some());
-    let (shown, others): (Vec<&Unit>, Vec<&Unit>) = running.partition(is_shown);
+    let (shown, others): (Vec<&Unit>, Vec<&Unit>) =
+        running.partition(|unit| shows_playground(&template, unit));
     if shown.is_empty() {
         return Ok(None);
     }
@@ -69,13 +70,13 @@ pub(super) fn files(
         format!("{}/", url.trim_end_matches('/'))
     });
 
-    // A course without decks has no page for such a link to lead to.
-    let template: String = template
-        .split_inclusive('\n')
-        .filter(|line| has_lectures || !line.contains("{{lectures}}"))
-        .collect();
+    let template = if has_lectures {
+        template
+    } else {
+        without_lectures_link(&template)
+    };
     let page = repository::fill(&template)
-        .replace("{{lectures}}", "lectures.html")
+        .replace(LECTURES_LINK, "lectures.html")
         .replace("{{gallery}}", &cards.collect::<String>())
         .replace("{{address}}", &escape_html(&address))
         .replace("{{title}}", &escape_html(title));
@@ -89,6 +90,21 @@ pub(super) fn files(
             format!("startFrontPage({frames});\n"),
         ),
     ])))
+}
+
+/// Returns whether `template` embeds the playground of `unit`. A course chooses the exercise of its
+/// front page with the attribute `data-playground`, which the page's script reads too.
+fn shows_playground(template: &str, unit: &Unit) -> bool {
+    template.contains(&format!("data-playground=\"{}\"", unit.name()))
+}
+
+/// Removes the link to the lectures, for a course that has none. The link must be on a line of its
+/// own, because the whole line is removed.
+fn without_lectures_link(template: &str) -> String {
+    template
+        .split_inclusive('\n')
+        .filter(|line| !line.contains(LECTURES_LINK))
+        .collect()
 }
 
 fn card(unit: &Unit, texts: Option<&[String; 2]>, has_picture: bool) -> String {

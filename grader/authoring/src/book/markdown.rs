@@ -10,8 +10,14 @@ use crate::chapter::DRAWINGS;
 use crate::lesson;
 use crate::markdown::{label, plain, replaced};
 use rules::outline::Chapter;
+use starter::handout::SECTIONS;
 
-/// The pages that exist only in the book, each after the link that stands for it in the checkout.
+/// The title of a handout's second section, which tells anecdotes.
+const ANECDOTES_HEADING: &str = SECTIONS[1].1;
+/// The heading under which a handout shows its prototype.
+const PROTOTYPE_HEADING: &str = "Prototype";
+
+/// Maps links in the checkout to the pages that the book generates in place of their targets.
 const GENERATED_PAGES: [(&str, &str); 2] = [
     ("../../README.md#the-course", "path.md"),
     ("concepts.json", "concepts.md"),
@@ -119,7 +125,7 @@ pub(super) fn with_section_links(text: &str, unit: &Unit) -> String {
         let source = &text[place.clone()];
         match event {
             // In that section, such numbers are versions of other software.
-            Event::Start(Tag::Heading { .. }) => is_anecdote = source.contains("Did you know?"),
+            Event::Start(Tag::Heading { .. }) => is_anecdote = source.contains(ANECDOTES_HEADING),
             Event::Text(_) if !is_anecdote => {
                 for (offset, _) in source.match_indices("1.") {
                     let start = place.start + offset;
@@ -173,7 +179,7 @@ pub(super) fn with_folded_prototype(text: &str) -> String {
     for (event, place) in linkable(text) {
         let source = &text[place.clone()];
         match event {
-            Event::Start(Tag::Heading { .. }) => is_prototype = source.contains("Prototype"),
+            Event::Start(Tag::Heading { .. }) => is_prototype = source.contains(PROTOTYPE_HEADING),
             Event::Start(Tag::CodeBlock(_)) if is_prototype && source.starts_with("```rust") => {
                 let lines = source.lines().count().saturating_sub(2);
                 let summary = format!("<summary>Types and signatures ({lines} lines)</summary>");

@@ -82,7 +82,12 @@ fn address(target: &str, course: &Course, units: &[Unit]) -> Option<String> {
     }
     let (file, anchor) = target.split_at(target.find('#').unwrap_or(target.len()));
     let path = markdown::plain(&course.root().join(FOLDER).join(file));
-    Some(page_of(&path, units)?.replace(".md", ".html") + anchor)
+    let page = page_of(&path, units)?;
+    // mdBook does not rewrite the links in a deck, so they must name the rendered page.
+    Some(match page.strip_suffix(".md") {
+        Some(name) => format!("{name}.html{anchor}"),
+        None => format!("{page}{anchor}"),
+    })
 }
 
 fn split(text: &str) -> Vec<Slide> {
