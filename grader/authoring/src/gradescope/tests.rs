@@ -83,7 +83,8 @@ fn unpack(course: &Course, exercise: &str, settings: &Settings, to: &Path) -> Pa
     archive.summary(course)
 }
 
-/// Finds all members, their targets and their dependencies in the course.
+/// Cargo's arguments for loading the manifests of all workspace members, without resolving the
+/// dependencies from registries.
 const LOAD: &[&str] = &["metadata", "--no-deps", "--format-version=1"];
 /// Cargo's arguments for resolving all dependencies, including those from registries, without
 /// changing the lock file.

@@ -163,8 +163,9 @@ fn lines_of_the_log_with_the_same_time_do_not_replace_each_other() {
         .expect(0, &["graded 100 ", "quiz 1/1"]);
 }
 
-/// A student has used each version in turn, and the journal supersedes a result of each. Never
-/// change the files.
+/// The fixtures are the files of a student who has used all three formats in turn. The journal,
+/// which is the newest, supersedes results in both older files. Never edit the fixtures, because
+/// they stand for files that students already have.
 #[test]
 fn the_files_of_all_versions_open_together() {
     let workspace = Workspace::new();

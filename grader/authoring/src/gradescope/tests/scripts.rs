@@ -11,8 +11,10 @@ use super::write;
 const SETUP: &str = include_str!("../setup.sh");
 const RUN: &str = include_str!("../run_autograder");
 
-/// Writes a bash script. Another process does it: a child that a parallel test starts meanwhile
-/// would keep the file open, and it could not be executed.
+/// Writes an executable bash script.
+///
+/// A child process writes the file. If this process opened it, a child that another test forks at
+/// that moment would inherit the descriptor, and running the script would fail with `ETXTBSY`.
 pub(super) fn write_program(path: &Path, body: &str) {
     fs::create_dir_all(path.parent().unwrap()).unwrap();
     let status = Command::new("sh")
@@ -24,7 +26,7 @@ pub(super) fn write_program(path: &Path, body: &str) {
 }
 
 /// Runs `run_autograder` with a grader that does what `body` says, and returns `results.json`. In
-/// `body`, `score N` and `error` write a report and exit.
+/// `body`, `score N` and `fault` write a report and exit.
 fn results_of(body: &str, seconds: u32) -> Value {
     const FUNCTIONS: &str = r#"output=$(printf '%s\n' "$@" | grep -A1 -x -e --output | tail -n 1)
         score() { printf '{\n  "score": %s\n}' "$1" >"$output"; exit "${2-0}"; }
@@ -78,7 +80,8 @@ fn only_as_much_confinement_is_given_up_as_the_machine_lacks() {
     };
     assert_eq!(machine("*contained) score 2;;")["score"], 2);
     assert_eq!(machine("*contained) fault;;")["score"], 1);
-    // The grader fails on the submission alone, also where the reference loses a point.
+    // If the reference gets a score in the sandbox, even an imperfect one, the sandbox works. A
+    // submission that makes the grader fail there must not be graded without it.
     for reference in ["score 100", "score 99 3"] {
         let cases = format!("*--submission*contained) fault;; *contained) {reference};;");
         assert_not_graded(&machine(&cases), "no verdict");

@@ -11,8 +11,9 @@ const CONTRACT: &str = "#[derive(Default)] pub struct Clock(pub u8);\n\
     impl Merge for Clock { fn merge(&self) -> u8; }\n\
     impl Clock { pub fn own_view(&self) -> [u8; 3]; }";
 
-/// Each trait gives 1, or 0 by a derive, and each inherent method 2. The rest is every way to name
-/// the crate's root.
+/// The root file of a submission in which a result shows which method was called: trait methods
+/// return 1, the derived `Default` gives 0, and the inherent methods that shadow them give 2. The
+/// submission also refers to its root in several ways, such as `crate`, `$crate` and `super`.
 const ROOT: &str = "//! A clock.\n\
     mod clock;\n\
     pub use clock::Clock;\n\
