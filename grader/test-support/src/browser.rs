@@ -23,6 +23,19 @@ const FLAGS: [&str; 9] = [
 /// Where `.ci/install` puts axe-core, relative to this package.
 const AXE: &str = "../../target/tools/node_modules/axe-core/axe.min.js";
 
+/// Returns the name of the browser on the `PATH`. The headless shell is preferred: it is Chromium
+/// without the user interface, and needs about half the processor time.
+#[must_use]
+pub fn program() -> &'static str {
+    const HEADLESS_SHELL: &str = "chromium-headless-shell";
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    if std::env::split_paths(&path).any(|folder| folder.join(HEADLESS_SHELL).is_file()) {
+        HEADLESS_SHELL
+    } else {
+        "chromium"
+    }
+}
+
 /// A browser with one page.
 pub struct Browser {
     child: Child,
@@ -35,7 +48,7 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// Starts the `chromium` on the `PATH`, with an empty profile. This needs a Unix shell.
+    /// Starts the [`program`] with an empty profile. This needs a Unix shell.
     pub fn start() -> Self {
         let profile = tempfile::tempdir().unwrap();
         let root = Command::new("id").arg("-u").output().unwrap().stdout == b"0\n";
@@ -45,7 +58,7 @@ impl Browser {
                 "-c",
                 "exec \"$@\" 3<&0 4>&1 </dev/null >&2",
                 "sh",
-                "chromium",
+                program(),
             ])
             .args(FLAGS)
             // Chromium refuses to use its sandbox as root.

@@ -144,7 +144,7 @@ fn a_browser_finds_no_markup_in_what_a_student_wrote() {
     // Elements, in their order, and nothing of their text.
     let [honest, hostile] = classes().map(|verdicts| {
         fs::write(&file, render(&verdicts, Format::Html, &Style::default())).unwrap();
-        let page = reads("chromium", &arguments, &file);
+        let page = reads(test_support::browser::program(), &arguments, &file);
         let tags = page.split('<').skip(1).map(|rest| {
             let end = rest.find([' ', '>', '\n']).unwrap_or(rest.len());
             rest[..end].to_owned()
