@@ -30,8 +30,8 @@ sysroot=$(rustc --print sysroot)
 printf 'export CARGO_HOME=%q PATH=%q\n' "$CARGO_HOME" "$sysroot/bin:$PATH" >../toolchain.sh
 
 # With `authoring` the program grades students' own tests itself. Without it, it would have cargo build
-# a larger program for each submission.
-CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false \
+# a larger program for each submission. Huge pages spare the compiler most of its page faults.
+CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false MALLOC_CONF=thp:always,metadata_thp:always,narenas:1 \
     cargo build --quiet --locked --target-dir target --package xtask --bin xtask --features commands/authoring
 
 # Grading the reference builds the exercise's libraries, and fails unless it gets full points.
