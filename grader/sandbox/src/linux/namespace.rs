@@ -14,11 +14,12 @@ const NOBODY: u32 = 65534;
 /// The first user ID for workers, far above those that a system assigns.
 const UID_BASE: u32 = 0x7000_0000;
 
-/// Switches from root to a user that owns nothing, and returns whether it did. It does nothing
-/// unless the process runs as root.
+/// Switches from root to a user that owns nothing, and returns whether this process now has a user
+/// to itself. It does nothing unless the process runs as root.
 ///
 /// Root is exempt from process limits, and separate IDs keep workers away from each other's
-/// processes. If a container does not map the ID, we try `nobody`, and failing that stay root.
+/// processes. If a container does not map the ID, we try `nobody`, which all workers share, and
+/// failing that stay root.
 pub(crate) fn drop_superuser() -> Result<bool, Trouble> {
     if !getuid().is_root() {
         return Ok(false);
@@ -36,7 +37,7 @@ pub(crate) fn drop_superuser() -> Result<bool, Trouble> {
         setresuid(uid, uid, uid).during("giving up the superuser")?;
         // Changing the user made root the owner of our entries in /proc.
         prctl::set_dumpable(true).during("owning the worker's /proc entries again")?;
-        return Ok(true);
+        return Ok(id == own);
     }
     Ok(false)
 }

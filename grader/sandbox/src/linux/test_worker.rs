@@ -106,7 +106,7 @@ fn set_up_worker(
 }
 
 /// Prepares what all tests are started with. `own_user` says whether the worker has switched from
-/// root to another user.
+/// root to a user that no other worker has.
 fn prepare_launch(
     spec: &RunnerSpec,
     image: OwnedFd,
