@@ -1,5 +1,6 @@
 //! The API of version 0.2.0, for programs that embed these commands. It converts to and from the
-//! types of `args`, and needs no change when a flag or a command is added.
+//! types of `args`. A new command needs no change here, and neither does a new field in an existing
+//! struct.
 
 mod adapter;
 pub mod cli;
