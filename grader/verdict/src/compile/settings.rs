@@ -63,6 +63,12 @@ pub(super) fn confine(
     }
     let home = work_folder.join("cargo-home");
     set_up_home(&home, root).map_err(|error| CompileError::io(&home, &error))?;
+    // Cargo rebuilds a dependency whose path has changed. Checkouts that link to one home can avoid
+    // that, and reuse each other's builds.
+    #[cfg(unix)]
+    let home = home
+        .canonicalize()
+        .map_err(|error| CompileError::io(&home, &error))?;
     // A panic in a dependency shows its path, which should not reveal this machine's folders.
     let remap = format!(
         "--remap-path-prefix={}=",
