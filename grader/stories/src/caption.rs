@@ -4,6 +4,7 @@
 
 use testbed::{NodeId, Process, World};
 
+use crate::fact_text::{Facts, difference, fact_value};
 use crate::sentence::{and_list, capitalised};
 use crate::words::shorten;
 
@@ -11,11 +12,6 @@ use crate::words::shorten;
 /// longer step.
 const MAX_CAPTIONS: usize = 10;
 const MAX_HEADLINE_PHRASES: usize = 2;
-/// The value of a fact that is empty, as [`list`](crate::list) writes it.
-const EMPTY: &str = "-";
-
-/// The name and the value of each fact that a node shows about its state.
-pub(crate) type Facts = Vec<(&'static str, String)>;
 
 /// What one event has done to one node. [`Playable::caption`](crate::Playable::caption) reads it,
 /// and adds phrases that describe it.
@@ -34,35 +30,27 @@ pub struct Step<'a, P: Process> {
     pub(crate) title: fn(&str) -> String,
     pub(crate) before: &'a Facts,
     pub(crate) after: &'a Facts,
-    pub(crate) phrases: Vec<String>,
-    /// The subset of `phrases` that describes main events.
-    pub(crate) main_phrases: Vec<String>,
-    /// The subset of `phrases` that is left out if the node goes on to a main event.
-    pub(crate) progress_phrases: Vec<String>,
+    pub(crate) phrases: Vec<Phrase>,
 }
 
 impl<'a, P: Process> Step<'a, P> {
     /// Adds a phrase that follows the node's name, such as "votes for member 2". It must begin with
     /// a verb of action, so that "Member 3 does the same" can follow it.
     pub fn say(&mut self, phrase: impl Into<String>) {
-        self.phrases.push(phrase.into());
+        self.phrases.push(Phrase::new(Importance::Detail, phrase));
     }
 
     /// Adds a phrase like [`Step::say`], for a main event. A step of a figure is summed up by its
     /// last main event, and a running playground reports nothing else.
     pub fn announce(&mut self, phrase: impl Into<String>) {
-        let phrase = phrase.into();
-        self.main_phrases.push(phrase.clone());
-        self.say(phrase);
+        self.phrases.push(Phrase::new(Importance::Main, phrase));
     }
 
     /// Adds a phrase like [`Step::say`], for progress towards a main event, such as a count of
     /// votes. A step of a figure leaves the phrase out if the node goes on to announce an event in
     /// that step.
     pub fn say_progress(&mut self, phrase: impl Into<String>) {
-        let phrase = phrase.into();
-        self.progress_phrases.push(phrase.clone());
-        self.say(phrase);
+        self.phrases.push(Phrase::new(Importance::Progress, phrase));
     }
 
     /// Returns the value of a fact before the event, or `-` if the node did not have that fact.
@@ -121,45 +109,41 @@ impl<'a, P: Process> Step<'a, P> {
 
     /// Returns the caption that the phrases make, if there are any.
     pub(crate) fn finish(self) -> Option<Caption> {
-        let caption = Caption::new(self.title(self.id), self.phrases, self.main_phrases)?;
+        let caption = Caption::new(self.title(self.id), self.phrases)?;
         Some(Caption {
-            progress_phrases: self.progress_phrases,
             changes_facts: self.before != self.after,
             ..caption
         })
     }
 }
 
-fn fact_value<'a>(facts: &'a Facts, fact: &str) -> &'a str {
-    let found = facts.iter().find(|(name, _)| *name == fact);
-    found.map_or(EMPTY, |(_, value)| value)
+/// Something that a node does, such as "votes for member 2".
+#[derive(Clone)]
+pub(crate) struct Phrase {
+    importance: Importance,
+    text: String,
 }
 
-/// Returns the items of `list` that `other` lacks. An item that is repeated counts each time.
-fn difference<'a>(list: &'a str, other: &str) -> Vec<&'a str> {
-    let mut items: Vec<_> = list.split(' ').filter(|item| *item != EMPTY).collect();
-    for known in other.split(' ') {
-        if let Some(place) = items.iter().position(|item| *item == known) {
-            items.remove(place);
-        }
-    }
-    items
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Importance {
+    /// A main event, which can sum up a step.
+    Main,
+    /// Progress that is left out if the node goes on to a main event.
+    Progress,
+    Detail,
 }
 
-/// Lists the facts that have changed, in words that fit any protocol.
-pub(crate) fn changed_facts(before: &Facts, after: &Facts) -> Option<String> {
-    let names = after.iter().chain(before).map(|(name, _)| *name);
-    let mut changes = Vec::new();
-    for name in names.filter(|name| fact_value(before, name) != fact_value(after, name)) {
-        let change = match fact_value(after, name) {
-            EMPTY => format!("an empty `{name}`"),
-            value => format!("{name} `{value}`"),
-        };
-        if !changes.contains(&change) {
-            changes.push(change);
+impl Phrase {
+    pub(crate) fn new(importance: Importance, text: impl Into<String>) -> Self {
+        Self {
+            importance,
+            text: text.into(),
         }
     }
-    (!changes.is_empty()).then(|| and_list(changes))
+
+    fn is_main_event(&self) -> bool {
+        self.importance == Importance::Main
+    }
 }
 
 /// What one event means for one node.
@@ -168,37 +152,27 @@ pub(crate) struct Caption {
     /// The node's title, such as "member 2".
     pub(crate) subject: String,
     /// What the node does. This is never empty.
-    phrases: Vec<String>,
-    /// The subset of `phrases` that describes main events.
-    main_phrases: Vec<String>,
-    /// The subset of `phrases` that is left out if the node goes on to a main event.
-    progress_phrases: Vec<String>,
+    phrases: Vec<Phrase>,
     pub(crate) changes_facts: bool,
 }
 
 impl Caption {
-    pub(crate) fn new(
-        subject: String,
-        phrases: Vec<String>,
-        main_phrases: Vec<String>,
-    ) -> Option<Self> {
+    pub(crate) fn new(subject: String, phrases: Vec<Phrase>) -> Option<Self> {
         (!phrases.is_empty()).then_some(Self {
             subject,
             phrases,
-            main_phrases,
-            progress_phrases: Vec::new(),
             changes_facts: false,
         })
     }
 
     /// Returns the caption without its details, or `None` if it is not about a main event.
     pub(crate) fn main_event(&self) -> Option<Self> {
-        let main = &self.main_phrases;
-        Self::new(self.subject.clone(), main.clone(), main.clone())
+        let main = self.phrases.iter().filter(|phrase| phrase.is_main_event());
+        Self::new(self.subject.clone(), main.cloned().collect())
     }
 
     pub(crate) fn is_main_event(&self) -> bool {
-        !self.main_phrases.is_empty()
+        self.phrases.iter().any(Phrase::is_main_event)
     }
 
     /// Keeps only the first few phrases, or the first few main ones if there are any.
@@ -206,6 +180,13 @@ impl Caption {
         let mut short = self.main_event().unwrap_or_else(|| self.clone());
         short.phrases.truncate(MAX_HEADLINE_PHRASES);
         short
+    }
+
+    fn texts(&self) -> Vec<&str> {
+        self.phrases
+            .iter()
+            .map(|phrase| phrase.text.as_str())
+            .collect()
     }
 
     /// Writes the caption as one sentence, which also names those of `others` that do the same.
@@ -227,7 +208,7 @@ impl Caption {
         let mut titles = Vec::new();
         for other in captions {
             let is_new = other.subject != self.subject && !titles.contains(&other.subject);
-            if is_new && other.phrases == self.phrases {
+            if is_new && other.texts() == self.texts() {
                 titles.push(other.subject.clone());
             }
         }
@@ -236,7 +217,7 @@ impl Caption {
 
     /// Joins the phrases, as in "wins, and sends a heartbeat".
     fn predicate(&self) -> String {
-        match self.phrases.as_slice() {
+        match self.texts().as_slice() {
             [earlier @ .., last] if !earlier.is_empty() => {
                 format!("{}, and {last}", earlier.join(", "))
             }
@@ -246,7 +227,9 @@ impl Caption {
 
     /// Returns a sentence for each phrase.
     pub(crate) fn phrase_sentences(&self) -> impl Iterator<Item = String> {
-        self.phrases.iter().map(|phrase| self.sentence(phrase))
+        self.phrases
+            .iter()
+            .map(|phrase| self.sentence(&phrase.text))
     }
 
     fn sentence(&self, predicate: &str) -> String {
@@ -262,10 +245,9 @@ pub(crate) fn without_outdated_progress(captions: &[&Caption]) -> Vec<Caption> {
         let is_outcome =
             |other: &&Caption| other.subject == caption.subject && other.is_main_event();
         let mut shortened = caption.clone();
-        if !caption.progress_phrases.is_empty() && captions[index..].iter().any(is_outcome) {
-            shortened
-                .phrases
-                .retain(|phrase| !caption.progress_phrases.contains(phrase));
+        let is_progress = |phrase: &Phrase| phrase.importance == Importance::Progress;
+        if caption.phrases.iter().any(is_progress) && captions[index..].iter().any(is_outcome) {
+            shortened.phrases.retain(|phrase| !is_progress(phrase));
         }
         if !shortened.phrases.is_empty() {
             remaining.push(shortened);
@@ -278,13 +260,11 @@ pub(crate) fn without_outdated_progress(captions: &[&Caption]) -> Vec<Caption> {
 /// If there are too many captions, the main events stay.
 pub(crate) fn sentences<'a>(captions: impl IntoIterator<Item = &'a Caption>) -> Vec<String> {
     let captions: Vec<_> = captions.into_iter().collect();
-    let is_alike = |one: &&Caption, next: &&Caption| one.phrases == next.phrases;
+    let is_alike = |one: &&Caption, next: &&Caption| one.texts() == next.texts();
     let mut groups: Vec<_> = captions.chunk_by(is_alike).collect();
     let is_cut_short = groups.len() > MAX_CAPTIONS;
     while groups.len() > MAX_CAPTIONS {
-        let detail = groups
-            .iter()
-            .rposition(|group| group[0].main_phrases.is_empty());
+        let detail = groups.iter().rposition(|group| !group[0].is_main_event());
         groups.remove(detail.unwrap_or(MAX_CAPTIONS));
     }
     let mut sentences: Vec<_> = groups.into_iter().map(describe_group).collect();
@@ -312,9 +292,13 @@ mod tests {
     use super::*;
 
     fn caption(subject: &str, phrases: &[&str], is_main: bool) -> Caption {
-        let phrases: Vec<_> = phrases.iter().map(|it| (*it).to_owned()).collect();
-        let main = if is_main { phrases.clone() } else { Vec::new() };
-        Caption::new(subject.to_owned(), phrases, main).unwrap()
+        let importance = if is_main {
+            Importance::Main
+        } else {
+            Importance::Detail
+        };
+        let phrases = phrases.iter().map(|&text| Phrase::new(importance, text));
+        Caption::new(subject.to_owned(), phrases.collect()).unwrap()
     }
 
     #[test]
@@ -335,7 +319,7 @@ mod tests {
     #[test]
     fn progress_is_left_out_only_if_the_same_node_goes_on_to_a_main_event() {
         let progress = |subject, phrase: &str| Caption {
-            progress_phrases: vec![phrase.to_owned()],
+            phrases: vec![Phrase::new(Importance::Progress, phrase)],
             ..caption(subject, &[phrase], false)
         };
         let captions = [
@@ -362,11 +346,5 @@ mod tests {
             "The timeline has the rest.",
         ];
         assert_eq!(text[MAX_CAPTIONS - 2..], expected);
-    }
-
-    #[test]
-    fn an_item_that_a_list_gets_a_second_time_counts_as_added() {
-        assert_eq!(difference("10 10 20", "10"), ["10", "20"]);
-        assert_eq!(difference(EMPTY, "10"), [""; 0]);
     }
 }

@@ -127,14 +127,14 @@ impl Headline {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::caption::{Importance, Phrase};
 
     fn delivery(subject: &str, main: &[&str], details: &[&str]) -> Entry {
-        let owned = |phrases: &[&str]| phrases.iter().map(|&phrase| phrase.to_owned()).collect();
-        let caption = Caption::new(
-            subject.to_owned(),
-            owned(&[main, details].concat()),
-            owned(main),
-        );
+        let main = main.iter().map(|&text| Phrase::new(Importance::Main, text));
+        let details = details
+            .iter()
+            .map(|&text| Phrase::new(Importance::Detail, text));
+        let caption = Caption::new(subject.to_owned(), main.chain(details).collect());
         let mut entry = Entry::new(Event::Delivered(0, 1, String::new()), None);
         entry.captions.extend(caption);
         entry

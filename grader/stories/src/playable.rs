@@ -1,10 +1,9 @@
 //! What an exercise provides so that it can be played.
 
-use std::fmt::Display;
-
 use testbed::{Check, Cluster, NodeId, Process, World};
 
-use crate::caption::{Step, changed_facts};
+use crate::caption::Step;
+use crate::fact_text::changed_facts;
 use crate::links::Links;
 use crate::pacing::Playground;
 use crate::picture::{Picture, Viewpoint};
@@ -179,17 +178,6 @@ impl<P: Process> Scenario<P> {
             cluster,
             script: Box::new(script),
         }
-    }
-}
-
-/// Formats a list or an option as the value of a fact: the items separated by spaces, or `-` if
-/// there are none.
-pub fn list(items: impl IntoIterator<Item = impl Display>) -> String {
-    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
-    if items.is_empty() {
-        "-".to_owned()
-    } else {
-        items.join(" ")
     }
 }
 

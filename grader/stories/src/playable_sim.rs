@@ -10,10 +10,11 @@ use std::rc::Rc;
 use testbed::sim::{Hosted, Numbered, Service, Sim};
 use testbed::{Check, Cluster, Random, Replay, World, ms};
 
+use crate::fact_text::list;
 use crate::guard::{TIME_LIMIT, unless_it_panics, within};
 use crate::pacing::Playground;
 use crate::picture::{Item, Part, Picture, Shape, Viewpoint};
-use crate::playable::{Playable, list};
+use crate::playable::Playable;
 use crate::steered::{Interrupted, Protocol};
 use crate::words::{self, Vocabulary, first_word};
 

@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use testbed::{BeforeFailure, Broken, Check, Envelope, Event, NodeId, Replay, World};
 
-use crate::caption::{Caption, Facts, Step, changed_facts};
+use crate::caption::{Caption, Step};
+use crate::fact_text::{Facts, changed_facts};
 use crate::guard::unless_it_panics;
 use crate::links::Links;
 use crate::pacing::Playground;
@@ -278,8 +279,6 @@ impl<P: Playable> TypedWorld<P> {
             before,
             after,
             phrases: Vec::new(),
-            main_phrases: Vec::new(),
-            progress_phrases: Vec::new(),
         };
         if let Some(Cause::Restart) = cause {
             step.say(format!("comes back with {}", changed_facts(before, after)?));
