@@ -144,12 +144,24 @@ fn first_difference(wrong: &Trace, reference: &Trace) -> Option<usize> {
     pairs.position(|(one, other)| one != other)
 }
 
-/// Classifies an event by whether it delivers a message, and by the first word of its description.
-fn event_kind(event: &Event) -> (bool, Option<&str>) {
+/// An event without its nodes and arguments.
+#[derive(PartialEq, Eq)]
+enum EventKind<'a> {
+    /// The delivery of a message with this name.
+    Delivery(&'a str),
+    /// A timer, an input, a crash or a restart, whose description begins with this word.
+    Local(&'a str),
+    Other,
+}
+
+/// Classifies an event by the first word of its description, since a trace has only that text.
+fn event_kind(event: &Event) -> EventKind<'_> {
     match event {
-        Event::Delivered(.., text) => (true, text.split([' ', '(']).next()),
-        Event::Local(_, text) => (false, text.split(' ').next()),
-        _ => (false, None),
+        Event::Delivered(.., text) => {
+            EventKind::Delivery(text.split([' ', '(']).next().unwrap_or_default())
+        }
+        Event::Local(_, text) => EventKind::Local(text.split(' ').next().unwrap_or_default()),
+        _ => EventKind::Other,
     }
 }
 
