@@ -36,6 +36,16 @@ pub fn is_generated(text: &str, kind: &str) -> bool {
     lines.any(|(found, ..)| found == kind)
 }
 
+/// Returns the lines of `text` that are outside its generated regions, each with its number.
+#[cfg(feature = "authors")]
+pub(crate) fn handwritten_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let mut is_inside = false;
+    (1..).zip(text.lines()).filter(move |(_, line)| {
+        is_inside = (is_inside || line.contains(BEGINS)) && !line.contains(ENDS);
+        !is_inside
+    })
+}
+
 /// Parses an opening marker, and returns the region's kind, end marker and padding.
 fn parse_opening(line: &str) -> Option<(&str, String, &'static str)> {
     FORMS.iter().find_map(|(before, behind, gap)| {

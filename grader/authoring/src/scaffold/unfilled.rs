@@ -4,6 +4,8 @@ use std::path::{Path, PathBuf};
 
 use verdict::course::Course;
 
+use crate::marked;
+
 /// The text that marks a placeholder.
 pub const MARKER: &str = "FILL IN";
 
@@ -64,18 +66,12 @@ fn writing_order(path: &Path, root: &Path) -> usize {
 
 fn placeholders_in(path: &Path) -> Vec<Unfilled> {
     let text = rules::text::read(path).unwrap_or_default();
-    let mut is_generated = false;
-    text.lines()
-        .enumerate()
-        .filter(|(_, line)| {
-            // Placeholders in generated text must be filled in at their source.
-            is_generated =
-                (is_generated || line.contains("generated: ")) && !line.contains("end generated");
-            !is_generated && line.contains(MARKER)
-        })
-        .map(|(index, line)| Unfilled {
+    // Placeholders in generated text must be filled in at their source.
+    marked::handwritten_lines(&text)
+        .filter(|(_, line)| line.contains(MARKER))
+        .map(|(number, line)| Unfilled {
             path: path.to_owned(),
-            line: index + 1,
+            line: number,
             text: line.trim().to_owned(),
         })
         .collect()
