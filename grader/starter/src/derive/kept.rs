@@ -32,6 +32,12 @@ impl Kept {
     pub(super) fn has_member(&self, type_name: &str, member: &str) -> bool {
         self.names.contains(&format!("{type_name}::{member}"))
     }
+
+    /// Whether the contract requires the type to implement `Drop`.
+    pub(super) fn has_drop(&self, type_name: &str) -> bool {
+        self.names.contains(&format!("impl Drop for {type_name}"))
+            || self.has_member(type_name, "drop")
+    }
 }
 
 /// Whether the starter declares the module of the public tests. It never declares the hidden ones.

@@ -290,11 +290,7 @@ impl<'a> Decider<'a> {
         match trait_path {
             None => self.decide_members(block, &type_name, source),
             Some(path) if last_name(path).as_deref() == Some("Drop") => {
-                let named = self
-                    .kept
-                    .names
-                    .contains(&format!("impl Drop for {type_name}"));
-                Retention::kept_if(named || self.kept.has_member(&type_name, "drop"))
+                Retention::kept_if(self.kept.has_drop(&type_name))
             }
             Some(_) => Retention::Kept,
         }
