@@ -48,7 +48,7 @@ pub(super) fn manifest(workspace: &Path, earlier: &Earlier, files: &Files) -> Me
             if base_text == earlier.given.root.get(MANIFEST) {
                 base["workspace"]["members"] = toml_edit::value(exported_members(earlier));
             }
-            merged.merge_table("", own.as_item_mut(), Some(base.as_item()), new.as_item());
+            merged.merge_table(&[], own.as_item_mut(), Some(base.as_item()), new.as_item());
             own
         }
         _ => {
@@ -87,14 +87,14 @@ fn exported_members(earlier: &Earlier) -> Array {
 }
 
 impl Merged {
-    /// Applies the changes between `base` and `new` to the student's table `own`. `path` is the
-    /// table's key with a dot before each part, such as `.workspace.package`.
-    fn merge_table(&mut self, path: &str, own: &mut Item, base: Option<&Item>, new: &Item) {
-        let is_dependencies = path == ".workspace.dependencies";
+    /// Applies the changes between `base` and `new` to the student's table `own`. `path` lists the
+    /// keys that lead to the table, such as `["workspace", "package"]`.
+    fn merge_table(&mut self, path: &[&str], own: &mut Item, base: Option<&Item>, new: &Item) {
+        let is_dependencies = path == ["workspace", "dependencies"];
         for (key, new_item) in entries(new) {
             let base_item = base.and_then(|base| base.get(key));
             match own.as_table_like_mut().and_then(|own| own.get_mut(key)) {
-                Some(item) => self.merge_item(&format!("{path}.{key}"), item, base_item, new_item),
+                Some(item) => self.merge_item(&[path, &[key]].concat(), item, base_item, new_item),
                 None if base_item.is_none() || is_dependencies => insert_key(own, key, new_item),
                 // The student has deleted this setting.
                 None => {}
@@ -113,12 +113,12 @@ impl Merged {
         }
     }
 
-    fn merge_item(&mut self, path: &str, own: &mut Item, base: Option<&Item>, new: &Item) {
+    fn merge_item(&mut self, path: &[&str], own: &mut Item, base: Option<&Item>, new: &Item) {
         if own.is_table_like() && new.is_table_like() {
             return self.merge_table(path, own, base, new);
         }
         if let (Some(own), Some(new)) = (own.as_array_mut(), new.as_array()) {
-            let is_required = path == ".workspace.members";
+            let is_required = path == ["workspace", "members"];
             return merge_list(own, base.and_then(Item::as_array), new, is_required);
         }
         if is_same(own, new) || base.is_some_and(|base| is_same(base, new)) {
@@ -131,7 +131,7 @@ impl Merged {
             return self.merge_item(path, &mut own["version"], base, new);
         }
         // The exercises need the course's dependencies, but work with any profiles and lints.
-        let is_preference = path.starts_with(".profile") || path.starts_with(".workspace.lints");
+        let is_preference = matches!(path, ["profile", ..] | ["workspace", "lints", ..]);
         if !(is_edited && is_preference) {
             self.loses_edits |= is_edited;
             *own = new.clone();
