@@ -28,6 +28,31 @@ pub(super) struct Member {
     pub(super) used: PackageNames,
 }
 
+/// A member of the workspace that helps students to work on the packages in `crates/`.
+pub(super) enum Tool {
+    /// A package in `tools/`.
+    Package(&'static str),
+    /// The simulation of the exercise with this name.
+    Simulation(String),
+}
+
+impl Tool {
+    fn folder(&self) -> String {
+        match self {
+            Self::Package(name) => format!("tools/{name}"),
+            Self::Simulation(exercise) => format!("crates/{exercise}/simulation"),
+        }
+    }
+
+    /// Returns the tool's line in the table that [`PROFILE`] opens.
+    fn profile(&self) -> String {
+        match self {
+            Self::Package(name) => format!("{name} = {{ debug = false, incremental = false }}\n"),
+            Self::Simulation(exercise) => format!("{exercise}-simulation = {{ debug = false }}\n"),
+        }
+    }
+}
+
 /// The table of benchmarks is removed, because students do not get their sources.
 const BENCHMARKS: &str = "bench";
 
@@ -63,24 +88,27 @@ pub(super) fn read(path: &Path) -> Result<DocumentMut, ManifestError> {
 }
 
 /// Returns the workspace's root manifest, with only the dependencies that are `used`. `crates`
-/// names the packages in `crates/`, and `tools` lists the folders of the other members.
+/// names the packages in `crates/`, and `tools` lists the other members.
 pub(super) fn workspace(
     root: DocumentMut,
     used: &PackageNames,
     crates: &PackageNames,
-    tools: &[String],
+    tools: &[Tool],
     files: &Files,
 ) -> String {
     // We avoid `crates/*`, with which a stray folder would break every cargo command.
     let crates: Vec<String> = crates.iter().map(|name| format!("crates/{name}")).collect();
-    let mut lists = vec![("members", [&crates, tools].concat())];
+    let mut members = crates.clone();
+    members.extend(tools.iter().map(Tool::folder));
+    let mut lists = vec![("members", members)];
 
     // A plain `cargo test` runs the exercises and their simulations. It skips crates that use the
     // Kafka client, which does not build on Windows, where any workspace may end up.
     if !tools.is_empty() {
         let simulations = tools
             .iter()
-            .filter(|folder| folder.ends_with("/simulation"));
+            .filter(|tool| matches!(tool, Tool::Simulation(_)))
+            .map(Tool::folder);
         let needs_kafka = |folder: &String| {
             let manifest = files.get(&format!("{folder}/Cargo.toml"));
             manifest.is_some_and(|text| text.contains("rdkafka"))
@@ -92,14 +120,14 @@ pub(super) fn workspace(
             .filter(|folder| !(has_others && needs_kafka(folder)));
         lists.push((
             "default-members",
-            portable.chain(simulations).cloned().collect(),
+            portable.cloned().chain(simulations).collect(),
         ));
     }
     format!(
         "# If you delete the folder of an exercise or a project, delete its lines in this file \
          too.\n{}{}",
         with_members(root, used, &lists, tools, &lints()),
-        tool_profiles(tools)
+        tools.iter().map(Tool::profile).collect::<String>()
     )
 }
 
@@ -109,7 +137,7 @@ pub(super) fn workspace(
 pub(super) fn workspace_for_check(
     root: DocumentMut,
     used: &PackageNames,
-    tools: &[String],
+    tools: &[Tool],
 ) -> String {
     let members = ("members", vec!["crates/*".to_owned()]);
     with_members(root, used, &[members], tools, "\n[workspace.lints]\n")
@@ -121,7 +149,7 @@ fn with_members(
     mut root: DocumentMut,
     used: &PackageNames,
     lists: &[(&str, Vec<String>)],
-    tools: &[String],
+    tools: &[Tool],
     lints: &str,
 ) -> String {
     root.retain(|key, _| key == "workspace");
@@ -155,16 +183,18 @@ fn with_members(
 }
 
 /// Points each path dependency at its folder in the workspace, in `tools/` or `crates/`.
-fn relocate_dependencies(dependencies: &mut dyn TableLike, tools: &[String]) {
+fn relocate_dependencies(dependencies: &mut dyn TableLike, tools: &[Tool]) {
     for (mut name, dependency) in dependencies.iter_mut() {
         // The comment above an entry may describe dependencies that were removed.
         name.leaf_decor_mut().clear();
 
         if let Some(path) = path_of(dependency) {
-            let mut folder = format!("tools/{}", name.get());
-            if !tools.contains(&folder) {
-                folder = format!("crates/{}", name.get());
-            }
+            let is_wanted =
+                |tool: &&Tool| matches!(tool, Tool::Package(package) if *package == name.get());
+            let folder = match tools.iter().find(is_wanted) {
+                Some(tool) => tool.folder(),
+                None => format!("crates/{}", name.get()),
+            };
             let decor = path.decor().clone();
             *path = folder.into();
             *path.decor_mut() = decor;
@@ -177,19 +207,6 @@ fn path_of(dependency: &mut Item) -> Option<&mut toml_edit::Value> {
         .as_table_like_mut()?
         .get_mut("path")?
         .as_value_mut()
-}
-
-/// Returns the entries for the tools and simulations in the table that [`PROFILE`] opens.
-fn tool_profiles(tools: &[String]) -> String {
-    let names = tools
-        .iter()
-        .filter_map(|folder| folder.strip_prefix("tools/"));
-    let lines = names.map(|name| format!("{name} = {{ debug = false, incremental = false }}\n"));
-    let simulated = tools
-        .iter()
-        .filter_map(|folder| folder.strip_prefix("crates/")?.strip_suffix("/simulation"));
-    let simulations = simulated.map(|name| format!("{name}-simulation = {{ debug = false }}\n"));
-    lines.chain(simulations).collect()
 }
 
 /// The oldest Rust that the workspace builds with.

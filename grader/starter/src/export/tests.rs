@@ -190,7 +190,7 @@ fn plain_cargo_test_leaves_out_the_kafka_client_on_every_system() {
     ] {
         let crates = crates.iter().map(|name| (*name).to_owned()).collect();
         let root = "[workspace]".parse().unwrap();
-        let tools = ["tools/student".to_owned()];
+        let tools = [super::manifest::Tool::Package("student")];
         let text = super::manifest::workspace(root, &Default::default(), &crates, &tools, &files);
         let list = format!("default-members = [\n    \"crates/{expected}\",\n]");
         assert!(text.contains(&list), "expected {list} in:\n{text}");
