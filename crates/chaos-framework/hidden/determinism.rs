@@ -199,10 +199,8 @@ async fn lab(seed: u64) -> Lab {
 
 /// Which nodes were down in each round of the last run.
 fn last_run(lab: &Lab) -> Vec<String> {
-    let notes = lab.notes();
-    let last = notes[notes.len().saturating_sub(20)..].iter();
-    last.filter_map(|note| Some(note.split_once("ms: ")?.1.to_string()))
-        .collect()
+    let results = lab.probe_results();
+    results[results.len().saturating_sub(20)..].to_vec()
 }
 
 #[tokio::test]

@@ -17,12 +17,12 @@ async fn a_sleep_takes_its_time() {
     let registry = FailpointRegistry::new();
     registry.register(sleep()).await;
     let start = Instant::now(); // A hit that sleeps does not hold up another.
-    let result = said(tokio::join!(registry.check("p"), registry.check("p")).0);
+    let result = tokio::join!(registry.check("p"), registry.check("p")).0;
     let took = start.elapsed();
     check(
-        result == "ok" && took >= ms(250) && took <= ms(300),
+        result.is_ok() && took >= ms(250) && took <= ms(300),
         "two hits at once of Sleep(250 ms), without a runner",
-        &(result, took),
+        &(said(result), took),
         "ok, after 250 ms of real time",
     );
     let lab = Lab::new(&["a"]).await;

@@ -307,24 +307,21 @@ async fn losses_and_delays_are_around_their_targets() {
         .inject(losing("one", 0.0))
         .inject(losing("two", 1.0));
     lab.run(all(run.inject(losing("three", 0.0)))).await;
-    let came: Vec<bool> = lab.notes()[4..]
-        .iter()
-        .map(|note| note.ends_with("ok"))
-        .collect();
+    let came = lab.arrivals().split_off(4);
     check(
         came == [false, false, true],
         "whether messages from a to b, b to a and b to c arrive while three faults on a have the drop rates 0, 1 and 0",
         &came,
         "false, false, true, because each fault independently drops messages from and to its target (1.9)",
     );
-    let before = lab.notes().len();
+    let before = lab.arrivals().len();
     let run = scenario()
         .inject(losing("one", 0.5))
         .inject(losing("two", 0.5));
     lab.run(run.repeat(300, |round| round.action("ab"))).await;
-    let arrived = lab.notes()[before..]
+    let arrived = lab.arrivals()[before..]
         .iter()
-        .filter(|note| note.ends_with("ok"))
+        .filter(|has_arrived| **has_arrived)
         .count();
     check(
         (35..=115).contains(&arrived),

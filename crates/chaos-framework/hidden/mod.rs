@@ -88,6 +88,15 @@ fn taken(notes: &Notes) -> Vec<String> {
     notes.lock().map(|notes| notes.clone()).unwrap_or_default()
 }
 
+/// The result behind a note, without its time.
+#[derive(Clone)]
+enum Noted {
+    /// The result of an action in the scenario.
+    Probe(String),
+    /// The result of work outside the scenario.
+    Aside(String),
+}
+
 /// The fixture: a runner with its network, clock and failpoints. The latency is 1 ms without jitter.
 struct Lab {
     runner: ChaosRunner,
@@ -95,6 +104,8 @@ struct Lab {
     clock: Arc<ClockSimulator>,
     failpoints: Arc<FailpointRegistry>,
     notes: Notes,
+    results: Arc<Mutex<Vec<Noted>>>,
+    arrivals: Arc<Mutex<Vec<bool>>>,
 }
 
 fn simulated(seed: u64) -> ChaosConfig {
@@ -163,6 +174,8 @@ impl Lab {
             clock,
             failpoints,
             notes,
+            results: Arc::default(),
+            arrivals: Arc::default(),
         }
     }
 
@@ -188,7 +201,9 @@ impl Lab {
     /// Not generic: it is compiled once.
     async fn add_probe(&self, name: &str, probe: Probe) {
         let (notes, clock) = (Arc::clone(&self.notes), Arc::clone(&self.clock));
+        let results = Arc::clone(&self.results);
         let action = move || {
+            let results = Arc::clone(&results);
             let (notes, clock, result) = (Arc::clone(&notes), Arc::clone(&clock), probe());
             async move {
                 let result = result.await;
@@ -196,6 +211,7 @@ impl Lab {
                     &notes,
                     format!("{} ms: {result}", since_start(&clock).await),
                 );
+                testbed::lock(&results).push(Noted::Probe(result));
                 Ok(())
             }
         };
@@ -205,9 +221,15 @@ impl Lab {
     /// An action that notes whether messages get from one node to the other.
     async fn probe_way(&self, name: &str, from: &str, to: &str) {
         let (network, from, to) = (Arc::clone(&self.network), id(from), id(to));
+        let arrivals = Arc::clone(&self.arrivals);
         self.probe(name, move || {
             let (network, from, to) = (Arc::clone(&network), from.clone(), to.clone());
-            Box::pin(async move { said(network.send(&from, &to, 1_u8).await) })
+            let arrivals = Arc::clone(&arrivals);
+            Box::pin(async move {
+                let sent = network.send(&from, &to, 1_u8).await;
+                testbed::lock(&arrivals).push(sent.is_ok());
+                said(sent)
+            })
         })
         .await;
     }
@@ -215,12 +237,14 @@ impl Lab {
     /// Runs work outside the scenario, and notes its result.
     fn aside(&self, work: Boxed) {
         let (notes, clock) = (Arc::clone(&self.notes), Arc::clone(&self.clock));
+        let results = Arc::clone(&self.results);
         tokio::spawn(async move {
             let result = work.await;
             add(
                 &notes,
                 format!("{} ms: {result}", since_start(&clock).await),
             );
+            testbed::lock(&results).push(Noted::Aside(result));
         });
     }
 
@@ -235,6 +259,23 @@ impl Lab {
 
     fn notes(&self) -> Vec<String> {
         taken(&self.notes)
+    }
+
+    /// Returns the results of all probes so far, in order.
+    fn probe_results(&self) -> Vec<String> {
+        let results = testbed::lock(&self.results);
+        results
+            .iter()
+            .filter_map(|noted| match noted {
+                Noted::Probe(result) => Some(result.clone()),
+                Noted::Aside(_) => None,
+            })
+            .collect()
+    }
+
+    /// Returns whether each message that a `probe_way` action sent has arrived.
+    fn arrivals(&self) -> Vec<bool> {
+        testbed::lock(&self.arrivals).clone()
     }
 }
 

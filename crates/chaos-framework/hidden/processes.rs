@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::machines::{self, Topic};
 use super::{
-    Lab, act, add, check, check_notes, fault, give_turns, lasting, ms, on, said, scenario,
+    Lab, Noted, act, add, check, check_notes, fault, give_turns, lasting, ms, on, said, scenario,
 };
 use crate::{FaultSpec, FaultType, SimNode};
 
@@ -37,11 +37,7 @@ async fn a_crashed_node_does_nothing() {
     }
     let run = scenario().inject(crash("a", 100)).action("a").action("b");
     lab.run(run.wait(ms(100)).action("a")).await;
-    let came: Vec<String> = lab
-        .notes()
-        .iter()
-        .filter_map(|note| Some(note.split_once("ms: ")?.1.to_string()))
-        .collect();
+    let came = lab.probe_results();
     let down = "Node crashed, Node crashed, Node crashed, Node crashed, Node crashed";
     let up = "ok, ok, ok, ok, ok";
     check_notes(
@@ -115,11 +111,7 @@ async fn a_crashed_node_neither_sends_nor_receives() {
     let down = fault("crash", FaultType::ProcessCrash, on("a"));
     let run = all(scenario().inject(down)).remove_fault("crash");
     lab.run(all(run)).await;
-    let came: Vec<bool> = lab
-        .notes()
-        .iter()
-        .map(|note| note.ends_with("ok"))
-        .collect();
+    let came = lab.arrivals();
     check(
         came == [false, false, true, true, true, true],
         "whether messages arrive from a, to a, and between others: during a crash of a, and after it",
@@ -202,14 +194,17 @@ async fn a_pause_holds_everything_and_the_briefest_crash_ends_it() {
         lab.probe("end", || Box::pin(async { "end".to_string() }))
             .await;
         lab.run(run.wait(ms(1)).action("end")).await;
-        let notes = lab.notes();
-        let ended: Vec<_> = notes
-            .iter()
-            .take_while(|note| !note.ends_with("end"))
+        let results = testbed::lock(&lab.results).clone();
+        let ended: Vec<String> = results
+            .into_iter()
+            .map_while(|noted| match noted {
+                Noted::Aside(result) => Some(result),
+                Noted::Probe(_) => None,
+            })
             .collect();
         let failed = ended
             .iter()
-            .filter(|note| note.ends_with("Node crashed"))
+            .filter(|result| result.ends_with("Node crashed"))
             .count();
         let expected = if crashes { 300 } else { 0 };
         testbed::check_eq(

@@ -134,11 +134,8 @@ async fn real_time_waits_last() {
         .action("look")
         .wait(ms(2_000));
     let report = lab.run(run.action("look")).await;
-    let (real, notes) = (start.elapsed().as_millis(), lab.notes());
-    let states: Vec<&str> = notes
-        .iter()
-        .filter_map(|note| note.split(": ").last())
-        .collect();
+    let real = start.elapsed().as_millis();
+    let states = lab.probe_results();
     check(
         states == ["Crashed", "Running"],
         "the state of node a, 1 s and 3 s after the beginning of a crash of 1.2 s",
