@@ -127,12 +127,19 @@ impl Bench {
 
     /// A call that may be refused. Returns its result, `Ok`, or the name of the error.
     fn attempt(&mut self, call: Call<'_>) -> String {
-        let answer = match self.answer(call) {
-            Ok(answer) => answer,
-            Err(error) => id(name_of(&error)),
+        self.try_call(call)
+            .unwrap_or_else(|error| id(name_of(&error)))
+    }
+
+    /// Makes a call that may be refused, and records it together with its result.
+    fn try_call(&mut self, call: Call<'_>) -> Result<String, BrokerError> {
+        let result = self.answer(call);
+        let shown = match &result {
+            Ok(answer) => answer.as_str(),
+            Err(error) => name_of(error),
         };
-        self.record(&call.to_string(), &answer);
-        answer
+        self.record(&call.to_string(), shown);
+        result
     }
 
     /// A call that has to succeed before the test can go on.

@@ -444,7 +444,8 @@ fn a_refused_call_renews_the_session_and_changes_nothing_else() {
     ] {
         bench.pass(WEEKS - 50);
         for refused in [call, Leave("b"), Create("t", 2), Delete("x")] {
-            let is_ok = bench.attempt(refused) == "Ok";
+            // Whether a poll is refused is checked after the loop.
+            let is_ok = bench.try_call(refused).is_ok() && !matches!(refused, Poll(..));
             bench.check(
                 "whether the last call succeeded, then the generation and the committed offset",
                 format!("{is_ok}, {}, {}", bench.generation(), bench.committed(0)),
