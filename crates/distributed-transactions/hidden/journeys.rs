@@ -213,11 +213,35 @@ pub(super) fn name(step: usize) -> String {
     name.unwrap_or_else(|| format!("meal {step}"))
 }
 
+/// Something that happened during a call of `execute` or `resume`.
+#[derive(Clone)]
+enum Entry {
+    Action(usize, Option<Fault>),
+    Compensation(usize),
+    Logged(Event),
+}
+
+impl fmt::Display for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Action(step, None) => write!(f, "[{}]", name(*step)),
+            Self::Action(step, Some(Fault::Fails)) => write!(f, "[{} fails]", name(*step)),
+            Self::Action(step, Some(Fault::AnswerIsLost | Fault::IsLost)) => {
+                write!(f, "[{} times out]", name(*step))
+            }
+            Self::Compensation(step) => write!(f, "[undo {}]", name(*step)),
+            Self::Logged(event) => write!(f, "{event}"),
+        }
+    }
+}
+
 /// What has really happened to one saga, whatever its log says.
 #[derive(Debug, Default)]
 struct Truth {
     /// The steps that are in effect.
     in_effect: BTreeSet<usize>,
+    /// The steps that have taken effect, even if they were undone later.
+    ever_in_effect: BTreeSet<usize>,
     /// The actions and compensations that have taken effect, in order.
     effects: Vec<String>,
     has_returned_ok: bool,
@@ -238,7 +262,7 @@ struct State {
     refused: Option<(usize, Instant)>,
     retries_without_pause: usize,
     /// The actions, compensations and logged events, in the order in which they happened.
-    diary: Vec<String>,
+    diary: Vec<Entry>,
 }
 
 #[derive(Default)]
@@ -257,15 +281,10 @@ impl World {
             .fault
             .filter(|(at, _)| *at == step)
             .map(|(_, fault)| fault);
-        let returns = match fault {
-            None => "",
-            Some(Fault::Fails) => " fails",
-            Some(Fault::AnswerIsLost | Fault::IsLost) => " times out",
-        };
-        state.diary.push(format!("[{}{returns}]", name(step)));
+        state.diary.push(Entry::Action(step, fault));
         if matches!(fault, None | Some(Fault::AnswerIsLost)) {
             let truth = state.truth.entry(saga).or_default();
-            if truth.effects.contains(&name(step)) {
+            if !truth.ever_in_effect.insert(step) {
                 truth.broken.get_or_insert((
                     format!("{} took effect twice", name(step)),
                     "that each step takes effect at most once",
@@ -308,7 +327,7 @@ impl World {
                 Refusal::Log => SagaError::Log,
             });
         }
-        state.diary.push(format!("[undo {}]", name(step)));
+        state.diary.push(Entry::Compensation(step));
         let truth = state.truth.entry(saga).or_default();
         truth.effects.push(format!("undo {}", name(step)));
         let is_last = truth.in_effect.last().is_none_or(|last| *last <= step);
@@ -331,7 +350,7 @@ impl World {
             is_new && failure.at == event.kind && name(failure.step) == event.step
         });
         if is_new {
-            state.diary.push(event.to_string());
+            state.diary.push(Entry::Logged(event.clone()));
         }
         if failure.is_none_or(|failure| failure.is_written) {
             state.written.insert(event.clone());
@@ -350,14 +369,18 @@ impl Ran {
     /// Whether this call has gone forward, and not only continued the compensation of an earlier
     /// call.
     pub(super) fn has_started_a_step(&self) -> bool {
-        let mut lines = self.diary.iter();
-        lines.any(|line| line.starts_with("StepStarted"))
+        self.entries
+            .iter()
+            .any(|entry| matches!(entry, Entry::Logged(event) if event.kind == Kind::StepStarted))
     }
 
     /// Returns the actions and compensations in the diary, without the logged events.
     pub(super) fn actions(&self) -> Vec<String> {
-        let is_action = |line: &&String| line.starts_with('[');
-        self.diary.iter().filter(is_action).cloned().collect()
+        self.entries
+            .iter()
+            .filter(|entry| !matches!(entry, Entry::Logged(_)))
+            .map(Entry::to_string)
+            .collect()
     }
 }
 
@@ -385,8 +408,9 @@ pub(super) struct Ran {
     pub(super) made: &'static str,
     /// The result, or `None` if the call did not return.
     pub(super) result: Option<Result<(), SagaError>>,
-    /// The actions, compensations and logged events, in order. The first two are in brackets, as in
-    /// `[hotel]`.
+    /// The actions, compensations and logged events, in order.
+    entries: Vec<Entry>,
+    /// The entries as text. Actions and compensations are in brackets, as in `[hotel]`.
     pub(super) diary: Vec<String>,
     /// The event at which the log failed, if it did.
     pub(super) log_failed: Option<Kind>,
@@ -466,7 +490,8 @@ impl<O: Orchestrator> Sagas<O> {
             saga,
             made: if is_new { "execute()" } else { "resume()" },
             result,
-            diary: state.diary.clone(),
+            entries: state.diary.clone(),
+            diary: state.diary.iter().map(Entry::to_string).collect(),
             log_failed: state.log_failed,
             retries_without_pause: state.retries_without_pause,
         })
