@@ -233,16 +233,28 @@ fn live_members_own_all_shards() {
     );
 }
 
+/// Something that can change whether a member serves requests.
+#[derive(Clone, Copy, PartialEq)]
+enum MemberEvent {
+    Join,
+    Leave,
+    Silence,
+    Heartbeat,
+    NotAlive,
+    NotReady,
+    Fit,
+}
+
 #[test]
 fn requests_go_to_healthy_members_that_are_alive_and_ready() {
-    const EVENTS: [&str; 7] = [
-        "joins",
-        "leaves",
-        "is silent until `check_members`",
-        "sends a heartbeat",
-        "is not alive",
-        "is not ready",
-        "is alive and ready",
+    const EVENTS: [(MemberEvent, &str); 7] = [
+        (MemberEvent::Join, "joins"),
+        (MemberEvent::Leave, "leaves"),
+        (MemberEvent::Silence, "is silent until `check_members`"),
+        (MemberEvent::Heartbeat, "sends a heartbeat"),
+        (MemberEvent::NotAlive, "is not alive"),
+        (MemberEvent::NotReady, "is not ready"),
+        (MemberEvent::Fit, "is alive and ready"),
     ];
     for series in 0..7 * 7 * 7 {
         let manager = ClusterManager::new(ClusterConfig {
@@ -251,21 +263,23 @@ fn requests_go_to_healthy_members_that_are_alive_and_ready() {
         });
         let (node, mut now, mut is_fit) = (NodeId(1), Instant::now(), true);
         let events = [0, series % 7, series / 7 % 7, series / 49].map(|index| EVENTS[index]);
-        for (step, event) in events.into_iter().enumerate() {
+        let labels = events.map(|(_, label)| label);
+        for (step, (event, _)) in events.into_iter().enumerate() {
             now += Duration::from_secs(1);
             match event {
-                "joins" => {
+                MemberEvent::Join => {
                     manager.join(node, "", now);
                     is_fit = true;
                 }
-                "leaves" => _ = manager.leave(node),
-                "is silent until `check_members`" => {
+                MemberEvent::Leave => _ = manager.leave(node),
+                MemberEvent::Silence => {
                     now += testbed::LONG;
                     manager.check_members(now);
                 }
-                "sends a heartbeat" => _ = manager.on_heartbeat(node, now),
-                _ => {
-                    let (liveness, readiness) = (event != "is not alive", event != "is not ready");
+                MemberEvent::Heartbeat => _ = manager.on_heartbeat(node, now),
+                MemberEvent::NotAlive | MemberEvent::NotReady | MemberEvent::Fit => {
+                    let liveness = event != MemberEvent::NotAlive;
+                    let readiness = event != MemberEvent::NotReady;
                     _ = manager.on_probes(
                         node,
                         HealthProbes {
@@ -284,7 +298,7 @@ fn requests_go_to_healthy_members_that_are_alive_and_ready() {
                     && member.probes.readiness
             });
             check_eq(
-                &format!("`serving` after node 1 {}", events[..=step].join(", then ")),
+                &format!("`serving` after node 1 {}", labels[..=step].join(", then ")),
                 manager.serving(),
                 Vec::from_iter((step == 0 || (is_fit && may_serve)).then_some(node)),
                 "`serving` must list exactly the healthy members whose latest probes say that they are alive and ready. (1.6)",
@@ -330,6 +344,15 @@ fn join_during(manager: &ClusterManager, now: Instant, change: &dyn Fn()) {
     });
 }
 
+/// A call that changes the members, and therefore notifies the subscribers.
+#[derive(Clone, Copy)]
+enum Notifier {
+    Join,
+    Leave,
+    CheckMembers,
+    Heartbeat,
+}
+
 /// Several threads change the members at the same time. `look` sees the cluster after that, with its members and what was
 /// done. A single try may go well by chance.
 fn change_on_threads(look: impl Fn(&ClusterManager, &[NodeId], &str)) {
@@ -342,28 +365,34 @@ fn change_on_threads(look: impl Fn(&ClusterManager, &[NodeId], &str)) {
         })
     };
     let later = now + Duration::from_secs(60);
-    for call in ["join", "join", "leave", "check_members", "on_heartbeat"] {
+    for (notifier, call) in [
+        (Notifier::Join, "join"),
+        (Notifier::Join, "join"),
+        (Notifier::Leave, "leave"),
+        (Notifier::CheckMembers, "check_members"),
+        (Notifier::Heartbeat, "on_heartbeat"),
+    ] {
         let manager = new_manager();
-        match call {
-            "leave" | "check_members" => {
+        match notifier {
+            Notifier::Leave | Notifier::CheckMembers => {
                 _ = (
                     manager.join(NodeId(2), "", now),
                     manager.join(NodeId(0), "", later),
                 )
             }
-            "on_heartbeat" => {
+            Notifier::Heartbeat => {
                 _ = (
                     manager.join(NodeId(0), "", now),
                     manager.check_members(later),
                 )
             }
-            _ => {}
+            Notifier::Join => {}
         }
-        join_during(&manager, later, &|| match call {
-            "join" => _ = manager.join(NodeId(0), "", later),
-            "leave" => _ = manager.leave(NodeId(2)),
-            "check_members" => _ = manager.check_members(later),
-            _ => _ = manager.on_heartbeat(NodeId(0), later),
+        join_during(&manager, later, &|| match notifier {
+            Notifier::Join => _ = manager.join(NodeId(0), "", later),
+            Notifier::Leave => _ = manager.leave(NodeId(2)),
+            Notifier::CheckMembers => _ = manager.check_members(later),
+            Notifier::Heartbeat => _ = manager.on_heartbeat(NodeId(0), later),
         });
         look(
             &manager,
