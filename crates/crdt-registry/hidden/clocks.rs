@@ -167,14 +167,14 @@ fn clones_never_write_at_the_same_time() {
     let mut right = left.clone();
     left.set(1);
     right.set(2);
-    let what = "1 and then 2, written by two clones,";
+    let what = "1 and then 2, written by two clones";
     check_both_ways(what, [&left, &right], value, "2", CLONES);
     // Merging the same write into both clones must not make their next timestamps collide.
     left.merge(&theirs);
     right.merge(&theirs);
     left.set(3);
     right.set(4);
-    let what = "3 and then 4, written by two clones that merged the same write,";
+    let what = "3 and then 4, written by two clones that merged the same write";
     check_both_ways(what, [&left, &right], value, "4", CLONES);
     check_clones_at_random(Kind::LWWRegister);
 }
@@ -185,13 +185,13 @@ fn clones_of_a_map_never_write_at_the_same_time() {
     let mut right = left.clone();
     left.insert(7, 1);
     right.insert(7, 2);
-    let what = "7:1 and then 7:2, inserted by two clones,";
+    let what = "7:1 and then 7:2, inserted by two clones";
     check_both_ways(what, [&left, &right], pairs, "{7:2}", CLONES);
     left.merge(&theirs);
     right.merge(&theirs);
     left.insert(7, 3);
     right.insert(7, 4);
-    let what = "7:3 and then 7:4, inserted by two clones that merged the same write,";
+    let what = "7:3 and then 7:4, inserted by two clones that merged the same write";
     check_both_ways(what, [&left, &right], pairs, "{7:4}", CLONES);
     check_clones_at_random(Kind::LWWMap);
 }

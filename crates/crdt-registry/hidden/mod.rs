@@ -116,7 +116,6 @@ fn check_both_ways<C: CRDT>(
     want: &str,
     rule: &str,
 ) {
-    let what = what.trim_end_matches(',');
     check(
         &format!("two states: {what}; the first merges the second"),
         show(&merged(left, right)),

@@ -76,7 +76,7 @@ fn what_a_clone_has_not_seen_of_another_is_not_taken_for_removed() {
     let what = "a with {1, 2, 4} and its clone with {1, 3, 5}";
     check_both_ways(what, [&a, &clone], values, "{1, 2, 3, 4, 5}", rule);
     let b = merged(&set("b", &[]), &clone);
-    let what = "a with {1, 2, 4} and b, which has merged a's clone with {1, 3, 5},";
+    let what = "a with {1, 2, 4} and b, which has merged a's clone with {1, 3, 5}";
     check_both_ways(what, [&a, &b], values, "{1, 2, 3, 4, 5}", rule);
 }
 
