@@ -221,7 +221,8 @@ impl Transport for Refuses {
 async fn who_fails_together_does_not_return_together() {
     // In the second case, the base exceeds `max_backoff`. The third covers a caller that uses its
     // id as both the seed and the first key.
-    for (backoff_base_ms, first_key) in [(1_000, "0"), (8_000, "0"), (1_000, "the seed")] {
+    for (backoff_base_ms, is_seed_the_key) in [(1_000, false), (8_000, false), (1_000, true)] {
+        let first_key = if is_seed_the_key { "the seed" } else { "0" };
         let (mut returns, mut calls) = (Vec::new(), Vec::new());
         for seed in 0..100 {
             let retries = PartialFailureHandler {
@@ -241,7 +242,7 @@ async fn who_fails_together_does_not_return_together() {
             );
             returns.push(start.elapsed().as_millis());
             let start = Instant::now();
-            let key = if first_key == "0" { 0 } else { seed };
+            let key = if is_seed_the_key { seed } else { 0 };
             let mut caller = Caller::new(Arc::new(Refuses), retries, RetryBudget::new(10), key);
             let result = caller.call(b"tea", Duration::from_secs(60)).await;
             check(
