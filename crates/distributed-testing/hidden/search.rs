@@ -360,10 +360,18 @@ fn a_history_that_fails_sooner_the_second_time_is_flaky() {
     );
 }
 
+/// The method of a [`Glitch`] that panics.
+#[derive(Clone, Copy, PartialEq)]
+enum PanicSite {
+    Apply,
+    Check,
+    Neither,
+}
+
 /// A system that is broken after exactly `steps_left` steps, and recovers with the next one.
 struct Glitch {
     steps_left: i32,
-    panics_in: &'static str,
+    site: PanicSite,
 }
 
 impl System for Glitch {
@@ -373,14 +381,14 @@ impl System for Glitch {
 
     fn apply(&mut self, _: &Step) {
         self.steps_left -= 1;
-        if self.steps_left == 0 && self.panics_in == "`apply`" {
+        if self.steps_left == 0 && self.site == PanicSite::Apply {
             resume_unwind(Box::new("broken"));
         }
     }
 
     fn check(&self) -> Result<(), String> {
-        match (self.steps_left, self.panics_in) {
-            (0, "`check`") => resume_unwind(Box::new("broken")),
+        match (self.steps_left, self.site) {
+            (0, PanicSite::Check) => resume_unwind(Box::new("broken")),
             (0, _) => Err("panic: broken".to_owned()),
             _ => Ok(()),
         }
@@ -389,16 +397,13 @@ impl System for Glitch {
 
 #[test]
 fn a_panic_or_a_passing_error_is_found_after_any_step() {
-    for panics_in in ["`apply`", "`check`", "neither"] {
+    for (site, panics_in) in [
+        (PanicSite::Apply, "`apply`"),
+        (PanicSite::Check, "`check`"),
+        (PanicSite::Neither, "neither"),
+    ] {
         for steps_left in 0..=21 {
-            let found = find(
-                || Glitch {
-                    steps_left,
-                    panics_in,
-                },
-                1,
-                500,
-            );
+            let found = find(|| Glitch { steps_left, site }, 1, 500);
             check_eq(
                 &format!(
                     "the length, message and `flaky` of the failure that `find` reports, when only step \
