@@ -19,6 +19,14 @@ use crate::{
 
 const SHORT: Duration = Duration::from_millis(20);
 
+/// The ways in which a provider can end.
+#[derive(Clone, Copy)]
+enum Ending {
+    Shutdown,
+    Drop,
+    Panic,
+}
+
 #[test]
 fn shutdown_delivers_the_spans_that_have_ended() {
     let fixture = Fixture::new(limits(MANY + 100, 4), 1);
@@ -41,7 +49,11 @@ fn shutdown_delivers_the_spans_that_have_ended() {
         MANY + 1,
         "`shutdown` must export all the spans that had ended before it was called. (1.8)",
     );
-    for how in ["`shutdown`", "a drop", "a drop during a panic"] {
+    for (ending, how) in [
+        (Ending::Shutdown, "`shutdown`"),
+        (Ending::Drop, "a drop"),
+        (Ending::Panic, "a drop during a panic"),
+    ] {
         let answers = Arc::new(AtomicUsize::new(0));
         let config = BatchConfig {
             drop_timeout: GUARD / 2,
@@ -54,10 +66,10 @@ fn shutdown_delivers_the_spans_that_have_ended() {
         let _layer = OpenTelemetryLayer::new("orders").with_provider(&provider);
         let _open = provider.tracer("checkout").start("open");
         end_spans(&provider, 0..1);
-        let _ = catch_unwind(AssertUnwindSafe(move || match how {
-            "`shutdown`" => drop(ManuallyDrop::new(provider).shutdown(GUARD / 2)),
-            "a drop" => {}
-            _ => resume_unwind(Box::new("a bug in the program")),
+        let _ = catch_unwind(AssertUnwindSafe(move || match ending {
+            Ending::Shutdown => drop(ManuallyDrop::new(provider).shutdown(GUARD / 2)),
+            Ending::Drop => {}
+            Ending::Panic => resume_unwind(Box::new("a bug in the program")),
         }));
         check_eq(
             &format!(
