@@ -140,6 +140,8 @@ enum Demand {
     Ends,
     /// The call waits for `TIMEOUT`, and then returns an error.
     TimesOut,
+    /// The call returns an error, and need not wait for `TIMEOUT`.
+    Fails,
 }
 
 /// Gives `call` 30 s on a paused clock, and returns its result.
@@ -177,10 +179,9 @@ async fn gives_up<P: Protocol, E: Debug>(
     }
     let started = Instant::now();
     let result = while_frozen(broker, action, Duration::from_secs(30), Box::pin(call)).await;
-    // The handout does not say how soon connecting fails.
-    let (took, is_request) = (started.elapsed(), !action.ends_with("connect"));
+    let took = started.elapsed();
     check(
-        took > ALMOST_TIMEOUT || !is_request,
+        took > ALMOST_TIMEOUT || demand == Demand::Fails,
         &format!("the time until {action} fails without an answer"),
         &took,
         "at least `TIMEOUT`. A request without an answer must not fail any sooner. (1.12)",
@@ -234,8 +235,13 @@ async fn calls_to_a_broker_that_never_answers_end() {
 }
 
 async fn call_brokers_that_never_answer(demand: Demand) {
+    // The handout does not say how soon connecting fails.
+    let on_connect = match demand {
+        Demand::Ends => Demand::Ends,
+        Demand::TimesOut | Demand::Fails => Demand::Fails,
+    };
     let broker = MockBroker::<Rabbit>::start();
-    gives_up(demand, &broker, "RabbitConnection::connect", async {
+    gives_up(on_connect, &broker, "RabbitConnection::connect", async {
         RabbitConnection::connect(&broker.url()).await.map(drop)
     })
     .await;
@@ -303,7 +309,7 @@ async fn call_brokers_that_never_answer(demand: Demand) {
     })
     .await;
     let broker = MockBroker::<Nats>::start();
-    gives_up(demand, &broker, "nats_connect", async {
+    gives_up(on_connect, &broker, "nats_connect", async {
         nats_connect(&broker.url()).await.map(drop)
     })
     .await;
