@@ -87,8 +87,8 @@ async fn few_copies_move_when_a_node_dies() {
 async fn a_node_that_restarts_with_its_disk_does_not_wait_for_all_others() {
     let mut cluster = ThreeRegions::quiet().await;
     cluster.machines.kill(4, 1);
-    for log in ["no order", "a long log"] {
-        if log == "a long log"
+    for (has_long_log, log) in [(false, "no order"), (true, "a long log")] {
+        if has_long_log
             && let Ok(id) = cluster
                 .node(0)
                 .place_order(&"x".repeat(67_000), 1.0, 1.0)

@@ -280,12 +280,12 @@ async fn an_answer_comes_within_a_second() {
 
 #[tokio::test(start_paused = true)]
 async fn a_new_disk_does_not_say_that_there_is_nothing() {
-    for what in ["/orders", "/prices"] {
+    for is_order in [true, false] {
         let mut cluster = ThreeRegions::new().await;
-        let few = if what == "/orders" { 2 } else { 3 };
+        let few = if is_order { 2 } else { 3 };
         let (one, other): (Vec<_>, Vec<_>) = (0..5).partition(|node| *node < few);
         cluster.machines.part(&one, &other);
-        let path = if what == "/orders" {
+        let path = if is_order {
             format!("/orders/{}", cluster.order(0, "BTC/USD").await)
         } else {
             let set = cluster.ask(0, Method::PUT, "/prices/BTC", "7").await;
