@@ -38,13 +38,13 @@ fn nothing_frees_a_vote_within_its_term() {
     let mut voter = member(1, 5);
     voter.handle_request_vote(ask(3, 2, (0, 0)));
     let voters = [
-        ("a member that voted for 2", voter),
-        ("a candidate", candidate(1, 5, &[], 3)),
-        ("a leader", leader(1, 5, &[], 3)),
+        ("a member that voted for 2", voter, false),
+        ("a candidate", candidate(1, 5, &[], 3), false),
+        ("a leader", leader(1, 5, &[], 3), true),
     ];
-    for (role, mut node) in voters {
+    for (role, mut node, is_leader) in voters {
         let (at_once, _) = node.handle_request_vote(ask(3, 5, (9, 2)));
-        if role != "a leader" {
+        if !is_leader {
             node.handle_append_entries(append(3, 4, (0, 0), entries(1, &[2]), 0));
             node.handle_append_entries(append(3, 4, (7, 3), vec![], 0));
         }
