@@ -266,15 +266,26 @@ async fn a_key_is_known_after_thousands_of_later_ones() {
     );
 }
 
-const LEADER_FAULTS: [&str; 3] = [
-    "is cut off",
-    "has a full disk",
-    "has a failed commit that a restart brings back",
+/// What keeps a leader from completing a write.
+#[derive(Clone, Copy, PartialEq)]
+enum LeaderFault {
+    CutOff,
+    FullDisk,
+    FullDiskThenRestart,
+}
+
+const LEADER_FAULTS: [(LeaderFault, &str); 3] = [
+    (LeaderFault::CutOff, "is cut off"),
+    (LeaderFault::FullDisk, "has a full disk"),
+    (
+        LeaderFault::FullDiskThenRestart,
+        "has a failed commit that a restart brings back",
+    ),
 ];
 
 /// Sends the leader a POST during one of the [`LEADER_FAULTS`], and then ends the fault. Returns
 /// the cluster, that node and its answer.
-async fn create_during(fault: &str) -> (TestCluster, usize, Answer) {
+async fn create_during(fault: LeaderFault) -> (TestCluster, usize, Answer) {
     // Node 1 leads, and is the first to stand for election again.
     let mut cluster = TestCluster::with(3, 1, |node, config| {
         config.election_timeout_ms = [300, 1_500, 1_500][node];
@@ -284,10 +295,10 @@ async fn create_during(fault: &str) -> (TestCluster, usize, Answer) {
     cluster.agreement().await;
     cluster.isolate(leader);
     let store = cluster.machines.machine(leader).store().clone();
-    store.fill_up(fault != "is cut off");
+    store.fill_up(fault != LeaderFault::CutOff);
     let answer = cluster.create_once(leader, "tea", Some(KEYS[0])).await;
     store.fill_up(false);
-    if fault.ends_with("back") {
+    if fault == LeaderFault::FullDiskThenRestart {
         cluster.restart(leader);
     }
     cluster.machines.network().heal();
@@ -296,12 +307,12 @@ async fn create_during(fault: &str) -> (TestCluster, usize, Answer) {
 
 #[tokio::test(start_paused = true)]
 async fn a_write_that_its_leader_may_still_commit_gets_no_503() {
-    for fault in LEADER_FAULTS {
+    for (fault, label) in LEADER_FAULTS {
         let (cluster, _, answer) = create_during(fault).await;
         let names = cluster.acknowledged().await;
         check(
             answer.0 != 503 || names.is_empty(),
-            &format!("POST /api/products at a leader that {fault}"),
+            &format!("POST /api/products at a leader that {label}"),
             &answer,
             "504, since the product is created later, and 503 would promise that nothing has changed (1.8)",
         );
@@ -310,13 +321,13 @@ async fn a_write_that_its_leader_may_still_commit_gets_no_503() {
 
 #[tokio::test(start_paused = true)]
 async fn a_request_that_has_failed_can_be_repeated_with_its_key() {
-    for fault in LEADER_FAULTS {
+    for (fault, label) in LEADER_FAULTS {
         let (cluster, leader, _) = create_during(fault).await;
         cluster.acknowledged().await;
         cluster.agreement().await;
         let again = cluster.create_once(leader, "tea", Some(KEYS[0])).await;
         let done = format!(
-            "the status and the number of products after a POST /api/products at a leader that {fault} is \
+            "the status and the number of products after a POST /api/products at a leader that {label} is \
              repeated with the same key once the fault is over"
         );
         check_eq(
