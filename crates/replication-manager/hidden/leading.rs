@@ -335,9 +335,9 @@ impl<N: Subject> Side<N> {
                 Topic::Lags | Topic::LagTimes => self.look_at_lags(false, view),
                 Topic::LagLimit if may_be_refused => view.open(name),
                 Topic::LagLimit => {
-                    let rule = match outcome.as_str() {
-                        "Err(NotPrimary)" => NOT_PRIMARY,
-                        "Err(LagTooHigh)" => {
+                    let rule = match written.outcome.as_ref().map_err(String::as_str) {
+                        Err("NotPrimary") => NOT_PRIMARY,
+                        Err("LagTooHigh") => {
                             "An asynchronous write returns `LagTooHigh` if every voting replica lags by more \
                              than `max_lag_bytes`, which is 6 here. (1.11)"
                         }
@@ -349,8 +349,8 @@ impl<N: Subject> Side<N> {
                     view.text(name, outcome, rule);
                 }
                 Topic::Logs => {
-                    let rule = match outcome.as_str() {
-                        "Err(NotPrimary)" => NOT_PRIMARY,
+                    let rule = match written.outcome.as_ref().map_err(String::as_str) {
+                        Err("NotPrimary") => NOT_PRIMARY,
                         _ => {
                             "A primary accepts a record whose LSN is the next one in its log. Any other LSN \
                              gets a `Wal` error. (1.6)"
@@ -469,9 +469,9 @@ impl<N: Subject> Side<N> {
         if is_open || is_race {
             view.open(name);
         } else {
-            let rule = match outcome.as_str() {
-                "Err(NotPrimary)" => NOT_PRIMARY,
-                "Err(SyncTimeout)" => {
+            let rule = match written.outcome.as_ref().map_err(String::as_str) {
+                Err("NotPrimary") => NOT_PRIMARY,
+                Err("SyncTimeout") => {
                     "A call that waits returns `SyncTimeout` if too few voting replicas acknowledge the record \
                      in time. Acknowledgements from before this primary's election do not count. (1.5)"
                 }

@@ -111,14 +111,14 @@ impl ReplicationClient for NewsInAppends {
 #[tokio::test(start_paused = true)]
 async fn a_newer_epoch_ends_the_lead() {
     let rule = "(Replica, 9): a node adopts a newer epoch and stops leading";
-    for news in ["a heartbeat", "the answer to a heartbeat"] {
+    for (is_request, news) in [(true, "a heartbeat"), (false, "the answer to a heartbeat")] {
         let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
         let primary = cluster.node(1);
         let outcome = primary.start_election().await;
         outcome.must("start_election() on node 1");
         // No node is started: node 1 receives only what this test sends.
         let heartbeat = heartbeat_from(2, NodeRole::Replica, 9);
-        if news == "a heartbeat" {
+        if is_request {
             primary.on_heartbeat(heartbeat).await;
         } else {
             cluster.node(3).on_heartbeat(heartbeat).await;
