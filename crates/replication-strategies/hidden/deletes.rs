@@ -76,18 +76,41 @@ fn a_purge_waits_for_the_hint_of_a_delete() {
 }
 
 /// The events that follow a write. The test tries them in different orders.
-const EVENTS: [&str; 6] = [
-    "a client reads and deletes",
-    "{node} fails",
-    "{node} answers again",
-    "purge",
-    "deliver_hints",
-    "anti_entropy",
-];
+#[derive(Clone, Copy, PartialEq)]
+enum Event {
+    Delete,
+    Fail,
+    Recover,
+    Purge,
+    DeliverHints,
+    AntiEntropy,
+}
 
-/// Writes "1" while `b` is down, and then plays `events`, which are indices into `EVENTS`. Returns
-/// the values that a read from `b` and `c` finds, or `None` if the delete or the read failed.
-fn values_after(nodes: &[&str], failing: &str, events: &[usize]) -> Option<Vec<String>> {
+impl Event {
+    const ALL: [Self; 6] = [
+        Self::Delete,
+        Self::Fail,
+        Self::Recover,
+        Self::Purge,
+        Self::DeliverHints,
+        Self::AntiEntropy,
+    ];
+
+    fn describe(self, failing: &str) -> String {
+        match self {
+            Self::Delete => "a client reads and deletes".to_owned(),
+            Self::Fail => format!("{failing} fails"),
+            Self::Recover => format!("{failing} answers again"),
+            Self::Purge => "purge".to_owned(),
+            Self::DeliverHints => "deliver_hints".to_owned(),
+            Self::AntiEntropy => "anti_entropy".to_owned(),
+        }
+    }
+}
+
+/// Writes "1" while `b` is down, and then plays `events`. Returns the values that a read from `b`
+/// and `c` finds, or `None` if the delete or the read failed.
+fn values_after(nodes: &[&str], failing: &str, events: &[Event]) -> Option<Vec<String>> {
     let cluster = LeaderlessCluster::new(3, 2, 2);
     nodes.iter().for_each(|node| cluster.add_node(node));
     cluster.set_available("b", false);
@@ -96,17 +119,18 @@ fn values_after(nodes: &[&str], failing: &str, events: &[usize]) -> Option<Vec<S
     let mut is_deleted = false;
     for &event in events {
         match event {
-            0 => {
+            Event::Delete => {
                 let record = block_on(cluster.get("tea")).ok()?;
                 let deletion = cluster.put("tea", None, &record.seen, time(1));
                 is_deleted = block_on(deletion).is_ok() && !record.values.is_empty();
             }
-            1 | 2 => cluster.set_available(failing, event == 2),
-            3 => {
+            Event::Fail => cluster.set_available(failing, false),
+            Event::Recover => cluster.set_available(failing, true),
+            Event::Purge => {
                 block_on(cluster.purge());
             }
-            4 => block_on(cluster.deliver_hints()),
-            _ => block_on(cluster.anti_entropy()),
+            Event::DeliverHints => block_on(cluster.deliver_hints()),
+            Event::AntiEntropy => block_on(cluster.anti_entropy()),
         }
     }
     cluster.set_available("a", false);
@@ -121,17 +145,21 @@ fn what_was_deleted_does_not_come_back() {
     check_histories(Rule::NothingReturns);
     a_purge_waits_for_the_last_home_node();
     let mut orders = vec![vec![]];
-    for _ in EVENTS {
-        let longer = orders.iter().flat_map(|order: &Vec<usize>| {
-            let others = (0..EVENTS.len()).filter(move |event| !order.contains(event));
+    for _ in Event::ALL {
+        let longer = orders.iter().flat_map(|order: &Vec<Event>| {
+            let others = Event::ALL
+                .into_iter()
+                .filter(move |event| !order.contains(event));
             others.map(move |event| [&order[..], &[event]].concat())
         });
         orders = longer.collect();
     }
     // Skip the pointless orders, in which the node returns before it fails or the delete comes
     // last.
-    let at = |order: &[usize], event| order.iter().position(|&other| other == event);
-    orders.retain(|order| at(order, 1) < at(order, 2) && order.last() != Some(&0));
+    let at = |order: &[Event], event| order.iter().position(|&other| other == event);
+    orders.retain(|order| {
+        at(order, Event::Fail) < at(order, Event::Recover) && order.last() != Some(&Event::Delete)
+    });
     let mut deleted = 0;
     for order in &orders {
         let with_stand_in = &["a", "b", "c", "d"][..];
@@ -142,18 +170,18 @@ fn what_was_deleted_does_not_come_back() {
         ] {
             // The stand-in's failure matters only while it still holds the hint, so it must come
             // first.
-            if failing == "d" && order[0] != 1 {
+            if failing == "d" && order[0] != Event::Fail {
                 continue;
             }
             let Some(values) = values_after(nodes, failing, order) else {
                 continue;
             };
             deleted += 1;
-            let events: Vec<_> = order.iter().map(|&event| EVENTS[event]).collect();
+            let events: Vec<_> = order.iter().map(|event| event.describe(failing)).collect();
             let done = format!(
                 "nodes {nodes:?}, n = 3, r = w = 2: put \"1\" while b does not answer, then {}; \
                  then `get` from b and c",
-                events.join(", ").replace("{node}", failing)
+                events.join(", ")
             );
             let rule = "A value that was deleted must not come back, whichever old copies or hints arrive later. (1.3, 1.9)";
             check_eq(&done, values, vec![], rule);

@@ -228,12 +228,13 @@ fn a_conflict_has_one_result_in_whatever_order_it_is_resolved() {
         let last_write_wins = ("LastWriteWins", ConflictResolver::LastWriteWins);
         let merge = ("Merge", ConflictResolver::Merge(Box::new(union)));
         for (name, resolver) in [last_write_wins, merge] {
+            let merges = matches!(resolver, ConflictResolver::Merge(_));
             let cluster = MultiLeaderCluster::new(resolver);
             let resolve = |one, other| cluster.resolve_conflict(one, other);
             let rank =
                 |value: &ConflictableValue| (value.timestamp, value.origin.clone(), value.version);
             let mut expected = if rank(one) > rank(two) { one } else { two }.clone();
-            if name == "Merge" {
+            if merges {
                 expected.value = union(&one.value, &two.value);
                 expected.version = one.version.max(two.version);
                 expected.origin = "merged".to_owned();

@@ -122,11 +122,11 @@ fn a_node_that_lost_its_disk_uses_no_number_again() {
 #[test]
 fn a_new_number_is_above_all_that_the_node_has_found() {
     for &found in &edge::NUMBERS[1..8] {
-        for source in ["record", "context"] {
+        for (is_record, source) in [(true, "record"), (false, "context")] {
             let seen = |number| VersionVector::from([("a".to_owned(), number)]);
             let (mut node, mut last) = (QuorumNode::new("a"), found);
             for (key, seen) in [("milk", seen(found)), ("rice", seen(1))] {
-                if source == "record" {
+                if is_record {
                     node.merge(
                         key,
                         &Record {
