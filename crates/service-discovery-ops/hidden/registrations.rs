@@ -149,6 +149,16 @@ async fn registrations_end_within_their_ttl_when_the_registry_is_dropped() {
     );
 }
 
+/// Something that registers an instance, or ends its registration or lease.
+#[derive(Clone, Copy)]
+enum Change {
+    Register,
+    Deregister,
+    RegisterTwice,
+    EndLease,
+    DropAndRegister,
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_key_exists_while_it_is_wanted_whichever_request_fails() {
     for path in [
@@ -167,33 +177,33 @@ async fn a_key_exists_while_it_is_wanted_whichever_request_fails() {
                 .await
                 .expect_ok("`register`");
             let register = || registry.register("web", ONE);
-            for step in [
-                "`register`",
-                "`deregister`",
-                "two calls of `register` at once",
-                "the end of the lease",
-                "`deregister`",
-                "a dropped `register` and another",
-                "`deregister`",
+            for (change, step) in [
+                (Change::Register, "`register`"),
+                (Change::Deregister, "`deregister`"),
+                (Change::RegisterTwice, "two calls of `register` at once"),
+                (Change::EndLease, "the end of the lease"),
+                (Change::Deregister, "`deregister`"),
+                (Change::DropAndRegister, "a dropped `register` and another"),
+                (Change::Deregister, "`deregister`"),
             ] {
                 network.set_once(path, mode);
                 let call = async {
-                    match step {
-                        "`register`" => register().await.is_ok(),
-                        "`deregister`" => {
+                    match change {
+                        Change::Register => register().await.is_ok(),
+                        Change::Deregister => {
                             let _ = registry.deregister("web", ONE).await;
                             false
                         }
-                        "the end of the lease" => {
+                        Change::EndLease => {
                             let is_registered = etcd.has(KEY_ONE);
                             end_all_leases(&etcd);
                             is_registered
                         }
-                        "two calls of `register` at once" => {
+                        Change::RegisterTwice => {
                             let (one, other) = tokio::join!(register(), register());
                             one.or(other).is_ok()
                         }
-                        _ => {
+                        Change::DropAndRegister => {
                             let first = timeout(secs(1), register()).await;
                             register().await.is_ok() || first == Ok(Ok(()))
                         }
@@ -224,21 +234,22 @@ async fn a_key_exists_while_it_is_wanted_whichever_request_fails() {
 
 #[tokio::test(start_paused = true)]
 async fn a_late_request_of_a_failed_call_spares_the_next_registration() {
-    for (call, path) in [
-        ("register", "/v3/kv/put"),
-        ("deregister", "/v3/lease/revoke"),
+    for (deregisters, call, path) in [
+        (false, "register", "/v3/kv/put"),
+        (true, "deregister", "/v3/lease/revoke"),
     ] {
         for (has_outage, leaves) in [(false, false), (false, true), (true, false), (true, true)] {
             let (etcd, network, client) = cluster(&[A]);
             let registry = EtcdServiceRegistry::new(client, "/services");
-            if call == "deregister" {
+            if deregisters {
                 registry.register("web", ONE).await.expect_ok("`register`");
             }
             network.set_once(path, Mode::Late(16));
             let failing_call = async {
-                match call {
-                    "register" => registry.register("web", ONE).await,
-                    _ => registry.deregister("web", ONE).await,
+                if deregisters {
+                    registry.deregister("web", ONE).await
+                } else {
+                    registry.register("web", ONE).await
                 }
             };
             let outage = async {

@@ -461,6 +461,14 @@ async fn a_refusal_is_reported_and_the_watch_goes_on() {
     expect_events(&mut watch, "that outage has ended", &[put("/w/1", "b")]).await;
 }
 
+/// A large change to the watched keys, made while the caller is not reading.
+#[derive(Clone, Copy)]
+enum Burst {
+    Puts,
+    Compaction,
+    DeleteAll,
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_copy_of_the_keys_is_right_when_the_caller_reads_late() {
     let (etcd, network, client) = cluster(&[A]);
@@ -470,15 +478,18 @@ async fn a_copy_of_the_keys_is_right_when_the_caller_reads_late() {
         .expect_ok("starting a watch");
     let mut copy = Mirror::default();
     copy.follow(&mut watch).await;
-    for step in [
-        "4,200 puts",
-        "a compaction behind 1,111 deletions in one revision",
-        "a deletion of all keys",
+    for (burst, step) in [
+        (Burst::Puts, "4,200 puts"),
+        (
+            Burst::Compaction,
+            "a compaction behind 1,111 deletions in one revision",
+        ),
+        (Burst::DeleteAll, "a deletion of all keys"),
     ] {
-        match step {
-            "4,200 puts" => (0..MANY).for_each(|number| etcd.put(&format!("/w/{number}"), "new")),
-            "a deletion of all keys" => drop(etcd.delete("/w/")),
-            _ => {
+        match burst {
+            Burst::Puts => (0..MANY).for_each(|number| etcd.put(&format!("/w/{number}"), "new")),
+            Burst::DeleteAll => drop(etcd.delete("/w/")),
+            Burst::Compaction => {
                 etcd.delete("/w/1");
                 sleep(secs(1)).await;
                 network.cut(Cut::Broken);
