@@ -224,9 +224,23 @@ async fn a_success_forgives_earlier_failures() {
     }
 }
 
+/// The ways in which a registration can end.
+#[derive(Clone, Copy)]
+enum Ending {
+    Deregistered,
+    Revoked,
+    Replaced,
+    Expired,
+}
+
 #[tokio::test(start_paused = true)]
 async fn checks_end_with_their_service() {
-    for end in ["deregistered", "revoked", "replaced", "expired"] {
+    for (ending, end) in [
+        (Ending::Deregistered, "deregistered"),
+        (Ending::Revoked, "revoked"),
+        (Ending::Replaced, "replaced"),
+        (Ending::Expired, "expired"),
+    ] {
         let prober = Arc::<Hanging>::default();
         let config = RegistryConfig {
             health_check_interval_secs: 1,
@@ -243,11 +257,11 @@ async fn checks_end_with_their_service() {
             6,
             "Each check makes its first request at the registration, and another every `health_check_interval_secs`. (1.9)",
         );
-        match end {
-            "deregistered" => drop(registry.deregister_service("1", "a").await),
-            "revoked" => drop(registry.lease_revoke(lease).await),
-            "replaced" => drop(register(&registry, "1", Vec::new()).await),
-            _ => sleep(seconds(4)).await,
+        match ending {
+            Ending::Deregistered => drop(registry.deregister_service("1", "a").await),
+            Ending::Revoked => drop(registry.lease_revoke(lease).await),
+            Ending::Replaced => drop(register(&registry, "1", Vec::new()).await),
+            Ending::Expired => sleep(seconds(4)).await,
         }
         prober.0.store(0, Ordering::Relaxed);
         sleep(seconds(100)).await;

@@ -376,10 +376,11 @@ fn a_watcher_gets_every_change() {
 /// A watcher may start at the oldest revision that is left, and gets its events.
 async fn check_compacted_revision() {
     let registry = registry();
-    for expected in ["a=1", "a deleted"] {
-        match expected {
-            "a=1" => drop(put(&registry, "a", "1").await),
-            _ => drop(super::prepared("delete", registry.delete("a", false).await)),
+    for (is_put, expected) in [(true, "a=1"), (false, "a deleted")] {
+        if is_put {
+            put(&registry, "a", "1").await;
+        } else {
+            let _ = super::prepared("delete", registry.delete("a", false).await);
         }
         let revision = registry.current_revision().await;
         put(&registry, "b", "1").await;
