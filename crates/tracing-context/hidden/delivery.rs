@@ -17,11 +17,25 @@ use super::receiver::receiver;
 use super::{ROUNDS, begin, drop_in_a_panic, end_all, numbers, others_get_their_turn, tracer};
 use crate::{JaegerExporter, SpanBuilder, SpanExporter};
 
+/// Something that makes a tracer export all spans that have ended.
+#[derive(Clone, Copy)]
+enum Trigger {
+    Flush,
+    Shutdown,
+    Drop,
+    Panic,
+}
+
 #[test]
 fn all_spans_are_exported_and_none_twice() {
     let calls = || prop_oneof![until_closed(), with_outages(false)];
     testbed::compare_bounds!("delivery", 45, calls, Service::default());
-    for how in ["flush()", "shutdown()", "a drop", "a drop during a panic"] {
+    for (trigger, how) in [
+        (Trigger::Flush, "flush()"),
+        (Trigger::Shutdown, "shutdown()"),
+        (Trigger::Drop, "a drop"),
+        (Trigger::Panic, "a drop during a panic"),
+    ] {
         for (spans, has_failed) in [(MANY, false), (3, true)] {
             let backend = Backend::new();
             let tracer = tracer(backend.clone()).with_batching(4, MANY);
@@ -38,10 +52,10 @@ fn all_spans_are_exported_and_none_twice() {
                 counted = tracer.dropped() as usize;
             }
             let mut tracer = Some(tracer);
-            match (how, &tracer) {
-                ("flush()", Some(tracer)) => tracer.flush(),
-                ("shutdown()", Some(tracer)) => drop(tracer.shutdown()),
-                ("a drop", _) => drop(tracer.take()),
+            match (trigger, &tracer) {
+                (Trigger::Flush, Some(tracer)) => tracer.flush(),
+                (Trigger::Shutdown, Some(tracer)) => drop(tracer.shutdown()),
+                (Trigger::Drop, _) => drop(tracer.take()),
                 _ => drop_in_a_panic(tracer.take()),
             }
             let before = if has_failed {
@@ -172,26 +186,36 @@ fn a_shutdown_waits_for_the_batch_that_is_on_its_way() {
     }
 }
 
+/// What is already exporting the spans when a flush begins.
+#[derive(Clone, Copy, PartialEq)]
+enum Rival {
+    Flush,
+    Shutdown,
+    Thread,
+}
+
 #[test]
 fn a_flush_waits_for_spans_that_another_flush_exports() {
-    for other in ["another flush", "a shutdown", "the tracer's thread"].repeat(ROUNDS) {
+    for (rival, other) in [
+        (Rival::Flush, "another flush"),
+        (Rival::Shutdown, "a shutdown"),
+        (Rival::Thread, "the tracer's thread"),
+    ]
+    .repeat(ROUNDS)
+    {
         let backend = Backend::new();
-        let batch = if other == "the tracer's thread" {
-            3
-        } else {
-            10
-        };
+        let batch = if rival == Rival::Thread { 3 } else { 10 };
         let tracer = tracer(backend.clone()).with_batching(batch, 10);
         let exported = thread::scope(|scope| {
             let stuck = backend.stick();
             end_all(&tracer, 0..3);
-            match other {
-                "another flush" => {
+            match rival {
+                Rival::Flush => {
                     scope.spawn(|| tracer.flush());
                     backend.await_calls(1, FLUSH);
                 }
-                "a shutdown" => drop(begin(scope, || tracer.shutdown())),
-                _ => others_get_their_turn(8),
+                Rival::Shutdown => drop(begin(scope, || tracer.shutdown())),
+                Rival::Thread => others_get_their_turn(8),
             }
             let second = begin(scope, || {
                 tracer.flush();
