@@ -3,14 +3,15 @@
 
 use std::path::{Path, PathBuf};
 
+use rules::spec::Spec;
+use verdict::course::{Course, CourseError, Exercise};
+use verdict::report;
+
 use crate::derive::contract_text;
 use crate::errata::{self, Errata};
 use crate::marked;
 use crate::optional_file;
 use crate::scaffold::MARKER;
-use rules::spec::Spec;
-use verdict::course::{Course, CourseError, Exercise};
-use verdict::report;
 
 mod handout;
 mod mutant_counts;

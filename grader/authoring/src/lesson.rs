@@ -6,12 +6,13 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::derive::{self, Kept, PublicTests};
-use crate::handout::{self, Handout, HandoutBreach, Passage};
 use rules::contract::Contract;
 use rules::outline::Chapter;
 use rules::source::names_of_tests;
 use verdict::course::{Course, Exercise};
+
+use crate::derive::{self, Kept, PublicTests};
+use crate::handout::{self, Handout, HandoutBreach, Passage};
 
 pub(crate) mod links;
 pub(crate) mod quiz;

@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::concepts::{Concepts, ConceptsError};
 use verdict::course::Course;
+
+use crate::concepts::{Concepts, ConceptsError};
 
 mod error;
 mod name;

@@ -14,6 +14,12 @@
 use std::path::Path;
 use std::sync::OnceLock;
 
+use rules::policy::Rules;
+use rules::source::{Files, SourceTree};
+use verdict::course::{Course, CourseError};
+use verdict::grade::digest_of;
+use verdict::score::Finding;
+
 mod confirmation;
 mod crates;
 mod interface;
@@ -41,12 +47,7 @@ use interface::Interface;
 use libtest::Libtest;
 use program::Builder;
 use result::{finding, not_graded};
-use rules::policy::Rules;
-use rules::source::{Files, SourceTree};
 use suite::Suite;
-use verdict::course::{Course, CourseError};
-use verdict::grade::digest_of;
-use verdict::score::Finding;
 use versions::Versions;
 
 /// The version of the scoring rules. Increase it whenever a change can affect a score, so that

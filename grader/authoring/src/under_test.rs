@@ -6,11 +6,6 @@ mod options;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::derive::{self, DeriveError, Kept, PublicTests};
-use crate::handout::Handout;
-use crate::modules;
-use crate::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantError};
-use crate::report::{ExerciseReport, Law};
 use rules::source::{Files, ROOT_FILE, SourceTree};
 use rules::text::nearest;
 use verdict::course::Course;
@@ -20,6 +15,12 @@ use verdict::grade::{
 };
 use verdict::score::TestResult;
 use verdict::stage::{Names, StagedTest, Suite};
+
+use crate::derive::{self, DeriveError, Kept, PublicTests};
+use crate::handout::Handout;
+use crate::modules;
+use crate::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantError};
+use crate::report::{ExerciseReport, Law};
 
 pub(crate) use build::{BuildError, build_tests, build_tests_with_probes};
 pub use options::Options;

@@ -2,9 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use rules::source::Files;
+
 use super::spec_files::SPEC;
 use super::{CourseError, Entry, read, rust_files};
-use rules::source::Files;
 
 /// The location of an overlay.
 #[derive(Debug, Clone)]

@@ -1,13 +1,13 @@
 //! Lists an exercise's public tests. It also checks that each one names a section of the handout
 //! and has a message for every assertion, which `check` shows to students.
 
+use rules::catalogue::{PublicTest, section_number};
+use rules::source::{Files, names_of_tests};
 use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 use crate::handout::{Handout, Heading};
-use rules::catalogue::{PublicTest, section_number};
-use rules::source::{Files, names_of_tests};
 
 /// The first word of a public test's doc comment, as in `/// Section 1.4.`
 const SECTION: &str = "Section ";

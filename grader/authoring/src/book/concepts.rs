@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use verdict::course::Course;
+
 use super::markdown::cell;
 use super::unit::Unit;
 use super::{BookError, read_json};
 use crate::concepts::Concepts;
-use verdict::course::Course;
 
 /// Maps the name of each concept to its codes. Every exercise has its own map, because the syllabus
 /// reuses codes with different meanings.

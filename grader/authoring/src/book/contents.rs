@@ -2,6 +2,10 @@
 
 use std::path::Path;
 
+use rules::outline::{Chapter, Placement, Step, working_time};
+use rules::source::Files;
+use verdict::course::Course;
+
 use super::markdown::{self, cell, escaped};
 use super::unit::Unit;
 use super::{
@@ -9,9 +13,6 @@ use super::{
     story,
 };
 use crate::chapter;
-use rules::outline::{Chapter, Placement, Step, working_time};
-use rules::source::Files;
-use verdict::course::Course;
 
 /// A course may lack any of these pages.
 const GUIDES: [&str; 2] = ["stories.md", "failed-runs.md"];

@@ -5,13 +5,13 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use rules::source::Files;
 use serde_json::Value;
 
 use super::markdown::escaped;
 use super::story::escape_html;
 use super::unit::Unit;
 use super::{BookError, read, read_json, repository};
-use rules::source::Files;
 
 /// The front page's template. It replaces mdBook's `index.html`, a copy of the first chapter.
 const TEMPLATE: &str = "front.html";

@@ -6,13 +6,14 @@
 use std::io;
 use std::path::Path;
 
+use rules::source::Files;
+use verdict::course::Course;
+
 use super::markdown::{LECTURES as FOLDER, cell, deck_page};
 use super::story::escape_html;
 use super::unit::Unit;
 use super::{BookError, file_error, read};
 use crate::chapter;
-use rules::source::Files;
-use verdict::course::Course;
 
 mod content;
 mod deck;

@@ -4,13 +4,13 @@ use std::ops::Range;
 use std::path::Path;
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
+use rules::outline::Chapter;
+use starter::handout::SECTIONS;
 
 use super::unit::Unit;
 use crate::chapter::DRAWINGS;
 use crate::lesson;
 use crate::markdown::{label, plain, replaced};
-use rules::outline::Chapter;
-use starter::handout::SECTIONS;
 
 /// The title of a handout's second section, which tells anecdotes.
 const ANECDOTES_HEADING: &str = SECTIONS[1].1;

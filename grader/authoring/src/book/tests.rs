@@ -3,14 +3,15 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::LazyLock;
 
+use rules::source::Files;
+use verdict::course::Course;
+
 use super::unit::Unit;
 use super::{
     Edition, dead_links, files, markdown, may_replace, read_json, story, write, write_edition,
 };
 use crate::concepts::Concepts;
 use crate::mutant::{Cost, load_folder};
-use rules::source::Files;
-use verdict::course::Course;
 
 static STUDENTS_BOOK: LazyLock<Files> =
     LazyLock::new(|| files(&course(), Edition::Students, &super::Live::default()).unwrap());

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use rules::catalogue::section_number;
 use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Finding, RECORDED, Recording, main_finding};
+use verdict::course::Exercise;
 
 use super::{BookError, file_error, read, read_json};
 use crate::handout::Handout;
 use crate::lesson;
-use rules::catalogue::section_number;
-use verdict::course::Exercise;
 
 pub(super) struct Unit {
     pub(super) exercise: Exercise,

@@ -1,7 +1,8 @@
-use super::{Concepts, check, table};
-use crate::fixtures::{assert_messages, quorum_spec};
 use rules::spec::Criterion;
 use rules::spec::{CoveredBy, Spec};
+
+use super::{Concepts, check, table};
+use crate::fixtures::{assert_messages, quorum_spec};
 
 fn spec(package: &str, rows: &[(&str, &[&str])]) -> Spec {
     let model = quorum_spec();

@@ -5,8 +5,6 @@ use std::collections::btree_map::Entry;
 use std::error::Error;
 use std::time::{Duration, Instant};
 
-use super::matching::{Scope, Symptom, Symptoms, includes, symptom};
-use crate::mutant::{self, DiesBy, Fit, Mutant};
 use rules::source::SourceTree;
 use verdict::cache::Cache;
 use verdict::course::Course;
@@ -16,6 +14,9 @@ use verdict::grade::{
 };
 use verdict::score::{Status, TestResult};
 use verdict::stage::Names;
+
+use super::matching::{Scope, Symptom, Symptoms, includes, symptom};
+use crate::mutant::{self, DiesBy, Fit, Mutant};
 
 /// The time limit of a diagnosis. After it, no build or test starts, and no mistake is reported.
 pub(super) const TIME_LIMIT: Duration = Duration::from_secs(60);

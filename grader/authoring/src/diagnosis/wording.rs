@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use crate::mutant::{Mutant, story_mutants};
 use verdict::score::{Finding, Verdict};
+
+use crate::mutant::{Mutant, story_mutants};
 
 /// Builds the finding for a `mutant` of the exercise in `folder`.
 pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Finding {

@@ -1,9 +1,9 @@
 //! Generates the manual's table of rejected and surviving mutants.
 
 use serde::Deserialize;
+use verdict::course::{Course, Exercise};
 
 use crate::mutant::{SURVIVORS_FILE, Survivor, SurvivorKind};
-use verdict::course::{Course, Exercise};
 
 /// The page that has the table.
 pub(super) const PAGE: &str = "docs/reference/evidence.md";

@@ -1,9 +1,10 @@
 //! Generates the tables of parts, plans and mutants in the README and the manual.
 
-use super::mutant_counts;
-use crate::marked;
 use rules::outline::{Hours, Outline, Placement};
 use verdict::course::{Course, Entry};
+
+use super::mutant_counts;
+use crate::marked;
 
 const PAGES: [&str; 3] = ["README.md", "docs/reference/plans.md", mutant_counts::PAGE];
 

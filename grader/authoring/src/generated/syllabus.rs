@@ -4,11 +4,11 @@
 //! Both pages are optional. A course gets them by creating the files with the right markers.
 
 use serde::Deserialize;
+use verdict::course::{Course, CourseError, Exercise};
 
 use super::mutant_counts::count_written;
 use crate::errata::{self, Errata, ErrataError, Erratum};
 use crate::marked;
-use verdict::course::{Course, CourseError, Exercise};
 
 pub(super) const TABLE_PAGE: &str = "crates/README.md";
 

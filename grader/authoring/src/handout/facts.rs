@@ -1,8 +1,9 @@
 //! The table of facts under the title.
 
-use crate::marked::is_generated;
 use rules::spec::Spec;
 use starter::handout::{Handout, HandoutBreach, Passage, Table};
+
+use crate::marked::is_generated;
 
 /// The rows, in the template's order.
 const ROWS: [&str; 9] = [

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::words::line_of_word;
 use rules::spec::Spec;
 use starter::handout::{Handout, HandoutBreach};
+
+use super::words::line_of_word;
 
 pub(super) fn check(
     handout: &Handout,

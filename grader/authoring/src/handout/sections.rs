@@ -1,8 +1,9 @@
 //! The sections of the template, and the passages that the spec points to.
 
-use super::words::plain;
 use rules::spec::Spec;
 use starter::handout::{Block, Handout, HandoutBreach, Passage, SECTIONS, section_number};
+
+use super::words::plain;
 
 /// The section that stays with the instructor.
 const CORRECTION: u8 = 4;

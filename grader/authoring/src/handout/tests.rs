@@ -1,8 +1,9 @@
 use std::path::Path;
 
+use rules::spec::Spec;
+
 use super::{Handout, check};
 use crate::fixtures::{assert_messages, folder_with};
-use rules::spec::Spec;
 
 const CONTRACT: &str = "/// A majority.\npub fn majority(nodes: usize) -> usize;\n";
 

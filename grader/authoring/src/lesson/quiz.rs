@@ -2,8 +2,9 @@
 
 use std::cmp::Ordering;
 
-use crate::handout::HandoutBreach;
 use rules::spec::Question;
+
+use crate::handout::HandoutBreach;
 
 /// Reports each guessing strategy that answers more than a third of the questions, rounded up.
 pub(crate) fn check(quiz: &[Question]) -> Vec<HandoutBreach> {

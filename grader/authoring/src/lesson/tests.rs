@@ -1,7 +1,8 @@
+use rules::spec::Question;
+
 use super::{Context, check, check_in, quiz};
 use crate::fixtures::{real_course, write};
 use crate::handout::Handout;
-use rules::spec::Question;
 
 const LESSON: &str = "\
 # Lesson: votes

@@ -1,11 +1,11 @@
 //! Collects the dependencies between modules from the paths in their code.
 
+use rules::source::imports;
 use syn::ext::IdentExt as _;
 use syn::parse::{ParseStream, Parser as _};
 use syn::visit::{self, Visit};
 
 use super::map::{Map, Module, ModulePath, plain};
-use rules::source::imports;
 
 /// A dependency between two sibling modules.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

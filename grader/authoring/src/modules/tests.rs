@@ -1,5 +1,6 @@
-use super::{circles, dependencies};
 use rules::source::{Files, SourceTree};
+
+use super::{circles, dependencies};
 
 /// Describes each cycle in a crate with these `files`.
 fn cycles_in(files: &[(&str, &str)]) -> Vec<String> {

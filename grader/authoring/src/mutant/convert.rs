@@ -6,10 +6,8 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use similar::{Algorithm, DiffOp, capture_diff_slices};
-
-use crate::lexed::Lexed;
 use rules::source::{Edit, SourceTree, apply};
+use similar::{Algorithm, DiffOp, capture_diff_slices};
 
 use super::compat::{CodeLine, code_lines, is_marker};
 use super::error::MutantError;
@@ -20,6 +18,7 @@ use super::misfit::Misfit;
 use super::name::letter_of;
 use super::patch;
 use super::read::{Mistake, Mutant};
+use crate::lexed::Lexed;
 
 /// A mutant that was converted to a patch.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,7 +1,8 @@
 //! Updates the `Killed by`, `Dies by` and `Costs` fields in a mutant's header.
 
-use super::header::{COSTS, Cost, DIES_BY, DiesBy, KILLED_BY, known_key, lines};
 use rules::text::fill;
+
+use super::header::{COSTS, Cost, DIES_BY, DiesBy, KILLED_BY, known_key, lines};
 
 /// The longest line of a header.
 const WIDTH: usize = 100;

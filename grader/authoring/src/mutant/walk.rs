@@ -1,13 +1,12 @@
 //! Builds the outline of a file from its syntax tree.
 
 use quote::ToTokens;
+use rules::source::{self, imports};
 use syn::spanned::Spanned;
 
+use super::outline::{Block, Function, Import, Key, Kind, Module, Outline, Scope, Slot};
 use crate::lexed::Lexed;
 use crate::syntax::{child, mentions_impl};
-use rules::source::{self, imports};
-
-use super::outline::{Block, Function, Import, Key, Kind, Module, Outline, Scope, Slot};
 
 /// Takes the items of one file apart and adds them to `outline`.
 pub(super) fn add_file(

@@ -2,8 +2,9 @@
 
 use std::path::PathBuf;
 
-use super::error::ScaffoldError;
 use verdict::course::{Course, CourseFile, Entry};
+
+use super::error::ScaffoldError;
 
 pub(super) fn path(course: &Course) -> PathBuf {
     course.spec_folder().join("course.json")

@@ -1,13 +1,14 @@
 use std::process::Command;
 
+use rules::contract::Contract;
+use verdict::course::Course;
+
 use super::{MARKER, ScaffoldError, new, unfilled};
 use crate::concepts;
 use crate::fixtures::{folder_with, run, write};
 use crate::generated;
 use crate::handout::{self, Handout};
 use crate::mutant;
-use rules::contract::Contract;
-use verdict::course::Course;
 
 const ROOT: &str = r#"[workspace]
 resolver = "3"

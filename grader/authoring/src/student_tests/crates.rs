@@ -3,10 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use rules::source::{Files, ROOT_FILE};
+
 use super::interface::Interface;
 use super::module_files::{ModuleFile, Walk, may_have_tests, words};
 use super::unit_tests::without_solution;
-use rules::source::{Files, ROOT_FILE};
 
 /// A bound on the work that one student can cause.
 const MAX_CRATES: usize = 50;

@@ -3,14 +3,15 @@
 
 use std::time::Instant;
 
+use rules::policy::Rules;
+use rules::source::Files;
+use verdict::compile::{Binary, CompiledCrate, CrateCompiler};
+
 use super::crates::TestCrate;
 use super::interface::Interface;
 use super::libtest::Libtest;
 use super::pruning::{CodeError, prune};
 use super::refusals;
-use rules::policy::Rules;
-use rules::source::Files;
-use verdict::compile::{Binary, CompiledCrate, CrateCompiler};
 
 /// The compiler reports errors phase by phase, and a piece that is taken out can break others.
 const MAX_ROUNDS: usize = 16;

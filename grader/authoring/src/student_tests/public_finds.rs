@@ -4,14 +4,15 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::under_test::{
-    BuildError, ExerciseUnderTest, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
-};
 use rules::source::Files;
 use verdict::cache::Cache;
 use verdict::grade::{Case, TestBinary};
 use verdict::parallel;
 use verdict::score::{Status, TestResult};
+
+use crate::under_test::{
+    BuildError, ExerciseUnderTest, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
+};
 
 /// The public tests find some mistakes only in some runs. They get more runs than a student's tests
 /// do, within this time.

@@ -1,6 +1,8 @@
 //! Applies the source policy to tests. Compared with solutions, tests may use a few more features,
 //! but must not measure types.
 
+use rules::policy::{self, Refusal, Rules};
+use rules::source::{Place, SourceFile, SourceTree, attributes_of};
 use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
 
@@ -9,8 +11,6 @@ use super::interface::Interface;
 use super::module_files::target_of;
 use super::pruning::{CodeError, MAX_ERRORS};
 use crate::lexed::Lexed;
-use rules::policy::{self, Refusal, Rules};
-use rules::source::{Place, SourceFile, SourceTree, attributes_of};
 
 /// These rules protect the hidden tests, which are not compiled with a student's.
 const LIFTED_RULES: [&str; 4] = ["cfg-test", "main", "module-file", "thread-name"];

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use sandbox::Ending;
+
 use super::confirmation::{Confirmation, Subject, secret_draw};
 use super::libtest::{Sandbox, has_passed};
 use super::suite::{Suite, time_limit};
 use super::versions::{FOLDED, REFERENCE, Version};
-use sandbox::Ending;
 
 /// Some mistakes show only in some runs, for example if they depend on the order of a hash map.
 /// Quick tests are therefore repeated on the remaining mutants, within these limits.

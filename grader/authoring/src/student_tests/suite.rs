@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use super::crates::TestCrate;
-use super::libtest::{Sandbox, explain};
-use super::program::{Builder, Program};
-use super::versions::{FOLDED, Version, Versions};
 use rules::deep_stack::on_a_deep_stack;
 use rules::source::resolve_path;
 use sandbox::Observation;
 use verdict::parallel;
+
+use super::crates::TestCrate;
+use super::libtest::{Sandbox, explain};
+use super::program::{Builder, Program};
+use super::versions::{FOLDED, Version, Versions};
 
 /// Bounds on the work that one student can cause.
 const MAX_TESTS: usize = 200;

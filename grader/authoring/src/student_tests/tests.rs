@@ -1,11 +1,12 @@
 //! Tests how a student's files are prepared for the compiler. The later steps are tested in
 //! `grader/tests/gate/students.rs`.
 
+use rules::policy::Rules;
+
 use super::crates::{self, TestCrate};
 use super::interface::Interface;
 use super::{pruning, refusals};
 use crate::fixtures::{quorum_spec, tree};
-use rules::policy::Rules;
 
 const REFERENCE: &str = "
 mod clock { pub struct Clock; pub struct View<'a>(&'a Clock); pub(crate) fn peek() {} }

@@ -1,9 +1,10 @@
 //! Compiles the course's own code, such as a mutant, together with test suites.
 
-use super::ExerciseUnderTest;
 use rules::source::{Files, Place};
 use verdict::grade::{BuildRequest, Built, TestBinary, build};
 use verdict::stage::{Names, Suite};
+
+use super::ExerciseUnderTest;
 
 /// An error that prevented a test binary from being built.
 pub(crate) enum BuildError {

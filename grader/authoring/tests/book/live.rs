@@ -6,12 +6,12 @@ use authoring::book::{self, Edition, Live};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Frame, RECORDED, Recording, main_finding};
+use test_support::browser::Browser;
 use verdict::course::Course;
 
 use crate::gzip;
 use crate::pictures;
 use crate::playground::Visitor;
-use test_support::browser::Browser;
 
 /// The maximum compressed size of everything that a figure loads.
 const MAX_BYTES: usize = 700 << 10;

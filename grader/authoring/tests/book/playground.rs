@@ -4,9 +4,9 @@
 use std::path::Path;
 
 use serde_json::{Value, json};
+use test_support::browser::Browser;
 
 use crate::{gzip, pictures};
-use test_support::browser::Browser;
 
 /// The limit for everything that the front page loads, after compression.
 const MAX_BYTES: usize = 450 << 10;

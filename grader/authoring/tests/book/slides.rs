@@ -4,9 +4,9 @@ use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::json;
+use test_support::browser::Browser;
 
 use crate::press;
-use test_support::browser::Browser;
 
 const IS_IDLE: &str = "!document.querySelector('[aria-busy=true]')";
 

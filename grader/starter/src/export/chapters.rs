@@ -3,13 +3,14 @@
 
 use std::path::Path;
 
+use course::{Course, Exercise};
+use rules::outline::Chapter;
+use rules::source::Files;
+
 use super::error::ExportError;
 use super::exercise::{LESSON, first_page, read};
 use crate::chapter::{self, DRAWINGS, GLOSSARY, QUIZZES};
 use crate::markdown::{images, plain};
-use course::{Course, Exercise};
-use rules::outline::Chapter;
-use rules::source::Files;
 
 /// The pages of the manual that a student needs.
 const GUIDES: [&str; 8] = [

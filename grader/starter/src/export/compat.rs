@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use super::{ExportError, Exported, renew};
 use course::Course;
+
+use super::{ExportError, Exported, renew};
 
 /// A short summary of an update. [`Renewal`](super::Renewal) has the details.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use super::destination::{relative_path, replace};
-use super::error::ExportError;
 use course::Course;
 use rules::exported::CourseLink;
+
+use super::destination::{relative_path, replace};
+use super::error::ExportError;
 
 /// Stores the course's location twice. The relative path still works if the workspace and the
 /// course move together, and the absolute one if the workspace moves alone.

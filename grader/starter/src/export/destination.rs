@@ -3,9 +3,10 @@
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io};
 
-use super::error::ExportError;
 use rules::exported::{LARGEST_FILE, Record, read_at_most};
 use rules::source::Files;
+
+use super::error::ExportError;
 
 /// What a folder may hold and still count as empty.
 const IGNORED: [&str; 2] = [".git", ".DS_Store"];

@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::{Component, Path};
 
+use course::Course;
+use rules::catalogue;
+use rules::exported::{Given, Record};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use super::destination::{read_bytes, read_text};
 use super::error::ExportError;
 use super::legacy;
-use course::Course;
-use rules::catalogue;
-use rules::exported::{Given, Record};
 
 /// Whether an export has written the folder, or has begun to.
 pub(super) fn is_workspace(folder: &Path) -> bool {

@@ -2,11 +2,12 @@
 
 use std::path::PathBuf;
 
+use course::CourseError;
+use rules::contract::ContractError;
+
 use super::leak::Leak;
 use super::manifest::ManifestError;
 use crate::derive::DeriveError;
-use course::CourseError;
-use rules::contract::ContractError;
 
 /// Why nothing was exported.
 #[derive(Debug, thiserror::Error)]

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use super::error::ExportError;
-use super::leak;
 use course::{Exercise, SIMULATION};
 use rules::source::Files;
+
+use super::error::ExportError;
+use super::leak;
 
 pub(super) const LESSON: &str = "LESSON.md";
 

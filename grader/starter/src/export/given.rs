@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::error::ExportError;
-use super::manifest;
 use course::{Exercise, SIMULATION};
 use rules::exported::{Given, Package};
 use rules::source::Files;
+
+use super::error::ExportError;
+use super::manifest;
 
 /// Returns the JSON for a workspace with these `files`. `root_manifest` is the one that `check`
 /// builds with, which leaves out the tools.

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
+use rules::source::Files;
 
 use crate::markdown::{label, plain, replaced};
-use rules::source::Files;
 
 /// Replaces a link with its text if the target exists in the course at `root`, but not in `files`.
 /// The link comes back when an update adds its target.

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use course::Exercise;
+use rules::source::{Files, ROOT_FILE};
 use toml_edit::{Array, DocumentMut, Item, TableLike};
 
 use crate::derive::UNKEPT_LINTS;
-use course::Exercise;
-use rules::source::{Files, ROOT_FILE};
 
 /// A manifest that students cannot be given.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -8,14 +8,14 @@
 
 use std::path::Path;
 
+use rules::exported::checksum;
+use rules::source::Files;
+use rules::text::decode;
 use toml_edit::{Array, DocumentMut, Item, TableLike, Value};
 
 use super::destination::read_bytes;
 use super::earlier::Earlier;
 use super::projects::{self, MANIFEST};
-use rules::exported::checksum;
-use rules::source::Files;
-use rules::text::decode;
 
 /// The workspace's manifest after an update.
 #[derive(Debug, Default)]

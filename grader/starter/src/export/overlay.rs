@@ -3,9 +3,10 @@
 
 use std::path::Path;
 
-use super::destination::relative_path;
 use course::{Course, CourseError};
 use rules::exported::Record;
+
+use super::destination::relative_path;
 
 /// Returns the overlay's path, or `None` if there is no overlay or it is empty. The path is
 /// relative to the workspace, so that students see as little as possible of the instructor's

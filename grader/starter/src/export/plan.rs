@@ -5,14 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
 use std::path::Path;
 
+use rules::exported::checksum;
+use rules::source::Files;
+
 use super::destination::read_bytes;
 use super::earlier::Earlier;
 use super::error::ExportError;
 use super::lock::LOCK;
 use super::merge::{self, Merged};
 use super::projects::MANIFEST;
-use rules::exported::checksum;
-use rules::source::Files;
 
 /// Files that students adapt, and that the workspace works without.
 const SETTINGS: [&str; 4] = [

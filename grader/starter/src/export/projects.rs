@@ -2,12 +2,12 @@
 
 use std::path::{Component, Path};
 
+use rules::exported::{PROJECTS, package_name, with_optimised_tests, with_project};
+use rules::source::Files;
 use toml_edit::{Array, DocumentMut, Item, Value};
 
 use super::destination::read_text;
 use super::earlier::Earlier;
-use rules::exported::{PROJECTS, package_name, with_optimised_tests, with_project};
-use rules::source::Files;
 
 pub(super) const MANIFEST: &str = "Cargo.toml";
 

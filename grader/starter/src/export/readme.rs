@@ -1,11 +1,12 @@
 //! Generates the workspace's README.
 
-use super::exercise::first_page;
-use crate::chapter::{self, GLOSSARY};
 use course::{Course, Exercise};
 use rules::outline::{Chapter, Placement, Step, working_time};
 use rules::policy::{RULES, Rule};
 use rules::source::Files;
+
+use super::exercise::first_page;
+use crate::chapter::{self, GLOSSARY};
 
 /// Returns the README's text. `files` must contain the chapters and the glossary.
 pub(super) fn text(

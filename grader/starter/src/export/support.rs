@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::error::ExportError;
-use super::exercise::read_below;
 use course::{Course, CourseError, Exercise};
 use rules::source::Files;
+
+use super::error::ExportError;
+use super::exercise::read_below;
 
 /// The test library is not a support package. Students get it in `tools/`, for simulations.
 const WITHHELD: &str = "testbed";

@@ -1,9 +1,10 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use course::Course;
+
 use super::{ExportError, Files, destination, export, select_exercises, update, workspace};
 use crate::fixtures::{folder_with, run, write};
-use course::Course;
 
 mod links;
 mod updates;

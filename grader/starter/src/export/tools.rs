@@ -2,6 +2,10 @@
 
 use std::path::Path;
 
+use course::{Course, Exercise, SIMULATION};
+use rules::catalogue::{self, Catalogue};
+use rules::outline::Outline;
+use rules::source::{Files, ROOT_FILE, SourceTree, read_modules};
 use toml_edit::DocumentMut;
 
 use super::error::ExportError;
@@ -10,10 +14,6 @@ use super::manifest::{self, ManifestError, PackageNames};
 use super::parallel;
 use crate::handout::Handout;
 use crate::public_tests;
-use course::{Course, Exercise, SIMULATION};
-use rules::catalogue::{self, Catalogue};
-use rules::outline::Outline;
-use rules::source::{Files, ROOT_FILE, SourceTree, read_modules};
 
 /// The program that implements the students' commands.
 const STUDENT: &str = "student";

@@ -5,15 +5,16 @@
 
 use std::path::{Path, PathBuf};
 
+use rules::catalogue;
+use rules::exported::{Given, Record, is_same_code};
+use rules::source::Files;
+
 use super::destination::{read_text, replace};
 use super::earlier::{self, Earlier};
 use super::error::ExportError;
 use super::lock::{self, LOCK};
 use super::plan::Plan;
 use super::projects::MANIFEST;
-use rules::catalogue;
-use rules::exported::{Given, Record, is_same_code};
-use rules::source::Files;
 
 /// A summary of an update. Paths are relative to the workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -4,6 +4,7 @@
 //! cannot run. Each shows the nodes' recorded states, until `assets/slides.js` has drawn the live
 //! figure's own picture in their place.
 
+use rules::spec::Question;
 use spacetime::story::{Frame, Recording};
 
 use super::super::markdown::escaped;
@@ -11,7 +12,6 @@ use super::super::story::{WITH, WITHOUT, escape_html, paragraph};
 use super::super::unit::Unit;
 use super::html;
 use super::references::{Reference, ReferenceError, Runs};
-use rules::spec::Question;
 
 /// What the comments of one slide add to it.
 #[derive(Default)]

@@ -2,6 +2,7 @@
 //! format.
 
 use pulldown_cmark::{Event, Parser, Tag};
+use verdict::course::Course;
 
 use super::super::markdown::page_of;
 use super::super::story::escape_html;
@@ -10,7 +11,6 @@ use super::content::Content;
 use super::{FOLDER, html, preview, references};
 use crate::handout::{Handout, HandoutBreach};
 use crate::{lesson, markdown};
-use verdict::course::Course;
 
 #[derive(Default)]
 struct Slide {

@@ -6,15 +6,15 @@
 use std::ops::Range;
 
 use pulldown_cmark::{Event, Parser, Tag};
+use rules::spec::Question;
 use spacetime::story::{Frame, Recording, table, wrap};
+use verdict::course::Course;
 
 use super::super::markdown::escaped;
 use super::super::unit::Unit;
 use super::content::explained_answer;
 use super::references::{self, Reference, Runs};
 use crate::markdown::replaced;
-use rules::spec::Question;
-use verdict::course::Course;
 
 const START: &str = "generated: preview";
 const END: &str = "end generated";

@@ -1,11 +1,11 @@
 //! Parses the comments with which a slide shows a pause, a story, a playground or a quiz question.
 
+use rules::spec::Question;
 use spacetime::story::Recording;
+use verdict::course::Course;
 
 use super::super::unit::Unit;
 use crate::chapter;
-use rules::spec::Question;
-use verdict::course::Course;
 
 const KINDS: [&str; 4] = ["pause", "story", "playground", "quiz"];
 

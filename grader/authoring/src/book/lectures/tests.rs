@@ -1,9 +1,10 @@
 use std::sync::LazyLock;
 
+use verdict::course::Course;
+
 use super::super::unit::Unit;
 use super::{deck, files, preview};
 use crate::fixtures::{folder_with, real_course, write};
-use verdict::course::Course;
 
 static UNITS: LazyLock<Vec<Unit>> = LazyLock::new(|| {
     let course = real_course();

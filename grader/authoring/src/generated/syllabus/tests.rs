@@ -1,11 +1,11 @@
 use pulldown_cmark::{Event, Options, Parser, TagEnd};
 use serde_json::json;
 use tempfile::TempDir;
+use verdict::course::Course;
 
 use super::{TABLE_PAGE, read_listings};
 use crate::fixtures::{folder_with, real_course, write};
 use crate::{errata, generated, scaffold};
-use verdict::course::Course;
 
 /// Creates a course with the exercises `votes` and `leases`, but without the two pages.
 fn course() -> (TempDir, Course) {

@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
-use crate::lexed::Lexed;
 use rules::source::Edit;
 
 use super::compare::{Origin, compare};
 use super::lines::{code_lines, marker_lines};
 use super::removal;
+use crate::lexed::Lexed;
 use crate::mutant::changes::Change;
 use crate::mutant::misfit::Misfit;
 use crate::mutant::outline::{Block, Outline, Slot};

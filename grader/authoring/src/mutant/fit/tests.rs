@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
+use rules::source::SourceTree;
+
 use super::{fit, splice};
 use crate::fixtures::{assert_messages, tree};
 use crate::mutant::Mutant;
-use rules::source::SourceTree;
 
 const ROOT: &str = "\
 use std::collections::{BTreeMap, HashMap};

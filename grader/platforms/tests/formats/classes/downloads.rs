@@ -1,10 +1,11 @@
 //! Tests each platform's naming scheme for downloads.
 
+use platforms::download::{DownloadError, HandIn, Options, Platform, open};
+use platforms::feedback::{Feedback, Layout};
+
 use super::support::{
     Fixture, all_forms, files_below, left_aside, names_below, options, write, zip_of,
 };
-use platforms::download::{DownloadError, HandIn, Options, Platform, open};
-use platforms::feedback::{Feedback, Layout};
 
 /// Returns all ids of a submission's members, each as `kind:id`.
 fn ids(hand_in: &HandIn) -> Vec<String> {

@@ -1,10 +1,11 @@
 //! Tests reading rosters, and matching submissions against them.
 
-use super::support::{all_forms, options, write};
 use platforms::download::{Options, open};
 use platforms::person::IdKind;
 use platforms::roster::{Attribution, Enrolled, Roster, RosterError, attribute};
 use tempfile::TempDir;
+
+use super::support::{all_forms, options, write};
 
 fn read(content: &str) -> Result<Roster, RosterError> {
     let folder = TempDir::new().unwrap();

@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use course::Course;
+use rules::exported::is_supplied;
+use rules::source::Files;
+
 use crate::export::assemble;
 use crate::fixtures::real_course;
 use crate::handout::{Handout, anchors};
 use crate::markdown::plain;
-use course::Course;
-use rules::exported::is_supplied;
-use rules::source::Files;
 
 fn dead_links(files: &Files) -> Vec<String> {
     let pages: BTreeMap<&Path, Handout> = files

@@ -4,10 +4,11 @@ mod projects;
 
 use std::path::PathBuf;
 
-use super::{MANIFEST, SPEC, course, write};
-use crate::export::{Renewal, export, is_workspace, renew, start};
 use course::Course;
 use rules::exported::{Given, Record};
+
+use super::{MANIFEST, SPEC, course, write};
+use crate::export::{Renewal, export, is_workspace, renew, start};
 
 const LIB: &str = "crates/quorum/src/lib.rs";
 const NODES: &str = "crates/quorum/src/nodes.rs";

@@ -2,10 +2,11 @@
 
 use std::process::Command;
 
+use rules::exported::{Record, with_project};
+
 use super::super::{MANIFEST, ROOT};
 use super::{Fixture, NONE};
 use crate::export::Renewal;
-use rules::exported::{Record, with_project};
 
 const MEMBERS: &str = "members = [\n    \"crates/quorum\",\n]";
 
