@@ -144,7 +144,8 @@ impl Exam {
     ///
     /// # Errors
     ///
-    /// [`ExamError`].
+    /// Fails if the printed exam has another seed or a lost file that cannot be restored, if the
+    /// simulation does not build, or if its stories yield too few questions.
     pub fn papers_after(
         &self,
         printed: &Printed,

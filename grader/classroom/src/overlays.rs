@@ -93,7 +93,9 @@ impl Overlays {
     ///
     /// # Errors
     ///
-    /// [`OverlayError`], which says what to do.
+    /// Fails if an exercise is unknown, an overlay or a gradebook cannot be used, or the `parts`
+    /// contradict each other. It also fails if an earlier release graded with an overlay that is
+    /// neither stored nor `named`.
     pub fn choose(
         course: &Course,
         exercises: &[String],

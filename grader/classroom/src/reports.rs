@@ -138,7 +138,7 @@ impl Reports<'_> {
     ///
     /// # Errors
     ///
-    /// [`ReportError`].
+    /// Fails if the gradebook cannot be read, or a file cannot be written.
     pub fn write_feedback(
         &self,
         run: &Run,

@@ -111,7 +111,9 @@ pub struct OtherWork {
 ///
 /// # Errors
 ///
-/// [`SimilarError`]. Unreadable submissions are listed in [`Compared::left_out`] instead.
+/// Fails if the class or the starter cannot be read, if the output folder holds unrelated files or
+/// cannot be written, or if the detector is missing or fails. Unreadable submissions are listed in
+/// [`Compared::left_out`] instead.
 pub fn compare(class: &Class<'_>, to: &Path) -> Result<Compared, SimilarError> {
     compare_among(class, &OtherWork::default(), to)
 }

@@ -176,7 +176,8 @@ impl<'a> Term<'a> {
     ///
     /// # Errors
     ///
-    /// [`TermError`], which says what to do.
+    /// Fails if `rules` has no valid `[final]` section, or if the gradebook, a roster or a table of
+    /// results cannot be used.
     pub fn new(
         gradebook: &mut Gradebook,
         course: &Course,

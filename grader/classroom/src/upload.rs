@@ -67,7 +67,8 @@ impl Upload {
     ///
     /// # Errors
     ///
-    /// [`GradesError`], which says what to do.
+    /// Fails if the file cannot be read or does not accept these grades, or if `standings` covers
+    /// several exercises.
     pub fn new(
         file: &Path,
         column: Option<&str>,

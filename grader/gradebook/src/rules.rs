@@ -75,7 +75,7 @@ impl Rules {
     ///
     /// # Errors
     ///
-    /// [`RulesError`], which names the line or the entry.
+    /// Fails if the file cannot be read, is not valid TOML, or has an unknown or invalid setting.
     pub fn read(path: &Path) -> Result<Self, RulesError> {
         let bytes = grader::text::read_at_most(path, MAX_FILE_MB).map_err(|error| {
             RulesError::Unreadable {

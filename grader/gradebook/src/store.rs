@@ -24,7 +24,8 @@ impl Gradebook {
     ///
     /// # Errors
     ///
-    /// [`GradebookError`], which says what to do.
+    /// Fails if the file cannot be opened or migrated, is not a gradebook, or has the format of a
+    /// newer release.
     pub fn open(path: &Path) -> Result<Self, GradebookError> {
         let to_error = |error| classify_error(path, error);
         create_if_missing(path);

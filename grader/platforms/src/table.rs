@@ -24,11 +24,11 @@ pub use records::Dialect;
 use records::{Cell, Lines, Quotes, Records, records};
 pub use row::Row;
 use write::lengthen;
+pub(crate) use write::pad_backslashes;
 
 // The former name, kept for compatibility.
 #[doc(hidden)]
 pub use TableError as TableFault;
-pub(crate) use write::pad_backslashes;
 
 /// A table with a header.
 #[derive(Debug, Clone)]
@@ -168,20 +168,22 @@ impl Table {
         let found = self
             .records
             .iter()
-            .position(|record| is_header(&names(record)));
+            .position(|record| is_header(&column_names(record)));
         let header = found.unwrap_or(self.header);
         self.with_header(header)
     }
 
     /// Checks whether any record satisfies `is_header`.
     pub(crate) fn has_header(&self, is_header: impl Fn(&[String]) -> bool) -> bool {
-        self.records.iter().any(|record| is_header(&names(record)))
+        self.records
+            .iter()
+            .any(|record| is_header(&column_names(record)))
     }
 
     fn with_header(mut self, header: usize) -> Self {
         let has_text = |record: &Vec<Cell>| record.iter().any(|cell| !cell.text.trim().is_empty());
         self.header = header;
-        self.headers = names(&self.records[header]);
+        self.headers = column_names(&self.records[header]);
         self.rows = (header + 1..self.records.len())
             .filter(|&at| has_text(&self.records[at]))
             .collect();
@@ -258,7 +260,7 @@ impl Table {
     }
 }
 
-fn names(record: &[Cell]) -> Vec<String> {
+fn column_names(record: &[Cell]) -> Vec<String> {
     // If the file has two byte order marks, the second ends up in the first name.
     let is_blank = |char: char| char.is_whitespace() || char == '\u{feff}';
     record

@@ -1,6 +1,10 @@
 //! Runs a test on the student's own code outside the sandbox, to show how it fails. Both the
 //! workspace's commands and a learner's `grade` use this. `testbed::rerun` is the counterpart
 //! inside the test process.
+//!
+//! Many tests *search*: they try one run after another until one fails. Such a test writes each run
+//! to a file, the *journal*, before it starts that run. Even after a hang or a crash, the journal
+//! therefore names the failing run, and a second process can repeat that run alone.
 
 mod debugger;
 mod output;
@@ -21,7 +25,9 @@ pub use output::{Line, Panic, Transcript};
 pub use process::{CAN_LIMIT_MEMORY, Crash, Finished, IsObsolete};
 pub use search::STEP_SECONDS_VARIABLE;
 
+/// The environment variable that names the journal to which a test writes its runs.
 const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
+/// The environment variable that names the journal whose run a test repeats.
 const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
 /// The environment variable that asks a simulation to print [`END_MARK`] before its result.
 pub const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
@@ -35,6 +41,8 @@ pub const END_MARK: &str = "■";
 /// The time after which a single run of a search is assumed to hang. A run normally takes
 /// milliseconds.
 const RUN_LIMIT: Duration = Duration::from_secs(2);
+/// The extra memory that a test needs to read its debug information for a backtrace.
+const BACKTRACE_MEMORY_MIB: u64 = 512;
 
 /// The command that runs one test, in an executable with debug information.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -68,7 +76,8 @@ pub struct Rerun {
     pub transcript: Transcript,
     /// The test's failure message, or a simulation's summary. Empty after a hang or a crash.
     pub result: String,
-    /// Whether the time ran out in a search whose runs were still ending, so that nothing hangs.
+    /// Whether the test was still making progress when its time ran out, which means that the code
+    /// is slow but does not hang.
     pub is_slow: bool,
 }
 
@@ -88,9 +97,8 @@ impl Program {
     ///
     /// Fails if the program cannot be started.
     pub fn run_whole(&self) -> io::Result<Rerun> {
-        // Reading the debug information for a backtrace needs extra memory.
         let mut program = self.with("RUST_BACKTRACE", "full");
-        program.memory_mib += 512;
+        program.memory_mib += BACKTRACE_MEMORY_MIB;
         let finished = program.execute(&|| false)?;
         Ok(Rerun::new(program, finished))
     }
@@ -130,6 +138,7 @@ impl Program {
             }
             shown.limit = RUN_LIMIT;
         }
+
         let mut rerun = shown.run_whole()?;
         let fails_alike = if has_run {
             rerun.transcript.has_calls()
@@ -141,6 +150,7 @@ impl Program {
             whole.is_slow = found.is_slow && !whole.finished.has_ended;
             return Ok(whole);
         }
+
         // If a hidden test's assertion failed inside a run, show that assertion's message. The
         // search would wrongly report it as a panic in the submission.
         match rerun.transcript.panics.as_slice() {

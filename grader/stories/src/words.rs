@@ -10,17 +10,23 @@ const MAX_COMPARED_LEN: usize = 100;
 const MAX_SHOWN_CHARS: usize = 500;
 const MAX_SHOWN_LINES: usize = 10;
 
-/// The constants of a `Playable`, for code that is compiled once for all exercises.
+/// A copy of a `Playable`'s constants. Code that reads them from here need not be generic, so it is
+/// compiled only once for all exercises.
 #[derive(Clone, Copy)]
 pub(crate) struct Vocabulary {
     pub(crate) nodes: &'static str,
     pub(crate) introduction: &'static str,
     pub(crate) kinds: &'static [&'static str],
     pub(crate) timers: &'static [&'static str],
+    /// The usage and the help text of each input.
     pub(crate) inputs: &'static [(&'static str, &'static str)],
+    /// The usage, the help text and the expansion of each extra command.
     pub(crate) shorthands: &'static [(&'static str, &'static str, &'static str)],
+    /// The reason why a crashed node must stay down, if it must.
     pub(crate) no_restart: Option<&'static str>,
+    /// Patterns of moves, each with the sentence that the page shows for a match.
     pub(crate) sentences: &'static [(&'static str, &'static str)],
+    /// Guarantees, each with a sentence that says what harm is done when it breaks.
     pub(crate) harms: &'static [(&'static str, &'static str)],
     pub(crate) title: fn(&str) -> String,
 }
@@ -92,8 +98,8 @@ pub(crate) fn seed(text: &str) -> Result<u64, String> {
     })
 }
 
-/// Shortens a text that comes from the code that is played. A long one loses its line breaks and
-/// its middle.
+/// Shortens a message, a fact or a panic from the simulated code. A text that exceeds the limits is
+/// joined into one line, and its middle is cut out if it is still too long.
 pub(crate) fn shorten(text: String) -> String {
     if text.len() <= MAX_SHOWN_CHARS && text.lines().count() <= MAX_SHOWN_LINES {
         return text;

@@ -57,7 +57,7 @@ impl Outlet {
     ///
     /// # Errors
     ///
-    /// Returns an [`OutputFileError`], whose message says what to fix.
+    /// Fails if `path` is a folder, lies in a folder that does not exist, or is not writable.
     pub fn open(path: &Path) -> Result<Self, OutputFileError> {
         let path = resolve_links(path);
         let io_error = |error| OutputFileError::Io {

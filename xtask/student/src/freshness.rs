@@ -88,7 +88,8 @@ impl SourceHashes {
 /// Makes cargo build the artifact again, and returns whether that has worked.
 fn invalidate(artifact: &Artifact) -> bool {
     if artifact.is_program() {
-        // Cargo names only a link to a program, and would simply restore it if we removed it.
+        // The path that cargo reports for a program is only a link, which it would restore without
+        // compiling anything. Touch the source instead.
         return File::options()
             .write(true)
             .open(&artifact.target.src_path)

@@ -9,16 +9,16 @@ use std::path::Path;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use rules::source::Files;
 use serde::Serialize;
 use spacetime::story::{FOLDER, Finding, Frame, Recording, main_finding};
+use verdict::course::{Course, Exercise};
 
 use super::unit::Unit;
 use crate::handout::{Handout, anchors};
 use crate::simulation::browser::MissingTarget;
 use crate::simulation::{Workspace, patches, with_selector};
 use crate::{hunt, mutant};
-use rules::source::Files;
-use verdict::course::{Course, Exercise};
 
 /// The modules in the folder `page` of the package `stories`, each behind those that it imports.
 const MODULES: &[&str] = &[
@@ -167,11 +167,11 @@ fn lesson_section(lesson: &str, exercise: &str, story: &str) -> Option<(String, 
 }
 
 impl Live {
-    /// Compiles every exercise that has stories. `begins` is told the name of each.
+    /// Compiles every exercise that has stories. `begins` is called with the name of each.
     ///
     /// # Errors
     ///
-    /// [`LiveError`].
+    /// Fails if Rust's WebAssembly target is not installed, or an exercise cannot be built.
     pub fn build(
         course: &Course,
         has_hunts: bool,

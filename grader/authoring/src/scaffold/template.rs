@@ -2,7 +2,7 @@
 
 use verdict::course::Entry;
 
-/// A file's path inside the checkout, and the text of its template.
+/// Builds an array that pairs each path in the checkout with the text of a file in `template/`.
 macro_rules! templates {
     ($($path:literal: $template:literal,)+) => {
         [$(($path, include_str!(concat!("template/", $template)))),+]
@@ -27,7 +27,7 @@ pub(super) fn files(entry: &Entry, concepts: &[String]) -> Vec<(String, String)>
     let name = &entry.package;
     let files = TEMPLATES.map(|(path, text)| {
         let title = if path.ends_with(".json") {
-            in_json(&entry.title)
+            escape_json(&entry.title)
         } else {
             entry.title.clone()
         };
@@ -35,7 +35,7 @@ pub(super) fn files(entry: &Entry, concepts: &[String]) -> Vec<(String, String)>
             .replace("{{name}}", name)
             .replace("{{crate}}", &name.replace('-', "_"))
             .replace("{{id}}", &entry.id)
-            .replace("{{concepts}}", &list_in_json(concepts))
+            .replace("{{concepts}}", &to_json_array(concepts))
             .replace("{{title}}", &title);
         (path.replace("{{name}}", name), text)
     });
@@ -43,15 +43,15 @@ pub(super) fn files(entry: &Entry, concepts: &[String]) -> Vec<(String, String)>
 }
 
 /// Escapes `text` for use inside a JSON string.
-fn in_json(text: &str) -> String {
+fn escape_json(text: &str) -> String {
     let quoted = serde_json::to_string(text).expect("a text is JSON");
     quoted[1..quoted.len() - 1].to_owned()
 }
 
-fn list_in_json(items: &[String]) -> String {
+fn to_json_array(items: &[String]) -> String {
     let items: Vec<String> = items
         .iter()
-        .map(|item| format!("\"{}\"", in_json(item)))
+        .map(|item| format!("\"{}\"", escape_json(item)))
         .collect();
     format!("[{}]", items.join(", "))
 }

@@ -1,5 +1,6 @@
 //! Writes one exercise's sources for the detector, without tests and in numbered folders.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use grader::course::Exercise;
@@ -60,7 +61,7 @@ impl Corpus {
     }
 
     pub(super) fn write_key(&self) -> Result<(), SimilarError> {
-        let key: std::collections::BTreeMap<usize, &String> = (1..).zip(&self.owners).collect();
+        let key: BTreeMap<usize, &String> = (1..).zip(&self.owners).collect();
         write(
             &self.folder.join(KEY),
             &serde_json::to_string_pretty(&key).expect("names are JSON"),

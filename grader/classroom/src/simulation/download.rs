@@ -16,6 +16,9 @@ use super::work::Generator;
 use super::writer::DownloadWriter;
 use super::{Download, Plan, Platform, calendar, canvas, deck, moodle};
 
+/// The share of students who upload a second time, which makes Canvas rename their files.
+const REUPLOAD_PERCENT: usize = 15;
+
 /// Writes the download and the roster for `package` into the folder `to`.
 pub(super) fn write(
     course: &Course,
@@ -24,11 +27,11 @@ pub(super) fn write(
     package: &str,
     to: &Path,
 ) -> Result<(Download, ExerciseExpectations), SimulationError> {
-    let index = course
+    let exercise_index = course
         .entries()
         .iter()
         .position(|entry| entry.package == package);
-    let due = calendar::due(index.unwrap_or(0));
+    let due = calendar::due(exercise_index.unwrap_or(0));
     let generator = Generator::open(course, plan.seed, package)?;
     let mut ids = PlatformIds::new(plan, package);
     let mut zip_cache = ZipCache::default();
@@ -37,12 +40,11 @@ pub(super) fn write(
     // Generate and pack each student's submission.
     let mut submissions = Vec::new();
     let mut worksheet_rows = Vec::new();
-    for index in 0..students.len() {
+    for (index, student) in students.iter().enumerate() {
         let (submission, copied_from) = own_or_copied(&generator, plan, students, index);
         let random = &mut Random::new(plan.seed, &["packing", package, &index.to_string()]);
         let time = calendar::draw_submission_time(due, random);
         let late = time > due;
-        let student = &students[index];
         let mut expected = ExpectedHandIn {
             student: student.student_number.clone(),
             platform_id: ids.next_id(student),
@@ -67,9 +69,9 @@ pub(super) fn write(
             expected.handed_in = Some(time.to_string());
             expected.late = late;
             expected.packing = Some(upload.form);
-            let files;
-            (files, expected.places) =
+            let (files, places) =
                 ids.rename_uploads(student, &expected.platform_id, late, upload.uploads);
+            expected.places = places;
             writer.put(&files, time)?;
         }
         worksheet_rows.push(moodle::Row {
@@ -172,13 +174,13 @@ impl PlatformIds {
     ) -> (RawFiles, Vec<String>) {
         let folder = moodle::folder(student, id);
         let mut files = RawFiles::new();
-        let is_second_try = self.random.happens(15);
+        let is_reupload = self.random.happens(REUPLOAD_PERCENT);
         for (path, bytes) in uploads {
             let name = match self.platform {
                 Platform::Moodle => format!("{folder}/{path}"),
                 Platform::Canvas => {
                     self.attachment += 1 + self.random.below(5);
-                    let name = if is_second_try {
+                    let name = if is_reupload {
                         canvas::with_reupload_suffix(&path)
                     } else {
                         path

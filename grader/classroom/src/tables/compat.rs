@@ -14,7 +14,8 @@ use crate::standings::Standings;
 ///
 /// # Errors
 ///
-/// [`GradesError`], which says what to do.
+/// Fails if the file cannot be read or does not accept these grades, or if `standings` covers
+/// several exercises.
 pub fn fill_grades(
     file: &Path,
     column: Option<&str>,

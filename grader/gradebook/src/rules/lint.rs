@@ -72,29 +72,28 @@ impl Rules {
     }
 
     fn check_late_policies(&self, exercises: &BTreeSet<&str>) -> Vec<Ineffective> {
-        // An exercise's own late policy replaces that of the class as a whole.
-        let mut policies = Vec::new();
-        let mut inheriting = Vec::new();
-        for &name in exercises {
-            match self.exercises.get(name).and_then(|terms| terms.late) {
-                Some(late) => {
-                    policies.push((Some(name.to_owned()), late, self.due(name).is_some()))
-                }
-                None => inheriting.push(name),
-            }
-        }
+        let mut found = Vec::new();
+        let mut check = |exercise: Option<String>, late: Late, has_deadline: bool| {
+            let section = Section::Late { exercise };
+            let causes = check_late(late, has_deadline);
+            found.extend(causes.into_iter().map(|cause| section.because(cause)));
+        };
+        let own_policy = |name: &str| self.exercises.get(name).and_then(|terms| terms.late);
+
+        // The class's late policy applies only to the exercises that have none of their own.
+        let mut inheriting = exercises.clone();
+        inheriting.retain(|&name| own_policy(name).is_none());
         if let Some(late) = self.common.late
             && !inheriting.is_empty()
         {
             let has_deadline = inheriting.iter().any(|name| self.due(name).is_some());
-            policies.insert(0, (None, late, has_deadline));
+            check(None, late, has_deadline);
         }
 
-        let mut found = Vec::new();
-        for (exercise, late, has_deadline) in policies {
-            let section = Section::Late { exercise };
-            let causes = check_late(late, has_deadline);
-            found.extend(causes.into_iter().map(|cause| section.because(cause)));
+        for &name in exercises {
+            if let Some(late) = own_policy(name) {
+                check(Some(name.to_owned()), late, self.due(name).is_some());
+            }
         }
         found
     }

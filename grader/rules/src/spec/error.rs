@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 /// The error for an invalid spec, with every problem that was found in it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{}", lines(path, faults))]
+#[error("{}", format_problems(path, faults))]
 pub struct SpecError {
     /// The spec's file.
     pub path: PathBuf,
@@ -22,7 +22,7 @@ impl SpecError {
     }
 }
 
-fn lines(path: &Path, problems: &[String]) -> String {
+fn format_problems(path: &Path, problems: &[String]) -> String {
     let lines: Vec<String> = problems
         .iter()
         .map(|problem| format!("{} {problem}", path.display()))

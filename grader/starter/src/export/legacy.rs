@@ -1,21 +1,25 @@
 //! Works out what the workspaces of earlier releases did not record.
+//!
+//! An update relies on a [`Record`] of what the last export wrote. An old workspace may have an
+//! incomplete record, or none at all.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::path::Path;
 
-use super::destination::read_text;
-use super::lock::{self, LOCK};
 use rules::catalogue;
 use rules::exported::{Given, Record};
 use rules::source::{Files, ROOT_FILE, read_modules};
+
+use super::destination::read_text;
+use super::lock::{self, LOCK};
 
 /// The end of the README's first line.
 const TITLE_END: &str = ": your workspace";
 /// The packages that `tools/` may contain in a workspace without a record.
 const UNRECORDED_TOOLS: [&str; 4] = ["student", "rules", "testbed", "spacetime"];
-/// This exercise joined the course before `start` could add new ones, so even a workspace with the
-/// whole course may have been updated without it.
+/// An exercise that was released before `start` could add exercises to an existing workspace. If it
+/// is the only one missing, we assume that an update skipped it, and that the student wants it.
 const MISSED_EXERCISE: &str = "sharded-store";
 
 /// Recognises a workspace without a record by its catalogue, or else by the title of its README.

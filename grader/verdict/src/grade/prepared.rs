@@ -1,5 +1,7 @@
 //! Loads everything that is needed to grade an exercise, once for all of its submissions.
 
+use std::collections::BTreeSet;
+
 use rules::contract::{self, Contract, ContractError};
 use rules::policy::Rules;
 use rules::spec::Spec;
@@ -62,7 +64,8 @@ impl Prepared {
     ///
     /// # Errors
     ///
-    /// Returns a [`PreparedError`], whose message names the file and says how to fix it.
+    /// Fails if the exercise's files are invalid or contradict its spec, if its dependencies do not
+    /// build, or if the temporary folder cannot be created.
     pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, PreparedError> {
         let hidden = read_hidden_tests(exercise)?;
         check_tests_match_spec(course, exercise, &hidden)?;
@@ -77,6 +80,7 @@ impl Prepared {
                 name: name.clone(),
             });
         }
+
         let work_folder = course.work_folder();
         let workplace = Workplace::open(&work_folder)?;
         let context = BuildContext {
@@ -125,17 +129,18 @@ fn check_tests_match_spec(
     let spec = &exercise.spec;
     let path = exercise.spec_path();
     let file = path.strip_prefix(course.root()).unwrap_or(&path).display();
-    if let Some(row) = spec.criteria.iter().find(|row| row.tests.is_empty()) {
+    if let Some(criterion) = spec.criteria.iter().find(|it| it.tests.is_empty()) {
         return Err(PreparedError::Tests(format!(
             "criterion `{}` of {file} has no tests: write them in crates/{}/hidden/{}.rs, or name \
              their files in its `tests`",
-            row.name,
+            criterion.name,
             spec.package,
-            row.own_file()
+            criterion.own_file()
         )));
     }
+
     let named = spec.tests();
-    let existing: std::collections::BTreeSet<&str> = hidden.names().collect();
+    let existing: BTreeSet<&str> = hidden.names().collect();
     if let Some(test) = named.difference(&existing).next() {
         let hint = rules::text::nearest(test, existing.iter().copied())
             .map_or(String::new(), |near| format!("; did you mean `{near}`?"));

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
+use rules::source::Files;
 use verdict::course::Course;
 
 use crate::workspace::{Answer, checkout};
@@ -92,9 +93,30 @@ fn a_learner_gets_from_start_to_the_solution() {
     xtask("replay old-entry").expect(1, &["node 1: timer Election runs out", "Broken guarantee"]);
     xtask("solution").expect(1, &["only after you pass"]);
 
-    // A panic inside the standard library, so that only a debug build has the line.
     solve();
-    let texts = reference.texts();
+    a_panic_is_traced_to_its_line(&root, &reference.texts(), xtask);
+
+    solve();
+    #[cfg(unix)]
+    crate::watch_terminal::grades_raft_and_moves_on(&root);
+    xtask("grade").expect(0, &["100 of 100 points"]);
+    xtask("solution").expect(0, &[]);
+    let written = std::fs::read_to_string(raft.join(".solution/lib.rs")).unwrap();
+    assert!(
+        written.contains("pub use") && !written.contains("hidden/"),
+        "{written}"
+    );
+    xtask("progress").expect(0, &["graded 100", "Next: distributed-fundamentals"]);
+
+    a_new_clone_finds_the_course(&root, folder.path());
+    a_hunt_reads_moves_from_stdin(&root, folder.path());
+}
+
+/// Adds a panic to `texts`, the sources of `raft-core`, and checks that `grade` and the command
+/// that it suggests both name the line.
+fn a_panic_is_traced_to_its_line(root: &Path, texts: &Files, xtask: impl Fn(&str) -> Answer) {
+    // The panic happens inside the standard library, so only a backtrace from a debug build can
+    // show the student's line.
     let (path, text) = texts
         .iter()
         .find(|(_, text)| text.contains(HEARTBEAT))
@@ -102,7 +124,7 @@ fn a_learner_gets_from_start_to_the_solution() {
     let (before, after) = text.split_at(text.find(HEARTBEAT).unwrap());
     let bug = "{ println!(\"beat\"); let _ = std::time::Duration::ZERO - std::time::Duration::MAX;";
     std::fs::write(
-        raft.join(path),
+        root.join("crates/raft-core").join(path),
         before.to_owned() + &after.replacen('{', bug, 1),
     )
     .unwrap();
@@ -110,6 +132,7 @@ fn a_learner_gets_from_start_to_the_solution() {
         "{path}:{}, in `on_heartbeat_timeout`",
         before.matches('\n').count() + 1
     );
+
     let graded = xtask("grade");
     graded.expect(
         1,
@@ -129,6 +152,7 @@ fn a_learner_gets_from_start_to_the_solution() {
         places, 2,
         "only the replayed test and its finding have a line"
     );
+
     let mut lines = graded.text.lines();
     let command = lines
         .find_map(|line| line.split_once("→ cargo xtask "))
@@ -142,36 +166,27 @@ fn a_learner_gets_from_start_to_the_solution() {
         "{}",
         replayed.text
     );
+}
 
-    solve();
-    #[cfg(unix)]
-    crate::watch_terminal::grades_raft_and_moves_on(&root);
-    xtask("grade").expect(0, &["100 of 100 points"]);
-    xtask("solution").expect(0, &[]);
-    let written = std::fs::read_to_string(raft.join(".solution/lib.rs")).unwrap();
-    assert!(
-        written.contains("pub use") && !written.contains("hidden/"),
-        "{written}"
-    );
-    xtask("progress").expect(0, &["graded 100", "Next: distributed-fundamentals"]);
-
-    // A new clone finds the course that this user has started.
-    run("git", &root, &["clone", "--quiet", ".", "../deep/clone"]).expect(0, &[]);
+fn a_new_clone_finds_the_course(root: &Path, parent: &Path) {
+    run("git", root, &["clone", "--quiet", ".", "../deep/clone"]).expect(0, &[]);
     let student = checkout().join("target/xtask/student");
-    let clone = folder.path().join("deep/clone");
+    let clone = parent.join("deep/clone");
     run(
         student.to_str().unwrap(),
         &clone,
         &["solution", "raft-core"],
     )
     .expect(1, &["only after you pass"]);
+}
 
-    let moves = folder.path().join("moves");
+fn a_hunt_reads_moves_from_stdin(root: &Path, parent: &Path) {
+    let moves = parent.join("moves");
     std::fs::write(&moves, "timeout 1\n").unwrap();
     let hunt = Command::new(env!("CARGO"))
         .args(["xtask", "hunt", "raft-core", "1"])
         .env_remove("CARGO_TARGET_DIR")
-        .current_dir(&root)
+        .current_dir(root)
         .stdin(std::fs::File::open(moves).unwrap())
         .output()
         .unwrap();

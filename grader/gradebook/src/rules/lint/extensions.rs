@@ -61,7 +61,7 @@ pub(super) fn check(
     ranked.sort_by_key(|(_, grant)| (grant.until.timestamp(), grant.written.exercise.is_none()));
     let mut longest = BTreeMap::new();
     for (index, grant) in ranked {
-        for deadline in grant.extended() {
+        for deadline in grant.extended_deadlines() {
             longest.insert((&grant.holder, deadline.exercise), index);
         }
     }
@@ -69,7 +69,7 @@ pub(super) fn check(
     let mut found = Vec::new();
     for (index, grant) in grants.iter().enumerate() {
         let winners: Vec<usize> = grant
-            .extended()
+            .extended_deadlines()
             .map(|deadline| longest[&(&grant.holder, deadline.exercise)])
             .collect();
         let cause = match (grant.deadlines.first(), winners.first()) {
@@ -128,14 +128,14 @@ fn resolve<'a>(
 
 impl Grant<'_> {
     /// Returns the deadlines that pass before this extension ends.
-    fn extended(&self) -> impl Iterator<Item = &Deadline<'_>> {
+    fn extended_deadlines(&self) -> impl Iterator<Item = &Deadline<'_>> {
         let deadlines = self.deadlines.iter().copied();
         deadlines.filter(|deadline| end_of_minute(&deadline.due) < self.until)
     }
 
     /// Returns the deadlines for which this would be an ordinary extension, if it were moved by
     /// this many `years`.
-    fn fitting(&self, years: i8) -> impl Iterator<Item = &Deadline<'_>> {
+    fn ordinary_if_moved_by(&self, years: i8) -> impl Iterator<Item = &Deadline<'_>> {
         let moved = self.until.saturating_add(years.years());
         self.deadlines.iter().copied().filter(move |deadline| {
             let due = end_of_minute(&deadline.due);
@@ -146,17 +146,20 @@ impl Grant<'_> {
     fn year_too_late(&self) -> Option<Cause> {
         let last = &self.deadlines.last()?.due;
         let is_far_off = self.until > last.saturating_add(SUSPICIOUS_MONTHS.months());
-        (is_far_off && self.fitting(-1).next().is_some())
+        (is_far_off && self.ordinary_if_moved_by(-1).next().is_some())
             .then(|| Cause::YearTooLate { due: last.clone() })
     }
 
-    /// Checks whether the holder needs this extension a year later, and did not need it as written.
-    /// Dates alone cannot show that, because both years are plausible in a long course.
+    /// Detects an extension whose year is probably one too low. Both years are plausible in a long
+    /// course, so the submissions decide: the holder missed a deadline that the later date would
+    /// extend, and none that the written date extends.
     fn year_too_early(&self, gradebook: &Gradebook) -> Result<Option<Cause>, GradebookError> {
-        let Some(missed) = self.first_missed(self.fitting(1), gradebook)? else {
+        let Some(missed) = self.first_missed(self.ordinary_if_moved_by(1), gradebook)? else {
             return Ok(None);
         };
-        let is_unused = self.first_missed(self.extended(), gradebook)?.is_none();
+        let is_unused = self
+            .first_missed(self.extended_deadlines(), gradebook)?
+            .is_none();
         Ok(is_unused.then(|| Cause::YearTooEarly {
             exercise: missed.exercise.to_owned(),
             due: missed.due.clone(),

@@ -1,15 +1,17 @@
-//! What must be refused, each with the rules that do it.
+//! Tests that the policy refuses forbidden code, and names the right rules when it does.
 
 use super::check;
 
 /// Asserts that each of `texts` is refused by `rule`, and by no other.
-fn each(rule: &str, texts: &[&str]) {
-    texts.iter().for_each(|text| check(text, &[rule]));
+fn assert_refused_by(rule: &str, texts: &[&str]) {
+    for text in texts {
+        check(text, &[rule]);
+    }
 }
 
 #[test]
 fn unsafe_and_foreign_code_is_refused_in_every_form() {
-    each(
+    assert_refused_by(
         "unsafe",
         &[
             "fn f() { unsafe { } }",
@@ -19,7 +21,7 @@ fn unsafe_and_foreign_code_is_refused_in_every_form() {
         ],
     );
     check("#[unsafe(no_mangle)] pub fn f() {}", &["symbols", "unsafe"]);
-    each(
+    assert_refused_by(
         "extern",
         &[
             "extern crate self as me;",
@@ -27,7 +29,7 @@ fn unsafe_and_foreign_code_is_refused_in_every_form() {
             "pub extern \"C\" fn f() {}",
         ],
     );
-    each(
+    assert_refused_by(
         "symbols",
         &[
             "#[no_mangle] pub fn memcmp() {}",
@@ -37,7 +39,7 @@ fn unsafe_and_foreign_code_is_refused_in_every_form() {
             "#[global_allocator] static A: u8 = 0;",
         ],
     );
-    each(
+    assert_refused_by(
         "assembly",
         &[
             "fn f() { core::arch::asm!(\"nop\") }",
@@ -50,7 +52,7 @@ fn unsafe_and_foreign_code_is_refused_in_every_form() {
 
 #[test]
 fn the_system_is_out_of_reach() {
-    each(
+    assert_refused_by(
         "files",
         &[
             "use std::fs;",
@@ -62,7 +64,7 @@ fn the_system_is_out_of_reach() {
             "fn f() { r#std::r#fs::read(\"x\"); }",
         ],
     );
-    each(
+    assert_refused_by(
         "process",
         &[
             "use std::process; fn f() { process::exit(0) }",
@@ -72,7 +74,7 @@ fn the_system_is_out_of_reach() {
             "use tokio::signal;",
         ],
     );
-    each(
+    assert_refused_by(
         "environment",
         &[
             "fn f() { std::env::var(\"X\"); }",
@@ -80,7 +82,7 @@ fn the_system_is_out_of_reach() {
             "fn f() { core::option_env!(\"PATH\"); }",
         ],
     );
-    each(
+    assert_refused_by(
         "network",
         &[
             "use std::net::TcpStream;",
@@ -90,14 +92,14 @@ fn the_system_is_out_of_reach() {
             "use tokio::net::UdpSocket;",
         ],
     );
-    each(
+    assert_refused_by(
         "os",
         &[
             "use std::os::unix::net::UnixStream;",
             "use std::os::fd::AsRawFd;",
         ],
     );
-    each(
+    assert_refused_by(
         "stdin",
         &[
             "fn f() { std::io::stdin(); }",
@@ -110,7 +112,7 @@ fn the_system_is_out_of_reach() {
 
 #[test]
 fn names_that_would_hide_a_way_out_are_refused() {
-    each(
+    assert_refused_by(
         "crate-rename",
         &[
             "use std as s; fn f() { s::fs::read(\"x\"); }",
@@ -120,11 +122,11 @@ fn names_that_would_hide_a_way_out_are_refused() {
             "mod m { pub use std; }",
         ],
     );
-    each(
+    assert_refused_by(
         "glob",
         &["use std::*;", "use std::net::*;", "use tokio::*;"],
     );
-    each(
+    assert_refused_by(
         "stdin",
         &[
             "use std::io::*; fn f() { stdin(); }",
@@ -145,7 +147,7 @@ fn names_that_would_hide_a_way_out_are_refused() {
         "use std::panic::*; fn f() { take_hook(); }",
         &["panic-hook"],
     );
-    each(
+    assert_refused_by(
         "macro-indirection",
         &[
             "macro_rules! m { ($a:ident) => { std::$a::read(\"x\") } }",
@@ -181,7 +183,7 @@ fn names_that_would_hide_a_way_out_are_refused() {
 
 #[test]
 fn files_are_not_drawn_in() {
-    each(
+    assert_refused_by(
         "include",
         &[
             "const T: &str = include_str!(\"x\");",
@@ -199,7 +201,7 @@ fn files_are_not_drawn_in() {
 
 #[test]
 fn the_tests_machinery_is_out_of_reach() {
-    each(
+    assert_refused_by(
         "panic-hook",
         &[
             "fn f() { std::panic::set_hook(Box::new(|_| {})); }",
@@ -207,14 +209,14 @@ fn the_tests_machinery_is_out_of_reach() {
             "use std::panic::{self as p, update_hook};",
         ],
     );
-    each(
+    assert_refused_by(
         "caller-location",
         &[
             "#[track_caller] fn f() {}",
             "use std::panic::Location; fn f() { Location::caller(); }",
         ],
     );
-    each(
+    assert_refused_by(
         "type-name",
         &[
             "fn f<T>() { core::any::type_name::<T>(); }",
@@ -222,18 +224,18 @@ fn the_tests_machinery_is_out_of_reach() {
         ],
     );
     check("use std::backtrace::Backtrace;", &["backtrace"]);
-    each(
+    assert_refused_by(
         "thread-name",
         &[
             "use std::thread; fn f() { thread::current().name(); }",
             "fn f() { std::thread::current().name(); }",
         ],
     );
-    each(
+    assert_refused_by(
         "main",
         &["fn main() {}", "mod m { pub fn main() {} } use m::main;"],
     );
-    each(
+    assert_refused_by(
         "cfg-test",
         &[
             "fn f() -> bool { cfg!(test) }",
@@ -241,7 +243,7 @@ fn the_tests_machinery_is_out_of_reach() {
             "#[cfg(any(unix, not(test)))] fn f() {}",
         ],
     );
-    each(
+    assert_refused_by(
         "foreign-crate",
         &[
             "use testbed::seed_for;",
@@ -259,7 +261,7 @@ fn the_tests_machinery_is_out_of_reach() {
 
 #[test]
 fn attributes_are_code() {
-    each(
+    assert_refused_by(
         "crate-attribute",
         &[
             "#![no_std]",
@@ -270,7 +272,7 @@ fn attributes_are_code() {
             "mod m { #![no_implicit_prelude] }",
         ],
     );
-    each(
+    assert_refused_by(
         "cfg-attr",
         &[
             "#[cfg_attr(test, derive(Debug), path = \"x.rs\")] mod m {}",
@@ -280,7 +282,7 @@ fn attributes_are_code() {
             "#![cfg_attr(docsrs, feature(doc_cfg))]",
         ],
     );
-    each(
+    assert_refused_by(
         "process",
         &[
             "#[cfg_attr(unix, serde(default = \"std::process::abort\"))] struct S;",
@@ -310,7 +312,7 @@ fn attributes_are_code() {
 
 #[test]
 fn names_that_are_taken_are_refused() {
-    each(
+    assert_refused_by(
         "protected-name",
         &[
             "struct u64;",
@@ -329,7 +331,7 @@ fn names_that_are_taken_are_refused() {
             "macro_rules! m { () => { struct u64; } }",
         ],
     );
-    each(
+    assert_refused_by(
         "macro-name",
         &[
             "macro_rules! assert_eq { ($($t:tt)*) => {} }",

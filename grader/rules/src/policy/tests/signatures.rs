@@ -2,8 +2,10 @@
 
 use super::check;
 
-fn each(texts: &[&str], expect: &[&str]) {
-    texts.iter().for_each(|text| check(text, expect));
+fn check_each(texts: &[&str], expected_rules: &[&str]) {
+    for text in texts {
+        check(text, expected_rules);
+    }
 }
 
 #[test]
@@ -20,7 +22,7 @@ fn pointers_that_hide_no_lifetime_are_accepted() {
         "type F = fn(&str) -> Box<dyn std::error::Error + Send>;",
         "macro_rules! m { ($n:ident) => { $n + 1 } } type F = fn(u64, u64) -> bool;",
     ];
-    each(&texts, &[]);
+    check_each(&texts, &[]);
 }
 
 #[test]
@@ -33,7 +35,7 @@ fn pointers_that_show_a_lifetime_are_refused() {
         "fn f() { let f: fn(_, &str) = g; }",
         "type F = fn() -> fn(&'static &'static (), &str);",
     ];
-    each(&texts, &["fn-pointer"]);
+    check_each(&texts, &["fn-pointer"]);
     check(
         "fn f<'b, T>() { let f: for<'x> fn(_, &'x T) -> &'b T = g; }",
         &["for-lifetimes", "fn-pointer"],
@@ -69,7 +71,7 @@ fn pointers_whose_names_may_hide_a_lifetime_are_refused() {
         "struct Vec<T: 'static>(T); type F = fn(Vec<&()>, &str);",
         "macro_rules! m { ($x:ty) => { fn($x) } }",
     ];
-    each(&texts, &["fn-pointer"]);
+    check_each(&texts, &["fn-pointer"]);
 }
 
 #[test]
@@ -79,7 +81,7 @@ fn a_binder_is_accepted_only_if_the_bound_can_be_written_without_it() {
         "fn f<G: for<'a> FnMut(&'a mut Node, u8) -> BoxFuture<'a, u8>>(g: G) {}",
         "use serde::Deserialize; fn f<T: for<'de> Deserialize<'de>>() {}",
     ];
-    each(&accepted, &[]);
+    check_each(&accepted, &[]);
     let refused = [
         "fn f(g: &dyn for<'a, 'b> Fn(&'a &'b (), &'b u8) -> &'a u8) {}",
         "fn f(g: &dyn for<'b> Fn(&'static &'b (), &'b u8)) {}",
@@ -88,5 +90,5 @@ fn a_binder_is_accepted_only_if_the_bound_can_be_written_without_it() {
         "trait Deserialize<'a> {} fn f<T: for<'de> Deserialize<'de>>() {}",
         "fn f<G>(g: G) where for<'a> G: Fn(&'a u8) {}",
     ];
-    each(&refused, &["for-lifetimes"]);
+    check_each(&refused, &["for-lifetimes"]);
 }
