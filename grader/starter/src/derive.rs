@@ -25,6 +25,7 @@ mod empty;
 mod error;
 mod imports;
 mod kept;
+mod marker;
 mod marks;
 mod owner;
 mod parameters;
@@ -38,6 +39,9 @@ mod unread;
 
 pub use error::DeriveError;
 pub use kept::{Kept, PublicTests};
+pub(crate) use marker::Marker;
+#[doc(hidden)]
+pub use marker::is_marker;
 pub use prototype::contract_text;
 
 use bodies::Filling;

@@ -6,6 +6,7 @@ use std::ops::Range;
 use quote::ToTokens;
 use syn::spanned::Spanned;
 
+use super::marker::Marker;
 use crate::lexed::Lexed;
 use crate::syntax::last_name;
 
@@ -55,6 +56,6 @@ pub(super) fn given_comment(
         .comments()
         .iter()
         .filter(|comment| comment.start >= from && comment.end <= to)
-        .find(|comment| lexed.comment_text(comment) == Some("given"))
+        .find(|&comment| Marker::parse(&lexed.text()[comment.clone()]) == Some(Marker::Given))
         .cloned()
 }

@@ -6,6 +6,7 @@ use std::ops::Range;
 use syn::spanned::Spanned;
 
 use super::imports::is_local_root;
+use super::marker::Marker;
 use super::marks::{mentions, self_name};
 use super::reach::exported;
 use super::tidy::tidy;
@@ -71,8 +72,9 @@ pub fn contract_text(reference: &SourceTree) -> String {
 
 /// Removes the `// solution` and `// given` markers.
 fn without_marks(items: &str) -> String {
-    let marks = ["// solution", "// end solution", "// given"];
-    let lines = items.lines().filter(|line| !marks.contains(&line.trim()));
+    let lines = items
+        .lines()
+        .filter(|line| matches!(Marker::parse(line), None | Some(Marker::Starter(_))));
     let text = lines.collect::<Vec<_>>().join("\n");
     text.replace("/* private */\n\n}", "/* private */\n}")
 }

@@ -7,6 +7,7 @@ use crate::lexed::Lexed;
 use rules::source::{Edit, Files, SourceFile, SourceTree, apply};
 
 use super::error::DeriveError;
+use super::marker::Marker;
 
 /// The reference with its regions replaced.
 pub(super) struct Stripped {
@@ -81,24 +82,6 @@ pub(super) fn strip(reference: &SourceTree) -> Result<Stripped, Vec<DeriveError>
     })
 }
 
-enum Marker<'a> {
-    Solution,
-    End,
-    Starter(&'a str),
-}
-
-fn parse_marker(text: &str) -> Option<Marker<'_>> {
-    let text = text.strip_prefix("//")?;
-    match text.trim() {
-        "solution" => Some(Marker::Solution),
-        "end solution" => Some(Marker::End),
-        trimmed => {
-            let rest = trimmed.strip_prefix("starter:")?;
-            Some(Marker::Starter(rest.strip_prefix(' ').unwrap_or(rest)))
-        }
-    }
-}
-
 /// Returns an edit for each solution region, and for each `// starter:` line outside a region.
 fn marker_edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
     if !file.text.contains("solution") && !file.text.contains("starter:") {
@@ -116,13 +99,13 @@ fn marker_edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
     };
 
     for comment in lexed.comments() {
-        let Some(marker) = parse_marker(&file.text[comment.clone()]) else {
+        let Some(marker) = Marker::parse(&file.text[comment.clone()]) else {
             continue;
         };
         let line = lexed.line(comment.start);
         let start = lexed.line_start(comment.start);
         let indent = &file.text[start..comment.start];
-        if !indent.trim().is_empty() {
+        if marker != Marker::Given && !indent.trim().is_empty() {
             return Err(error(
                 line,
                 "a marker follows code on the same line",
@@ -131,6 +114,7 @@ fn marker_edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
         }
         let end = (comment.end + 1).min(file.text.len());
         match (marker, &mut open) {
+            (Marker::Given, _) => {}
             (Marker::Solution, None) => open = Some((start, String::new())),
             (Marker::Solution, Some(_)) => {
                 return Err(error(
@@ -185,7 +169,7 @@ fn replacement_ranges(edits: &[Edit]) -> Vec<Range<usize>> {
 
 fn first_marker_line(reference: &SourceTree, path: &str) -> usize {
     let text = reference.file(path).map_or("", |file| file.text.as_str());
-    let is_marker = |line: &str| parse_marker(line.trim()).is_some();
+    let is_marker = |line: &str| Marker::parse(line).is_some_and(|marker| marker != Marker::Given);
     text.lines()
         .position(is_marker)
         .map_or(1, |index| index + 1)

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use super::error::ExportError;
 use super::{destination, tools};
+use crate::derive::is_marker;
 use course::Course;
 use rules::source::Files;
 
@@ -17,15 +18,8 @@ pub fn write_solution(course: &Course, name: &str, to: &Path) -> Result<(), Expo
     destination::check(course.root(), to)?;
     let mut files = Files::from([(".gitignore".to_owned(), "*\n".to_owned())]);
     for (path, text) in tools::sources(&course.folder_of(course.package_of(name)?))? {
-        let lines = text
-            .split_inclusive('\n')
-            .filter(|line| !is_mark(line.trim()));
+        let lines = text.split_inclusive('\n').filter(|line| !is_marker(line));
         files.insert(path.replacen("src/", "", 1), lines.collect());
     }
     destination::write(to, &files)
-}
-
-fn is_mark(line: &str) -> bool {
-    ["// solution", "// end solution", "// given"].contains(&line)
-        || line.starts_with("// starter:")
 }

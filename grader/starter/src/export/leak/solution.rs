@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
+use crate::derive::Marker;
 use rules::source::{SourceFile, SourceTree};
 
 /// The lines of a reference, trimmed.
@@ -30,7 +31,7 @@ pub(super) fn classify_lines(reference: &SourceTree) -> Solution {
         };
         for (index, line) in file.text.lines().enumerate() {
             let line = line.trim();
-            if let Some(starter) = line.strip_prefix("// starter:") {
+            if let Some(Marker::Starter(starter)) = Marker::parse(line) {
                 solution.open.insert(starter.trim().to_owned());
             } else if secret.contains(&(index + 1)) {
                 solution.secret.push((line.to_owned(), file.path.clone()));
@@ -76,9 +77,9 @@ fn lines_in_regions(lines: &[&str]) -> BTreeSet<usize> {
     let mut inside = false;
     let mut found = BTreeSet::new();
     for (index, line) in lines.iter().enumerate() {
-        match line.trim() {
-            "// solution" => inside = true,
-            "// end solution" => inside = false,
+        match Marker::parse(line) {
+            Some(Marker::Solution) => inside = true,
+            Some(Marker::End) => inside = false,
             _ if inside => drop(found.insert(index + 1)),
             _ => {}
         }
@@ -94,7 +95,9 @@ fn is_given(lines: &[&str], item: &impl Spanned, keyword_line: usize) -> bool {
     let within = lines[start - 1..keyword_line]
         .iter()
         .map(|line| line.trim());
-    above.chain(within).any(|line| line == "// given")
+    above
+        .chain(within)
+        .any(|line| Marker::parse(line) == Some(Marker::Given))
 }
 
 struct Bodies<'a> {
@@ -148,6 +151,31 @@ impl<'ast> Visit<'ast> for Bodies<'_> {
     fn visit_item_mod(&mut self, item: &'ast syn::ItemMod) {
         if !is_given(self.lines, item, item.mod_token.span.start().line) {
             syn::visit::visit_item_mod(self, item);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::classify_lines;
+    use crate::fixtures::library;
+
+    #[test]
+    fn the_spaces_in_a_marker_do_not_change_which_lines_are_secret() {
+        let reference = "\
+// solution
+const SECRET: u8 = 1;
+// starter: const YOURS: u8 = 0;
+// end solution
+// given
+fn helper() -> u8 {
+    2
+}
+";
+        for slashes in ["// ", "//", "  //\t "] {
+            let solution = classify_lines(&library(&reference.replace("// ", slashes)));
+            let secret: Vec<_> = solution.secret.iter().map(|(line, _)| line).collect();
+            assert_eq!(secret, ["const SECRET: u8 = 1;"], "with {slashes:?}");
         }
     }
 }
