@@ -20,6 +20,7 @@ mod lost_points;
 mod matrix;
 mod messages;
 mod mutants;
+mod nested_tests;
 mod opening;
 mod outcome;
 mod outline;
@@ -101,6 +102,7 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
         let report = &mut reports[*index];
         let observed = &mut observations[*index];
         mutants::check_idle_tests(exercise, &observed.vacuous_tests, report);
+        nested_tests::check(&exercise.kit.hidden, report);
         let required = essential::must_be_caught(exercise);
         stories::add_rejected(exercise, required, &mut observed.caught_publicly, report);
         essential::check(exercise, observed, report);

@@ -297,6 +297,16 @@ pub const BREACHES: &[Planted] = &[
             "add a mutant that only this test would catch, or remove the test",
         ],
     ),
+    planted(
+        "a_hidden_test_that_the_grader_never_runs",
+        &[(
+            HIDDEN_MAJORITIES,
+            "use crate::",
+            "mod outer { mod inner { #[test] fn lost() {} } }\nuse crate::",
+        )],
+        Expected::Law(4, "hidden/majorities.rs:3"),
+        &["never runs this test", "at the top level of its file"],
+    ),
     // Law 5: spec, contract, tests and mutants agree.
     planted(
         "points_that_do_not_sum_to_a_hundred",
