@@ -1,4 +1,7 @@
-//! An exercise's `simulation` program, built by cargo with other sources in place of the reference.
+//! Builds an exercise's `simulation` program with other sources in place of the reference.
+//!
+//! To save builds, the mutants that change only function bodies are *folded* into the reference:
+//! one program contains them all, and selects one by its number when it starts.
 
 pub(crate) mod browser;
 pub(crate) mod patches;
@@ -15,8 +18,8 @@ use toml_edit::{Array, DocumentMut, value};
 use rules::source::{Files, ROOT_FILE};
 use verdict::course::{Exercise, SIMULATION};
 
-/// Selects one of the mutants in folded sources.
-const VARIABLE: &str = "SPLITBRAIN_MUTANT";
+/// The environment variable that tells a folded program which mutant to run.
+const MUTANT_VARIABLE: &str = "SPLITBRAIN_MUTANT";
 
 /// These replace the flags in `.cargo/config.toml`, which says why nothing is stripped on macOS.
 const FLAGS: &str = if cfg!(target_os = "macos") {
@@ -118,8 +121,8 @@ impl<'a> Workspace<'a> {
         }
     }
 
-    /// Returns the program for a mutant. Without a `number`, it is built from `sources`, and
-    /// overwrites the previous program of that kind.
+    /// Returns the program for a mutant. A mutant with a `number` is in the folded program. Any
+    /// other is built from `sources`, and its program is valid only until the next such build.
     pub(crate) fn version(
         &self,
         number: Option<u32>,
@@ -197,8 +200,8 @@ impl<'a> Workspace<'a> {
             .root
             .join(name)
             .with_extension(std::env::consts::EXE_EXTENSION);
-        // A copy could not be started while a process that another thread has forked still holds it
-        // open for writing.
+        // Move the file instead of copying it. A child that another thread forks during a copy would
+        // inherit the open file, and starting the program would then fail with "text file busy".
         if program.exists() {
             fs::remove_file(&program)?;
         }
@@ -207,14 +210,14 @@ impl<'a> Workspace<'a> {
     }
 }
 
-/// Folded sources that read the number of their mutant from the environment. `fold` gets the
-/// expression that selects it.
+/// Returns folded sources that read their mutant's number from the environment. `fold` creates the
+/// sources, given a Rust expression that evaluates to that number.
 pub(crate) fn with_selector(fold: impl FnOnce(&str) -> Files) -> Files {
     let mut sources = fold("crate::selected_mutant()");
     *sources.entry(ROOT_FILE.to_owned()).or_default() += &format!(
         "\nfn selected_mutant() -> u32 {{\nstatic NUMBER: ::std::sync::OnceLock<u32> = \
          ::std::sync::OnceLock::new();\n*NUMBER.get_or_init(|| \
-         ::std::env::var({VARIABLE:?}).map_or(0, |it| it.parse().unwrap()))\n}}\n"
+         ::std::env::var({MUTANT_VARIABLE:?}).map_or(0, |it| it.parse().unwrap()))\n}}\n"
     );
     sources
 }
@@ -234,7 +237,9 @@ fn build_executable(cargo: &mut Command) -> Result<PathBuf, SimulationError> {
 impl Version {
     fn command(&self, verb: &str) -> Command {
         let mut command = Command::new(&self.program);
-        command.arg(verb).env(VARIABLE, self.number.to_string());
+        command
+            .arg(verb)
+            .env(MUTANT_VARIABLE, self.number.to_string());
         command
     }
 
@@ -279,8 +284,8 @@ impl Version {
     }
 }
 
-/// The course's manifest with other members. Its optimised dependencies would take longer to build
-/// than they save here.
+/// Returns the course's root manifest, changed so that the simulation is its only member. It
+/// optimises no dependency, because that would take longer than it saves in these short runs.
 fn root_manifest(course: &Path) -> Result<String, SimulationError> {
     let mut manifest: DocumentMut = fs::read_to_string(course.join("Cargo.toml"))?
         .parse()
