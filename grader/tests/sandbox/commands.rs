@@ -112,8 +112,8 @@ fn sources_cannot_include_files_of_the_machine() {
             // The profile `full` provides its own passwd file, which lists only the user `nobody`.
             let harmless = profile == Profile::Full && file == "/etc/passwd";
             assert!(
-                !output.success() || harmless,
-                "{profile}: {file}: {output:?}"
+                output.stderr.text.contains("couldn't read") || harmless,
+                "{profile}: expected that rustc cannot read {file}: {output:?}"
             );
         }
     }
@@ -207,7 +207,10 @@ fn an_endless_macro_is_stopped() {
         ..Limits::for_compiler()
     };
     let output = run(&Project::new(text).rustc().limits(limits), Profile::Full);
-    assert!(!output.success(), "{output:?}");
+    assert!(
+        !matches!(output.ending, Ending::Exited(_)),
+        "expected that a limit stops rustc: {output:?}"
+    );
 }
 
 fn the_machine_is_described() {
