@@ -14,8 +14,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::lexed::Lexed;
 use rules::source::{Files, SourceTree, apply};
+
+use crate::lexed::Lexed;
 
 mod bodies;
 mod comments;

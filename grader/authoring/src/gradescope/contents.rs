@@ -3,11 +3,11 @@
 
 use std::path::Path;
 
+use verdict::course::{Course, Exercise};
 use walkdir::WalkDir;
 
 use super::error::GradescopeError;
 use super::workspace::{Files, Workspace};
-use verdict::course::{Course, Exercise};
 
 /// The files in the root that a build reads, and the licence. Others there may be class lists or
 /// grades.

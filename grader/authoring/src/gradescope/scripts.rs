@@ -1,9 +1,10 @@
 //! The scripts in the root of the zip.
 
-use super::settings::Settings;
 use sandbox::tools::first_line;
 use verdict::course::{Course, Exercise};
 use verdict::report::gradescope::Presentation;
+
+use super::settings::Settings;
 
 /// The folders of the zip, beside the scripts.
 pub(super) const COURSE: &str = "course";

@@ -10,11 +10,11 @@ use std::io::Cursor;
 use std::path::Path;
 use std::process::Command;
 
+use verdict::course::Course;
 use zip::{CompressionMethod, ZipArchive};
 
 use super::{Archive, Packed, Settings, autograder};
 use crate::fixtures::{real_course, run, write};
-use verdict::course::Course;
 
 fn copy_folder(from: &Path, to: &Path) {
     for entry in walkdir::WalkDir::new(from) {

@@ -6,9 +6,9 @@ use std::process::{Command, Stdio};
 
 use serde::Deserialize;
 use toml_edit::{Array, DocumentMut, Item, TableLike, value};
+use verdict::course::{Course, Exercise};
 
 use super::error::GradescopeError;
-use verdict::course::{Course, Exercise};
 
 /// The package of the program that `setup.sh` builds.
 const PROGRAM: &str = "xtask";

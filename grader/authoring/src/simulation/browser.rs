@@ -3,8 +3,9 @@
 use std::error::Error;
 use std::path::PathBuf;
 
-use super::Workspace;
 use rules::source::Files;
+
+use super::Workspace;
 
 /// Unlike `wasm32-unknown-unknown`, it has the clock that tokio reads.
 const TARGET: &str = "wasm32-wasip1";

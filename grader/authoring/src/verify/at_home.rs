@@ -3,6 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use rules::source::Files;
+use verdict::course::{Course, CourseError};
+use verdict::grade::TestBinary;
+use verdict::parallel;
+use verdict::score::TestResult;
+
 use super::mutants::failed_public_test;
 use super::opening::{open, resolve_names};
 use super::outcome::Observations;
@@ -13,11 +19,6 @@ use crate::report::{ExerciseReport, Law};
 use crate::under_test::{
     BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
 };
-use rules::source::Files;
-use verdict::course::{Course, CourseError};
-use verdict::grade::TestBinary;
-use verdict::parallel;
-use verdict::score::TestResult;
 
 /// What the public tests and the stories of one exercise find.
 #[derive(Debug)]

@@ -2,12 +2,13 @@
 
 use std::io;
 
+use rules::spec::Question;
+use verdict::course::Course;
+
 use crate::chapter::{self, GLOSSARY, QUIZZES};
 use crate::handout::{Handout, HandoutBreach};
 use crate::lesson;
 use crate::report::{Breach, Law};
-use rules::spec::Question;
-use verdict::course::Course;
 
 pub(super) fn breaches(course: &Course) -> Vec<Breach> {
     let outline = course.outline();

@@ -5,11 +5,12 @@
 
 use std::collections::BTreeMap;
 
+use rules::spec::Spec;
+use verdict::score::{self, Points, Status, TestResult};
+
 use crate::mutant::Cost;
 use crate::report::{ExerciseReport, Law};
 use crate::under_test::{ExerciseUnderTest, PreparedMutant};
-use rules::spec::Spec;
-use verdict::score::{self, Points, Status, TestResult};
 
 /// The minimum number of points that a `serious` mistake costs.
 const MIN_SERIOUS_COST: u32 = 10;

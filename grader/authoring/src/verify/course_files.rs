@@ -3,12 +3,13 @@
 
 use std::path::Path;
 
+use rules::text::nearest;
+use verdict::course::Course;
+
 use crate::concepts::Concepts;
 use crate::errata::Errata;
 use crate::generated;
 use crate::report::{Breach, Law};
-use rules::text::nearest;
-use verdict::course::Course;
 
 pub(super) fn check(course: &Course) -> Vec<Breach> {
     let mut breaches = check_errata(course, &course.errata_path(), None);

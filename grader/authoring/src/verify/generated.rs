@@ -10,15 +10,16 @@ mod trial;
 use std::io;
 use std::path::PathBuf;
 
+use rules::source::SourceTree;
+use verdict::course::{Course, CourseError};
+
 use super::opening::{open, resolve_names};
 use crate::mutant::{self, GeneratedMutant};
 use crate::report::ExerciseReport;
 use crate::under_test::{ExerciseUnderTest, Options};
 use explanations::{Explanations, Tally};
 use record::Record;
-use rules::source::SourceTree;
 use trial::Fate;
-use verdict::course::{Course, CourseError};
 
 /// The results for the generated mutants of one exercise.
 #[derive(Debug)]

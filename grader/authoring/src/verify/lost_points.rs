@@ -1,7 +1,8 @@
 //! Explains why a verdict on the course's own code is short of full points.
 
-use crate::report::{Breach, Law};
 use verdict::score::{Outcome, Status, Verdict};
+
+use crate::report::{Breach, Law};
 
 /// Returns a breach for each reason why the reference lost points.
 pub(super) fn lost_points(verdict: &Verdict) -> Vec<Breach> {

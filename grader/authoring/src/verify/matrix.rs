@@ -1,5 +1,10 @@
 //! The kill matrix: every mutant against every test, hidden and public.
 
+use verdict::course::{Course, CourseError};
+use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
+use verdict::score::{self, Status, TestResult};
+use verdict::stage::{Names, StagedTest};
+
 use super::mutants::dies;
 use super::opening::{open, resolve_names};
 use super::proposal::is_complete;
@@ -9,10 +14,6 @@ use crate::report::ExerciseReport;
 use crate::under_test::{
     BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, build_tests,
 };
-use verdict::course::{Course, CourseError};
-use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
-use verdict::score::{self, Status, TestResult};
-use verdict::stage::{Names, StagedTest};
 
 /// Computes the kill matrix of each exercise in `names`, or of all exercises if it is empty.
 ///

@@ -3,13 +3,14 @@
 
 use std::fmt::Write as _;
 
-use super::opening::{open, resolve_names};
-use crate::report::ExerciseReport;
-use crate::under_test::{BuildError, ExerciseUnderTest, Options, PreparedMutant, build_tests};
 use verdict::course::{Course, CourseError};
 use verdict::grade::{HIDDEN, TestBinary};
 use verdict::report::sanitize::{self, Limit};
 use verdict::stage::Names;
+
+use super::opening::{open, resolve_names};
+use crate::report::ExerciseReport;
+use crate::under_test::{BuildError, ExerciseUnderTest, Options, PreparedMutant, build_tests};
 
 /// The messages of one exercise's hidden tests.
 #[derive(Debug)]

@@ -1,6 +1,11 @@
 //! Checks 3 and 4: every mutant fails each test that it names, and every hidden test is named by a
 //! mutant. The same binary also runs the public tests and the handout's example on the reference.
 
+use rules::source::Place;
+use verdict::grade::{HIDDEN, TestBinary};
+use verdict::score::{Status, TestResult};
+use verdict::stage::Names;
+
 use super::outcome::Outcome;
 use super::second_run::{passes_in_time, run_once, run_with_retry};
 use crate::mutant::DiesBy;
@@ -9,10 +14,6 @@ use crate::under_test::{
     BuildError, ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
     build_tests_with_probes,
 };
-use rules::source::Place;
-use verdict::grade::{HIDDEN, TestBinary};
-use verdict::score::{Status, TestResult};
-use verdict::stage::Names;
 
 /// The binary that the reference and most mutants share.
 #[derive(Default)]

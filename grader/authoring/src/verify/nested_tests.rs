@@ -3,13 +3,13 @@
 //! The grader finds only the tests at the top level of a file. It still loads a suite that has
 //! tests deep inside other items, so that a class can be graded with it.
 
+use rules::source::parse_file;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
+use verdict::stage::Suite;
 
 use crate::report::{ExerciseReport, Law};
 use crate::syntax::last_name;
-use rules::source::parse_file;
-use verdict::stage::Suite;
 
 /// Reports the tests that the grader did not find. It has removed the attributes of all others.
 pub(super) fn check(hidden: &Suite, report: &mut ExerciseReport) {

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::costs::{costs_enough, points_left};
-use super::rows::{Matrix, MatrixRow};
-use crate::mutant::{Cost, DiesBy, with_fields};
 use rules::spec::Spec;
 use verdict::course::Course;
 use verdict::score::Status;
+
+use super::costs::{costs_enough, points_left};
+use super::rows::{Matrix, MatrixRow};
+use crate::mutant::{Cost, DiesBy, with_fields};
 
 /// How many tests a header names, unless more are needed to prove its cost.
 const TESTS_TO_NAME: usize = 2;

@@ -1,14 +1,15 @@
 //! Check 1: the reference, graded as a submission like any other, scores 100.
 
+use verdict::grade::{HIDDEN, TestBinary, grade_ours};
+use verdict::score::{self, Status, Verdict};
+use verdict::stage::StagedTest;
+
 use super::lost_points::{findings, lost_points};
 use super::outcome::Outcome;
 use super::repeat;
 use super::second_run::run_with_longer_deadline;
 use crate::report::{Breach, Law};
 use crate::under_test::{ExerciseUnderTest, UNSWITCHED};
-use verdict::grade::{HIDDEN, TestBinary, grade_ours};
-use verdict::score::{self, Status, Verdict};
-use verdict::stage::StagedTest;
 
 /// Grades the reference, and repeats its tests if that is asked for.
 ///

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use verdict::grade::{self, HIDDEN, TestBinary};
+use verdict::score::Status;
+
 use super::outcome::Outcome;
 use crate::report::{Breach, Law};
 use crate::under_test::{ExerciseUnderTest, UNSWITCHED};
-use verdict::grade::{self, HIDDEN, TestBinary};
-use verdict::score::Status;
 
 /// How often one test failed, with the seed and message of its first failure.
 struct Failures {

@@ -2,10 +2,11 @@
 //!
 //! These functions return an error only if the sandbox fails.
 
-use crate::under_test::{ExerciseUnderTest, PreparedMutant, UNSWITCHED};
 use verdict::grade::{Case, TestBinary};
 use verdict::score::{Status, TestResult};
 use verdict::stage::StagedTest;
+
+use crate::under_test::{ExerciseUnderTest, PreparedMutant, UNSWITCHED};
 
 /// The factor by which the deadline grows for the second run.
 const RETRY_FACTOR: u32 = 4;

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use rules::source::Files;
+use verdict::grade::{self, BuildRequest, Built, HIDDEN, TestBinary, build, grade_ours};
+use verdict::score::{self, Status};
+
 use super::lost_points::findings;
 use super::outcome::Outcome;
 use super::stub_values::called_by;
 use crate::report::{Breach, Law};
 use crate::under_test::ExerciseUnderTest;
-use rules::source::Files;
-use verdict::grade::{self, BuildRequest, Built, HIDDEN, TestBinary, build, grade_ours};
-use verdict::score::{self, Status};
 
 /// How many tests run at once. On an empty solution, many just sleep until their deadline.
 const PARALLEL_TESTS: usize = 12;

@@ -1,10 +1,11 @@
 //! Part of check 2: a student's first build of the starter must have no warnings.
 
+use verdict::compile;
+
 use super::outcome::Outcome;
 use crate::derive::UNKEPT_LINTS;
 use crate::report::{Breach, Law};
 use crate::under_test::ExerciseUnderTest;
-use verdict::compile;
 
 pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) {
     // If either is missing, a more serious problem has already been reported.

@@ -3,14 +3,15 @@
 
 use std::path::Path;
 
+use rules::contract::{self, Contract};
+use verdict::course::{Course, Exercise};
+
 use super::uses;
 use crate::concepts::{self, Concepts};
 use crate::errata::{self, Errata};
 use crate::handout::{self, Handout, HandoutBreach, Passage};
 use crate::report::{ExerciseReport, Law};
 use crate::{lesson, public_tests, scaffold};
-use rules::contract::{self, Contract};
-use verdict::course::{Course, Exercise};
 
 /// Runs the static checks of one exercise.
 pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {

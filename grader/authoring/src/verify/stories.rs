@@ -3,6 +3,7 @@
 mod files;
 
 use spacetime::story::{FOLDER, Finding, Narration, Recording, main_finding};
+use verdict::course::SIMULATION;
 
 use super::outcome::Outcome;
 use crate::handout::Handout;
@@ -11,7 +12,6 @@ use crate::report::{ExerciseReport, Law};
 use crate::simulation::patches::mutant_names;
 use crate::simulation::{Check, SimulationError, Version, Workspace, write_if_changed};
 use crate::under_test::{ExerciseUnderTest, PreparedMutant};
-use verdict::course::SIMULATION;
 
 /// Checks the exercise's stories. If `write` is set, it updates outdated recordings and figures
 /// instead of reporting them.

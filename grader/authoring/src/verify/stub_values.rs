@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::syntax::functions_of;
 use rules::source::Files;
+
+use crate::syntax::functions_of;
 
 /// Returns the name and return value of each function in `stub` that `test` calls, in the order of
 /// the calls. `hidden` contains the test's file.

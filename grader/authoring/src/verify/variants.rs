@@ -1,15 +1,16 @@
 //! Check 11: tests must not require anything that the handout leaves open. Correct variants of the
 //! reference use that freedom, and must pass every test.
 
+use verdict::grade::TestBinary;
+use verdict::score::Status;
+use verdict::stage::Names;
+
 use super::outcome::Outcome;
 use super::second_run::run_with_retry;
 use crate::report::Law;
 use crate::under_test::{
     BuildError, ExerciseUnderTest, HANDOUT, PreparedMutant, UNSWITCHED, build_tests,
 };
-use verdict::grade::TestBinary;
-use verdict::score::Status;
-use verdict::stage::Names;
 
 /// Runs every hidden and public test on a variant, reusing the `shared` binary if it contains the
 /// variant.

@@ -2,8 +2,9 @@
 
 use std::ops::Range;
 
-use crate::lexed::Lexed;
 use rules::source::Edit;
+
+use crate::lexed::Lexed;
 
 /// Returns the bytes to delete in order to remove the item at `range`: its whole lines, with a
 /// trailing comment and the comments directly above it.

@@ -3,11 +3,8 @@
 use std::ops::Range;
 
 use quote::ToTokens;
-use syn::spanned::Spanned;
-
-use crate::lexed::Lexed;
-use crate::syntax::child;
 use rules::source::{Edit, SourceFile, attributes_of};
+use syn::spanned::Spanned;
 
 use super::bodies::{Filling, fill};
 use super::comments::{empty_sections, extend_to_lines};
@@ -17,6 +14,8 @@ use super::owner::Owner;
 use super::parameters;
 use super::retention::{Retention, RetentionPlan};
 use super::type_index::TypeIndex;
+use crate::lexed::Lexed;
+use crate::syntax::child;
 
 /// The edits for one file, and the problems that were found in it.
 #[derive(Default)]

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use rules::source::{Edit, apply};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
-use crate::lexed::{Lexed, TokenKind};
-use rules::source::{Edit, apply};
-
 use super::comments::extend_to_lines;
 use super::retention::RetentionPlan;
+use crate::lexed::{Lexed, TokenKind};
 
 /// The width at which rustfmt breaks a line.
 pub(super) const WIDTH: usize = 100;

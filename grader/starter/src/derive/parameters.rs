@@ -1,10 +1,10 @@
 //! Removes `mut` from the parameters of a function whose body was replaced.
 
+use rules::source::{Edit, apply};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 use super::imports::WIDTH;
-use rules::source::{Edit, apply};
 
 /// Returns edits that remove each parameter's `mut`, which would otherwise cause a warning. The
 /// signature stays formatted as rustfmt would write it.

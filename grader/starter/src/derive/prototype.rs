@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use rules::source::{Edit, SourceFile, SourceTree, apply, attributes_of, imports};
 use syn::spanned::Spanned;
 
 use super::imports::is_local_root;
@@ -11,7 +12,6 @@ use super::marks::{mentions, self_name};
 use super::reach::exported;
 use super::tidy::tidy;
 use crate::syntax::{is_public, items_of, name_of};
-use rules::source::{Edit, SourceFile, SourceTree, apply, attributes_of, imports};
 
 /// The attributes that belong in a contract. All others are implementation details.
 const CONTRACT_ATTRIBUTES: [&str; 6] = [

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::syntax::{Modules, child, is_public, modules_of, name_of, resolve};
 use rules::source::{Import, SourceTree, imports};
+
+use crate::syntax::{Modules, child, is_public, modules_of, name_of, resolve};
 
 /// A module path with an item's name.
 pub(super) type ItemPath = (Vec<String>, String);

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::lexed::Lexed;
 use rules::source::{Edit, Files, SourceFile, SourceTree, apply};
 
 use super::error::DeriveError;
 use super::marker::Marker;
+use crate::lexed::Lexed;
 
 /// The reference with its regions replaced.
 pub(super) struct Stripped {

@@ -2,10 +2,11 @@
 
 use std::process::Command;
 
+use rules::source::Files;
+
 use super::{Kept, PublicTests, default_stub, starter, starter_and_stub};
 use crate::fixtures::{assert_messages, run, tree, write};
 use hard::HARD;
-use rules::source::Files;
 
 mod hard;
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use rules::source::{Edit, Files, apply};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 use crate::lexed::Lexed;
 use crate::syntax::derives_any;
-use rules::source::{Edit, Files, apply};
 
 const ALLOW_DEAD_CODE: &str = "#[allow(dead_code)] // Until your code reads its fields.";
 

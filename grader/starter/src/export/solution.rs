@@ -2,11 +2,12 @@
 
 use std::path::Path;
 
+use course::Course;
+use rules::source::Files;
+
 use super::error::ExportError;
 use super::{destination, tools};
 use crate::derive::is_marker;
-use course::Course;
-use rules::source::Files;
 
 /// Copies the reference's `src/` into the new folder `to`, without its tests and starter markers.
 /// Git ignores the folder, so that a learner does not publish it by accident.

@@ -8,12 +8,12 @@ use std::process::Command;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
+use verdict::course::Course;
+use verdict::report::gradescope::Visibility;
 
 use super::scripts::write_program;
 use super::{copy_folder, real_course, unpack, write};
 use crate::gradescope::Settings;
-use verdict::course::Course;
-use verdict::report::gradescope::Visibility;
 
 /// Runs a program where namespaces are refused, as in Docker. The limit holds only in the namespace
 /// that it makes.

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::mutant::{RuleSet, SURVIVORS_FILE as FILE, Survivor, SurvivorKind as Kind};
 use verdict::course::Exercise;
+
+use crate::mutant::{RuleSet, SURVIVORS_FILE as FILE, Survivor, SurvivorKind as Kind};
 
 /// Read if there is no [`FILE`]. Its lines have no kind, and each covers all changes of one wording
 /// in a function.

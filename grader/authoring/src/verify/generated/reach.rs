@@ -6,11 +6,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::mutant::PROBE;
-use crate::under_test::ExerciseUnderTest;
 use rules::source::{Files, ROOT_FILE};
 use sandbox::{Ask, Runner};
 use verdict::grade::{Options, TestBinary, runner_spec};
+
+use crate::mutant::PROBE;
+use crate::under_test::ExerciseUnderTest;
 
 /// The number that selects the reference with its probes.
 pub(super) const PROBED: u32 = u32::MAX;

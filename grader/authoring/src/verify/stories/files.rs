@@ -3,10 +3,10 @@
 
 use std::path::Path;
 
+use rules::source::Files;
 use spacetime::story::{FOLDER, RECORDED, Recording};
 
 use crate::lesson::FILE as LESSON;
-use rules::source::Files;
 
 const BEGIN: &str = "<!-- story: ";
 const END: &str = "<!-- end story -->";

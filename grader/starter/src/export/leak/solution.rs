@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use rules::source::{SourceFile, SourceTree};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 use crate::derive::Marker;
-use rules::source::{SourceFile, SourceTree};
 
 /// The lines of a reference, trimmed.
 #[derive(Default)]
