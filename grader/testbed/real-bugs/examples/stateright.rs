@@ -57,8 +57,13 @@ impl Model for SharedText {
 
     fn actions(&self, state: &State, actions: &mut Vec<Action>) {
         for node in 0..NODES {
-            let missing = (0..state.sent.len()).filter(|it| !state.applied[node].contains(it));
+            // The node may receive any update that it has not applied yet.
+            let missing =
+                (0..state.sent.len()).filter(|update| !state.applied[node].contains(update));
             actions.extend(missing.map(|update| Action::Deliver { node, update }));
+
+            // Until the limit is reached, it may also insert a letter, or delete up to three, at
+            // any position.
             if state.sent.len() == MAX_EDITS {
                 continue;
             }
@@ -77,8 +82,8 @@ impl Model for SharedText {
             Action::Deliver { node, update } => next.applied[node].push(update),
             Action::Edit { node, edit } => {
                 let index = state.sent.len();
-                next.sent
-                    .push(state.replica(node).edit(index as u64 + 1, &edit)?);
+                let update = state.replica(node).edit(index as u64 + 1, &edit)?;
+                next.sent.push(update);
                 next.applied[node].push(index);
             }
         }
@@ -97,7 +102,9 @@ impl Model for SharedText {
 fn measure<C: Checker<SharedText>>(name: &str, start: impl FnOnce() -> C) -> Vec<Action> {
     let began = Instant::now();
     let checker = start().join();
-    let (states, seconds) = (checker.state_count(), began.elapsed().as_secs_f64());
+    let states = checker.state_count();
+    let seconds = began.elapsed().as_secs_f64();
+
     let actions = checker.discovery(RULE).map(|path| path.into_actions());
     let result = match &actions {
         Some(actions) => format!("found a run of {} steps", actions.len()),

@@ -21,12 +21,21 @@ fn main() -> ExitCode {
                 }
             }
         }
-        let mean = runs
+
+        let runs_per_failure = runs
             .checked_div(failures)
-            .map(|it| it.to_string())
+            .map(|mean| mean.to_string())
             .unwrap_or_default();
-        println!("| {} | {failures}/{SEEDS} | {mean} |", version.name);
+        println!(
+            "| {} | {failures}/{SEEDS} | {runs_per_failure} |",
+            version.name
+        );
         has_false_alarm |= version.is_correct && failures > 0;
     }
-    ExitCode::from(u8::from(has_false_alarm))
+
+    if has_false_alarm {
+        ExitCode::FAILURE
+    } else {
+        ExitCode::SUCCESS
+    }
 }

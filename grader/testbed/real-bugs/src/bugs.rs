@@ -72,8 +72,8 @@ pub const BUGS: [Bug; 7] = [
             ..ALL_FAULTS
         },
         search: |plan| {
-            search(buggy::foca::sim(), plan, |it| {
-                it.message.starts_with("TurnUndead")
+            search(buggy::foca::sim(), plan, |failure| {
+                failure.message.starts_with("TurnUndead")
             })
         },
         control: |plan| search(fixed::foca::sim(), plan, |_| true),
@@ -86,8 +86,8 @@ pub const BUGS: [Bug; 7] = [
             ..ALL_FAULTS
         },
         search: |plan| {
-            search(buggy::yrs::sim(), plan, |it| {
-                it.rule == "deleted text stays deleted"
+            search(buggy::yrs::sim(), plan, |failure| {
+                failure.rule == "deleted text stays deleted"
             })
         },
         control: |plan| search(fixed::yrs::sim(), plan, |_| true),
@@ -110,8 +110,8 @@ pub const BUGS: [Bug; 7] = [
         title: "raft 0.7.0 panics on a pre-vote",
         fault_model: ALL_FAULTS,
         search: |plan| {
-            search(raft_rs::sim(priorities(false)), plan, |it| {
-                it.message.contains("term should be set")
+            search(raft_rs::sim(priorities(false)), plan, |failure| {
+                failure.message.contains("term should be set")
             })
         },
         control: |plan| search(raft_rs::sim(priorities(true)), plan, |_| true),
@@ -154,6 +154,11 @@ fn priorities(start_in_term_1: bool) -> Features {
 /// Recognises bug 3: a leader serves a stale read in a term in which its own `MsgTimeoutNow` has
 /// started an election. Leases also give stale reads for other reasons, and these do not count.
 fn shows_lease_after_transfer(failure: &Failure) -> bool {
+    if failure.rule != "linearizable" {
+        return false;
+    }
+
+    // A note records the state of a node. Treat the last one as the state at the stale read.
     let mut notes = failure
         .schedule
         .iter()
@@ -161,16 +166,19 @@ fn shows_lease_after_transfer(failure: &Failure) -> bool {
             What::Noted { text } => Some((event, text)),
             _ => None,
         });
-    let Some((read, state)) = notes.next_back().filter(|_| failure.rule == "linearizable") else {
+    let Some((read, reader_state)) = notes.next_back() else {
         return false;
     };
+    let read_term = number_after("term ", reader_state);
+
+    // Look for a `MsgTimeoutNow` from that node and term that made its receiver a candidate.
     failure.schedule.iter().any(|event| {
         let What::Received { from, message, .. } = &event.what else {
             return false;
         };
         *from == read.node
             && message.starts_with("MsgTimeoutNow")
-            && number_after("term ", message) == number_after("term ", state)
+            && number_after("term ", message) == read_term
             && notes
                 .clone()
                 .any(|(note, state)| note.step == event.step && state.contains("Candidate"))
@@ -195,23 +203,26 @@ fn shows_repeated_read(failure: &Failure) -> bool {
 /// and measures its own time.
 fn search_in_package(folder: &str, plan: Plan) -> Outcome {
     let program = std::env::current_exe().expect("the program has a path");
+    let target_dir = program
+        .ancestors()
+        .nth(2)
+        .expect("the program is in a target folder");
     let output = Command::new(env!("CARGO"))
         .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder))
         .args(["run", "--quiet", "--release", "--target-dir"])
-        .arg(
-            program
-                .ancestors()
-                .nth(2)
-                .expect("the program is in a target folder"),
-        )
+        .arg(target_dir)
         .arg(serde_json::to_string(&plan).unwrap())
         .stderr(Stdio::inherit())
         .output();
+
     let outcome = output
         .ok()
-        .and_then(|it| serde_json::from_slice(&it.stdout).ok());
+        .and_then(|output| serde_json::from_slice(&output.stdout).ok());
     outcome.unwrap_or_else(|| {
-        eprintln!("error: the search in {folder} gave no result. Run `cargo build --release` in that folder to see why.");
+        eprintln!(
+            "error: the search in {folder} gave no result. Run `cargo build --release` \
+             in that folder to see why."
+        );
         std::process::exit(3)
     })
 }

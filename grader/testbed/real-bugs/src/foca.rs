@@ -29,10 +29,10 @@ pub fn sim() -> Sim<Member> {
 }
 
 fn exchanges_end(view: &View<'_, Member>) -> Result<(), String> {
-    match view
-        .last_stepped()
-        .and_then(|(_, it)| it.last_received.as_ref())
-    {
+    let Some((_, member)) = view.last_stepped() else {
+        return Ok(());
+    };
+    match &member.last_received {
         Some(packet) if packet.depth >= MAX_EXCHANGE => Err(format!(
             "{packet:?} is the last of {MAX_EXCHANGE} messages that each answered the one before"
         )),
@@ -42,15 +42,23 @@ fn exchanges_end(view: &View<'_, Member>) -> Result<(), String> {
 
 fn all_listed(view: &View<'_, Member>) -> Result<(), String> {
     for (id, member) in view.nodes() {
-        let is_listed = |other| member.foca.iter_members().any(|it| it.id().node == other);
-        if let Some((other, _)) = view.nodes().find(|(it, _)| *it != id && !is_listed(*it)) {
-            return Err(format!("node {id} does not list node {other}"));
+        let is_listed = |node| {
+            member
+                .foca
+                .iter_members()
+                .any(|peer| peer.id().node == node)
+        };
+        for (other, _) in view.nodes() {
+            if other != id && !is_listed(other) {
+                return Err(format!("node {id} does not list node {other}"));
+            }
         }
     }
     Ok(())
 }
 
-/// A node that has been declared down rejoins with a new generation.
+/// A node's identity in the group. A node that has been declared down rejoins with a new
+/// generation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Identity {
     node: NodeId,
@@ -131,19 +139,18 @@ impl Member {
             ..Config::simple()
         };
         let random = SmallRng::seed_from_u64(boot.seed);
+        let codec = BincodeCodec(DefaultOptions::new());
+
         Self {
-            foca: Foca::new(
-                identity,
-                config,
-                random,
-                BincodeCodec(DefaultOptions::new()),
-            ),
+            foca: Foca::new(identity, config, random, codec),
             timers: BTreeMap::new(),
             next_timer: 0,
             last_received: None,
         }
     }
 
+    /// Sends the packets and sets the timers that the library has asked for. `depth` is 1 unless
+    /// the packets answer another one.
     fn carry_out(&mut self, output: Output, depth: u32, io: &mut Io<'_, Self>) {
         for (to, bytes) in output.packets {
             io.send(to, Packet { bytes, depth });
@@ -204,7 +211,11 @@ impl Service for Member {
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {
-        let mut members = Vec::from_iter(self.foca.iter_members().map(|it| it.id().node));
+        let mut members: Vec<NodeId> = self
+            .foca
+            .iter_members()
+            .map(|member| member.id().node)
+            .collect();
         members.sort_unstable();
         vec![
             ("generation", self.foca.identity().generation.to_string()),

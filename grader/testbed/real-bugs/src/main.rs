@@ -50,17 +50,24 @@ usage: cargo run --release -- [BUG...] [OPTION...]
 struct Options {
     bugs: Vec<&'static Bug>,
     seeds: u32,
-    first: Plan,
+    /// The plan for the first seed. The searches with the other seeds have the same limits.
+    first_plan: Plan,
     prints_reports: bool,
     runs_controls: bool,
     has_independent_faults: bool,
+}
+
+/// Parses the value of the current option as a number above zero.
+fn parse_positive(parser: &mut lexopt::Parser) -> Result<u32, lexopt::Error> {
+    let number: NonZeroU32 = parser.value()?.parse()?;
+    Ok(number.get())
 }
 
 fn parse_options() -> Result<Options, lexopt::Error> {
     let mut options = Options {
         bugs: Vec::new(),
         seeds: 10,
-        first: Plan {
+        first_plan: Plan {
             seed: 0,
             max_time: Duration::MAX,
             max_runs: u32::MAX,
@@ -70,23 +77,25 @@ fn parse_options() -> Result<Options, lexopt::Error> {
         runs_controls: true,
         has_independent_faults: false,
     };
+
     let mut parser = lexopt::Parser::from_env();
-    let positive = |parser: &mut lexopt::Parser| parser.value()?.parse().map(NonZeroU32::get);
     while let Some(argument) = parser.next()? {
         match argument {
             Value(value) => {
                 let number: usize = value.parse()?;
-                let bug = BUGS.iter().find(|bug| bug.number == number);
-                options
-                    .bugs
-                    .push(bug.ok_or(format!("there is no bug {number}"))?);
+                let bug = BUGS
+                    .iter()
+                    .find(|bug| bug.number == number)
+                    .ok_or(format!("there is no bug {number}"))?;
+                options.bugs.push(bug);
             }
-            Long("seeds") => options.seeds = positive(&mut parser)?,
-            Long("first-seed") => options.first.seed = parser.value()?.parse()?,
+            Long("seeds") => options.seeds = parse_positive(&mut parser)?,
+            Long("first-seed") => options.first_plan.seed = parser.value()?.parse()?,
             Long("seconds") => {
-                options.first.max_time = Duration::from_secs(positive(&mut parser)?.into())
+                let seconds = parse_positive(&mut parser)?;
+                options.first_plan.max_time = Duration::from_secs(seconds.into());
             }
-            Long("runs") => options.first.max_runs = positive(&mut parser)?,
+            Long("runs") => options.first_plan.max_runs = parse_positive(&mut parser)?,
             Long("report") => options.prints_reports = true,
             Long("no-controls") => options.runs_controls = false,
             Long("independent") => options.has_independent_faults = true,
@@ -97,8 +106,10 @@ fn parse_options() -> Result<Options, lexopt::Error> {
             _ => return Err(argument.unexpected()),
         }
     }
-    if options.first.max_time == Duration::MAX && options.first.max_runs == u32::MAX {
-        options.first.max_runs = DEFAULT_MAX_RUNS;
+
+    // The default limit applies only if neither `--seconds` nor `--runs` has set one.
+    if options.first_plan.max_time == Duration::MAX && options.first_plan.max_runs == u32::MAX {
+        options.first_plan.max_runs = DEFAULT_MAX_RUNS;
     }
     Ok(options)
 }
@@ -106,22 +117,32 @@ fn parse_options() -> Result<Options, lexopt::Error> {
 /// Searches for the bug with each seed, and prints the progress to the standard error stream.
 fn measure(bug: &Bug, options: &Options) -> Row {
     let Bug { number, title, .. } = *bug;
-    let (mut searches, mut controls) = (Vec::new(), Vec::new());
+    let mut searches = Vec::new();
+    let mut controls = Vec::new();
     for offset in 0..options.seeds {
-        let seed = options.first.seed.wrapping_add(offset);
+        let seed = options.first_plan.seed.wrapping_add(offset);
         let independent_faults = options.has_independent_faults.then_some(bug.fault_model);
         let plan = Plan {
             seed,
             independent_faults,
-            ..options.first
+            ..options.first_plan
         };
         let outcome = (bug.search)(plan);
-        let result = outcome.finding.as_ref().map_or("not found", |_| "found");
-        let (runs, seconds) = (outcome.runs, outcome.time.as_secs_f64());
+
+        let result = if outcome.finding.is_some() {
+            "found"
+        } else {
+            "not found"
+        };
+        let runs = outcome.runs;
+        let seconds = outcome.time.as_secs_f64();
         eprintln!("bug {number}, seed {seed}: {result} after {runs} runs and {seconds:.2} s");
-        if let Some(finding) = outcome.finding.as_ref().filter(|_| options.prints_reports) {
+        if options.prints_reports
+            && let Some(finding) = &outcome.finding
+        {
             println!("{}", finding.report);
         }
+
         if options.runs_controls {
             // The control completes every batch that the search began, so it includes the run that
             // showed the bug.
@@ -137,6 +158,7 @@ fn measure(bug: &Bug, options: &Options) -> Row {
         }
         searches.push(outcome);
     }
+
     Row {
         number,
         title,
@@ -153,13 +175,20 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    let (bugs, max_missed) = match options.bugs.is_empty() {
-        true => (Vec::from_iter(&BUGS), 1),
-        false => (options.bugs.clone(), 0),
+
+    let bugs: Vec<&Bug> = if options.bugs.is_empty() {
+        BUGS.iter().collect()
+    } else {
+        options.bugs.clone()
     };
-    let rows = Vec::from_iter(bugs.into_iter().map(|bug| measure(bug, &options)));
+    let rows: Vec<Row> = bugs.into_iter().map(|bug| measure(bug, &options)).collect();
     println!("{}", table::HEADING);
-    rows.iter().for_each(|row| println!("{row}"));
+    for row in &rows {
+        println!("{row}");
+    }
+
+    // The full benchmark may miss one bug, but every bug named on the command line must be found.
+    let max_missed = if options.bugs.is_empty() { 1 } else { 0 };
     let missed = table::missed_targets(&rows, max_missed);
     if missed.is_empty() {
         println!("\nThese results meet the targets.");

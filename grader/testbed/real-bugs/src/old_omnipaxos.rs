@@ -14,13 +14,15 @@ use search::{number_after, search};
 fn main() {
     let plan = std::env::args()
         .nth(1)
-        .and_then(|json| serde_json::from_str(&json).ok());
-    let plan = plan.expect("this program is started by `cargo run --release` in the parent folder");
+        .and_then(|json| serde_json::from_str(&json).ok())
+        .expect("this program is started by `cargo run --release` in the parent folder");
+
     let sim = omnipaxos::sim();
-    let outcome = match cfg!(feature = "omnipaxos-0-2-0") {
+    let outcome = if cfg!(feature = "omnipaxos-0-2-0") {
         // Version 0.2.0 also has bug 1, which would end most runs before the logs can disagree.
-        true => search(sim, plan, shows_misplaced_suffix),
-        false => search(omnipaxos::with_final_decisions(sim), plan, shows_late_sync),
+        search(sim, plan, shows_misplaced_suffix)
+    } else {
+        search(omnipaxos::with_final_decisions(sim), plan, shows_late_sync)
     };
     println!("{}", serde_json::to_string(&outcome).unwrap());
 }
@@ -36,23 +38,31 @@ fn shows_late_sync(failure: &Failure) -> bool {
             _ => None,
         });
     failure.rule == omnipaxos::FINAL_DECISIONS
-        && last_message.is_some_and(|it| it.starts_with("AcceptSync"))
+        && last_message.is_some_and(|message| message.starts_with("AcceptSync"))
 }
 
 /// Recognises bug 2: the logs disagree after a node has got an `AcceptSync` that starts beyond the
 /// end of its log.
 fn shows_misplaced_suffix(failure: &Failure) -> bool {
-    let mut lengths = BTreeMap::new();
-    let mut events = failure.schedule.iter();
-    failure.rule == omnipaxos::AGREEMENT
-        && events.any(|event| match &event.what {
+    if failure.rule != omnipaxos::AGREEMENT {
+        return false;
+    }
+
+    let mut log_lengths = BTreeMap::new();
+    for event in &failure.schedule {
+        match &event.what {
             What::Noted { text } => {
-                lengths.insert(event.node, number_after("entries ", text));
-                false
+                log_lengths.insert(event.node, number_after("entries ", text));
             }
             What::Received { message, .. } => {
-                number_after("sync_idx: ", message) > lengths[&event.node]
+                // A message without this field gives `None`, which never exceeds a length.
+                let sync_index = number_after("sync_idx: ", message);
+                if sync_index > log_lengths[&event.node] {
+                    return true;
+                }
             }
-            _ => false,
-        })
+            _ => {}
+        }
+    }
+    false
 }

@@ -49,7 +49,8 @@ fn agreement() -> impl FnMut(&View<'_, Server>) -> Result<(), String> + Clone {
                 Some(first) if first == entry => {}
                 Some(first) => {
                     return Err(format!(
-                        "{first:?} was decided at index {index}, but node {id} has decided {entry:?} there"
+                        "{first:?} was decided at index {index}, \
+                         but node {id} has decided {entry:?} there"
                     ));
                 }
             }
@@ -92,6 +93,7 @@ pub struct Server {
     written: State,
     /// For each sync in progress, the messages that may be sent after it.
     unsynced: VecDeque<Vec<Message<Append>>>,
+    /// The highest decided index since the node last started.
     max_decided: Index,
 }
 
@@ -102,7 +104,7 @@ impl Server {
         let config = OmniPaxosConfig {
             cluster_config: ClusterConfig {
                 configuration_id: 1,
-                nodes: Vec::from_iter(1..=boot.nodes),
+                nodes: (1..=boot.nodes).collect(),
                 flexible_quorum: None,
             },
             server_config: ServerConfig {
@@ -127,6 +129,7 @@ impl Server {
     /// the messages wait for the sync.
     fn flush(&mut self, io: &mut Io<'_, Self>) {
         self.max_decided = self.max_decided.max(self.paxos.get_decided_idx());
+
         let mut messages = Vec::new();
         #[cfg(feature = "omnipaxos-0-2-0")]
         messages.extend(self.paxos.outgoing_messages());
@@ -189,8 +192,9 @@ impl Service for Server {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         let state = self.store.0.borrow();
+        let leader = state.promise.map_or(0, |ballot| ballot.pid);
         vec![
-            ("leader", state.promise.map_or(0, |it| it.pid).to_string()),
+            ("leader", leader.to_string()),
             ("entries", state.log.len().to_string()),
             ("decided", state.decided.to_string()),
         ]
@@ -265,10 +269,8 @@ impl Storage<Append> for Store {
 
     fn get_entries(&self, from: Index, to: Index) -> StorageResult<Vec<Append>> {
         let log = &self.0.borrow().log;
-        Ok(log
-            .get(to_usize(from)..to_usize(to))
-            .unwrap_or_default()
-            .to_vec())
+        let entries = log.get(to_usize(from)..to_usize(to)).unwrap_or_default();
+        Ok(entries.to_vec())
     }
 
     fn get_suffix(&self, from: Index) -> StorageResult<Vec<Append>> {

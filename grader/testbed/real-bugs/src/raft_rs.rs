@@ -57,8 +57,13 @@ pub struct Packet(Message);
 
 impl fmt::Debug for Packet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (kind, term, index) = (self.0.msg_type, self.0.term, self.0.index);
-        write!(f, "{kind:?} {{ term {term}, index {index} }}")
+        let Message {
+            msg_type,
+            term,
+            index,
+            ..
+        } = &self.0;
+        write!(f, "{msg_type:?} {{ term {term}, index {index} }}")
     }
 }
 
@@ -68,6 +73,7 @@ type Record = (Option<HardState>, Vec<Entry>);
 pub struct Server {
     raft: RawNode<MemStorage>,
     features: Features,
+    /// The current election timeout, which replaces the library's own random one.
     election_ticks: usize,
     /// The `Ready`s that wait for a sync, each with the messages that may be sent after it.
     unsynced: VecDeque<(u64, Vec<Message>)>,
@@ -83,7 +89,7 @@ pub struct Server {
 
 /// Describes the cluster, its clients and its guarantees.
 pub fn sim(features: Features) -> Sim<Server> {
-    let sim = Sim::new(NODES, move |boot| Server::boot(boot, features))
+    let mut sim = Sim::new(NODES, move |boot| Server::boot(boot, features))
         .request(|_, _| Request::Read)
         .request(|_, id| Request::Write(id))
         .invariant("a term has at most one leader", one_leader_per_term())
@@ -96,15 +102,15 @@ pub fn sim(features: Features) -> Sim<Server> {
             }
             Request::TransferTo(_) => Response::Done,
         });
-    // Leases assume that no process is paused.
-    let sim = match features.lease_reads {
-        true => sim.faults([Loss, Delay, Duplication, Partition, Crash]),
-        false => sim,
-    };
-    match features.transfers {
-        true => sim.request(|random, _| Request::TransferTo(1 + random.next() % NODES)),
-        false => sim,
+
+    if features.lease_reads {
+        // Leases assume that no process is paused.
+        sim = sim.faults([Loss, Delay, Duplication, Partition, Crash]);
     }
+    if features.transfers {
+        sim = sim.request(|random, _| Request::TransferTo(1 + random.next() % NODES));
+    }
+    sim
 }
 
 fn one_leader_per_term() -> impl FnMut(&View<'_, Server>) -> Result<(), String> + Clone {
@@ -126,10 +132,10 @@ fn same_entries() -> impl FnMut(&View<'_, Server>) -> Result<(), String> + Clone
     move |view| {
         // Two entries with the same index and term have the same entries before them, so the last
         // one is enough.
-        for (id, entry) in view
-            .nodes()
-            .filter_map(|(id, it)| Some((id, it.applied.last()?)))
-        {
+        for (id, server) in view.nodes() {
+            let Some(entry) = server.applied.last() else {
+                continue;
+            };
             let Entry { index, term, .. } = *entry;
             let first = *terms.entry(index).or_insert(term);
             if first != term {
@@ -142,7 +148,7 @@ fn same_entries() -> impl FnMut(&View<'_, Server>) -> Result<(), String> + Clone
     }
 }
 
-fn number(bytes: &[u8]) -> Option<u64> {
+fn decode_u64(bytes: &[u8]) -> Option<u64> {
     bytes.try_into().ok().map(u64::from_le_bytes)
 }
 
@@ -154,14 +160,17 @@ fn send(messages: Vec<Message>, io: &mut Io<'_, Server>) {
 
 impl Server {
     fn boot(boot: Boot<Vec<Record>>, features: Features) -> Self {
-        let store = MemStorage::new_with_conf_state((Vec::from_iter(1..=NODES), vec![]));
-        store.wl().mut_hard_state().term = features.start_in_term_1.into();
+        // Rebuild the library's storage from the records on the disk.
+        let voters: Vec<NodeId> = (1..=NODES).collect();
+        let store = MemStorage::new_with_conf_state((voters, vec![]));
+        store.wl().mut_hard_state().term = if features.start_in_term_1 { 1 } else { 0 };
         for (hard_state, entries) in boot.durable {
             store.wl().append(&entries).unwrap();
             if let Some(hard_state) = hard_state {
                 store.wl().set_hardstate(hard_state);
             }
         }
+
         let config = Config {
             id: boot.id,
             election_tick: ELECTION_TICKS,
@@ -174,13 +183,15 @@ impl Server {
             } else {
                 0
             },
-            read_only_option: match features.lease_reads {
-                true => ReadOnlyOption::LeaseBased,
-                false => ReadOnlyOption::Safe,
+            read_only_option: if features.lease_reads {
+                ReadOnlyOption::LeaseBased
+            } else {
+                ReadOnlyOption::Safe
             },
             ..Config::default()
         };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
+
         Self {
             raft: RawNode::new(&config, store, &logger).unwrap(),
             features,
@@ -203,29 +214,37 @@ impl Server {
     fn handle_ready(&mut self, io: &mut Io<'_, Self>) {
         while self.raft.has_ready() {
             let mut ready = self.raft.ready();
+
+            // Start with the work that does not have to wait for the disk.
             send(ready.take_messages(), io);
             for entry in ready.take_committed_entries() {
                 self.apply(entry, io);
             }
             for read in ready.take_read_states() {
-                self.reads
-                    .insert(number(&read.request_ctx).unwrap(), read.index);
+                let id = decode_u64(&read.request_ctx).unwrap();
+                self.reads.insert(id, read.index);
             }
+
+            // Write the new state, and hold back the messages that depend on it.
             self.raft.store().wl().append(ready.entries()).unwrap();
             if ready.hs().is_some() || !ready.entries().is_empty() {
                 io.write((ready.hs().cloned(), ready.take_entries()));
             }
             self.unsynced
                 .push_back((ready.number(), ready.take_persisted_messages()));
+
             // A `Ready` that needs no sync still has to wait for the earlier ones.
             let must_wait = ready.must_sync() || self.unsynced.len() > 1;
             self.raft.advance_append_async(ready);
-            match must_wait {
-                true => io.sync(Timer::Synced),
-                false => self.on_synced(io),
+            if must_wait {
+                io.sync(Timer::Synced);
+            } else {
+                self.on_synced(io);
             }
             self.raft.advance_apply();
         }
+
+        // Answer the reads whose index has been applied, and keep the others.
         self.reads.retain(|id, index| {
             let must_wait = *index > self.applied.len() as u64;
             if !must_wait {
@@ -242,7 +261,8 @@ impl Server {
     }
 
     fn apply(&mut self, entry: Entry, io: &mut Io<'_, Self>) {
-        if let (Some(id), Some(value)) = (number(&entry.context), number(&entry.data)) {
+        // The empty entry that a new leader appends has neither an id nor a value.
+        if let (Some(id), Some(value)) = (decode_u64(&entry.context), decode_u64(&entry.data)) {
             if self.written.insert(id) {
                 self.value = value;
             }
@@ -268,7 +288,9 @@ impl Service for Server {
         let context = id.to_le_bytes().to_vec();
         match request {
             // A node that knows no leader refuses the proposal, and the client gets no response.
-            Request::Write(value) => drop(self.raft.propose(context, value.to_le_bytes().into())),
+            Request::Write(value) => {
+                let _ = self.raft.propose(context, value.to_le_bytes().into());
+            }
             // A leader that is handing over cannot trust its lease.
             Request::Read
                 if self.features.lease_reads && self.raft.raft.lead_transferee.is_some() => {}
@@ -308,6 +330,8 @@ impl Service for Server {
                     .raft
                     .set_randomized_election_timeout(self.election_ticks);
                 self.raft.tick();
+
+                // Draw a new timeout if this tick has restarted the election timer.
                 if self.raft.raft.election_elapsed == 0 {
                     self.election_ticks = ELECTION_TICKS + io.random() as usize % ELECTION_TICKS;
                 }

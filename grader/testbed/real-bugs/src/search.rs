@@ -9,6 +9,7 @@ use testbed::{Chaos, Network};
 /// The number of runs between two checks of a search's limits.
 pub const BATCH: u32 = 1_000;
 
+/// The seed, limits and faults of one search.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub struct Plan {
     pub seed: u32,
@@ -52,7 +53,7 @@ impl FaultModel {
 pub struct Outcome {
     /// The number of runs, excluding those needed to shrink a failure.
     pub runs: u32,
-    /// The number of batches that were begun.
+    /// The number of batches that the search started.
     pub batches: u32,
     /// The time of the whole search, including all shrinking.
     pub time: Duration,
@@ -67,19 +68,25 @@ pub struct Finding {
     pub report: String,
 }
 
-/// Searches until a shrunk run `shows_bug`, or until a limit is reached. `shows_bug` has no
-/// influence on the runs.
+/// Searches until `shows_bug` accepts a shrunk failure, or until a limit of `plan` is reached.
+/// `shows_bug` has no influence on the runs.
 pub fn search<S: Service>(mut sim: Sim<S>, plan: Plan, shows_bug: fn(&Failure) -> bool) -> Outcome {
-    if let Some((network, chaos)) = plan.independent_faults.map(FaultModel::independent_faults) {
+    if let Some(model) = plan.independent_faults {
+        let (network, chaos) = model.independent_faults();
         sim = sim.independent_faults(network, chaos);
     }
-    let (began, mut outcome) = (Instant::now(), Outcome::default());
+
+    let start = Instant::now();
+    let mut outcome = Outcome::default();
     while outcome.finding.is_none() && outcome.runs < plan.max_runs && outcome.time < plan.max_time
     {
+        // Each batch has its own seed, which combines the plan's seed with the batch's number.
         sim = sim.seed(u64::from(plan.seed) << 32 | u64::from(outcome.batches));
-        let result = sim.search_quietly(Search::Runs(BATCH.min(plan.max_runs - outcome.runs)));
+        let batch_size = BATCH.min(plan.max_runs - outcome.runs);
+        let result = sim.search_quietly(Search::Runs(batch_size));
         outcome.batches += 1;
-        outcome.time = began.elapsed();
+        outcome.time = start.elapsed();
+
         match result {
             Ok(summary) => outcome.runs += summary.explored.runs,
             Err(failure) => {
@@ -101,8 +108,6 @@ pub fn search<S: Service>(mut sim: Sim<S>, plan: Plan, shows_bug: fn(&Failure) -
 /// Returns the number that follows `label` in a line of a report.
 pub fn number_after(label: &str, text: &str) -> Option<u64> {
     let (_, rest) = text.split_once(label)?;
-    rest.split(|letter: char| !letter.is_ascii_digit())
-        .next()?
-        .parse()
-        .ok()
+    let digits = rest.split(|c: char| !c.is_ascii_digit()).next()?;
+    digits.parse().ok()
 }

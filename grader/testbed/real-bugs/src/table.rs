@@ -1,12 +1,12 @@
 //! The table of results, and the targets that they must meet.
 
 use std::fmt;
-use std::time::Duration;
 
 use crate::search::{Finding, Outcome};
 
 /// The number of the one bug that must always be found, which is etcd's stale read.
 const REQUIRED_BUG: usize = 6;
+/// The maximum number of faults in a report that counts as short.
 const MAX_FAULTS: usize = 6;
 
 pub const HEADING: &str = "\
@@ -23,13 +23,16 @@ pub struct Row {
 
 impl Row {
     fn findings(&self) -> impl Iterator<Item = &Finding> {
-        self.searches.iter().flat_map(|it| &it.finding)
+        self.searches.iter().flat_map(|search| &search.finding)
     }
 
     fn short_reports(&self) -> usize {
-        self.findings().filter(|it| it.faults <= MAX_FAULTS).count()
+        self.findings()
+            .filter(|finding| finding.faults <= MAX_FAULTS)
+            .count()
     }
 
+    /// Whether at least eight in ten searches found the bug.
     fn is_found(&self) -> bool {
         10 * self.findings().count() >= 8 * self.searches.len()
     }
@@ -37,14 +40,18 @@ impl Row {
     fn control_fails(&self) -> bool {
         self.controls
             .iter()
-            .any(|it| it.finding.is_some() || it.other_failures > 0)
+            .any(|control| control.finding.is_some() || control.other_failures > 0)
     }
 
     /// Returns the upper median over all seeds. A search that found nothing counts as longer than
     /// all others.
     fn median<T: Ord + Copy>(&self, measure: fn(&Outcome) -> T) -> Option<T> {
-        let found = self.searches.iter().filter(|it| it.finding.is_some());
-        let mut values = Vec::from_iter(found.map(measure));
+        let mut values: Vec<T> = self
+            .searches
+            .iter()
+            .filter(|search| search.finding.is_some())
+            .map(measure)
+            .collect();
         values.sort();
         values.get(self.searches.len() / 2).copied()
     }
@@ -54,22 +61,34 @@ impl fmt::Display for Row {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let count = self.findings().count();
         let found = format!("{count}/{}", self.searches.len());
-        let runs = self
-            .median(|it| it.runs)
-            .map_or("-".into(), |it| it.to_string());
-        let seconds = |time: Duration| format!("{:.2} s", time.as_secs_f64());
-        let time = self.median(|it| it.time).map_or("-".into(), seconds);
         let short = format!("{}/{count}", self.short_reports());
-        let others: u32 = self.searches.iter().map(|it| it.other_failures).sum();
-        let control = match self.controls.iter().map(|it| it.runs).sum::<u32>() {
+        let others: u32 = self
+            .searches
+            .iter()
+            .map(|search| search.other_failures)
+            .sum();
+
+        let runs = match self.median(|search| search.runs) {
+            Some(runs) => runs.to_string(),
+            None => "-".to_owned(),
+        };
+        let time = match self.median(|search| search.time) {
+            Some(time) => format!("{:.2} s", time.as_secs_f64()),
+            None => "-".to_owned(),
+        };
+
+        let control_runs: u32 = self.controls.iter().map(|control| control.runs).sum();
+        let control = match control_runs {
             0 => "not run".to_owned(),
             _ if self.control_fails() => "FAILS".to_owned(),
             runs => format!("passes {runs} runs"),
         };
+
         let Self { number, title, .. } = self;
         write!(
             f,
-            "| {number}. {title:36} | {found:>5} | {runs:>11} | {time:>11} | {short:>13} | {others:>14} | {control} |"
+            "| {number}. {title:36} | {found:>5} | {runs:>11} | {time:>11} | {short:>13} | \
+             {others:>14} | {control} |"
         )
     }
 }
@@ -79,8 +98,9 @@ impl fmt::Display for Row {
 pub fn missed_targets(rows: &[Row], max_missed: usize) -> Vec<String> {
     let mut targets = Vec::new();
     let missed = rows.iter().filter(|row| !row.is_found()).count();
-    for row @ Row { number, .. } in rows {
-        if !row.is_found() && (missed > max_missed || *number == REQUIRED_BUG) {
+    for row in rows {
+        let number = row.number;
+        if !row.is_found() && (missed > max_missed || number == REQUIRED_BUG) {
             targets.push(format!(
                 "Bug {number} was found with fewer than eight in ten seeds."
             ));
@@ -89,8 +109,10 @@ pub fn missed_targets(rows: &[Row], max_missed: usize) -> Vec<String> {
             targets.push(format!("The control of bug {number} failed."));
         }
     }
+
     let reports = rows.iter().flat_map(Row::findings).count();
-    if 10 * rows.iter().map(Row::short_reports).sum::<usize>() < 9 * reports {
+    let short_reports: usize = rows.iter().map(Row::short_reports).sum();
+    if 10 * short_reports < 9 * reports {
         targets.push(format!(
             "More than one report in ten has more than {MAX_FAULTS} faults."
         ));
@@ -117,7 +139,7 @@ mod tests {
     /// Makes a row of ten searches, of which the first `found` end with a report of this many
     /// faults.
     fn row(number: usize, found: u32, faults: usize) -> Row {
-        let search = |seed| outcome(seed, Some(faults).filter(|_| seed <= found));
+        let search = |seed| outcome(seed, (seed <= found).then_some(faults));
         Row {
             number,
             title: "",
@@ -138,7 +160,8 @@ mod tests {
     fn a_failing_control_or_long_reports_miss_a_target() {
         let mut rows = [row(1, 10, 6)];
         rows[0].searches[0] = outcome(1, Some(7));
-        assert_eq!(missed_targets(&rows, 0), [""; 0]);
+        assert_eq!(missed_targets(&rows, 0), Vec::<String>::new());
+
         rows[0].searches[1] = outcome(1, Some(7));
         rows[0].controls.push(outcome(1, Some(1)));
         let expected = [
@@ -150,7 +173,7 @@ mod tests {
 
     #[test]
     fn the_median_includes_the_searches_that_found_nothing() {
-        assert_eq!(row(1, 6, 1).median(|it| it.runs), Some(6));
-        assert_eq!(row(1, 5, 1).median(|it| it.runs), None);
+        assert_eq!(row(1, 6, 1).median(|search| search.runs), Some(6));
+        assert_eq!(row(1, 5, 1).median(|search| search.runs), None);
     }
 }

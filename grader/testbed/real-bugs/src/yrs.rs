@@ -25,7 +25,7 @@ pub fn sim() -> Sim<Replica> {
         })
         .invariant("deleted text stays deleted", |view| {
             view.last_stepped()
-                .map_or(Ok(()), |(_, it)| it.check_deletions())
+                .map_or(Ok(()), |(_, replica)| replica.check_deletions())
         })
         .invariant("the same updates give the same text", convergence())
         // These replicas have no disk.
@@ -35,17 +35,21 @@ pub fn sim() -> Sim<Replica> {
 fn convergence() -> impl FnMut(&View<'_, Replica>) -> Result<(), String> + Clone {
     let mut texts = BTreeMap::new();
     move |view| {
-        let Some((id, replica)) = view.last_stepped().filter(|(_, it)| !it.is_waiting()) else {
+        let Some((id, replica)) = view.last_stepped() else {
             return Ok(());
         };
+        if replica.is_waiting() {
+            return Ok(());
+        }
+
         let text = replica.text();
         let first = texts.entry(replica.updates.clone()).or_insert(text.clone());
-        match *first == text {
-            true => Ok(()),
-            false => Err(format!(
+        if *first != text {
+            return Err(format!(
                 "node {id} shows {text:?}, but the same updates gave {first:?} before"
-            )),
+            ));
         }
+        Ok(())
     }
 }
 
@@ -79,8 +83,9 @@ impl fmt::Debug for Update {
 pub struct Replica {
     doc: Doc,
     text: TextRef,
-    /// The updates that this replica has made or received, and the letters that they delete.
+    /// The updates that this replica has made or received.
     updates: BTreeSet<RequestId>,
+    /// The letters that this replica's updates delete.
     deleted: String,
 }
 
@@ -107,12 +112,15 @@ impl Replica {
         let letters = match *edit {
             Edit::Insert { at } => {
                 let letter = char::from(LETTERS[id as usize - 1]).to_string();
-                self.text
-                    .insert(&mut transaction, (at % (before.len() + 1)) as u32, &letter);
+                let at = at % (before.len() + 1);
+                self.text.insert(&mut transaction, at as u32, &letter);
                 letter
             }
             Edit::Delete { at, len } => {
-                let at = at.checked_rem(before.len())?;
+                if before.is_empty() {
+                    return None;
+                }
+                let at = at % before.len();
                 let len = len.min(before.len() - at);
                 self.text
                     .remove_range(&mut transaction, at as u32, len as u32);
@@ -120,6 +128,7 @@ impl Replica {
             }
         };
         transaction.commit();
+
         let update = Update {
             bytes: transaction.encode_update_v1(),
             id,
@@ -149,6 +158,7 @@ impl Replica {
         self.doc.transact().store().pending_update().is_some()
     }
 
+    /// Checks that the text shows no deleted letter, unless the replica is waiting for an update.
     pub fn check_deletions(&self) -> Result<(), String> {
         let text = self.text();
         match text.chars().find(|letter| self.deleted.contains(*letter)) {

@@ -26,6 +26,7 @@ pub const MISTAKES: &[Mistake] = &[
 
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Tagged {
+    /// Orders the values by a counter, with the id of the write as a tie-break.
     tag: (u64, RequestId),
     value: u64,
 }
@@ -41,7 +42,9 @@ pub enum Message {
 struct Operation {
     request: Request,
     latest: Tagged,
+    /// Whether the operation is in its second phase, which stores `latest` at a majority.
     is_storing: bool,
+    /// The nodes that have replied in the current phase.
     replies: Vec<NodeId>,
 }
 
@@ -76,9 +79,11 @@ impl Node {
         };
         let is_repeated =
             operation.replies.contains(&from) && !makes(Mistake::CountsRepeatedReplies);
-        if is_repeated || operation.is_storing == reply.is_some() {
+        let is_for_other_phase = operation.is_storing == reply.is_some();
+        if is_repeated || is_for_other_phase {
             return;
         }
+
         if let Some(reply) = reply
             && reply.tag > operation.latest.tag
         {
@@ -89,13 +94,16 @@ impl Node {
             return;
         }
 
-        if operation.is_storing
-            || (operation.request == Request::Read && makes(Mistake::NoWriteBack))
-        {
+        // A majority has replied, so the current phase is over.
+        let skips_write_back = operation.request == Request::Read && makes(Mistake::NoWriteBack);
+        if operation.is_storing || skips_write_back {
             io.respond(id, operation.latest.value);
             self.operations.remove(&id);
             return;
         }
+
+        // In the second phase, a write stores its own value under a higher tag, and a read writes
+        // back the value that it found.
         if let Request::Write(value) = operation.request {
             let writer = if makes(Mistake::NoTieBreak) { 0 } else { id };
             operation.latest = Tagged {

@@ -17,7 +17,7 @@ type SearchResult = Result<Summary, Box<Failure>>;
 pub struct Version {
     pub name: String,
     pub is_correct: bool,
-    /// Searches the series of runs that has this seed.
+    /// Runs a search on this version. The first argument is the seed.
     pub search: Box<dyn Fn(u64, Search) -> SearchResult>,
 }
 
@@ -35,7 +35,10 @@ fn versions_of<M: Copy + Debug, S: Service<Request = Request, Response = u64>>(
 ) -> impl Iterator<Item = Version> {
     let mistakes = std::iter::once(None).chain(mistakes.iter().copied().map(Some));
     mistakes.map(move |mistake| Version {
-        name: mistake.map_or(protocol.to_owned(), |it| format!("{protocol}: {it:?}")),
+        name: match mistake {
+            Some(mistake) => format!("{protocol}: {mistake:?}"),
+            None => protocol.to_owned(),
+        },
         is_correct: mistake.is_none(),
         search: Box::new(move |seed, search| {
             Sim::new(3, move |settings| boot(settings, mistake))
@@ -75,7 +78,11 @@ mod tests {
 
     #[test]
     fn the_search_finds_the_mistakes_and_passes_the_correct_versions() {
-        for version in super::versions().iter().filter(|it| it.name != TOO_RARE) {
+        for version in super::versions() {
+            if version.name == TOO_RARE {
+                continue;
+            }
+
             let (runs, expected) = if version.is_correct {
                 (1_000, None)
             } else {

@@ -69,10 +69,11 @@ struct Round {
 pub struct Node {
     mistake: Option<Mistake>,
     acceptor: Acceptor,
-    /// The reply that waits for each pending sync.
+    /// For each pending sync, the reply to send after it, or `None` if it was sent early.
     unsynced: VecDeque<Option<(NodeId, Message)>>,
     ballot: Ballot,
     round: Option<Round>,
+    /// The client requests that this node has not answered yet.
     waiting: BTreeMap<RequestId, Request>,
 }
 
@@ -95,17 +96,17 @@ impl Node {
     }
 
     /// Saves the acceptor's state, and replies once it is synced. A node that makes the mistake
-    /// `hasty` replies immediately instead.
+    /// `early_reply` replies immediately instead.
     fn save_and_reply(
         &mut self,
         to: NodeId,
         reply: Message,
-        hasty: Mistake,
+        early_reply: Mistake,
         io: &mut Io<'_, Self>,
     ) {
         io.write(self.acceptor.clone());
         io.sync(Timer::Synced);
-        if self.makes(hasty) {
+        if self.makes(early_reply) {
             io.send(to, reply);
             self.unsynced.push_back(None);
         } else {
@@ -118,11 +119,13 @@ impl Node {
             self.round = None;
             return;
         }
+
         self.round = Some(Round::default());
         self.ballot.0 = self.ballot.0.max(self.acceptor.promised.0) + 1;
         for node in 1..=io.nodes() {
             io.send(node, Message::Prepare(self.ballot));
         }
+
         let timeout = ms(80 + io.random() % 120);
         io.set_timer(Timer::NewRound, timeout);
     }
@@ -130,14 +133,17 @@ impl Node {
     fn on_promise(&mut self, from: NodeId, accepted: Proposal, io: &mut Io<'_, Self>) {
         let counts_repeats = self.makes(Mistake::CountsRepeatedPromises);
         let Some(round) = &mut self.round else { return };
-        if round.promises.len() == QUORUM || (round.promises.contains(&from) && !counts_repeats) {
+        let is_repeated = round.promises.contains(&from) && !counts_repeats;
+        if round.promises.len() == QUORUM || is_repeated {
             return;
         }
+
         round.promises.push(from);
         if accepted.ballot > round.proposal.ballot {
             round.proposal = accepted;
         }
 
+        // Once a majority has promised, add the waiting requests to the latest log and propose it.
         if round.promises.len() == QUORUM {
             round.proposal.ballot = self.ballot;
             for entry in self.waiting.clone() {
@@ -156,6 +162,8 @@ impl Node {
         if round.promises.len() == QUORUM && !round.acceptances.contains(&from) {
             round.acceptances.push(from);
         }
+
+        // Once a majority has accepted, the log is chosen. Replay it to compute the responses.
         if round.acceptances.len() == QUORUM {
             let mut value = 0;
             for (id, request) in &round.proposal.log {

@@ -41,6 +41,7 @@ pub enum Message {
     Forward(RequestId, Request),
     AskVote {
         term: Term,
+        /// The term of the candidate's last entry, and the length of its log.
         last: (Term, usize),
     },
     Vote {
@@ -48,6 +49,7 @@ pub enum Message {
     },
     Append {
         term: Term,
+        /// The term and the index, counted from 1, of the entry that precedes `entries`.
         previous: (Term, usize),
         entries: Vec<Entry>,
         commit: usize,
@@ -80,16 +82,18 @@ pub struct Durable {
 pub struct Node {
     mistake: Option<Mistake>,
     durable: Durable,
+    /// Whether `flush` has to write `durable` to the disk.
     is_dirty: bool,
     leader: Option<NodeId>,
     /// The votes for this node, while it is a candidate.
     votes: BTreeSet<NodeId>,
     /// For each follower, the number of log entries that precede the next `Append`.
     next: BTreeMap<NodeId, usize>,
+    /// The number of log entries that have been committed and applied to `value`.
     commit: usize,
     value: u64,
     outbox: Vec<(NodeId, Message)>,
-    /// The messages that wait for each pending sync.
+    /// For each pending sync, the messages to send after it.
     unsynced: VecDeque<Vec<(NodeId, Message)>>,
 }
 
@@ -110,18 +114,14 @@ impl Node {
         self.mistake == Some(mistake)
     }
 
-    /// Returns the term of the last of the first `length` entries, if the log is that long.
-    fn term_at(&self, length: usize) -> Option<Term> {
-        Some(
-            self.durable
-                .log
-                .get(..length)?
-                .last()
-                .map_or(0, |entry| entry.term),
-        )
+    /// Returns the term of the entry at `index`, or `None` if the log is too short. As in the
+    /// paper, the first entry has index 1, and index 0 has term 0.
+    fn term_at(&self, index: usize) -> Option<Term> {
+        let prefix = self.durable.log.get(..index)?;
+        Some(prefix.last().map_or(0, |entry| entry.term))
     }
 
-    fn last(&self) -> (Term, usize) {
+    fn last_term_and_length(&self) -> (Term, usize) {
         let length = self.durable.log.len();
         (self.term_at(length).unwrap_or(0), length)
     }
@@ -133,6 +133,29 @@ impl Node {
         self.leader = None;
         self.votes.clear();
         self.next.clear();
+    }
+
+    fn start_election(&mut self, io: &mut Io<'_, Self>) {
+        self.enter_term(self.durable.term + 1);
+        self.durable.vote = Some(io.id());
+        self.votes.insert(io.id());
+
+        let request = Message::AskVote {
+            term: self.durable.term,
+            last: self.last_term_and_length(),
+        };
+        for node in others(io) {
+            self.outbox.push((node, request.clone()));
+        }
+        restart_election_timer(io);
+    }
+
+    fn become_leader(&mut self, io: &mut Io<'_, Self>) {
+        self.votes.clear();
+        self.leader = Some(io.id());
+        let length = self.durable.log.len();
+        self.next = others(io).map(|node| (node, length)).collect();
+        self.replicate(io);
     }
 
     fn replicate(&mut self, io: &mut Io<'_, Self>) {
@@ -150,8 +173,8 @@ impl Node {
     }
 
     fn propose(&mut self, id: RequestId, request: Request, io: &mut Io<'_, Self>) {
-        let is_up_to_date = self.term_at(self.commit) == Some(self.durable.term);
-        if request == Request::Read && is_up_to_date && self.makes(Mistake::ReadsLocally) {
+        let has_committed_in_term = self.term_at(self.commit) == Some(self.durable.term);
+        if request == Request::Read && has_committed_in_term && self.makes(Mistake::ReadsLocally) {
             io.respond(id, self.value);
         } else if self.durable.log.iter().all(|entry| entry.id != id) {
             self.durable.log.push(Entry {
@@ -171,6 +194,7 @@ impl Node {
         }
     }
 
+    /// Stores `entries` after the first `after` entries of the log, and drops a conflicting suffix.
     fn store_entries(&mut self, after: usize, entries: &[Entry]) {
         if self.makes(Mistake::AlwaysTruncates) {
             self.durable.log.truncate(after);
@@ -188,13 +212,16 @@ impl Node {
     fn handle(&mut self, from: NodeId, message: Message, io: &mut Io<'_, Self>) {
         let own_term = self.durable.term;
         let is_leader = self.leader == Some(io.id());
+        let is_candidate = !self.votes.is_empty();
+
         match message {
             Message::Forward(id, request) if is_leader => self.propose(id, request, io),
             Message::AskVote { term, last } if term == own_term => {
+                let own_last = self.last_term_and_length();
                 let is_up_to_date = if self.makes(Mistake::ComparesOnlyLogLengths) {
-                    last.1 >= self.last().1
+                    last.1 >= own_last.1
                 } else {
-                    last >= self.last()
+                    last >= own_last
                 };
                 if is_up_to_date && self.durable.vote.is_none_or(|vote| vote == from) {
                     self.durable.vote = Some(from);
@@ -203,17 +230,12 @@ impl Node {
                     restart_election_timer(io);
                 }
             }
-            Message::Vote { term } if !self.votes.is_empty() => {
+            Message::Vote { term } if is_candidate => {
                 if term == own_term || self.makes(Mistake::CountsOldVotes) {
                     self.votes.insert(from);
                 }
                 if self.votes.len() >= QUORUM {
-                    self.votes.clear();
-                    self.leader = Some(io.id());
-                    self.next = others(io)
-                        .map(|node| (node, self.durable.log.len()))
-                        .collect();
-                    self.replicate(io);
+                    self.become_leader(io);
                 }
             }
             Message::Append {
@@ -228,6 +250,8 @@ impl Node {
                     self.next.clear();
                     restart_election_timer(io);
                 }
+
+                // Accept only the current leader's entries, and only if the logs match up to them.
                 let reply = if term == own_term && self.term_at(after) == Some(previous_term) {
                     let length = after + entries.len();
                     self.store_entries(after, &entries);
@@ -262,6 +286,9 @@ impl Node {
             io.sync(Timer::Synced);
             self.unsynced.push_back(Vec::new());
         }
+
+        // Even a step that wrote nothing may depend on an earlier write, so its messages wait for
+        // the latest pending sync.
         if !self.makes(Mistake::SendsBeforeSync)
             && let Some(waiting) = self.unsynced.back_mut()
         {
@@ -315,18 +342,7 @@ impl Service for Node {
         match timer {
             Timer::Heartbeat => self.replicate(io),
             Timer::Election if self.leader == Some(io.id()) => restart_election_timer(io),
-            Timer::Election => {
-                self.enter_term(self.durable.term + 1);
-                self.durable.vote = Some(io.id());
-                self.votes.insert(io.id());
-                let ask = Message::AskVote {
-                    term: self.durable.term,
-                    last: self.last(),
-                };
-                self.outbox
-                    .extend(others(io).map(|node| (node, ask.clone())));
-                restart_election_timer(io);
-            }
+            Timer::Election => self.start_election(io),
             Timer::Synced => {
                 for (to, message) in self.unsynced.pop_front().unwrap_or_default() {
                     io.send(to, message);
