@@ -11,7 +11,8 @@ use verdict::stage::Suite;
 use crate::report::{ExerciseReport, Law};
 use crate::syntax::last_name;
 
-/// Reports the tests that the grader did not find. It has removed the attributes of all others.
+/// Reports the tests that the grader did not find. Loading a suite removes the attribute of each
+/// test that will run, so any test attribute that remains belongs to one that will not.
 pub(super) fn check(hidden: &Suite, report: &mut ExerciseReport) {
     for (path, text) in &hidden.files {
         let file = parse_file(text).expect("the suite was parsed when it was loaded");
