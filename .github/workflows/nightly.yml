@@ -1,0 +1,71 @@
+# The slow checks, and those that need other systems. Start this workflow by hand before a release.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 3 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  nightly:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+        with:
+          install: build tests
+          cache: nightly
+      - run: .ci/nightly
+
+  # A mutant or a variant that needs a newer Rust than the oldest supported one would not compile on every user's machine.
+  oldest:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1/6, 2/6, 3/6, 4/6, 5/6, 6/6]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+        with:
+          cache: oldest-${{ strategy.job-index }}
+      - name: Verify this part of the exercises
+        shell: bash
+        env:
+          PART: ${{ matrix.part }}
+        run: jq -r '.exercises[].crate' spec/course.json | split --number "r/$PART" | xargs .ci/oldest
+
+  # Without a cache, as on a learner's machine. A learner who installs Rust today gets `stable`.
+  learner:
+    name: learner on ${{ matrix.system }} with Rust ${{ matrix.rust }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-24.04, macos-15, windows-2025]
+        rust: [1.95.0, stable]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: |
+          rustup toolchain install ${{ matrix.rust }} --profile minimal --no-self-update
+          rustup default ${{ matrix.rust }}
+      - run: .ci/learner
+      - if: runner.os != 'Linux'
+        name: Build the course's own tests
+        # The two excluded packages use the Kafka client, which does not build on Windows.
+        run: cargo test --locked --no-run --workspace --exclude message-queues --exclude real-peers
