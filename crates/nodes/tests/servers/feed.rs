@@ -3,9 +3,9 @@
 use http::Method;
 use nodes::chaos::{Feed, Load};
 use serde_json::json;
-use tokio::time::{Duration, Instant, sleep};
 
-use crate::support::{FEED_NODE, Process, damage, eventually};
+use crate::support::{FEED_NODE, Process, damage};
+use crate::wait::eventually;
 
 #[tokio::test]
 async fn followers_get_every_order_although_each_node_is_killed_in_turn() {
@@ -22,23 +22,8 @@ async fn followers_get_every_order_although_each_node_is_killed_in_turn() {
         feed.cluster.kill(round % 3).await.expect("it dies");
         feed.cluster.revive(round % 3).expect("it starts");
     }
-    let last = Instant::now();
-    for node in [1, 2] {
-        while !feed.has(node, id - 1).await {
-            let waited = last.elapsed();
-            // After a failed poll, a follower backs off for 2 s, and doubles that each time.
-            assert!(
-                waited < Duration::from_secs(90),
-                "node {node} lacks the last order after {waited:?}"
-            );
-            sleep(Duration::from_millis(50)).await;
-        }
-        for id in 0..id {
-            assert!(
-                feed.has(node, id).await,
-                "order {id} is missing at node {node}"
-            );
-        }
+    for id in 0..id {
+        expect_everywhere(&feed, id).await;
     }
 }
 

@@ -8,9 +8,8 @@ use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use nodes::chaos::free_ports;
 
-use crate::support::{
-    Process, RAFT_NODE, SCRAPED_PORTS, configure_prometheus, eventually, replace_ports,
-};
+use crate::support::{Process, RAFT_NODE, SCRAPED_PORTS, configure_prometheus, replace_ports};
+use crate::wait::eventually;
 
 /// The guide's ports for `order_node` and Prometheus.
 const OTHER_PORTS: [u16; 4] = [8280, 8281, 8282, 9090];

@@ -8,3 +8,4 @@ mod orders;
 mod raft;
 mod startup;
 mod support;
+mod wait;

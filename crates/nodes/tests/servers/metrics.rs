@@ -8,7 +8,8 @@ use nodes::chaos::{Cluster, Feed, Launch, Limits, Load, free_ports};
 use serde_json::Value;
 use tokio::time::{Duration, Instant, sleep};
 
-use crate::support::{FEED_NODE, Process, RAFT_NODE, configure_prometheus, eventually};
+use crate::support::{FEED_NODE, Process, RAFT_NODE, configure_prometheus};
+use crate::wait::eventually;
 
 const DASHBOARDS: [&str; 2] = [
     include_str!("../../prometheus/raft-dashboard.json"),

@@ -5,9 +5,10 @@ use nodes::chaos::{Cluster, Launch, Limits, Load, Regions, free_ports};
 use serde_json::{Value, json};
 use tokio::time::{Duration, sleep};
 
-use crate::support::{ORDER_NODE, damage, eventually};
+use crate::support::{ORDER_NODE, damage};
+use crate::wait::eventually;
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 8)]
 async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
     let folder = tempfile::tempdir().expect("a folder");
     let started = Regions::start(&[ORDER_NODE], folder.path()).await;
@@ -41,13 +42,17 @@ async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
         let readable = regions.until_readable(node, &orders).await;
         readable.expect("no accepted order is lost");
     }
-    let order = regions.look(4, orders[0]).await.expect("it was accepted");
     if status == 200 {
-        assert_eq!(order["status"], "Filled", "a fill is never taken back");
+        // A read may reach a copy that has not heard of the fill yet.
+        let is_filled = eventually(async || {
+            let order = regions.look(4, orders[0]).await;
+            order.is_some_and(|order| order["status"] == "Filled")
+        });
+        assert!(is_filled.await, "a fill is never taken back");
     }
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 8)]
 async fn the_advice_for_a_damaged_log_keeps_all_orders_and_reuses_no_id() {
     let folder = tempfile::tempdir().unwrap();
     let launch = Launch::order_node(&[ORDER_NODE], &["eu", "us", "asia"]);

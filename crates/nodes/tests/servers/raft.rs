@@ -10,7 +10,8 @@ use nodes::chaos::{Clients, Cluster, Judgement, Launch, Limits, Load, Scenario, 
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant, sleep};
 
-use crate::support::{RAFT_NODE, damage, eventually, silent_peers};
+use crate::support::{RAFT_NODE, damage, silent_peers};
+use crate::wait::eventually;
 
 /// Starts `N` nodes with their data below `folder`, and waits until they accept a write.
 async fn cluster<const N: usize>(folder: &Path, limits: Limits) -> (Cluster, Arc<Load>) {
@@ -64,7 +65,7 @@ async fn products(load: &Load) -> Value {
     }
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn acknowledged_writes_survive_kill_9_of_all_nodes() {
     let folder = tempfile::tempdir().expect("a folder");
     let (mut cluster, load) = cluster::<3>(folder.path(), Limits::default()).await;
@@ -131,43 +132,43 @@ async fn play(scenario: Scenario) {
     );
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 #[ignore = "runs a real cluster for about ten seconds"]
 async fn a_leader_that_is_killed_loses_no_write() {
     play(Scenario::LeaderCrash).await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 #[ignore = "runs a real cluster for about ten seconds"]
 async fn a_leader_that_is_killed_while_it_starts_loses_no_write() {
     play(Scenario::StartCrash).await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 #[ignore = "runs a real cluster for about ten seconds"]
 async fn a_leader_that_is_cut_off_loses_no_write() {
     play(Scenario::NetworkPartition).await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 #[ignore = "runs a real cluster for about ten seconds"]
 async fn a_leader_that_was_paused_serves_no_stale_read() {
     play(Scenario::LeaderPause).await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 #[ignore = "runs a real cluster for about ten seconds"]
 async fn a_full_disk_loses_no_write() {
     play(Scenario::DiskFull).await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 #[ignore = "runs a real cluster for about ten seconds"]
 async fn a_lost_majority_loses_no_write() {
     play(Scenario::MajorityLoss).await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn a_leader_that_receives_nothing_is_replaced() {
     let folder = tempfile::tempdir().expect("a folder");
     let (cluster, load) = cluster::<3>(folder.path(), Limits::default()).await;
@@ -251,9 +252,18 @@ fn first_line(mut node: Child) -> String {
 }
 
 #[test]
+#[ignore = "needs about ten seconds to start a node forty times"]
 fn a_node_that_is_killed_during_its_first_start_starts_again() {
+    const ROUNDS: u32 = 20;
     let port = free_ports(1).expect("loopback has ports")[0];
-    for round in 0..20 {
+
+    // The kills should cover a whole start, however long that takes on this machine.
+    let undisturbed = tempfile::tempdir().expect("a folder");
+    let start = Instant::now();
+    first_line(first_start(undisturbed.path(), port, "unlimited"));
+    let start_time = start.elapsed();
+
+    for round in 0..ROUNDS {
         let folder = tempfile::tempdir().expect("a folder");
         let data = folder.path().join("data");
         let mut node = first_start(&data, port, "unlimited");
@@ -263,7 +273,7 @@ fn a_node_that_is_killed_during_its_first_start_starts_again() {
         while !has_begun() && start.elapsed() < Duration::from_secs(10) {
             std::thread::yield_now();
         }
-        std::thread::sleep(Duration::from_micros(round * 200));
+        std::thread::sleep(start_time * round / ROUNDS);
         node.kill().expect("it runs");
         node.wait().expect("it ends");
         let line = first_line(first_start(&data, port, "unlimited"));
@@ -290,7 +300,7 @@ fn a_node_that_finds_a_full_disk_at_its_first_start_starts_once_there_is_room() 
     }
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 #[ignore = "runs a real cluster for several seconds"]
 async fn the_advice_for_a_damaged_store_keeps_a_write_that_only_one_other_node_has() {
     let folder = tempfile::tempdir().unwrap();

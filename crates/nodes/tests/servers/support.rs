@@ -8,7 +8,8 @@ use std::sync::LazyLock;
 
 use nodes::chaos::Cluster;
 use tempfile::NamedTempFile;
-use tokio::time::{Duration, Instant, sleep};
+
+use crate::wait::eventually;
 
 pub const RAFT_NODE: &str = env!("CARGO_BIN_EXE_raft_node");
 pub const FEED_NODE: &str = env!("CARGO_BIN_EXE_feed_node");
@@ -54,19 +55,6 @@ impl Drop for Process {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
-}
-
-/// Polls `condition`, and returns whether it became true within two minutes.
-#[must_use]
-pub async fn eventually(mut condition: impl AsyncFnMut() -> bool) -> bool {
-    let start = Instant::now();
-    while !condition().await {
-        if start.elapsed() > Duration::from_secs(120) {
-            return false;
-        }
-        sleep(Duration::from_millis(50)).await;
-    }
-    true
 }
 
 /// Returns two addresses that this process holds, and at which nothing ever answers.

@@ -4,10 +4,14 @@
 //! reference solutions, so `export` leaves these tests out.
 #![cfg(unix)]
 
+#[path = "../servers/wait.rs"]
+mod wait;
+
 use http::Method;
 use nodes::chaos::{Cluster, Feed, Launch, Limits, Load, Regions, free_ports};
-use serde_json::{Value, json};
-use tokio::time::{Duration, Instant, sleep};
+use serde_json::Value;
+
+use crate::wait::eventually;
 
 const RAFT_NODE: &str = env!("CARGO_BIN_EXE_raft_node");
 const ORDER_NODE: &str = env!("CARGO_BIN_EXE_order_node");
@@ -32,7 +36,25 @@ fn folders() -> impl Iterator<Item = tempfile::TempDir> {
     })
 }
 
-#[tokio::test]
+/// Repeats a read at a node until it says either 200 or 404, and returns the body of a 200.
+async fn read(cluster: &Cluster, node: usize, path: &str) -> Option<Value> {
+    let client = Load::new(vec![cluster.address(node)]);
+    let mut status = 0;
+    let mut body = Value::Null;
+    let has_answered = eventually(async || {
+        (status, body) = client.ask(0, Method::GET, path, None, &Value::Null).await;
+        matches!(status, 200 | 404)
+    })
+    .await;
+    assert!(
+        has_answered,
+        "expected 200 or 404 for {path}, got {status} {body}; node {node} printed: {}",
+        cluster.log(node)
+    );
+    (status == 200).then_some(body)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn data_folders_of_each_format_open_with_their_snapshot_and_log() {
     for folder in folders() {
         let ports = free_ports(3).expect("loopback has ports");
@@ -40,20 +62,8 @@ async fn data_folders_of_each_format_open_with_their_snapshot_and_log() {
         let data = folder.path().join("raft");
         let cluster = Cluster::start(launch, &data, &ports, Limits::default()).await;
         let cluster = cluster.expect("the nodes start");
-        let load = Load::new((0..3).map(|node| cluster.address(node)).collect());
-        let path = "/api/products?consistency=strong";
-        let start = Instant::now();
-        let list = loop {
-            if let (200, list) = load.ask(0, Method::GET, path, None, &Value::Null).await {
-                break list;
-            }
-            let log = cluster.log(0);
-            assert!(
-                start.elapsed() < Duration::from_secs(30),
-                "no leader: {log}"
-            );
-            sleep(Duration::from_millis(50)).await;
-        };
+        let list = read(&cluster, 0, "/api/products?consistency=strong").await;
+        let list = list.expect("the node lists its products");
         let products = list.as_array().unwrap_or_else(|| panic!("no list: {list}"));
         for n in 0..12 {
             let name = format!("product {n}");
@@ -64,7 +74,7 @@ async fn data_folders_of_each_format_open_with_their_snapshot_and_log() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 8)]
 async fn data_folders_of_each_format_open_with_their_orders_and_prices() {
     for folder in folders() {
         let folder = folder.path().join("orders");
@@ -86,11 +96,10 @@ async fn data_folders_of_each_format_open_with_their_orders_and_prices() {
                 "node {node} gave the id {new} again"
             );
         }
-        let first = regions.look(0, orders[0]).await.expect("it was readable");
-        assert_eq!(first["status"], "Filled");
-        let (_, prices) = regions
-            .ask(0, Method::GET, "/prices/BTC/USD", &json!(null))
-            .await;
+        let first = read(&regions.cluster, 0, &format!("/orders/{}", orders[0])).await;
+        assert_eq!(first.expect("it was readable")["status"], "Filled");
+        let prices = read(&regions.cluster, 0, "/prices/BTC/USD").await;
+        let prices = prices.expect("the symbol has a price");
         assert_eq!(prices[0]["price"], 42000.5, "{prices}");
     }
 }
@@ -101,23 +110,14 @@ async fn data_folders_of_each_format_open_and_the_followers_go_on() {
         let started = Feed::start(&[FEED_NODE], &folder.path().join("feed")).await;
         let feed = started.expect("the nodes start");
         feed.insist(5).await.expect("the leader runs");
-        let start = Instant::now();
         for node in 0..3 {
-            while !feed.has(node, 5).await {
-                let log = feed.cluster.log(node);
-                assert!(
-                    start.elapsed() < Duration::from_secs(30),
-                    "node {node} lacks the new order: {log}"
-                );
-                sleep(Duration::from_millis(50)).await;
-            }
+            let has_arrived = eventually(async || feed.has(node, 5).await).await;
+            let log = feed.cluster.log(node);
+            assert!(has_arrived, "node {node} lacks the new order: {log}");
             for id in 0..5 {
+                let order = read(&feed.cluster, node, &format!("/collections/orders/{id}")).await;
                 // Order 2 was deleted.
-                assert_eq!(
-                    feed.has(node, id).await,
-                    id != 2,
-                    "order {id} at node {node}"
-                );
+                assert_eq!(order.is_some(), id != 2, "order {id} at node {node}");
             }
         }
     }
