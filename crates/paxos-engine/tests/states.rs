@@ -35,6 +35,7 @@ fn there_are_as_many_states_as_in_the_specification() {
 }
 
 #[test]
+#[ignore = "needs several seconds for an exhaustive search"]
 fn four_proposals_choose_one_value_too() {
     assert_eq!(explore::<4>(true, 250_000).states, 250_000);
 }

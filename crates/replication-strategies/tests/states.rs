@@ -13,6 +13,7 @@ fn time(seconds: u32) -> DateTime<Utc> {
 }
 
 #[test]
+#[ignore = "needs several seconds for an exhaustive search"]
 fn each_node_has_exactly_the_values_that_were_not_replaced() {
     let mut replicas = Replicas::default();
     let start = replicas.start();

@@ -57,7 +57,14 @@ fn metadata() -> Value {
 }
 
 #[test]
-fn plain_cargo_test_covers_exactly_the_core_exercises() {
+fn plain_cargo_test_covers_the_core_and_five_electives() {
+    let electives = [
+        "chaos-framework",
+        "gossip-mesh",
+        "message-broker",
+        "replication-manager",
+        "tracing-context",
+    ];
     let metadata = metadata();
     let defaults = metadata["workspace_default_members"].as_array().unwrap();
     let packages = metadata["packages"].as_array().unwrap();
@@ -67,7 +74,7 @@ fn plain_cargo_test_covers_exactly_the_core_exercises() {
         let package = packages.iter().find(|it| it["name"] == *name).unwrap();
         assert_eq!(
             defaults.contains(&package["id"]),
-            exercise["core"] == true,
+            exercise["core"] == true || electives.iter().any(|it| name == it),
             "whether {name} is among the `default-members` in Cargo.toml"
         );
     }

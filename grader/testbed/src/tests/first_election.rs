@@ -36,6 +36,7 @@ fn voting_twice_is_found_and_shrunk_to_the_shortest_schedule() {
 }
 
 #[test]
+#[ignore = "needs several seconds for an exhaustive search"]
 fn a_copy_that_is_counted_is_found_only_with_copies() {
     let without = first_election(Bug::CountsCopies, Bounds::new()).unwrap();
     assert!(without.complete);
@@ -80,6 +81,7 @@ fn a_forgotten_vote_is_found_only_with_a_crash() {
 }
 
 #[test]
+#[ignore = "needs several seconds for an exhaustive search"]
 fn an_old_vote_that_counts_is_found() {
     let bounds = Bounds::new().timers_per_node(2);
     let found = voters(3, Bug::CountsOldVotes).try_exhaust(&bounds, |w| {

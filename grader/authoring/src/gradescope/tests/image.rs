@@ -56,10 +56,6 @@ impl Image {
         if let Ok(registries) = fs::read_to_string(real.join("config.toml")) {
             write(&home, "config.toml", &registries);
         }
-        // Optimising the parser takes a minute, which a few grades do not repay.
-        let unoptimised =
-            "[profile.dev.package]\n'syn@3'.opt-level = 0\nproc-macro2.opt-level = 0\n";
-        write(folder.path(), ".cargo/config.toml", unoptimised);
         for installer in ["apt-get", "curl"] {
             let refusal = "echo \"$0: install cc, g++ and make for this test\" >&2; exit 1";
             write_program(&home.join("bin").join(installer), refusal);
