@@ -21,7 +21,7 @@ impl Program for Xtask {
     }
 
     fn run_with_archives(&self) -> Result<u8, Failure> {
-        hand_over::to_archives()
+        hand_over::to_start()
     }
 
     fn diagnosis_program(&self) -> Option<std::process::Command> {

@@ -36,15 +36,6 @@ pub fn to_optimised_splitbrain() -> Result<u8, Failure> {
     }))
 }
 
-/// Runs the current command line with `xtask` built with the feature `archives`.
-pub(crate) fn to_archives() -> Result<u8, Failure> {
-    hand_over(cargo_run(&Build {
-        flags: "--package xtask --bin xtask-archives --features archives --profile xtask",
-        executable: "xtask/xtask-archives",
-        notice: "cargo is building the program that opens archives",
-    }))
-}
-
 /// Runs the current command line with [`start_program`].
 pub(crate) fn to_start() -> Result<u8, Failure> {
     hand_over(start_program())

@@ -15,8 +15,7 @@ impl Host for Xtask {
 
     fn hand_over(&self, needed: Feature) -> Result<u8, Failure> {
         match needed {
-            Feature::Archives => hand_over::to_archives(),
-            Feature::Start => hand_over::to_start(),
+            Feature::Archives | Feature::Start => hand_over::to_start(),
             Feature::Authoring => hand_over::to_splitbrain(),
         }
     }

@@ -11,15 +11,14 @@ use rules::source::Files;
 use crate::course::Entry;
 
 mod archive;
-#[cfg_attr(not(feature = "archives"), allow(dead_code))]
 mod bounds;
 mod candidate;
 mod choice;
+mod compat;
 mod error;
 mod folder;
 mod label;
 mod library;
-#[cfg_attr(not(feature = "archives"), allow(dead_code))]
 mod listing;
 mod no_library;
 mod test_files;
@@ -32,9 +31,8 @@ pub(crate) use error::quoted;
 pub use error::{SubmissionError, Unusable};
 use listing::{Content, Listing};
 
-// The former name, kept for compatibility.
 #[doc(hidden)]
-pub use SubmissionError as SubmissionFault;
+pub use compat::*;
 
 /// The sources that a student submitted for one exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -154,22 +152,6 @@ impl HandIn {
     fn full_path(&self, inner: &Path) -> PathBuf {
         // Join the components one by one, so that the path has no trailing separator.
         self.path.iter().chain(inner.iter()).collect()
-    }
-}
-
-/// Returns whether `path` is or contains an archive that this build cannot read, because it lacks
-/// the feature `archives`.
-#[must_use]
-pub fn needs_archives(path: &Path) -> bool {
-    if cfg!(feature = "archives") {
-        return false;
-    }
-    match list(path) {
-        Ok(listing) => listing
-            .unreadable_paths
-            .iter()
-            .any(|(_, error)| error.is_lack_of_archives()),
-        Err(error) => error.is_lack_of_archives(),
     }
 }
 

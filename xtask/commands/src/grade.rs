@@ -8,7 +8,6 @@ use verdict::grade::{self, BatchError, DebugBuild, ReplayError};
 use verdict::output_file::Outlet;
 use verdict::report::{self, Format};
 use verdict::score::Verdict;
-use verdict::submission::needs_archives;
 
 use crate::args::{GradeArgs, ResultsArgs};
 use crate::edited_reference;
@@ -63,9 +62,6 @@ fn grade_solutions(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure
     let session = Session::new(host)?.with_overlay(arguments.overlay.as_deref())?;
     let session = session.with_diagnosis(!arguments.no_diagnosis);
     let submission = arguments.submission.as_deref();
-    if submission.is_some_and(needs_archives) {
-        return host.hand_over(Feature::Archives);
-    }
     if submission.is_none() && arguments.exercises.is_empty() {
         anstream::eprintln!(
             "note: grading the reference solution of every exercise, which takes a long time.\n\
@@ -135,9 +131,6 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
     if cfg!(not(feature = "authoring")) && exercise.spec.student_tests_percent.is_some() {
         return host.hand_over(Feature::Authoring);
     }
-    if needs_archives(folder) {
-        return host.hand_over(Feature::Archives);
-    }
     // The learner's own code needs no sandbox. We still use one if possible, because its memory
     // limit stops a runaway test.
     let profile = sandbox::probe().map_or(sandbox::Profile::Off, |machine| machine.strictest());
@@ -180,9 +173,6 @@ pub fn build_own(
     json: &Path,
     host: &dyn Host,
 ) -> Result<u8, Failure> {
-    if needs_archives(folder) {
-        return host.hand_over(Feature::Archives);
-    }
     let session = Session::new(host)?;
     let course = session.course();
     let exercise = session.exercise(name)?;

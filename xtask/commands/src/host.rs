@@ -10,7 +10,7 @@ use crate::exit::Failure;
 /// A Cargo feature of this package that a command may need.
 #[derive(Debug, Clone, Copy)]
 pub enum Feature {
-    /// Opens zip and tar files.
+    /// Opens zip and tar files. Every build can, so no command asks for this.
     Archives,
     /// Writes a learner's workspace.
     Start,

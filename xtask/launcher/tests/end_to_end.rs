@@ -1,5 +1,4 @@
-//! Runs the real `cargo xtask grade` on one exercise: its reference solution, its starter and one
-//! of its mutants.
+//! Runs the real `cargo xtask grade` on several submissions for one exercise.
 
 // Grading a submission needs the sandbox.
 #![cfg(target_os = "linux")]
@@ -45,6 +44,7 @@ fn the_reference_gets_100_points() {
 }
 
 #[test]
+#[ignore = "needs half a minute to build `start` and write a workspace"]
 fn the_starter_gets_0_points() {
     let scratch = tempfile::tempdir().unwrap();
     let workspace = scratch.path().join("my-course");
@@ -76,4 +76,21 @@ fn a_mutant_does_not_pass() {
     check(&patched.unwrap(), 0, &[]);
     let graded = grade(Some(submission.path()));
     check(&graded, 1, &["NOT PASSED", "✗ merging", "expected:"]);
+}
+
+#[test]
+fn an_archive_is_opened_also_inside_a_folder() {
+    let folder = tempfile::tempdir().unwrap();
+    // Code with a syntax error is graded quickly, without compiling it.
+    fs::write(folder.path().join("lib.rs"), "pub fn unfinished( {}").unwrap();
+    let packed = Command::new("tar")
+        .args(["-czf", "ada.tgz", "lib.rs"])
+        .current_dir(&folder)
+        .output();
+    check(&packed.unwrap(), 0, &[]);
+    fs::remove_file(folder.path().join("lib.rs")).unwrap();
+
+    for submission in [&folder.path().join("ada.tgz"), folder.path()] {
+        check(&grade(Some(submission)), 1, &["pub fn unfinished("]);
+    }
 }

@@ -3,8 +3,7 @@
 //!
 //! `start`, `student` and `xtask-start` must not turn on extra features in a library that they
 //! share with `xtask`, except for `commands`. The feature `rules/sandbox` must stay off in all
-//! four, or `start` would wait for the sandbox to compile. Only `xtask-archives` may compile
-//! `verdict` a second time.
+//! four, or `start` would wait for the sandbox to compile.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -56,8 +55,8 @@ fn start_is_built_without_the_grader() {
 }
 
 #[test]
-fn the_first_grade_is_built_without_archives_and_diagnosis() {
-    let later = ["authoring", "diffy", "flate2", "tar"];
+fn the_first_grade_is_built_without_diagnosis() {
+    let later = ["authoring", "diffy"];
     let all = trees(&PROGRAMS);
     let needed: Vec<_> = all
         .lines()
@@ -91,40 +90,4 @@ fn the_program_for_diagnosis_reuses_every_library_of_the_first_builds() {
     assert_eq!(rebuilt(&alone, &trees(&PROGRAMS)), [""; 0]);
     let with_diagnosis = trees(&["--package=xtask", "--features=start"]);
     assert_eq!(rebuilt(&alone, &with_diagnosis), ["commands", "xtask"]);
-}
-
-#[test]
-fn the_program_for_archives_reuses_every_library_below_verdict() {
-    let alone = trees(&["--package=xtask"]);
-    let with_archives = trees(&["--package=xtask", "--features=archives"]);
-    assert_eq!(
-        rebuilt(&alone, &with_archives),
-        ["commands", "verdict", "xtask"]
-    );
-}
-
-/// Cargo enables all features when it tests a workspace, so this test goes through the alias.
-#[cfg(target_os = "linux")]
-#[test]
-#[ignore = "needs half a minute to build the program for archives"]
-fn an_archive_is_handed_to_a_program_that_opens_it() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("archived");
-    std::fs::create_dir_all(&folder).unwrap();
-    // Code with a syntax error is graded quickly, without compiling it.
-    std::fs::write(folder.join("lib.rs"), "pub fn unfinished( {}").unwrap();
-    let packed = Command::new("tar")
-        .args(["--remove-files", "-czf", "ada.tgz", "lib.rs"])
-        .current_dir(&folder)
-        .status();
-    assert!(packed.unwrap().success());
-    for submission in [folder.join("ada.tgz"), folder] {
-        let output = Command::new(env!("CARGO"))
-            .args(["xtask", "grade", "vector-clock", "--submission"])
-            .arg(submission)
-            .output()
-            .unwrap();
-        let report = String::from_utf8_lossy(&output.stdout);
-        assert_eq!(output.status.code(), Some(1), "{output:?}");
-        assert!(report.contains("pub fn unfinished("), "{report}");
-    }
 }

@@ -1,8 +1,6 @@
-//! Lists the contents of archives. This needs the optional feature `archives`, so that a learner's
-//! first grade does not have to compile the archive libraries.
+//! Lists the contents of archives.
 
 mod names;
-#[cfg(feature = "archives")]
 mod reader;
 
 use std::path::Path;
@@ -11,13 +9,7 @@ use super::bounds::MAX_INNER_ARCHIVE_BYTES;
 use super::error::{SubmissionError, Unusable};
 use super::listing::Listing;
 pub(super) use names::has_archive_extension;
-#[cfg(feature = "archives")]
 pub(super) use reader::list;
-
-#[cfg(not(feature = "archives"))]
-pub(super) fn list(path: &Path) -> Result<Listing, SubmissionError> {
-    Err(SubmissionError::lack_of_archives(path))
-}
 
 /// Lists an archive that was found inside a folder, unless it is too large to be a submission.
 pub(super) fn list_inner(path: &Path) -> Result<Listing, SubmissionError> {

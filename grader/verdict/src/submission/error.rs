@@ -21,7 +21,7 @@ pub enum SubmissionError {
         candidates: Vec<PathBuf>,
     },
     /// The grader cannot read a file or folder. This is not the student's fault.
-    #[error("{} cannot be read: {fault}; {}", path.display(), remedy(fault))]
+    #[error("{} cannot be read: {fault}; check its permissions", path.display())]
     Unreadable {
         /// The path that cannot be read.
         path: PathBuf,
@@ -33,31 +33,7 @@ pub enum SubmissionError {
     Unusable(Unusable),
 }
 
-/// The error message of a build that lacks the feature `archives`. It takes the place of a
-/// variant, because other programs match exhaustively on [`SubmissionError`].
-const LACKS_ARCHIVES: &str = "the package `verdict` was built without its feature `archives`";
-
-fn remedy(message: &str) -> &'static str {
-    if message == LACKS_ARCHIVES {
-        "turn the feature on, or unpack the file"
-    } else {
-        "check its permissions"
-    }
-}
-
 impl SubmissionError {
-    #[cfg_attr(feature = "archives", allow(dead_code))]
-    pub(super) fn lack_of_archives(path: &Path) -> Self {
-        Self::Unreadable {
-            path: path.to_owned(),
-            fault: LACKS_ARCHIVES.to_owned(),
-        }
-    }
-
-    pub(super) fn is_lack_of_archives(&self) -> bool {
-        matches!(self, Self::Unreadable { fault, .. } if fault == LACKS_ARCHIVES)
-    }
-
     pub(super) fn unreadable(path: &Path, error: &std::io::Error) -> Self {
         Self::Unreadable {
             path: path.to_owned(),
