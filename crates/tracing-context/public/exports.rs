@@ -1,18 +1,11 @@
 //! The export of spans that have ended.
 
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::TcpListener;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
-use crate::{
-    AlwaysOnSampler, ExportError, JaegerExporter, Span, SpanBuilder, SpanExporter, Tracer,
-};
-
-/// How long a test waits for something that should happen at once.
-const LONG: Duration = Duration::from_secs(5);
+use super::runs::LONG;
+use crate::{AlwaysOnSampler, ExportError, Span, SpanExporter, Tracer};
 
 /// Sends the size of each batch, unless it is down.
 struct Sizes {
@@ -158,47 +151,5 @@ fn the_exporter_closes_after_the_last_batch() {
         calls.try_iter().collect::<Vec<_>>(),
         ["export", "shutdown"],
         "`shutdown` should export the last span, and only then shut the exporter down"
-    );
-}
-
-/// Section 1.14.
-#[test]
-fn a_span_is_posted_to_jaeger() {
-    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let endpoint = format!("http://{}", listener.local_addr().unwrap());
-    let receiver = std::thread::spawn(move || {
-        let mut request = BufReader::new(listener.accept().unwrap().0);
-        let (mut head, mut length) = (String::new(), 0);
-        while !head.ends_with("\r\n\r\n") {
-            let start = head.len();
-            request.read_line(&mut head).unwrap();
-            let line = head[start..].to_ascii_lowercase();
-            if let Some(value) = line.strip_prefix("content-length:") {
-                length = value.trim().parse().unwrap();
-            }
-        }
-        let mut body = vec![0; length];
-        request.read_exact(&mut body).unwrap();
-        // A body without a length comes in chunks, the last of which is empty.
-        while length == 0 && !body.ends_with(b"0\r\n\r\n") {
-            let read = request.read_until(b'\n', &mut body).unwrap();
-            assert!(read > 0, "the request should have a whole body");
-        }
-        let answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}";
-        request.get_mut().write_all(answer.as_bytes()).unwrap();
-        (head, String::from_utf8(body).unwrap())
-    });
-    let span = SpanBuilder::new("GET /carts").start().end();
-    JaegerExporter::new(endpoint)
-        .export(vec![span])
-        .expect("the export should succeed: the receiver answers 200");
-    let (head, body) = receiver.join().unwrap();
-    assert!(
-        head.starts_with("POST /v1/traces HTTP/1.1"),
-        "the exporter should send a POST to /v1/traces; got {head:?}"
-    );
-    assert!(
-        body.contains(r#""GET /carts""#),
-        "the body should be JSON with the name of the span; got {body}"
     );
 }

@@ -1,0 +1,133 @@
+//! `JaegerExporter` with a small HTTP server as its receiver.
+
+use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
+use std::net::{TcpListener, TcpStream};
+use std::sync::mpsc::{Receiver, channel};
+use std::thread;
+use std::time::Duration;
+
+use super::runs::{LONG, run_once};
+use crate::{JaegerExporter, SpanBuilder, SpanExporter};
+
+const SHORT_TIMEOUT: Duration = Duration::from_millis(50);
+
+struct Request {
+    head: String,
+    body: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Answer {
+    Http { status: u16, body: &'static str },
+    Disconnect,
+    Silence,
+}
+
+fn read_request(stream: &TcpStream) -> io::Result<Request> {
+    let mut reader = BufReader::new(stream);
+    let mut head = String::new();
+    let mut length = 0;
+    while !head.ends_with("\r\n\r\n") {
+        let start = head.len();
+        if reader.read_line(&mut head)? == 0 {
+            return Err(ErrorKind::UnexpectedEof.into());
+        }
+        let line = head[start..].to_ascii_lowercase();
+        if let Some(value) = line.strip_prefix("content-length:") {
+            length = value.trim().parse().map_err(io::Error::other)?;
+        }
+    }
+
+    let mut body = vec![0; length];
+    reader.read_exact(&mut body)?;
+    // A body without a length comes in chunks, the last of which is empty.
+    while length == 0 && !body.ends_with(b"0\r\n\r\n") {
+        if reader.read_until(b'\n', &mut body)? == 0 {
+            return Err(ErrorKind::UnexpectedEof.into());
+        }
+    }
+    let body = String::from_utf8_lossy(&body).into_owned();
+    Ok(Request { head, body })
+}
+
+/// Starts a server that always gives this answer. Returns its endpoint and the requests it gets.
+fn serve(answer: Answer) -> (String, Receiver<Request>) {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let endpoint = format!("http://{}", listener.local_addr().unwrap());
+    let (sender, requests) = channel();
+    thread::spawn(move || {
+        for mut stream in listener.incoming().map_while(Result::ok) {
+            let Ok(request) = read_request(&stream) else {
+                continue;
+            };
+            let _ = sender.send(request);
+            match answer {
+                Answer::Http { status, body } => {
+                    let headers = format!("Content-Length: {}\r\nConnection: close", body.len());
+                    let text = format!("HTTP/1.1 {status} Status\r\n{headers}\r\n\r\n{body}");
+                    let _ = stream.write_all(text.as_bytes());
+                }
+                Answer::Disconnect => {}
+                Answer::Silence => thread::sleep(10 * SHORT_TIMEOUT),
+            }
+        }
+    });
+    (endpoint, requests)
+}
+
+/// Section 1.14.
+#[test]
+fn a_span_is_posted_to_jaeger() {
+    let (endpoint, requests) = serve(Answer::Http {
+        status: 200,
+        body: "{}",
+    });
+    let span = SpanBuilder::new("GET /carts").start().end();
+    JaegerExporter::new(endpoint)
+        .export(vec![span])
+        .expect("the export should succeed: the receiver answers 200");
+    let Request { head, body } = requests
+        .recv_timeout(LONG)
+        .expect("the exporter should send a request");
+    assert!(
+        head.starts_with("POST /v1/traces HTTP/1.1"),
+        "the exporter should send a POST to /v1/traces; got {head:?}"
+    );
+    assert!(
+        body.contains(r#""GET /carts""#),
+        "the body should be JSON with the name of the span; got {body}"
+    );
+}
+
+/// Section 1.14, hint 2.
+#[test]
+fn the_status_decides_whether_an_export_has_succeeded() {
+    const PARTIAL: [&str; 2] = [
+        r#"{"partialSuccess": {"rejectedSpans": "1"}}"#,
+        r#"{"partialSuccess": {"rejectedSpans": "2", "errorMessage": "too old"}}"#,
+    ];
+    run_once(|run| {
+        let mut answers = vec![Answer::Disconnect, Answer::Silence];
+        answers.extend(PARTIAL.map(|body| Answer::Http { status: 200, body }));
+        for status in [300, 400, 404, 429, 500, 503] {
+            answers.push(Answer::Http { status, body: "{}" });
+        }
+        for answer in answers {
+            run.case(format!(
+                "two spans are exported, and the answer is {answer:?}"
+            ));
+            let (endpoint, _) = serve(answer);
+            let mut exporter = JaegerExporter::new(endpoint);
+            if answer == Answer::Silence {
+                exporter = exporter.with_timeout(SHORT_TIMEOUT);
+            }
+            let spans = ["order", "charge"].map(|name| SpanBuilder::new(name).start().end());
+            let result = exporter.export(spans.into());
+            assert_eq!(
+                result.is_ok(),
+                matches!(answer, Answer::Http { status: 200, .. }),
+                "`export` should return `Ok` exactly if the status is 2xx (1.14); got {result:?}"
+            );
+        }
+    });
+}

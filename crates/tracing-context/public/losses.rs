@@ -1,0 +1,149 @@
+//! No span vanishes or is exported twice, whatever the order of flushes and outages.
+
+use std::panic::resume_unwind;
+use std::sync::Arc;
+use std::thread;
+
+use super::backend::{Backend, end_spans};
+use super::runs::{Run, for_each_seed};
+use crate::Tracer;
+
+#[derive(Default)]
+struct Counts {
+    ended: usize,
+    dropped: u64,
+    failures: usize,
+}
+
+struct Service {
+    backend: Arc<Backend>,
+    tracer: Tracer,
+    max_buffer: usize,
+    ended: usize,
+    /// The counts from the last time that the buffer was known to be empty.
+    when_empty: Counts,
+}
+
+impl Service {
+    fn after_random_steps(run: &mut Run) -> Self {
+        let max_batch = run.pick(&[1, 2, 2, 3, 3, 4, 20]);
+        let max_buffer = run.number(max_batch..=5 * max_batch);
+        let backend = Arc::new(Backend::default());
+        let mut service = Self {
+            tracer: backend.tracer(run, max_batch, max_buffer),
+            backend,
+            max_buffer,
+            ended: 0,
+            when_empty: Counts::default(),
+        };
+        for _ in 0..run.number(1..=4) {
+            service.plan_outage(run);
+            let count = run.number(0..=max_buffer + 1);
+            service.end_spans(run, count);
+            if run.pick(&[false, true, true]) {
+                service.flush(run);
+            }
+        }
+        service
+    }
+
+    fn plan_outage(&self, run: &mut Run) {
+        let successes = run.pick(&[0, 0, 1, 2]);
+        let failures = run.pick(&[0, 0, 1, 2, 1_000_000]);
+        run.step(match failures {
+            0 => "the backend works".to_string(),
+            _ => {
+                format!("the next {successes} exports will succeed, and then {failures} will fail")
+            }
+        });
+        self.backend.plan_outage(successes, failures);
+    }
+
+    fn end_spans(&mut self, run: &Run, count: usize) {
+        let numbers = self.ended..self.ended + count;
+        run.step(format!("spans {numbers:?} end"));
+        end_spans(&self.tracer, numbers);
+        self.ended += count;
+    }
+
+    fn flush(&mut self, run: &Run) {
+        run.step("flush()");
+        let failures = self.backend.failures();
+        self.tracer.flush();
+        if self.backend.failures() == failures {
+            self.check_nothing_is_left();
+        }
+    }
+
+    fn has_had_room(&self) -> bool {
+        self.ended - self.when_empty.ended <= self.max_buffer
+    }
+
+    fn check_nothing_is_left(&mut self) {
+        let now = Counts {
+            ended: self.ended,
+            dropped: self.tracer.dropped(),
+            failures: self.backend.failures(),
+        };
+        self.backend.check_total(now.dropped, now.ended);
+        if self.has_had_room() && now.failures == self.when_empty.failures {
+            assert_eq!(
+                now.dropped, self.when_empty.dropped,
+                "`dropped()` should not grow while there is room and the exporter works (1.12)"
+            );
+        }
+        self.when_empty = now;
+    }
+}
+
+/// Section 1.13, hints 1 and 3.
+#[test]
+fn flushes_and_a_shutdown_account_for_every_span() {
+    for_each_seed(200, |run| {
+        let mut service = Service::after_random_steps(run);
+        run.step("shutdown()");
+        let dropped_before = service.tracer.dropped();
+        let result = service.tracer.shutdown();
+        if service.has_had_room() && service.tracer.dropped() > dropped_before {
+            assert!(
+                result.is_err(),
+                "a shutdown that loses spans should return `Err` (1.13, 1.15); got `Ok`"
+            );
+        }
+        service.check_nothing_is_left();
+
+        service.end_spans(run, 2);
+        let dropped = service.tracer.dropped();
+        service.backend.check_total(dropped, service.ended);
+    });
+}
+
+/// Section 1.12, hint 3.
+#[test]
+fn dropping_the_tracer_exports_what_is_left() {
+    for_each_seed(60, |run| {
+        let mut service = Service::after_random_steps(run);
+        run.step("the backend works");
+        service.backend.plan_outage(0, 0);
+        // `dropped()` cannot be read after the drop, so any overflow has to be counted before.
+        if !service.has_had_room() {
+            service.flush(run);
+        }
+        let dropped = service.tracer.dropped();
+
+        run.step("another span starts, and is still open when the tracer is dropped");
+        let _open = service.tracer.span("open").start();
+        let tracer = service.tracer;
+        if run.pick(&[false, true]) {
+            run.step("the drop happens because the thread that owns the tracer panics");
+            let owner = thread::spawn(move || {
+                let _tracer = tracer;
+                resume_unwind(Box::new("the service crashes"));
+            });
+            let _ = owner.join();
+        } else {
+            drop(tracer);
+        }
+        service.backend.check_total(dropped, service.ended);
+    });
+}

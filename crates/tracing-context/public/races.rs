@@ -1,0 +1,217 @@
+//! Spans, exports, flushes and shutdowns that overlap. The short sleeps only give a bug time to
+//! show: a correct tracer passes however its threads are scheduled.
+
+use std::sync::{Arc, Barrier};
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, SystemTime};
+
+use super::backend::{Backend, Hang, end_spans};
+use super::runs::{Run, for_each_seed, join};
+use crate::{AlwaysOnSampler, Clock, Tracer};
+
+const MAX_BATCH: usize = 3;
+const THREADS: usize = 3;
+const SPANS_PER_THREAD: usize = 10;
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Call {
+    Flush,
+    Shutdown,
+}
+
+/// A call on another thread, which returns how many spans were exported when the call returned.
+struct Pending {
+    call: Call,
+    /// The number of spans that had ended before both this call and any shutdown.
+    due: usize,
+    thread: JoinHandle<usize>,
+}
+
+/// A tracer whose first export hangs.
+struct Stalled {
+    /// This field comes first, so that the hang is over before the tracer is dropped.
+    hang: Hang,
+    backend: Arc<Backend>,
+    tracer: Arc<Tracer>,
+    ended: usize,
+    calls: Vec<Pending>,
+}
+
+impl Stalled {
+    fn after_random_steps(run: &mut Run, max_buffer: usize) -> Self {
+        let backend = Arc::new(Backend::default());
+        let mut stalled = Self {
+            tracer: Arc::new(backend.tracer(run, MAX_BATCH, max_buffer)),
+            hang: backend.hang(),
+            backend,
+            ended: 0,
+            calls: Vec::new(),
+        };
+        let count = run.number(MAX_BATCH - 1..=MAX_BATCH);
+        stalled.end_spans(run, count);
+        if count < MAX_BATCH {
+            stalled.start_call(run);
+        }
+        run.step("the tracer should now call `export` (1.11, 1.12), which will hang");
+        stalled.backend.wait_for_first_export();
+
+        for _ in 0..run.number(1..=3) {
+            if run.pick(&[false, true]) {
+                stalled.start_call(run);
+            } else {
+                let count = run.number(1..=3 * MAX_BATCH);
+                stalled.end_spans(run, count);
+            }
+        }
+        stalled
+    }
+
+    fn end_spans(&mut self, run: &Run, count: usize) {
+        let numbers = self.ended..self.ended + count;
+        run.step(format!(
+            "spans {numbers:?} end, which should never wait for the exporter (1.11)"
+        ));
+        end_spans(&self.tracer, numbers);
+        self.ended += count;
+    }
+
+    fn start_call(&mut self, run: &mut Run) {
+        let (call, due) = match self.calls.iter().find(|it| it.call == Call::Shutdown) {
+            Some(shutdown) => (Call::Flush, shutdown.due),
+            None => (run.pick(&[Call::Flush, Call::Shutdown]), self.ended),
+        };
+        run.step(format!("another thread begins a {call:?}"));
+        let tracer = self.tracer.clone();
+        let backend = self.backend.clone();
+        let thread = thread::spawn(move || {
+            match call {
+                Call::Flush => tracer.flush(),
+                Call::Shutdown => drop(tracer.shutdown()),
+            }
+            backend.exported().len()
+        });
+        self.calls.push(Pending { call, due, thread });
+        thread::sleep(Duration::from_millis(1));
+    }
+}
+
+/// Section 1.12, hints 1 and 2.
+#[test]
+fn flushes_and_shutdowns_wait_for_a_slow_export() {
+    for_each_seed(50, |run| {
+        let stalled = Stalled::after_random_steps(run, 100);
+        run.step("the export succeeds, and all calls should return");
+        drop(stalled.hang);
+        for Pending { call, due, thread } in stalled.calls {
+            let exported = join(thread);
+            assert!(
+                exported >= due,
+                "when the {call:?} returns, the {due} spans that had ended before it should be \
+                 exported (1.12); got {exported}"
+            );
+        }
+    });
+}
+
+/// Section 1.13, hints 3 and 4.
+#[test]
+fn an_overflow_behind_a_slow_export_is_counted_and_delays_no_span() {
+    for_each_seed(50, |run| {
+        let max_buffer = run.number(MAX_BATCH..=2 * MAX_BATCH);
+        let stalled = Stalled::after_random_steps(run, max_buffer);
+        let failures = run.pick(&[0, 1, 1, 1_000_000]);
+        run.step(format!(
+            "the hang ends, {failures} exports fail, and all calls should return"
+        ));
+        stalled.backend.plan_outage(0, failures);
+        drop(stalled.hang);
+        for pending in stalled.calls {
+            join(pending.thread);
+        }
+
+        run.step("shutdown()");
+        let _ = stalled.tracer.shutdown();
+        let dropped = stalled.tracer.dropped();
+        stalled.backend.check_total(dropped, stalled.ended);
+    });
+}
+
+/// Calls `work` with `SPANS_PER_THREAD` different numbers on each of several threads. Returns as
+/// soon as they have all started.
+fn start_threads(work: impl Fn(usize) + Clone + Send + 'static) -> Vec<JoinHandle<()>> {
+    let start = Arc::new(Barrier::new(THREADS + 1));
+    let mut threads = Vec::new();
+    for index in 0..THREADS {
+        let start = start.clone();
+        let work = work.clone();
+        threads.push(thread::spawn(move || {
+            start.wait();
+            (index * SPANS_PER_THREAD..)
+                .take(SPANS_PER_THREAD)
+                .for_each(work);
+        }));
+    }
+    start.wait();
+    threads
+}
+
+/// Section 1.12, hints 1 and 2.
+#[test]
+fn each_thread_finds_its_span_after_its_own_flush() {
+    for_each_seed(10, |run| {
+        let backend = Arc::new(Backend::default());
+        let max_batch = run.number(1..=MAX_BATCH);
+        let tracer = Arc::new(backend.tracer(run, max_batch, 100));
+        run.step(format!("{THREADS} threads end spans, and flush after each"));
+        let threads = start_threads(move |number| {
+            end_spans(&tracer, number..number + 1);
+            tracer.flush();
+            assert!(
+                backend.exported().contains(&number.to_string()),
+                "span {number} should be exported when its thread's flush returns (1.12)"
+            );
+        });
+        threads.into_iter().for_each(join);
+    });
+}
+
+/// A clock that takes this long to read.
+struct DelayedClock(Duration);
+
+impl Clock for DelayedClock {
+    fn now(&self) -> SystemTime {
+        thread::sleep(self.0);
+        SystemTime::UNIX_EPOCH
+    }
+}
+
+/// Section 1.13, hint 2. Large spans and a slow clock make it likely that the shutdown happens
+/// while a span is halfway through ending.
+#[test]
+fn no_span_slips_past_a_shutdown() {
+    for_each_seed(30, |run| {
+        let backend = Arc::new(Backend::default());
+        let delay = Duration::from_micros(run.pick(&[0, 100]));
+        run.step(format!(
+            "{THREADS} threads end spans, and the clock takes {delay:?} to read"
+        ));
+        let clock = Arc::new(DelayedClock(delay));
+        let tracer = Tracer::with_clock("test", Arc::new(AlwaysOnSampler), backend.clone(), clock);
+        let tracer = Arc::new(tracer);
+        let shared = tracer.clone();
+        let end_by_call = run.pick(&[false, true]);
+        let threads = start_threads(move |number| {
+            let mut span = shared.span(number.to_string()).start();
+            span.set_attribute("items", vec![0_i64; 1_000]);
+            if end_by_call {
+                span.end();
+            }
+        });
+
+        run.step("meanwhile, another thread calls shutdown()");
+        thread::sleep(Duration::from_micros(run.pick(&[0, 50, 300, 1_000])));
+        let _ = tracer.shutdown();
+        threads.into_iter().for_each(join);
+        backend.check_total(tracer.dropped(), THREADS * SPANS_PER_THREAD);
+    });
+}
