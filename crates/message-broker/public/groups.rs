@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::{at, broker, id, join, offsets, poll, publish, topic};
 use crate::{BrokerConfig, BrokerError, DeliverySemantics, ManualClock, MessageBroker};
 
-/// Section 1.7.
+/// Section 1.7, hints 1 and 2.
 #[test]
 fn who_has_left_is_refused_and_the_next_owner_starts_at_what_is_committed() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
@@ -88,7 +88,7 @@ fn the_order_of_a_crashed_worker_is_not_lost() {
     }
 }
 
-/// Section 1.7. Ann is still a member, but her partition has gone to bob.
+/// Section 1.7, hints 1 and 2. Ann is still a member, but her partition has gone to bob.
 #[test]
 fn a_former_owner_cannot_commit() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);

@@ -1,10 +1,21 @@
-//! The tests that come with the exercise: the scenarios of the lesson.
+//! The tests that come with the exercise: the scenarios of the lesson, and the essential rules.
+//!
+//! `guarantees` checks those rules on random runs. In each run of a `search`, the `generator`
+//! chooses `calls`, the `driver` makes them on your broker, and the `ledger` notes the answers.
 
 // generated: modules
+mod backlog;
+mod calls;
 mod delivery;
+mod driver;
+mod generator;
 mod groups;
+mod guarantees;
+mod ledger;
+mod search;
 mod syllabus;
 mod topics;
+mod watchdog;
 // end generated
 
 use std::collections::HashMap;

@@ -1,0 +1,141 @@
+//! Searches random runs for one that breaks a rule, and shortens it.
+
+use super::calls::*;
+use super::driver::{Driver, Outcome};
+use super::generator::Generator;
+use super::ledger::Ledger;
+use super::watchdog::{Trace, watch};
+use crate::DeliverySemantics;
+
+const CALLS_PER_RUN: usize = 60;
+
+/// One call, with everything that is needed to judge it.
+pub struct Step<'a> {
+    pub call: &'a Call,
+    pub outcome: &'a Outcome,
+    /// The ledger before the call, except that it knows of any rebalance and new dead letters.
+    pub before: &'a Ledger,
+    pub after: &'a Ledger,
+}
+
+impl Step<'_> {
+    pub fn delivered(&self) -> &[Record] {
+        match (self.call, self.outcome) {
+            (Call::By(..), Ok(records)) => records,
+            _ => &[],
+        }
+    }
+}
+
+/// Returns an explanation if the step breaks a rule.
+pub type Check = fn(&Step<'_>) -> Result<(), String>;
+
+/// Applies `checks` to every step of `runs` runs, each of which uses one of the `semantics`.
+#[track_caller]
+pub fn search(runs: u64, semantics: &'static [DeliverySemantics], checks: &'static [Check]) {
+    watch(move |trace| {
+        for seed in 0..runs {
+            let mut generator = Generator::new(seed);
+            let settings = generator.settings(semantics);
+            let new_run = || Run::new(seed, settings, checks, trace);
+            let mut run = new_run();
+            if let Err(failure) = run.explore(&mut generator) {
+                return Err(shorten(run.calls, failure, new_run));
+            }
+        }
+        Ok(())
+    });
+}
+
+/// Removes calls for as long as the run still fails, and returns the last failure.
+fn shorten<'a>(mut calls: Vec<Call>, mut failure: String, new_run: impl Fn() -> Run<'a>) -> String {
+    for count in [8, 4, 1, 1] {
+        for start in (0..calls.len()).step_by(count).rev() {
+            let mut fewer = calls
+                .iter()
+                .take(start)
+                .chain(calls.iter().skip(start + count));
+            let mut run = new_run();
+            if let Err(shorter) = fewer.try_for_each(|call| run.step(call.clone())) {
+                calls = run.calls;
+                failure = shorter;
+            }
+        }
+    }
+    failure
+}
+
+struct Run<'a> {
+    settings: Settings,
+    checks: &'a [Check],
+    trace: &'a Trace,
+    driver: Driver,
+    ledger: Ledger,
+    calls: Vec<Call>,
+}
+
+impl<'a> Run<'a> {
+    fn new(seed: u64, settings: Settings, checks: &'a [Check], trace: &'a Trace) -> Self {
+        trace.restart(format!(
+            "Seed {seed}, {settings:?}\nAcknowledgements time out after {ACK_TIMEOUT_SECS} s and \
+             sessions after {SESSION_SECS} s. Retention is {RETENTION_SECS} s.\nThe partitions \
+             are {PARTITIONS:?}, and t:0[3] means offset 3 of t:0. The calls were:"
+        ));
+        Self {
+            settings,
+            checks,
+            trace,
+            driver: Driver::new(settings),
+            ledger: Ledger::default(),
+            calls: Vec::new(),
+        }
+    }
+
+    /// Makes random calls, and then lets ann read everything that is left.
+    fn explore(&mut self, generator: &mut Generator) -> Result<(), String> {
+        for _ in 0..CALLS_PER_RUN {
+            self.step(generator.call(&self.ledger, self.settings))?;
+        }
+        self.step(Call::By("bob", Action::Leave))?;
+        self.step(Call::By("cat", Action::Leave))?;
+        self.step(Call::By(
+            "ann",
+            Action::Join(TOPICS, self.settings.semantics),
+        ))?;
+        self.step(Call::By("ann", Action::PollAndAcknowledgeAll))
+    }
+
+    fn step(&mut self, mut call: Call) -> Result<(), String> {
+        // Only later members may ask for other semantics, because the first member decides.
+        if let Call::By(consumer, Action::Join(_, semantics)) = &mut call
+            && self.ledger.live_members.keys().all(|it| it == consumer)
+        {
+            *semantics = self.settings.semantics;
+        }
+        self.calls.push(call.clone());
+        self.trace.push(&format!("\n  {call:?}"));
+        let outcome = self.driver.perform(&call);
+        match &outcome {
+            Ok(records) if records.is_empty() => self.trace.push(" -> Ok"),
+            Ok(records) => self.trace.push(&format!(" -> {records:?}")),
+            Err(error) => self.trace.push(&format!(" -> {error:?}")),
+        }
+
+        let status = self.driver.status();
+        self.ledger.note_side_effects(&call, &status);
+        let before = self.ledger.clone();
+        self.ledger.status = status;
+        if let Ok(records) = &outcome {
+            self.ledger.note_success(&call, records, self.settings);
+        }
+
+        let step = Step {
+            call: &call,
+            outcome: &outcome,
+            before: &before,
+            after: &self.ledger,
+        };
+        let verdict = self.checks.iter().try_for_each(|check| check(&step));
+        verdict.map_err(|reason| format!("{reason}\n{}", self.trace.text()))
+    }
+}
