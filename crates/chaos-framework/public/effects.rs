@@ -2,7 +2,8 @@
 
 use super::rig::{Rig, SECOND, fault};
 use crate::{
-    ChaosStep, FaultSpec, FaultType, NetworkError, NodeError, PartitionType, ScenarioBuilder,
+    ChaosStep, FaultSpec, FaultTarget, FaultType, NetworkError, NodeError, PartitionType,
+    ProcessState, ScenarioBuilder, SimNode,
 };
 
 /// Probes once while the fault acts, and once after its end.
@@ -104,4 +105,29 @@ async fn work_does_not_outlive_a_short_crash() {
         [Err(NodeError::Crashed); 2],
         "in both rounds, a crash after 3 s should end the 10 s of work"
     );
+}
+
+/// Section 1.9, no hint.
+#[tokio::test(start_paused = true)]
+async fn a_random_target_is_as_many_nodes_as_it_says() {
+    let rig = Rig::new().await;
+    let is_down = |node: &&SimNode| node.state() == ProcessState::Crashed;
+    let counts = rig
+        .probe(move |nodes, _| async move { nodes.iter().filter(is_down).count() })
+        .await;
+    for count in 1..=3 {
+        let crash = FaultSpec {
+            target: FaultTarget::Random { count },
+            ..fault(FaultType::ProcessCrash, &[])
+        };
+        rig.run(
+            ScenarioBuilder::new("crashes").repeat(10, |round| round.inject(crash).action("probe")),
+        )
+        .await;
+        assert_eq!(
+            counts.take(),
+            [count; 10],
+            "each injection should end the previous crash, and crash {count} of the three nodes"
+        );
+    }
 }

@@ -1,14 +1,16 @@
 //! Small histories of registers, and whether they are linearizable.
 
 use crate::RegisterRet::{Swapped, Value, Written};
-use crate::{History, LinearizabilityChecker, RegisterModel, RegisterOp, RegisterRet, Verdict};
+use crate::{
+    History, LinearizabilityChecker, Model, RegisterModel, RegisterOp, RegisterRet, Verdict,
+};
 
-fn write(key: &str, value: u64) -> RegisterOp {
+pub(super) fn write(key: &str, value: u64) -> RegisterOp {
     let key = key.to_owned();
     RegisterOp::Write { key, value }
 }
 
-fn read(key: &str) -> RegisterOp {
+pub(super) fn read(key: &str) -> RegisterOp {
     let key = key.to_owned();
     RegisterOp::Read { key }
 }
@@ -31,6 +33,32 @@ fn assert_linearizable(history: &History<RegisterOp, RegisterRet>, why: &str) {
     );
 }
 
+/// Section 1.12, no hint.
+#[test]
+fn the_model_behaves_like_a_register() {
+    let model = RegisterModel { initial: 5 };
+    assert_eq!(model.init(), 5, "a register should start with `initial`");
+    let swap = |expected, new| RegisterOp::CompareAndSet {
+        key: "x".to_owned(),
+        expected,
+        new,
+    };
+    for (op, expected) in [
+        (read("x"), (3, Value(3))),
+        (write("x", 0), (0, Written)),
+        (swap(3, 7), (7, Swapped(true))),
+        (swap(3, 3), (3, Swapped(true))),
+        (swap(2, 3), (3, Swapped(false))),
+        (swap(4, 7), (3, Swapped(false))),
+    ] {
+        assert_eq!(
+            model.apply(&3, &op),
+            expected,
+            "the new state and the result of {op:?} on a register that holds 3"
+        );
+    }
+}
+
 /// Section 1.12, hints 1 and 2.
 #[test]
 fn either_of_two_overlapping_writes_may_win() {
@@ -48,7 +76,7 @@ fn either_of_two_overlapping_writes_may_win() {
     }
 }
 
-/// Section 1.12, hints 1, 2 and 4.
+/// Section 1.12, hints 1, 2 and 5.
 #[test]
 fn a_write_that_timed_out_may_arrive_late() {
     let history = History::new();
@@ -99,7 +127,7 @@ fn a_write_to_x_leaves_y_alone() {
     assert_linearizable(&history, "x and y are two registers");
 }
 
-/// Section 1.12, hint 3.
+/// Section 1.12, hints 3 and 4.
 #[test]
 fn three_calls_cannot_decide_ten_writes() {
     let history = History::new();
@@ -113,7 +141,7 @@ fn three_calls_cannot_decide_ten_writes() {
     );
 }
 
-/// Section 1.12, hints 2, 3 and 4.
+/// Section 1.12, hints 2, 4 and 5.
 #[test]
 fn forty_pairs_of_writes_fit_in_the_budget() {
     let history = History::new();

@@ -2,10 +2,18 @@
 
 // generated: modules
 mod basics;
+mod cases;
+mod chance;
 mod effects;
 mod histories;
+mod outages;
 mod rig;
 mod seeds;
 mod syllabus;
+mod symptoms;
+mod targets;
 mod time;
+mod timeline;
+mod verdicts;
+mod violations;
 // end generated

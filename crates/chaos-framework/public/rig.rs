@@ -10,33 +10,45 @@ use crate::{
 };
 
 pub(super) const SECOND: Duration = Duration::from_secs(1);
+pub(super) const NAMES: [&str; 3] = ["a", "b", "c"];
+pub(super) const CONFIG: ChaosConfig = ChaosConfig {
+    seed: Some(42),
+    mode: SimulationMode::Simulated,
+    enable_tracing: false,
+    check_invariants: true,
+};
 
 pub(super) struct Rig {
     pub(super) runner: ChaosRunner,
     pub(super) network: Arc<NetworkSimulator>,
     pub(super) clock: Arc<ClockSimulator>,
+    pub(super) failpoints: Arc<FailpointRegistry>,
     /// Their names are a, b and c.
     pub(super) nodes: [SimNode; 3],
 }
 
 impl Rig {
     pub(super) async fn new() -> Self {
-        let config = ChaosConfig {
-            seed: Some(42),
-            mode: SimulationMode::Simulated,
-            enable_tracing: false,
-            check_invariants: true,
-        };
-        let network = Arc::new(NetworkSimulator::new(NetworkConfig::default(), None));
+        Self::with(CONFIG, NetworkConfig::default()).await
+    }
+
+    pub(super) async fn with(config: ChaosConfig, network: NetworkConfig) -> Self {
+        let network = Arc::new(NetworkSimulator::new(network, None));
         let clock = Arc::new(ClockSimulator::new(1.0));
         let failpoints = Arc::new(FailpointRegistry::new());
-        let runner = ChaosRunner::new(config, Arc::clone(&network), Arc::clone(&clock), failpoints);
+        let runner = ChaosRunner::new(
+            config,
+            Arc::clone(&network),
+            Arc::clone(&clock),
+            Arc::clone(&failpoints),
+        );
         let node = |id| runner.register_node(id, NodeSpec::default());
         let nodes = [node("a").await, node("b").await, node("c").await];
         Self {
             runner,
             network,
             clock,
+            failpoints,
             nodes,
         }
     }

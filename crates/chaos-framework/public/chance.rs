@@ -1,0 +1,181 @@
+//! Every source of chance follows the runner's seed.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use rand::RngExt;
+
+use super::cases::simulate;
+use super::rig::{CONFIG, Results, Rig, SECOND, fault};
+use crate::{
+    ChaosConfig, DropRule, Failpoint, FailpointAction, FailpointCondition, FaultSpec, FaultTarget,
+    FaultType, LatencyConfig, LatencyRule, NetworkConfig, ProcessState, ScenarioBuilder,
+};
+
+const ROUNDS: u32 = 30;
+
+/// The only thing in a run that is random.
+#[derive(Debug, Clone)]
+enum Source {
+    Jitter,
+    Losses(DropRule),
+    Delays(LatencyRule),
+    FailpointAction,
+    FailpointCondition,
+    Fault(FaultSpec),
+}
+
+fn sources() -> Vec<Source> {
+    let losses = |drop_rate, corrupt_rate| {
+        Source::Losses(DropRule {
+            from: None,
+            to: None,
+            drop_rate,
+            corrupt_rate,
+        })
+    };
+    let delays = |latency, probability| {
+        Source::Delays(LatencyRule {
+            from: None,
+            to: None,
+            latency,
+            probability,
+        })
+    };
+    let mean = SECOND / 10;
+    let std_dev = mean / 4;
+    let exponential = LatencyConfig::Exponential { mean };
+    let crash = || fault(FaultType::ProcessCrash, &["c"]);
+    vec![
+        Source::Jitter,
+        losses(0.5, 0.0),
+        losses(0.0, 0.5),
+        delays(LatencyConfig::Fixed(mean), 0.5),
+        delays(
+            LatencyConfig::Uniform {
+                min: mean,
+                max: SECOND,
+            },
+            1.0,
+        ),
+        delays(LatencyConfig::Normal { mean, std_dev }, 1.0),
+        Source::FailpointAction,
+        Source::FailpointCondition,
+        Source::Fault(fault(FaultType::NetworkDrop(0.5), &["a"])),
+        Source::Fault(fault(FaultType::NetworkLatency(exponential), &["a"])),
+        Source::Fault(FaultSpec {
+            probability: 0.5,
+            ..crash()
+        }),
+        Source::Fault(FaultSpec {
+            target: FaultTarget::Random { count: 2 },
+            ..crash()
+        }),
+    ]
+}
+
+async fn rig_with(source: &Source, seed: u64) -> Rig {
+    let mut network = NetworkConfig::default();
+    if !matches!(source, Source::Jitter) {
+        network.jitter = Duration::ZERO;
+    }
+    let rig = Rig::with(
+        ChaosConfig {
+            seed: Some(seed),
+            ..CONFIG
+        },
+        network,
+    )
+    .await;
+    let mut point = Failpoint {
+        name: "point".to_owned(),
+        action: FailpointAction::Return("error".to_owned()),
+        condition: None,
+        count: None,
+    };
+    match source.clone() {
+        Source::Losses(rule) => rig.network.add_drop_rule(rule).await,
+        Source::Delays(rule) => rig.network.add_latency(rule).await,
+        Source::FailpointAction => {
+            point.action = FailpointAction::Probability {
+                percent: 50,
+                action: Box::new(point.action),
+            };
+        }
+        Source::FailpointCondition => {
+            point.condition = Some(FailpointCondition::WithProbability(0.5))
+        }
+        Source::Jitter | Source::Fault(_) => {}
+    }
+    rig.failpoints.register(point).await;
+    rig
+}
+
+#[derive(Debug, PartialEq)]
+struct Round {
+    states: [ProcessState; 3],
+    failpoint_acted: bool,
+    message_arrived: bool,
+    latency: Duration,
+}
+
+async fn record_rounds(rig: &Rig) -> Results<Round> {
+    let shared = (Arc::clone(&rig.clock), Arc::clone(&rig.failpoints));
+    rig.probe(move |[a, b, c], network| {
+        let (clock, failpoints) = shared.clone();
+        async move {
+            let start = clock.now().await;
+            Round {
+                states: [a.state(), b.state(), c.state()],
+                failpoint_acted: failpoints.check("point").await.is_err(),
+                message_arrived: network.send(a.id(), b.id(), ()).await.is_ok(),
+                latency: clock.now().await - start,
+            }
+        }
+    })
+    .await
+}
+
+/// Runs a scenario this many times on a new runner, and returns the rounds of the last run.
+async fn play(source: &Source, seed: u64, runs: usize) -> Vec<Round> {
+    let rig = rig_with(source, seed).await;
+    let rounds = record_rounds(&rig).await;
+    for _ in 0..runs {
+        rounds.take();
+        let scenario = ScenarioBuilder::new("chance").repeat(ROUNDS, |round| match source {
+            Source::Fault(fault) => round.inject(fault.clone()).action("probe"),
+            _ => round.action("probe"),
+        });
+        rig.run(scenario).await;
+    }
+    rounds.take()
+}
+
+/// Section 1.4, hints 2 and 3.
+#[test]
+fn each_random_choice_follows_the_seed() {
+    simulate(sources().len(), async |index, rng| {
+        let source = &sources()[index];
+        let seed = rng.random_range(0..1_000);
+        let first = play(source, seed, 1).await;
+        assert!(
+            play(source, seed + 1, 1).await != first,
+            "seed {seed} and the next seed gave the same {ROUNDS} rounds; they should make \
+             different choices for {source:?} (1.4)"
+        );
+        for (round, expected) in play(source, seed, 1).await.iter().zip(&first) {
+            assert_eq!(
+                round, expected,
+                "two runners with seed {seed} should make the same choices for {source:?} (1.4)"
+            );
+        }
+        if let Source::Fault(fault) = source {
+            for (round, expected) in play(source, seed, 2).await.iter().zip(&first) {
+                assert_eq!(
+                    round.states, expected.states,
+                    "with seed {seed}, a second run should make the same choices for {fault:?} (1.4)"
+                );
+            }
+        }
+    });
+}

@@ -1,0 +1,263 @@
+//! Faults of every kind disturb their targets until they end. These tests do not ask by how much.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use rand::rngs::StdRng;
+
+use super::cases::{pick, simulate};
+use super::rig::{NAMES, Rig, SECOND, fault, in_time};
+use super::symptoms::{Call, Finding, examine};
+use crate::PartitionType::{AsymmetricAtoB, AsymmetricBtoA, Bidirectional};
+use crate::{FaultSpec, FaultTarget, FaultType, LatencyConfig, NetworkPartition, ScenarioBuilder};
+
+const RULE: &str =
+    "A fault affects each of its targets, and no other node, as long as it lasts (1.9).";
+const IDS: [&str; 3] = ["f", "f1", "f2"];
+const KINDS: [FaultType; 12] = [
+    FaultType::NetworkPartition(Bidirectional),
+    FaultType::NetworkPartition(AsymmetricAtoB),
+    FaultType::NetworkPartition(AsymmetricBtoA),
+    FaultType::NetworkLatency(LatencyConfig::Fixed(SECOND)),
+    FaultType::NetworkDrop(1.0),
+    FaultType::ProcessCrash,
+    FaultType::ProcessPause,
+    FaultType::DiskFull,
+    FaultType::DiskSlow(SECOND),
+    FaultType::MemoryPressure(1 << 30),
+    FaultType::CpuThrottle(0.1),
+    FaultType::ClockSkew(5_000),
+];
+
+fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
+    use Call::{Allocate, CanCommunicateWith, Now, Read, Run, SendTo, Work, Write};
+    use FaultType::*;
+
+    let hits = |name: &str| match &fault.target {
+        FaultTarget::Node(target) => target == name,
+        FaultTarget::Nodes(targets) => targets.iter().any(|target| target == name),
+        // These tests use `Random` only to draw all three nodes.
+        FaultTarget::All | FaultTarget::Random { .. } => true,
+    };
+    match (&fault.fault_type, call) {
+        (NetworkPartition(kind), SendTo(peer) | CanCommunicateWith(peer)) => {
+            let spares_sender = if hits(node) {
+                AsymmetricBtoA
+            } else {
+                AsymmetricAtoB
+            };
+            hits(node) != hits(peer) && *kind != spares_sender
+        }
+        (NetworkLatency(_) | NetworkDrop(_) | ProcessCrash | ProcessPause, SendTo(peer)) => {
+            hits(node) || hits(peer)
+        }
+        (ProcessCrash | ProcessPause, Work | Run | Read | Write)
+        | (ProcessCrash | MemoryPressure(_), Allocate)
+        | (DiskFull, Write)
+        | (DiskSlow(_), Read | Write)
+        | (CpuThrottle(_), Work)
+        | (ClockSkew(_), Now) => hits(node),
+        _ => false,
+    }
+}
+
+/// A point at which the nodes are examined.
+#[derive(Clone)]
+struct Moment {
+    /// The steps that led here.
+    past: String,
+    active: Vec<FaultSpec>,
+}
+
+impl Moment {
+    fn check(&self, findings: Vec<Finding>) {
+        for Finding {
+            node,
+            call,
+            symptom,
+        } in findings
+        {
+            let cause = self.active.iter().find(|fault| disturbs(fault, node, call));
+            assert!(
+                symptom.is_some() == cause.is_some(),
+                "{call:?} on node {node} {}, but {} should affect it. {RULE}\n{}",
+                symptom.as_deref().unwrap_or("worked normally"),
+                cause.map_or("no fault".to_owned(), |it| format!("{:?}", it.fault_type)),
+                self.past
+            );
+        }
+    }
+}
+
+fn random_fault(rng: &mut StdRng, id: &str, fault_type: FaultType) -> FaultSpec {
+    let mut name = || pick(rng, &NAMES).to_owned();
+    let mut targets = vec![
+        FaultTarget::Node(name()),
+        FaultTarget::Nodes(vec![name(), name()]),
+    ];
+    if !matches!(fault_type, FaultType::NetworkPartition(_)) {
+        targets.push(pick(
+            rng,
+            &[FaultTarget::All, FaultTarget::Random { count: 3 }],
+        ));
+    }
+    // Probes come shortly after each full second, so no fault ends during one.
+    let millis = pick(
+        rng,
+        &[None, None, Some(0), Some(1_500), Some(2_500), Some(4_500)],
+    );
+    FaultSpec {
+        id: id.to_owned(),
+        fault_type,
+        target: pick(rng, &targets),
+        duration: millis.map(Duration::from_millis),
+        probability: pick(rng, &[0.0, 1.0, 1.0, 1.0, 1.0, 1.0]),
+    }
+}
+
+/// Injects or removes a fault every second. Most faults are of one kind, so that they overlap.
+fn random_scenario(seed: usize, rng: &mut StdRng) -> (ScenarioBuilder, Vec<Moment>) {
+    let mut scenario = ScenarioBuilder::new("random faults");
+    let mut moments = Vec::new();
+    let mut injected = Vec::new();
+    let mut now = Moment {
+        past: format!("Seed {seed}, with a wait of 1 s after each step:"),
+        active: Vec::new(),
+    };
+    for round in 0..8 {
+        let id = pick(rng, &IDS);
+        now.active.retain(|fault| fault.id != id);
+        if round % 3 == 2 && injected.contains(&id) {
+            now.past += &format!("\n  remove {id:?}");
+            scenario = scenario.remove_fault(id);
+        } else {
+            let usual = &KINDS[seed % KINDS.len()];
+            let other = pick(rng, &KINDS);
+            let kind = pick(rng, &[usual, usual, usual, &other]).clone();
+            let fault = random_fault(rng, id, kind);
+            now.past += &format!("\n  inject {fault:?}");
+            if fault.probability > 0.0 {
+                now.active.push(fault.clone());
+            }
+            injected.push(id);
+            scenario = scenario.inject(fault);
+        }
+
+        scenario = scenario.wait(SECOND).action("probe");
+        now.active.retain_mut(|fault| {
+            fault.duration = fault.duration.map(|left| left.saturating_sub(SECOND));
+            fault.duration != Some(Duration::ZERO)
+        });
+        moments.push(now.clone());
+    }
+    (scenario, moments)
+}
+
+/// Section 1.9, hints 1 and 2.
+#[test]
+fn random_faults_disturb_their_targets_while_they_last() {
+    simulate(3 * KINDS.len(), async |seed, rng| {
+        let rig = Rig::new().await;
+        let clock = Arc::clone(&rig.clock);
+        let probes = rig
+            .probe(move |nodes, network| examine(nodes, network, Arc::clone(&clock)))
+            .await;
+        let (scenario, moments) = random_scenario(seed, rng);
+        rig.run(scenario).await;
+
+        let probes = probes.take();
+        assert_eq!(probes.len(), moments.len(), "each action should run once");
+        for (moment, findings) in moments.iter().zip(probes) {
+            moment.check(findings);
+        }
+    });
+}
+
+#[derive(Debug, Clone, Copy)]
+enum Ending {
+    Success,
+    FailedAction,
+    TooManySteps,
+    DroppedFuture,
+}
+
+/// Runs a scenario that injects every kind of fault on a and c, and then ends in the given way.
+async fn run_all_faults(rig: &Rig, ending: Ending) {
+    let fail = || async { Err("on purpose".to_owned()) };
+    rig.runner.register_action("fail", fail).await;
+    let mut scenario = ScenarioBuilder::new("all faults");
+    for kind in KINDS {
+        for duration in [None, Some(100 * SECOND)] {
+            let id = format!("{kind:?} for {duration:?}");
+            scenario = scenario.inject(FaultSpec {
+                id,
+                duration,
+                ..fault(kind.clone(), &["a", "c"])
+            });
+        }
+    }
+    let scenario = match ending {
+        Ending::Success => scenario,
+        Ending::FailedAction => scenario.action("fail"),
+        Ending::TooManySteps => scenario.repeat(100_001, |round| round),
+        Ending::DroppedFuture => scenario.action("probe"),
+    };
+
+    let (stuck, mut is_stuck) = tokio::sync::mpsc::unbounded_channel();
+    rig.probe(move |_, _| {
+        let _ = stuck.send(());
+        std::future::pending::<()>()
+    })
+    .await;
+    tokio::select! {
+        _ = in_time(rig.runner.run(scenario.build())) => {}
+        _ = is_stuck.recv() => {}
+    }
+    // The cleanup may happen in another task.
+    tokio::time::sleep(SECOND).await;
+}
+
+/// Section 1.9, hints 2 and 3.
+#[test]
+fn the_end_of_a_run_undoes_its_faults_and_nothing_else() {
+    let endings = [
+        Ending::Success,
+        Ending::FailedAction,
+        Ending::TooManySteps,
+        Ending::DroppedFuture,
+    ];
+    simulate(endings.len(), async move |seed, _| {
+        let rig = Rig::new().await;
+        rig.clock.set_clock_skew(&"c".to_owned(), 5_000).await;
+        let partition = NetworkPartition {
+            group_a: ["c".to_owned()].into(),
+            group_b: ["a", "b"].map(String::from).into(),
+            partition_type: AsymmetricAtoB,
+            duration: None,
+            created_at: tokio::time::Instant::now().into_std(),
+        };
+        rig.network.partition(partition).await;
+        let ending = endings[seed];
+        run_all_faults(&rig, ending).await;
+
+        // Without a run, the test has to move the clock once the calls have begun.
+        let findings = tokio::spawn(examine(
+            rig.nodes.clone(),
+            Arc::clone(&rig.network),
+            Arc::clone(&rig.clock),
+        ));
+        tokio::time::sleep(SECOND).await;
+        in_time(rig.clock.advance(SECOND)).await;
+        let afterwards = Moment {
+            past: format!(
+                "The test called `set_clock_skew` for c, and `partition` from c to a and b. Then a \
+                 run injected every kind of fault on a and c, and ended with {ending:?}."
+            ),
+            active: vec![
+                fault(FaultType::ClockSkew(5_000), &["c"]),
+                fault(FaultType::NetworkPartition(AsymmetricAtoB), &["c"]),
+            ],
+        };
+        afterwards.check(in_time(findings).await.expect("no call should panic"));
+    });
+}

@@ -1,0 +1,175 @@
+//! A brief violation of an invariant is reported, wherever in a run it happens.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use rand::RngExt;
+use rand::seq::SliceRandom;
+
+use super::cases::{pick, simulate};
+use super::rig::{CONFIG, NAMES, Rig, SECOND, fault};
+use crate::SimulationMode::{RealTime, Simulated};
+use crate::{
+    ChaosConfig, FaultType, Invariant, InvariantViolation, NetworkConfig, ProcessState,
+    ScenarioBuilder, SimNode,
+};
+
+/// Holds while its node runs, unless the test has broken it. It has the name of the node.
+#[derive(Clone)]
+struct Healthy {
+    node: SimNode,
+    is_broken: Arc<AtomicBool>,
+}
+
+impl Healthy {
+    fn set_broken(&self, is_broken: bool) {
+        self.is_broken.store(is_broken, Ordering::SeqCst);
+    }
+}
+
+impl Invariant for Healthy {
+    fn check(&self) -> Result<(), InvariantViolation> {
+        if self.node.state() == ProcessState::Running && !self.is_broken.load(Ordering::SeqCst) {
+            return Ok(());
+        }
+        Err(InvariantViolation {
+            invariant: self.name().to_owned(),
+            message: "the node is not healthy".to_owned(),
+            context: HashMap::new(),
+        })
+    }
+
+    fn name(&self) -> &str {
+        self.node.id()
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum When {
+    BeforeFirstStep,
+    BetweenActions,
+    BetweenInjectionAndRemoval,
+    DuringAction,
+    DuringWait,
+    AfterLastStep,
+}
+
+const MOMENTS: [When; 6] = [
+    When::BeforeFirstStep,
+    When::BetweenActions,
+    When::BetweenInjectionAndRemoval,
+    When::DuringAction,
+    When::DuringWait,
+    When::AfterLastStep,
+];
+
+#[derive(Debug, Clone, Copy)]
+enum Inside {
+    Scenario,
+    Loop,
+    If,
+    Parallel,
+}
+
+fn scenario(when: When, inside: Inside, node: &str) -> ScenarioBuilder {
+    let add_steps = |steps: ScenarioBuilder| match when {
+        When::BeforeFirstStep => steps.action("repair"),
+        When::BetweenActions => steps.action("break").action("repair"),
+        When::BetweenInjectionAndRemoval => steps
+            .inject(fault(FaultType::ProcessCrash, &[node]))
+            .remove_fault("fault"),
+        When::DuringAction => steps.action("glitch"),
+        When::DuringWait => steps.action("spawn glitch").wait(SECOND / 10),
+        When::AfterLastStep => steps.action("break"),
+    };
+    let empty = || ScenarioBuilder::new("brief violation");
+    match inside {
+        Inside::Scenario => add_steps(empty()),
+        Inside::Loop => empty().repeat(1, add_steps),
+        Inside::If => empty().if_("true", add_steps, |otherwise| otherwise),
+        Inside::Parallel => empty().parallel(vec![add_steps(empty()).build().steps]),
+    }
+}
+
+/// Registers what `scenario` names. A glitch breaks the invariant for `glitch_time`.
+async fn register_actions(rig: &Rig, invariant: &Healthy, glitch_time: Duration) {
+    rig.runner.register_condition("true", || true).await;
+    for (name, is_broken) in [("break", true), ("repair", false)] {
+        let invariant = invariant.clone();
+        let action = move || {
+            invariant.set_broken(is_broken);
+            async { Ok(()) }
+        };
+        rig.runner.register_action(name, action).await;
+    }
+
+    let shared = (invariant.clone(), Arc::clone(&rig.clock));
+    let glitch = move || {
+        let (invariant, clock) = shared.clone();
+        async move {
+            clock.sleep(Duration::from_millis(13)).await;
+            // A task may need several turns to finish its work of one instant.
+            for _ in 0..4 {
+                tokio::task::yield_now().await;
+            }
+            invariant.set_broken(true);
+            clock.sleep(glitch_time).await;
+            invariant.set_broken(false);
+            Ok(())
+        }
+    };
+    rig.runner.register_action("glitch", glitch.clone()).await;
+    let spawn_glitch = move || {
+        tokio::spawn(glitch());
+        async { Ok(()) }
+    };
+    rig.runner
+        .register_action("spawn glitch", spawn_glitch)
+        .await;
+}
+
+/// Section 1.10, hint 2.
+#[test]
+fn a_brief_violation_is_reported_wherever_it_happens() {
+    simulate(8, async |seed, rng| {
+        let (mode, glitch_time) = [
+            (Simulated, Duration::from_nanos(1)),
+            (RealTime, SECOND / 40),
+        ][seed % 2];
+        let inside = [Inside::Scenario, Inside::Loop, Inside::If, Inside::Parallel][seed / 2];
+        let config = ChaosConfig {
+            mode,
+            enable_tracing: rng.random(),
+            ..CONFIG
+        };
+        let rig = Rig::with(config.clone(), NetworkConfig::default()).await;
+        let invariants = rig.nodes.clone().map(|node| Healthy {
+            node,
+            is_broken: Arc::default(),
+        });
+        for (name, invariant) in NAMES.into_iter().zip(invariants.clone()) {
+            rig.runner.register_invariant(name, invariant).await;
+        }
+        let victim = pick(rng, &invariants);
+        register_actions(&rig, &victim, glitch_time).await;
+
+        let mut runs = MOMENTS;
+        runs.shuffle(rng);
+        for (index, when) in runs.into_iter().enumerate() {
+            victim.set_broken(when == When::BeforeFirstStep);
+            let report = rig.run(scenario(when, inside, victim.name())).await;
+            let violations = report.invariant_violations.iter();
+            let names: BTreeSet<_> = violations.map(|it| it.invariant.as_str()).collect();
+            assert_eq!(
+                (report.success, names),
+                (false, [victim.name()].into()),
+                "the report should have no success, and name the invariant that was violated \
+                 {when:?} inside the {inside:?}: invariants are checked throughout the run (1.10).\n\
+                 Seed {seed}, {config:?}, earlier runs: {:?}",
+                &runs[..index]
+            );
+        }
+    });
+}
