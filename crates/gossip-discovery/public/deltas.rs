@@ -1,4 +1,4 @@
-//! Two nodes that publish keys. Your own tests may add a third node that passes them on.
+//! Two nodes that publish keys.
 
 use crate::ChitchatCluster;
 

@@ -4,6 +4,7 @@ use std::pin::pin;
 
 use tokio::task::yield_now;
 
+use super::AVERAGING;
 use crate::{AggregateGossip, GossipMode, GossipProtocol};
 
 /// Gives a call 1,000 turns to run, and returns whether it has finished.
@@ -24,9 +25,10 @@ fn loads() -> [AggregateGossip; 2] {
     [("a", 10.0), ("b", 20.0)].map(|(id, load)| AggregateGossip::new(id.into(), load))
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 2.
 #[tokio::test]
 async fn a_dropped_exchange_keeps_the_sum() {
+    let _turn = AVERAGING.lock().await;
     let nodes = loads();
     let [a, b] = &nodes;
     for busy in &nodes {
@@ -47,9 +49,10 @@ async fn a_dropped_exchange_keeps_the_sum() {
     }
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 3.
 #[tokio::test]
 async fn two_nodes_may_average_with_each_other_at_once() {
+    let _turn = AVERAGING.lock().await;
     let [a, b] = loads();
     let reader = a.estimate.read().await;
     let mut both = pin!(async { tokio::join!(a.exchange(&b), b.exchange(&a)) });
@@ -65,7 +68,7 @@ async fn two_nodes_may_average_with_each_other_at_once() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 3.
 #[tokio::test]
 async fn two_nodes_may_compare_with_each_other_at_once() {
     let [a, b] = ["a", "b"].map(|id| GossipProtocol::with_seed(id.into(), GossipMode::Push, 1, 7));

@@ -1,5 +1,6 @@
 //! The tests of the syllabus.
 
+use super::AVERAGING;
 use crate::{AggregateGossip, ChitchatCluster, GossipMessage, GossipMode, GossipProtocol};
 
 /// Section 1.7, no hint.
@@ -38,6 +39,7 @@ async fn test_gossip_merge() {
 /// Section 1.6.
 #[tokio::test]
 async fn test_aggregate_gossip() {
+    let _turn = AVERAGING.lock().await;
     let node1 = AggregateGossip::new("node1".to_string(), 10.0);
     let node2 = AggregateGossip::new("node2".to_string(), 20.0);
     node1.exchange(&node2).await;
