@@ -8,7 +8,7 @@ use crate::{
     Epoch, HeartbeatRequest, Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationMode,
 };
 
-fn heartbeat(from: u64, role: NodeRole, epoch: u64) -> HeartbeatRequest {
+pub(super) fn heartbeat(from: u64, role: NodeRole, epoch: u64) -> HeartbeatRequest {
     HeartbeatRequest {
         node_id: NodeId(from),
         role,

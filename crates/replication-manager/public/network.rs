@@ -1,9 +1,10 @@
 //! Managers that talk to each other in memory, for the other tests.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 use std::time::Duration;
 
+use super::history::{History, Lead, Vote};
 use crate::{
     AppendReply, AppendRequest, BallotReply, BallotRequest, HeartbeatReply, HeartbeatRequest,
     HeartbeatResponse, Lsn, NodeConfig, NodeId, ReplicationClient, ReplicationConfig,
@@ -11,6 +12,7 @@ use crate::{
 };
 
 pub(super) const ELECTION_TIMEOUT: Duration = Duration::from_millis(500);
+pub(super) const SYNC_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The configuration of node `id`, among nodes 1, 2, … with these priorities.
 pub(super) fn config(id: u64, priorities: &[u32], mode: ReplicationMode) -> ReplicationConfig {
@@ -26,7 +28,7 @@ pub(super) fn config(id: u64, priorities: &[u32], mode: ReplicationMode) -> Repl
         heartbeat_interval: Duration::from_millis(100),
         election_timeout: ELECTION_TIMEOUT,
         max_lag_bytes: 25,
-        sync_timeout: Duration::from_secs(5),
+        sync_timeout: SYNC_TIMEOUT,
     }
 }
 
@@ -36,16 +38,41 @@ pub(super) async fn in_time<T>(call: impl Future<Output = T>) -> T {
     result.expect("the call should return within a minute, even if other nodes never answer")
 }
 
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Kind {
+    Append,
+    Heartbeat,
+    Ballot,
+    Nomination,
+}
+
+/// What the network does with a call.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) enum Fate {
+    Prompt,
+    AnswerAfter(Duration),
+    /// The request arrives, but the call never returns.
+    AnswerLost,
+    /// The request does not arrive, and the call never returns.
+    Lost,
+    /// The request does not arrive, and the call returns an error.
+    Error,
+}
+
+type Fates = Box<dyn Fn(Kind, u64) -> Fate + Send>;
+
 #[derive(Default)]
 pub(super) struct Network {
     nodes: OnceLock<Vec<ReplicationManager>>,
     /// Bit n says on which side of the partition node n is.
     sides: AtomicU64,
+    fates: Mutex<Option<Fates>>,
+    history: Mutex<History>,
 }
 
 impl Network {
-    /// Starts all nodes, and gives node 1 the time to be elected.
-    pub(super) async fn start(priorities: &[u32], mode: ReplicationMode) -> Arc<Self> {
+    /// Creates the nodes without starting them.
+    pub(super) async fn new(priorities: &[u32], mode: ReplicationMode) -> Arc<Self> {
         let network = Arc::new(Self::default());
         let mut nodes = Vec::new();
         for id in 1..=priorities.len() as u64 {
@@ -57,7 +84,14 @@ impl Network {
                 ReplicationManager::with_client(config(id, priorities, mode), Arc::new(client));
             nodes.push(node.await.expect("the configuration is valid"));
         }
-        for node in network.nodes.get_or_init(|| nodes) {
+        network.nodes.get_or_init(|| nodes);
+        network
+    }
+
+    /// Starts all nodes, and gives node 1 the time to be elected.
+    pub(super) async fn start(priorities: &[u32], mode: ReplicationMode) -> Arc<Self> {
+        let network = Self::new(priorities, mode).await;
+        for node in network.nodes.get().into_iter().flatten() {
             in_time(node.start()).await.expect("`start` should succeed");
         }
         tokio::time::sleep(2 * ELECTION_TIMEOUT).await;
@@ -76,6 +110,15 @@ impl Network {
     pub(super) fn cut_off(&self, ids: &[u64]) {
         let sides = ids.iter().map(|id| 1 << id).sum();
         self.sides.store(sides, Ordering::SeqCst);
+    }
+
+    /// Lets `fates` decide about each further call, given its kind and its receiver.
+    pub(super) fn set_fates(&self, fates: impl Fn(Kind, u64) -> Fate + Send + 'static) {
+        *self.fates.lock().unwrap() = Some(Box::new(fates));
+    }
+
+    pub(super) fn history(&self) -> MutexGuard<'_, History> {
+        self.history.lock().unwrap()
     }
 }
 
@@ -96,9 +139,37 @@ impl Client {
         }
         std::future::pending().await
     }
+
+    /// Makes a call, in which `deliver` hands the request to its receiver.
+    async fn call<T, F>(
+        &self,
+        kind: Kind,
+        to: NodeId,
+        deliver: impl FnOnce(Arc<Network>) -> F,
+    ) -> Reply<T>
+    where
+        F: Future<Output = T>,
+    {
+        let network = self.reach(to).await;
+        let fate = match &*network.fates.lock().unwrap() {
+            Some(fates) => fates(kind, to.0),
+            None => Fate::Prompt,
+        };
+        let answer = match fate {
+            Fate::Error => return Err(ReplicationError::NodeUnreachable(to)),
+            Fate::Lost => std::future::pending().await,
+            _ => deliver(network).await,
+        };
+        match fate {
+            Fate::AnswerAfter(delay) => tokio::time::sleep(delay).await,
+            Fate::AnswerLost => std::future::pending().await,
+            _ => {}
+        }
+        Ok(answer)
+    }
 }
 
-type Reply<T> = Result<T, ReplicationError>;
+pub(super) type Reply<T> = Result<T, ReplicationError>;
 
 #[async_trait::async_trait]
 impl ReplicationClient for Client {
@@ -115,18 +186,51 @@ impl ReplicationClient for Client {
     }
 
     async fn append(&self, to: NodeId, request: AppendRequest) -> Reply<AppendReply> {
-        Ok(self.reach(to).await.node(to.0).on_append(request).await)
+        let lead = Lead {
+            epoch: request.epoch,
+            node: self.id,
+        };
+        let deliver = |network: Arc<Network>| async move {
+            network.history().leads.insert(lead);
+            let reply = network.node(to.0).on_append(request).await;
+            for record in network.node(to.0).records_from(Lsn(1)).await {
+                let mut history = network.history();
+                history.holders.entry(record.data).or_default().insert(to.0);
+            }
+            reply
+        };
+        self.call(Kind::Append, to, deliver).await
     }
 
     async fn heartbeat(&self, to: NodeId, request: HeartbeatRequest) -> Reply<HeartbeatReply> {
-        Ok(self.reach(to).await.node(to.0).on_heartbeat(request).await)
+        let deliver =
+            |network: Arc<Network>| async move { network.node(to.0).on_heartbeat(request).await };
+        self.call(Kind::Heartbeat, to, deliver).await
     }
 
     async fn ballot(&self, to: NodeId, request: BallotRequest) -> Reply<BallotReply> {
-        Ok(self.reach(to).await.node(to.0).on_ballot(request).await)
+        let own = Vote {
+            epoch: request.epoch,
+            voter: self.id,
+            candidate: self.id,
+        };
+        let deliver = |network: Arc<Network>| async move {
+            network.history().votes.insert(own);
+            let reply = network.node(to.0).on_ballot(request).await;
+            if reply.granted {
+                network.history().votes.insert(Vote { voter: to.0, ..own });
+            }
+            reply
+        };
+        self.call(Kind::Ballot, to, deliver).await
     }
 
     async fn nominate(&self, to: NodeId) -> Reply<Option<NodeId>> {
-        Ok(self.reach(to).await.node(to.0).on_nominate().await)
+        // The election runs in its own task, so that it goes on if the caller stops waiting.
+        let deliver = |network: Arc<Network>| {
+            tokio::spawn(async move { network.node(to.0).on_nominate().await })
+        };
+        let outcome = self.call(Kind::Nomination, to, deliver).await?;
+        outcome.map_err(|_| ReplicationError::NodeUnreachable(to))
     }
 }

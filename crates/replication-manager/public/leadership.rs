@@ -1,0 +1,175 @@
+//! Elections and failovers under random faults. `Cluster` checks each primary that appears.
+
+use tokio::task::JoinSet;
+
+use super::basics::record;
+use super::cluster::{Cluster, Writes};
+use super::fencing::heartbeat;
+use super::network::{Fate, Kind};
+use super::seeded::{Run, for_seeds};
+use crate::ReplicationMode::{Asynchronous, SemiSync};
+use crate::{Lsn, NodeRole};
+
+/// Makes a random call that may change which node leads.
+async fn disturb(run: Run, cluster: Cluster, id: u64) {
+    let node = cluster.node(id);
+    match run.draw(1..=8) {
+        1..=3 => {
+            run.note(format!("start_election() on node {id}"));
+            let _ = node.start_election().await;
+        }
+        4 => {
+            run.note(format!("auto_failover() on node {id}"));
+            let _ = node.auto_failover().await;
+        }
+        5 => {
+            run.note(format!("promote() on node {id}"));
+            let _ = node.promote().await;
+        }
+        6 => {
+            run.note(format!("demote() on node {id}"));
+            let _ = node.demote().await;
+        }
+        _ => {
+            let epoch = node.epoch().await.0 + 1;
+            let sender = id % cluster.voters + 1;
+            run.note(format!(
+                "node {id} gets a replica's heartbeat of epoch {epoch}"
+            ));
+            node.on_heartbeat(heartbeat(sender, NodeRole::Replica, epoch))
+                .await;
+        }
+    }
+    cluster.check_primaries().await;
+}
+
+/// Section 1.7.
+#[test]
+fn overlapping_elections_end_and_are_won_only_by_a_majority() {
+    for_seeds(120, async |run| {
+        let voters = run.pick(&[3, 3, 4, 5]);
+        let cluster = Cluster::new(run, voters, run.draw(0..=1), SemiSync).await;
+        cluster.inject_faults(run.pick(&[0, 20]), run.pick(&[0, 60]));
+        let mut calls = JoinSet::new();
+        let mut id = 1;
+        for _ in 0..7 {
+            if run.chance(40) {
+                id = run.draw(1..=voters);
+            }
+            calls.spawn(disturb(run.clone(), cluster.clone(), id));
+            tokio::task::yield_now().await;
+            run.wait(run.draw(1..=200)).await;
+            cluster.check_primaries().await;
+        }
+        calls.join_all().await;
+    });
+}
+
+/// Section 1.8.
+#[test]
+fn each_majority_finds_a_primary_with_the_acknowledged_records() {
+    for_seeds(16, async |run| {
+        let voters = run.pick(&[3, 3, 3, 3, 3, 5]);
+        let observers = u64::from(run.chance(20));
+        let mode = run.pick(&[SemiSync, Asynchronous]);
+        let cluster = Cluster::new(run, voters, observers, mode).await;
+        cluster.start_up_to(voters + observers).await;
+        let mut writes = Writes::new();
+        let mut primary = 1;
+        for round in 0..3 {
+            if run.chance(25) {
+                cluster.inject_faults(30, 30);
+                cluster.begin_writes(primary, 2, &mut writes).await;
+                run.wait(run.draw(100..=800)).await;
+            }
+
+            let is_failover = round == 1 || run.chance(40);
+            let lone = if is_failover {
+                primary
+            } else {
+                run.draw(1..=voters)
+            };
+            run.note(format!("node {lone} is cut off, and all other links work"));
+            cluster.network.cut_off(&[lone]);
+            cluster.network.set_fates(|_, _| Fate::Prompt);
+            cluster
+                .begin_writes(primary, run.draw(1..=3), &mut writes)
+                .await;
+
+            let majority: Vec<u64> = (1..=voters).filter(|&id| id != lone).collect();
+            primary = cluster.await_primary(&majority).await;
+            cluster.begin_writes(primary, 1, &mut writes).await;
+            run.wait(600).await;
+            if round < 2 && run.chance(60) {
+                run.note(format!("promote() on node {lone}"));
+                let _ = cluster.node(lone).promote().await;
+                cluster
+                    .begin_writes(lone, run.draw(2..=5), &mut writes)
+                    .await;
+            }
+            cluster.check_primaries().await;
+        }
+        writes.join_all().await;
+    });
+}
+
+/// Section 1.4, hint 1.
+#[test]
+fn a_newer_epoch_in_an_answer_deposes_the_primary() {
+    for_seeds(8, async |run| {
+        let cluster = Cluster::new(run, 4, 0, Asynchronous).await;
+        cluster.start_up_to(1).await;
+        let witness = run.draw(3..=4);
+        let channel = run.pick(&[Kind::Append, Kind::Heartbeat]);
+        let newer = cluster.node(1).epoch().await.0 + run.draw(1..=2);
+        run.note(format!(
+            "node {witness} is in epoch {newer}, and answers only {channel:?} calls"
+        ));
+        cluster.network.set_fates(move |kind, to| {
+            if to == witness && kind != channel {
+                Fate::Lost
+            } else {
+                Fate::Prompt
+            }
+        });
+        let news = heartbeat(2, NodeRole::Replica, newer);
+        cluster.node(witness).on_heartbeat(news).await;
+
+        run.note("replicate(Lsn(1)) on node 1");
+        let _ = cluster.node(1).replicate(record(1)).await;
+        run.wait(1000).await;
+        let led = cluster.led_epoch(1).await;
+        assert!(
+            led.is_none_or(|epoch| epoch.0 > newer),
+            "node 1 should step down when it sees epoch {newer}, but it leads {led:?} (1.4){run}"
+        );
+    });
+}
+
+/// Section 1.4, hint 2.
+#[test]
+fn early_writes_wait_for_the_election_and_join_its_epoch() {
+    for_seeds(4, async |run| {
+        let cluster = Cluster::new(run, run.draw(4..=5), 0, SemiSync).await;
+        let node = cluster.node(1);
+        run.note("start() on node 1, which reaches only node 2");
+        cluster.network.cut_off(&[1, 2]);
+        node.start().await.expect("`start` should succeed");
+        let count = run.draw(1..=3);
+        let mut writes = Writes::new();
+        cluster.begin_writes(1, count, &mut writes).await;
+        run.wait(run.draw(50..=400)).await;
+        cluster.check_primaries().await;
+
+        run.note("all links work again");
+        cluster.network.cut_off(&[]);
+        cluster.await_primary(&[1]).await;
+        let reply = node.on_heartbeat(heartbeat(2, NodeRole::Replica, 0)).await;
+        assert_eq!(
+            (reply.last_epoch, reply.response.applied_lsn),
+            (reply.epoch, Lsn(count)),
+            "node 1's log should end with its early records, in the epoch that it won (1.4){run}"
+        );
+        writes.join_all().await;
+    });
+}
