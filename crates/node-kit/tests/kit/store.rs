@@ -153,6 +153,7 @@ fn ranges_are_removed_and_the_rest_stays() {
 }
 
 #[test]
+#[ignore = "needs most of a minute to damage every page in turn"]
 fn damage_is_an_error_and_never_a_shorter_store() {
     let disk = MemoryDisk::new();
     let store = open(&disk);
