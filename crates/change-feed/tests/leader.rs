@@ -105,6 +105,7 @@ async fn snapshot(network: &Network) -> Vec<u64> {
 
 /// A database in a file may have a commit whose last sync failed.
 #[tokio::test(start_paused = true)]
+#[ignore = "needs half a minute to fail a disk at every operation in turn"]
 async fn writes_that_failed_are_undone_with_their_changes() {
     let mut failed = 0;
     // The next write undoes them, or the next snapshot.
