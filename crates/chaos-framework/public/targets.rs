@@ -31,7 +31,10 @@ const KINDS: [FaultType; 12] = [
 
 fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
     use Call::{Allocate, CanCommunicateWith, Now, Read, Run, SendTo, Work, Write};
-    use FaultType::*;
+    use FaultType::{
+        ClockSkew, CpuThrottle, DiskFull, DiskSlow, MemoryPressure, NetworkDrop, NetworkLatency,
+        NetworkPartition, ProcessCrash, ProcessPause,
+    };
 
     let hits = |name: &str| match &fault.target {
         FaultTarget::Node(target) => target == name,

@@ -4,7 +4,10 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::calls::*;
+use super::calls::{
+    ACK_TIMEOUT_SECS, Action, CONSUMERS, Call, Offsets, PARTITIONS, Partition, RETENTION_SECS,
+    Record, SESSION_SECS, Serial, Settings, Status, TOPICS, Topic,
+};
 use super::{id, topic};
 use crate::{
     BrokerConfig, BrokerError, Clock, ConsumedMessage, DeliverySemantics, ManualClock, Message,

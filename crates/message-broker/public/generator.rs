@@ -1,7 +1,9 @@
 //! Chooses random calls. Most are valid, but some come from the wrong consumer, or name an offset
 //! that is too early or too late.
 
-use super::calls::*;
+use super::calls::{
+    Action, CONSUMERS, Call, Offsets, PARTITIONS, Partition, Settings, TOPICS, Topic,
+};
 use super::ledger::Ledger;
 use crate::{DeliverySemantics, Offset};
 

@@ -1,6 +1,6 @@
 //! The essential rules, checked after every call of random runs that use all of the broker.
 
-use super::calls::*;
+use super::calls::{ACK_TIMEOUT_SECS, Action, Call, Offsets, PARTITIONS, Record};
 use super::search::{Step, search};
 use crate::DeliverySemantics::{self, AtLeastOnce, AtMostOnce, ExactlyOnce};
 

@@ -3,7 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use super::calls::*;
+use super::calls::{
+    Action, Call, Consumer, Offsets, Partition, RETENTION_SECS, Record, SESSION_SECS, Serial,
+    Settings, Status, Topic,
+};
 use crate::{DeliverySemantics, Offset};
 
 /// A message that the broker has accepted and must still keep.

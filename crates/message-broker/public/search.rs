@@ -1,6 +1,9 @@
 //! Searches random runs for one that breaks a rule, and shortens it.
 
-use super::calls::*;
+use super::calls::{
+    ACK_TIMEOUT_SECS, Action, Call, PARTITIONS, RETENTION_SECS, Record, SESSION_SECS, Settings,
+    TOPICS,
+};
 use super::driver::{Driver, Outcome};
 use super::generator::Generator;
 use super::ledger::Ledger;
