@@ -75,7 +75,7 @@ class Export:
     """An item with all its public paths, of which the first is the most direct."""
 
     paths: list[str]
-    source: tuple[Crate, Json] | None  # None for what is re-exported from another project.
+    source: tuple[Crate, Json] | None  # None for what is re-exported from another project or a hidden module.
 
 
 class Release:
@@ -124,6 +124,9 @@ class Release:
             if use and use["id"] is None and use["name"] in resolved:
                 continue
             definition = crate.definition((use or member)["id"])
+            if definition is None and use and not use["is_glob"]:
+                # rustdoc does not describe an item of a hidden module, even if it is re-exported.
+                definition = Definition((*parent.path, use["name"]), "hidden")
             if definition is None:
                 raise SetupFault(f"rustdoc does not say what {(use or member)['name']} is in {'::'.join(parent.path)}")
             if use and use["is_glob"]:

@@ -28,6 +28,8 @@ def uses(release: Release, public_path: PublicPath) -> Iterator[Use]:
             imported = f"use ::{path} as _;"
             if kind == "module":
                 yield Use(f"module {path}", imported)
+            elif kind == "hidden":
+                yield Use(path, imported, "it is defined in a hidden module")
             elif export.source is None:
                 yield Use(path, imported, "it belongs to another project")
             else:
