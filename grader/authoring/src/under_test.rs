@@ -38,8 +38,8 @@ pub(crate) const UNSWITCHED: u32 = 0;
 pub(crate) struct ExerciseUnderTest {
     pub(crate) kit: BuildContext,
     pub(crate) options: Options,
-    /// Whether the exercise belongs to the core of the course.
-    pub(crate) is_core: bool,
+    /// Whether the public tests and stories must reject every mutant that gets a failing grade.
+    pub(crate) is_strict: bool,
     /// The reference after the policy and contract checks, or the reason why they refused it.
     pub(crate) reference: Result<Files, Stopped>,
     /// The starter and the default-value stub.
@@ -185,13 +185,13 @@ impl ExerciseUnderTest {
         }
 
         let mut places = course.outline().exercises.iter();
-        let is_core = places.any(|place| place.package == name && place.core);
-        Self::from_prepared(prepared, is_core, options, report)
+        let is_strict = places.any(|place| place.package == name && (place.core || place.strict));
+        Self::from_prepared(prepared, is_strict, options, report)
     }
 
     fn from_prepared(
         prepared: Prepared,
-        is_core: bool,
+        is_strict: bool,
         options: &Options,
         report: &mut ExerciseReport,
     ) -> Option<Self> {
@@ -223,7 +223,7 @@ impl ExerciseUnderTest {
             derived: derive_empty_solutions(&prepared, &tree, &names, options, report),
             kit: prepared.kit,
             options: options.clone(),
-            is_core,
+            is_strict,
             sources: tree.texts(),
             folded: fold(
                 &tree,

@@ -93,6 +93,10 @@ pub struct Placement {
     /// Whether this is a core exercise. The other exercises in a part are electives.
     #[serde(default)]
     pub core: bool,
+    /// Whether an elective's public tests and stories must reject every mutant that gets a failing
+    /// grade, as those of a core exercise must.
+    #[serde(default, skip_serializing)]
+    pub strict: bool,
     /// The estimated working time. If it is missing, the duration in the exercise's spec is used.
     pub hours: Option<Hours>,
     /// The packages of the exercises to do first.

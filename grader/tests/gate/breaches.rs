@@ -406,6 +406,23 @@ pub const BREACHES: &[Planted] = &[
         &["but passes `check`", "add a public test or a story"],
     ),
     planted(
+        "a_fatal_mutant_that_the_public_tests_of_a_strict_elective_miss",
+        &[
+            (
+                "spec/course.json",
+                r#""Quorum""#,
+                r#""Quorum", "strict": true"#,
+            ),
+            (
+                PUBLIC,
+                "majority(3), 2",
+                "crate::is_decided(majority(3), 3), true",
+            ),
+        ],
+        Expected::Law(5, "mutants/half-is-a-majority.patch"),
+        &["but passes `check`", "add a public test or a story"],
+    ),
+    planted(
         "a_place_that_is_still_to_be_filled_in",
         &[(
             PUBLIC,

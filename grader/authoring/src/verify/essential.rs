@@ -1,7 +1,7 @@
 //! Checks that the public tests and stories catch enough mutants, but not too many.
 //!
-//! An exercise with a lesson must catch a mutant of each essential rule, and a core exercise must
-//! catch every mutant that would not pass.
+//! An exercise with a lesson must catch a mutant of each essential rule. A core exercise or a
+//! `strict` elective must catch every mutant that would not pass.
 
 use super::costs::{mutants_of, points_left};
 use super::outcome::Observations;
@@ -16,10 +16,10 @@ const UNSEEN_IN_TEN: usize = 6;
 /// The share is lower for an exercise with a lesson, whose public tests show the central mistakes.
 const UNSEEN_IN_TEN_WITH_LESSON: usize = 3;
 
-/// Returns the mutants that must fail a public test or a story. In a core exercise, these are the
-/// ones that would not pass, judging by their `Costs:` or `Killed by:` line.
+/// Returns the mutants that must fail a public test or a story. In a strict exercise, these are
+/// the ones that would not pass, judging by their `Costs:` or `Killed by:` line.
 pub(super) fn must_be_caught(exercise: &ExerciseUnderTest) -> Vec<&PreparedMutant> {
-    if !exercise.is_core {
+    if !exercise.is_strict {
         return Vec::new();
     }
     let spec = exercise.kit.spec();
@@ -62,7 +62,7 @@ pub(super) fn check(
     let required = must_be_caught(exercise);
     for mutant in required.iter().filter(|it| !caught.contains(&it.name)) {
         let message = format!(
-            "would fail this core exercise, but passes `check`; add a public test or a story that \
+            "would fail this exercise, but passes `check`; add a public test or a story that \
              rejects it. {advice}"
         );
         report.breach(Law::Agreement, &mutant.file, message);
