@@ -13,13 +13,13 @@ use crate::marked;
 use crate::optional_file;
 use crate::scaffold::MARKER;
 
-mod handout;
 mod mutant_counts;
 mod overview;
 mod protobuf;
 mod syllabus;
 
-pub use crate::marked::is_generated;
+#[doc(inline)]
+pub use starter::marked::is_generated;
 
 // The former name, kept for compatibility.
 #[doc(hidden)]
@@ -163,11 +163,10 @@ fn schemas() -> Vec<Generated> {
 /// Fills the generated regions in an exercise's handout and in each suite's `mod.rs`.
 fn exercise_files(course: &Course, exercise: &Exercise) -> Result<Vec<Generated>, CourseError> {
     let contract = optional_file::read(&exercise.contract_path())?.unwrap_or_default();
-    let part = |kind: &str| match course.outline().placement(&exercise.name) {
-        Some(place) if kind == "facts" && place.part.is_some() => {
-            Some(handout::facts_in_a_part(&exercise.spec, place))
-        }
-        _ => handout::part(kind, &exercise.spec, &contract),
+    let place = course.outline().placement(&exercise.name);
+    let part = |kind: &str| match kind {
+        "prototype" => Some(format!("```rust,ignore\n{}\n```", contract.trim_end())),
+        _ => starter::handout::generated::part(kind, &exercise.spec, place),
     };
     let mut files = Vec::new();
     files.extend(fill_file(course, &exercise.handout_path(), part));

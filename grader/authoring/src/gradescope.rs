@@ -86,7 +86,7 @@ impl Archive {
         let workspace = Workspace::for_exercise(course, &exercise)?;
         let mut contents = contents::read_course(course, &exercise, &workspace)?;
         workspace.rewrite_manifests(&mut contents.files)?;
-        let overlay = match course.overlay() {
+        let overlay = match exercise.overlay_origin() {
             Some(folder) => contents::read_overlay(folder, &exercise)?,
             None => Contents::default(),
         };

@@ -1,5 +1,5 @@
 //! Chooses each exercise's overlay. The gradebook keeps a copy of the one that an exercise was
-//! graded with, and only grading that exercise with `--overlay` replaces the copy.
+//! graded with, and only grading that exercise with `--overlay` or `--spec` replaces the copy.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
@@ -42,6 +42,18 @@ pub enum OverlayError {
          with --overlay"
     )]
     Conflict(String),
+    /// A single spec would replace an overlay that also has tests.
+    #[error(
+        "`{exercise}` is graded with your tests in {}, which --spec would drop; save the spec \
+         there as {exercise}.json, and pass that folder with --overlay",
+        folder.display()
+    )]
+    DropsTests {
+        /// The exercise's package.
+        exercise: String,
+        /// The overlay that has the tests.
+        folder: PathBuf,
+    },
     /// A copy cannot be unpacked.
     #[error("the gradebook's copy of the overlay cannot be unpacked: {0}; free some disk space")]
     Scratch(#[from] std::io::Error),
@@ -88,8 +100,8 @@ impl Choice {
 
 impl Overlays {
     /// Chooses an overlay for each exercise of `course`, which must not have one yet. `named` is
-    /// the folder of `--overlay`, `exercises` are as in an [`Order`](crate::Order), and `parts` are
-    /// the gradebooks whose results are merged.
+    /// the folder of `--overlay` or the file of `--spec`, `exercises` are as in an
+    /// [`Order`](crate::Order), and `parts` are the gradebooks whose results are merged.
     ///
     /// # Errors
     ///
@@ -103,13 +115,13 @@ impl Overlays {
         gradebook: &Gradebook,
         parts: &[Gradebook],
     ) -> Result<Self, OverlayError> {
-        if let Some(folder) = named {
-            // This only checks that the folder is a valid overlay.
-            course.clone().with_overlay(folder)?;
-        }
+        let mut stored = gradebook.overlays()?;
+        let mut newly_named = match named {
+            Some(path) => read_named(course, exercises, path, &stored)?,
+            None => BTreeMap::new(),
+        };
         let asked_for = exercises.iter().map(|name| course.package_of(name));
         let asked_for: Vec<&str> = asked_for.collect::<Result<_, _>>()?;
-        let mut stored = gradebook.overlays()?;
         let unrecorded = gradebook.unrecorded_overlays()?;
         let parts: Vec<_> = parts
             .iter()
@@ -123,7 +135,7 @@ impl Overlays {
             let used = from_shards.iter().filter(|part| part.is_used);
             let mut choice = Choice {
                 remembered: stored.remove(name).unwrap_or_default(),
-                named: named.map(|folder| read(folder, name)).transpose()?,
+                named: newly_named.remove(name),
                 is_asked_for: asked_for.is_empty() || asked_for.contains(&name),
                 has_attempts: unrecorded.contains_key(name),
                 from_shards: used.map(|part| part.files.clone()).collect(),
@@ -255,6 +267,36 @@ fn first_overlay(
     }
 }
 
+/// Checks the folder or spec file at `path`, and reads it for each exercise that it applies to.
+fn read_named(
+    course: &Course,
+    exercises: &[String],
+    path: &Path,
+    stored: &BTreeMap<String, Overlay>,
+) -> Result<BTreeMap<String, Overlay>, OverlayError> {
+    let mut overlays = BTreeMap::new();
+    if path.is_dir() {
+        for name in course.clone().with_overlay(path)?.written() {
+            overlays.insert(name.to_owned(), read(path, name)?);
+        }
+        return Ok(overlays);
+    }
+
+    let course = course.clone().with_spec(path, exercises)?;
+    for (name, _) in course.exercise_overlays() {
+        if let Some(earlier) = stored.get(name)
+            && earlier.files.keys().any(|file| file.ends_with(".rs"))
+        {
+            return Err(OverlayError::DropsTests {
+                exercise: name.to_owned(),
+                folder: earlier.folder.clone().unwrap_or_default(),
+            });
+        }
+        overlays.insert(name.to_owned(), read(path, name)?);
+    }
+    Ok(overlays)
+}
+
 fn read(folder: &Path, exercise: &str) -> Result<Overlay, CourseError> {
     let mut overlay = Overlay::default();
     overlay.files = grader::course::overlay_files(folder, exercise)?;
@@ -300,10 +342,12 @@ fn apply<'a>(
 
 /// Returns a note for the instructor about the overlay that now applies to an exercise.
 fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
+    let kind_of = |path: &Path| if path.is_file() { "spec" } else { "overlay" };
     let not_applied = |folder: &Path| {
+        let kind = kind_of(folder);
         format!(
-            "The overlay {0} differs from what `{name}` was graded with, and has not been \
-             applied. To apply it: {1} grade {name} --class DOWNLOAD --overlay {0}",
+            "The {kind} {0} differs from what `{name}` was graded with, and has not been \
+             applied. To apply it: {1} grade {name} --class DOWNLOAD --{kind} {0}",
             folder.display(),
             command()
         )
@@ -326,7 +370,8 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
 
     // Without it, report what has become of the remembered folder.
     let folder = overlay.folder.as_deref()?;
-    let exists = folder.is_dir();
+    let exists = folder.exists();
+    let kind = kind_of(folder);
     if overlay.is_used && exists && !is_unchanged(folder, name, overlay) {
         return Some(not_applied(folder));
     }
@@ -343,11 +388,11 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
              added something since, pass its new location with --overlay."
         ))
     } else if exists {
-        Some(format!("`{name}` is graded with the overlay {folder}."))
+        Some(format!("`{name}` is graded with the {kind} {folder}."))
     } else {
         Some(format!(
-            "`{name}` is graded with the gradebook's copy of the overlay {folder}, because that \
-             folder is no longer there."
+            "`{name}` is graded with the gradebook's copy of the overlay {folder}, because the \
+             original is no longer there."
         ))
     }
 }

@@ -231,12 +231,11 @@ impl Tally {
     fn add(&mut self, verdict: &Verdict) {
         if self.graded == 0 {
             verdict
-                .criteria
-                .iter()
+                .graded_criteria()
                 .for_each(|row| self.add_criterion(row));
         }
         self.graded += 1;
-        for (sum, row) in self.sums.iter_mut().zip(&verdict.criteria) {
+        for (sum, row) in self.sums.iter_mut().zip(verdict.graded_criteria()) {
             sum.average += f64::from(row.points);
             sum.full += usize::from(row.points.reaches(row.max));
         }

@@ -72,25 +72,47 @@ struct Graded {
 
 pub(crate) struct Worker<'a> {
     context: &'a Context<'a>,
-    examiner: Examiner<'a>,
-    diagnoser: Diagnoser<'a>,
+    /// Each exercise has its own tools, because it may have its own seed.
+    tools: BTreeMap<String, Tools<'a>>,
     /// The grader for students' own tests, or the error from creating it, by exercise.
     tests_graders: BTreeMap<String, Result<TestsGrader, String>>,
 }
 
-impl<'a> Worker<'a> {
-    pub(crate) fn new(context: &'a Context<'a>) -> Self {
-        let mut options = context.order.options.clone();
+struct Tools<'a> {
+    options: grade::Options,
+    examiner: Examiner<'a>,
+    diagnoser: Diagnoser<'a>,
+}
+
+impl<'a> Tools<'a> {
+    fn new(order: &Order<'a>, exercise: &Exercise) -> Self {
+        let mut options = order.options.clone();
         // There is already one worker for each job.
         options.jobs = 1;
-        let diagnoser = Diagnoser::new(context.order.course, options.clone());
-        let examiner = Examiner::new(context.order.course, options).with_limit(context.order.limit);
+        if let Some(seed) = order.course.seed_for(&exercise.name) {
+            options.seed = seed.to_owned();
+        }
+        Self {
+            examiner: Examiner::new(order.course, options.clone()).with_limit(order.limit),
+            diagnoser: Diagnoser::new(order.course, options.clone()),
+            options,
+        }
+    }
+}
+
+impl<'a> Worker<'a> {
+    pub(crate) fn new(context: &'a Context<'a>) -> Self {
         Self {
             context,
-            examiner,
-            diagnoser,
+            tools: BTreeMap::new(),
             tests_graders: BTreeMap::new(),
         }
+    }
+
+    fn tools(&mut self, exercise: &Exercise) -> &mut Tools<'a> {
+        self.tools
+            .entry(exercise.name.clone())
+            .or_insert_with(|| Tools::new(self.context.order, exercise))
     }
 
     /// Grades every exercise in an upload. Only the gradebook's errors are returned; any other
@@ -173,7 +195,7 @@ impl<'a> Worker<'a> {
             exercise: exercise.name.clone(),
             content,
             fingerprint,
-            tests: self.examiner.tests_fingerprint(exercise),
+            tests: self.tools(exercise).examiner.tests_fingerprint(exercise),
             handed_in_at: upload.handed_in_at,
             late: upload.late,
             extended_until: upload.extended_until,
@@ -200,8 +222,9 @@ impl<'a> Worker<'a> {
         }
         // Check the overlay even for a cached result, which an earlier release may have got from a
         // broken test.
-        let is_faulty = may_run && self.examiner.has_faulty_overlay(exercise);
-        let fingerprint = self.examiner.fingerprint(exercise, &sources.files);
+        let examiner = &mut self.tools(exercise).examiner;
+        let is_faulty = may_run && examiner.has_faulty_overlay(exercise);
+        let fingerprint = examiner.fingerprint(exercise, &sources.files);
         let (Some(mut fingerprint), false) = (fingerprint, is_faulty) else {
             // The exercise itself is broken. The verdict reports that, and is not cached.
             let submission = if may_run {
@@ -256,7 +279,7 @@ impl<'a> Worker<'a> {
             verdict = grade::with_student_tests(&exercise.spec, verdict, score);
         }
         relabel(&mut verdict, path, label);
-        let mistakes = self.diagnoser.diagnose(&verdict);
+        let mistakes = self.tools(exercise).diagnoser.diagnose(&verdict);
         verdict.add_known_mistakes(mistakes);
         let fingerprint = if is_cut_short(&verdict) {
             key_with_limit
@@ -275,16 +298,11 @@ impl<'a> Worker<'a> {
 
     fn tests_grader(&mut self, exercise: &Exercise) -> Result<&TestsGrader, String> {
         let order = self.context.order;
+        let options = verify::Options::once(self.tools(exercise).options.clone());
         let grader = self
             .tests_graders
             .entry(exercise.name.clone())
-            .or_insert_with(|| {
-                let alone = grade::Options {
-                    jobs: 1,
-                    ..order.options.clone()
-                };
-                TestsGrader::new(order.course, &exercise.name, &verify::Options::once(alone))
-            });
+            .or_insert_with(|| TestsGrader::new(order.course, &exercise.name, &options));
         grader.as_ref().map_err(String::clone)
     }
 
@@ -302,7 +320,7 @@ impl<'a> Worker<'a> {
         path: &Path,
         submission: Result<Submission, SubmissionError>,
     ) -> Verdict {
-        let examiner = AssertUnwindSafe(&mut self.examiner);
+        let examiner = AssertUnwindSafe(&mut self.tools(exercise).examiner);
         let graded = catch_unwind(move || {
             let examiner = examiner;
             examiner.0.examine(exercise, path, submission)
@@ -312,16 +330,14 @@ impl<'a> Worker<'a> {
                 path: path.to_owned(),
                 fault: BUG.to_owned(),
             };
-            self.examiner.examine(exercise, path, Err(error))
+            self.tools(exercise)
+                .examiner
+                .examine(exercise, path, Err(error))
         });
-        let mut provenance = self.context.provenance.clone();
-        if let (Some(folder), None) = (
-            exercise.overlay_origin(),
-            self.context.order.course.overlay(),
-        ) {
-            provenance.course += &format!(", the tests and specs in {}", folder.display());
-        }
-        verdict.provenance = Some(provenance);
+        let Context {
+            provenance, order, ..
+        } = self.context;
+        verdict.provenance = Some(provenance.for_exercise(order.course, &exercise.name));
         verdict
     }
 

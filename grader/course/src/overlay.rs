@@ -1,4 +1,5 @@
-//! Reads overlays: folders outside the course that hold an instructor's own tests and specs.
+//! Reads overlays: folders outside the course that hold an instructor's own tests and specs. The
+//! overlay of a single exercise may also be just a spec file.
 
 use std::path::{Path, PathBuf};
 
@@ -10,7 +11,7 @@ use super::{CourseError, Entry, read, rust_files};
 /// The location of an overlay.
 #[derive(Debug, Clone)]
 pub(super) struct Folder {
-    /// The folder to read, which may be a copy from the gradebook.
+    /// The folder or spec file to read, which may be a copy from the gradebook.
     pub(super) path: PathBuf,
     /// The instructor's original folder, which messages name.
     pub(super) origin: PathBuf,
@@ -22,6 +23,9 @@ pub(super) struct Folder {
 ///
 /// Fails if a file cannot be read.
 pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
+    if overlay.is_file() {
+        return Ok(Files::from([(format!("{package}.json"), read(overlay)?)]));
+    }
     let mut files = Files::new();
     for spec in [format!("{package}.json"), format!("{package}/spec.json")] {
         let path = overlay.join(&spec);
@@ -53,8 +57,8 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseErr
         let package = name.strip_suffix(".json").unwrap_or(&name);
         let is_known = exercises.iter().any(|entry| entry.package == package);
         if !is_known && !name.starts_with('.') {
-            let expected =
-                "belongs to no exercise; call it NAME.json (a spec) or NAME (a folder of tests)";
+            let expected = "belongs to no exercise; call it NAME.json (a spec) or NAME (a folder of \
+                            tests), or pass a single spec with --spec";
             return Err(unreadable(&path, expected.to_owned()));
         }
         if is_known {
@@ -70,7 +74,13 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseErr
 
 /// Returns the path of an exercise's spec, preferring the overlay's if it has one.
 pub(super) fn spec_path(name: &str, spec_folder: &Path, overlay: Option<&Folder>) -> PathBuf {
-    let own = overlay.map(|overlay| SPEC.path(&overlay.path, name));
+    let own = overlay.map(|Folder { path, .. }| {
+        if path.is_file() {
+            path.clone()
+        } else {
+            SPEC.path(path, name)
+        }
+    });
     own.filter(|path| path.exists())
         .unwrap_or_else(|| SPEC.path(spec_folder, name))
 }

@@ -165,4 +165,13 @@ CREATE TABLE enrolment (
     PRIMARY KEY (student, exercise)
 ) STRICT, WITHOUT ROWID;
 ",
+    "
+-- The seed that an instructor has chosen for an exercise.
+CREATE TABLE seed (
+    -- The seed that was stored last has the highest id.
+    id       INTEGER PRIMARY KEY,
+    exercise TEXT NOT NULL UNIQUE,
+    text     TEXT NOT NULL
+) STRICT;
+",
 ];

@@ -429,11 +429,12 @@ fn the_example_in_the_manual_is_understood() {
 }
 
 /// Gradebooks from earlier releases. Never change them, since every later release must open them.
-const FORMATS: [&str; 4] = [
+const FORMATS: [&str; 5] = [
     include_str!("tests/format-1.sql"),
     include_str!("tests/format-2.sql"),
     include_str!("tests/format-3.sql"),
     include_str!("tests/format-4.sql"),
+    include_str!("tests/format-5.sql"),
 ];
 
 /// Each column, as `table.column`.
@@ -469,6 +470,8 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         let corrections = book.corrections("quorum").unwrap();
         assert_eq!(corrections[&ada.key].reason, "the network was down");
         assert!(book.result("result of b").unwrap().is_some());
+        let seed = (number >= 4).then_some("our secret");
+        assert_eq!(book.seed("quorum").unwrap().as_deref(), seed);
         // From the third format on, it says what was uploaded, and with which overlay.
         let has_records = number >= 2;
         assert_eq!(

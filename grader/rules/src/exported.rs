@@ -27,6 +27,9 @@ pub struct Record {
     pub is_unfinished: bool,
     /// The path of the instructor's overlay, relative to the workspace.
     pub overlay: Option<String>,
+    /// The paths of the instructor's single specs, relative to the workspace, by exercise.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub specs: BTreeMap<String, String>,
     /// Present only in a learner's workspace. The link is empty, unless an earlier release stored
     /// the course's location here. Such a location is kept, because another computer may depend on
     /// it, and changing it could cause a merge conflict there.

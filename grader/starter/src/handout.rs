@@ -4,6 +4,8 @@ mod breach;
 mod contents;
 mod document;
 mod example;
+#[doc(hidden)]
+pub mod generated;
 mod parse;
 
 pub use breach::HandoutBreach;

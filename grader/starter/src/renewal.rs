@@ -21,6 +21,9 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     if let Some(overlay) = &renewal.overlay {
         text += &format!("used the specs of the overlay {}\n", overlay.display());
     }
+    for (name, file) in &renewal.specs {
+        text += &format!("used the spec {} for {name}\n", file.display());
+    }
     if !renewal.added.is_empty() {
         text += &format!("added {}\n", renewal.added.join(", "));
     }

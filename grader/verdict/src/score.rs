@@ -49,6 +49,7 @@ pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<
     let mut broken = Vec::new();
     for essential in &spec.essential_rules {
         let mut tests = essential.tests.clone();
+        tests.retain(|test| !spec.leaves_out(test));
         tests.retain(|test| !results.get(test).is_some_and(TestResult::passed));
         if !tests.is_empty() {
             let rule = essential.rule.clone();

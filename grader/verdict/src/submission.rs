@@ -27,7 +27,8 @@ mod text;
 mod unused;
 
 pub use bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
-pub(crate) use error::quoted;
+#[doc(hidden)]
+pub use error::quoted;
 pub use error::{SubmissionError, Unusable};
 use listing::{Content, Listing};
 

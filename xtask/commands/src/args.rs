@@ -75,10 +75,10 @@ pub(crate) enum Command {
     #[command(after_help = "Examples:\n  \
         cargo xtask export --to ../workspace\n  \
         cargo xtask export --to ../workspace --plan 6-weeks\n  \
+        cargo xtask export vector-clock --to ../workspace --spec spec.json\n  \
         cargo xtask export --to ../workspace --overlay ../our-tests\n  \
         cargo xtask export vector-clock --gradescope autograder.zip\n  \
-        cargo xtask export vector-clock --gradescope autograder.zip --max-points 25 \
-        --visibility after_due_date")]
+        cargo xtask export vector-clock --gradescope autograder.zip --max-points 25")]
     Export(ExportArgs),
     /// Create a new exercise; `verify` then lists what is left to fill in
     New(NewArgs),

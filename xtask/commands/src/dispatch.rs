@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use crate::args::{self, Command};
 use crate::exit::{self, Failure};
 use crate::host::Host;
-use crate::{diagnose, doctor, grade, list, play};
+use crate::{diagnose, doctor, grade, guesses, list, play};
 
 /// Runs the command that this process's arguments name. A program's `main` only has to call this.
 pub fn main(host: &dyn Host) -> ExitCode {
@@ -17,7 +17,10 @@ pub fn main(host: &dyn Host) -> ExitCode {
 
     let code = exit::code_of(|| {
         args::refuse_workspace_command(host.name())?;
-        run(&args::parse(host.name(), host.version()), host)
+        guesses::refuse_guessed_flag(host.name())?;
+        let command = args::parse(host.name(), host.version());
+        guesses::refuse_misplaced_words(&command, host)?;
+        run(&command, host)
     });
     for note in verdict::grade::notes() {
         anstream::eprintln!("note: {note}");

@@ -3,13 +3,53 @@
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
+use verdict::course::Course;
+
 use crate::exit::Failure;
+
+/// The extensions of the files that may be read in a submission or a download. Reports are often
+/// written into such a folder, and must remain replaceable.
+const SOURCE_EXTENSIONS: &[&str] = &["rs", "toml", "lock", "yml", "zip", "tar", "gz", "tgz"];
+/// The extensions of the files that may be read in the course's own folders or an overlay.
+const COURSE_EXTENSIONS: &[&str] = &["rs", "toml", "json", "patch", "story"];
 
 /// The files that a command reads and writes, each with the flag or setting that names it.
 #[derive(Debug, Default)]
 pub struct FileRoles {
     inputs: Vec<(&'static str, PathBuf)>,
+    input_folders: Vec<InputFolder>,
     outputs: Vec<(&'static str, PathBuf)>,
+}
+
+/// A folder in which a command reads the files with certain extensions.
+#[derive(Debug)]
+struct InputFolder {
+    flag: &'static str,
+    path: PathBuf,
+    extensions: &'static [&'static str],
+}
+
+impl InputFolder {
+    /// Whether `file` is an existing input, or a link to one.
+    fn has(&self, file: &Path) -> bool {
+        let file = without_detours(file);
+        let (Ok(folder), Ok(target)) = (self.path.canonicalize(), file.canonicalize()) else {
+            return false;
+        };
+        // The folder may in turn hold a link to a file elsewhere.
+        let is_folder = |path: &Path| path.canonicalize().is_ok_and(|path| path == folder);
+        let is_inside = target.starts_with(&folder)
+            || file
+                .ancestors()
+                .take_while(|path| !path.ends_with(".."))
+                .any(is_folder);
+        let extension = target.extension().unwrap_or_default();
+        is_inside
+            && self
+                .extensions
+                .iter()
+                .any(|known| extension.eq_ignore_ascii_case(known))
+    }
 }
 
 impl FileRoles {
@@ -17,6 +57,38 @@ impl FileRoles {
     pub fn reads(&mut self, flag: &'static str, paths: impl IntoIterator<Item: Into<PathBuf>>) {
         self.inputs
             .extend(paths.into_iter().map(|path| (flag, path.into())));
+    }
+
+    /// Adds a submission or a download, which may be a file, a folder, or a folder in an archive.
+    pub fn reads_sources(&mut self, flag: &'static str, path: Option<&Path>) {
+        if let Some(path) = path {
+            self.reads_below(flag, path, SOURCE_EXTENSIONS);
+        }
+    }
+
+    /// Adds the exercises, specs and overlays of `course`.
+    pub fn reads_course(&mut self, course: &Course) {
+        for folder in ["crates", "spec"] {
+            self.reads_below("grading", &course.root().join(folder), COURSE_EXTENSIONS);
+        }
+        let of_exercises = course.exercise_overlays().map(|(_, path)| path);
+        for path in of_exercises.chain(course.overlay()) {
+            let flag = if path.is_file() {
+                "--spec"
+            } else {
+                "--overlay"
+            };
+            self.reads_below(flag, path, COURSE_EXTENSIONS);
+        }
+    }
+
+    fn reads_below(&mut self, flag: &'static str, path: &Path, extensions: &'static [&str]) {
+        self.reads(flag, path.ancestors().find(|path| path.is_file()));
+        self.input_folders.push(InputFolder {
+            flag,
+            path: path.to_owned(),
+            extensions,
+        });
     }
 
     /// Adds a file that the command replaces, if its flag was given.
@@ -31,8 +103,10 @@ impl FileRoles {
         for (index, (flag, path)) in self.outputs.iter().enumerate() {
             let Some(file) = identity(path) else { continue };
             let is_same = |(_, other): &&(&str, PathBuf)| identity(other).as_ref() == Some(&file);
+            let input = self.inputs.iter().find(is_same).map(|(flag, _)| *flag);
+            let folder = self.input_folders.iter().find(|folder| folder.has(path));
             let path = path.display();
-            if let Some((other, _)) = self.inputs.iter().find(is_same) {
+            if let Some(other) = input.or(folder.map(|folder| folder.flag)) {
                 return Err(Failure::usage(format!(
                     "{flag} would replace {path}, which is the input for {other}; name another file"
                 )));

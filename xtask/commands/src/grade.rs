@@ -8,11 +8,13 @@ use verdict::grade::{self, BatchError, DebugBuild, ReplayError};
 use verdict::output_file::Outlet;
 use verdict::report::{self, Format};
 use verdict::score::Verdict;
+use verdict::submission::SubmissionError;
 
 use crate::args::{GradeArgs, ResultsArgs};
 use crate::edited_reference;
 use crate::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use crate::file_roles::FileRoles;
+use crate::guesses;
 use crate::host::{Feature, Host};
 use crate::output;
 use crate::sandboxing;
@@ -23,23 +25,31 @@ pub fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         return host.grade_class(arguments);
     }
 
+    let session = Session::new(host)?
+        .with_overlay_or_spec(arguments.overlay_or_spec(), &arguments.exercises)?
+        .with_diagnosis(!arguments.no_diagnosis);
     let mut files = FileRoles::default();
-    files.reads("--submission", &arguments.submission);
-    files.reads("--tests", &arguments.tests);
+    files.reads_sources("--submission", arguments.submission.as_deref());
+    files.reads_sources("--tests", arguments.tests.as_deref());
+    files.reads_course(session.course());
     files.writes("--output", arguments.output.as_ref());
     files.check()?;
 
     match &arguments.tests {
         #[cfg(feature = "authoring")]
-        Some(tests) => crate::grade_tests::run(arguments, tests, host),
+        Some(tests) => crate::grade_tests::run(arguments, tests, &session),
         #[cfg(not(feature = "authoring"))]
         Some(_) => host.hand_over(Feature::Authoring),
-        None => grade_solutions(arguments, host),
+        None => grade_solutions(arguments, &session, host),
     }
 }
 
 /// Grades one submission, or else the reference solutions.
-fn grade_solutions(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
+fn grade_solutions(
+    arguments: &GradeArgs,
+    session: &Session,
+    host: &dyn Host,
+) -> Result<u8, Failure> {
     let results = &arguments.results;
     if arguments.format != Some(Format::Gradescope) && *results != ResultsArgs::default() {
         return Err(Failure::usage(
@@ -59,13 +69,13 @@ fn grade_solutions(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure
         .or_else(|| output.and_then(Format::of_file))
         .unwrap_or_default();
 
-    let session = Session::new(host)?.with_overlay(arguments.overlay.as_deref())?;
-    let session = session.with_diagnosis(!arguments.no_diagnosis);
     let submission = arguments.submission.as_deref();
     if submission.is_none() && arguments.exercises.is_empty() {
         anstream::eprintln!(
             "note: grading the reference solution of every exercise, which takes a long time.\n\
-             To grade just one, add its name, which `{} list` shows.\n\
+             To grade just one, add its name, which `{0} list` shows.\n\
+             To grade one student: {0} grade EXERCISE --submission PATH\n\
+             To grade a whole class: {0} grade EXERCISE --class FOLDER\n\
              To grade your own code, run `cargo xtask grade` in your workspace.",
             host.name()
         );
@@ -80,7 +90,7 @@ fn grade_solutions(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure
 
     let verdicts = grade_and_diagnose(
         host,
-        &session,
+        session,
         &exercises,
         submission,
         arguments.jobs,
@@ -223,7 +233,12 @@ fn grade_and_diagnose(
     };
     session
         .with_progress(jobs, work)
-        .map_err(|error: BatchError| Failure::usage_if(error.is_usage(), error))
+        .map_err(|error| match error {
+            BatchError::Submission(SubmissionError::Ambiguous { .. }) => {
+                Failure::usage(format!("{error}{}", guesses::suggest_class(host.name())))
+            }
+            _ => Failure::usage_if(error.is_usage(), error),
+        })
 }
 
 /// Whether any of the named exercises grades the student's own tests. If `names` is empty, all
@@ -236,8 +251,6 @@ fn grades_student_tests(course: &Course, names: &[String]) -> bool {
     if names.is_empty() {
         packages = course.written();
     }
-    let mut specs = packages
-        .into_iter()
-        .flat_map(|name| rules::spec::Spec::load(&course.spec_path_of(name)));
+    let mut specs = packages.into_iter().flat_map(|name| course.spec_of(name));
     specs.any(|spec| spec.student_tests_percent.is_some())
 }

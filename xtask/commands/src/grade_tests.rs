@@ -14,12 +14,11 @@ use verdict::submission::HandIn;
 
 use crate::args::GradeArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
-use crate::host::Host;
 use crate::output;
 use crate::sandboxing;
 use crate::session::Session;
 
-pub fn run(arguments: &GradeArgs, tests: &Path, host: &dyn Host) -> Result<u8, Failure> {
+pub fn run(arguments: &GradeArgs, tests: &Path, session: &Session) -> Result<u8, Failure> {
     let [exercise] = &arguments.exercises[..] else {
         return Err(Failure::usage(
             "name the exercise that the tests are for, as in `grade raft-core --tests PATH`",
@@ -33,7 +32,6 @@ pub fn run(arguments: &GradeArgs, tests: &Path, host: &dyn Host) -> Result<u8, F
     let format = arguments
         .format
         .or_else(|| output.and_then(Format::of_file));
-    let session = Session::new(host)?.with_overlay(arguments.overlay.as_deref())?;
     let (profile, _) = sandboxing::profile_and_exercises(session.course(), arguments)?;
     let graded = session.with_progress(arguments.jobs, |mut grading| {
         grading.profile = profile;

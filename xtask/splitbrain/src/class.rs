@@ -19,7 +19,8 @@ use gradebook::{Gradebook, Rules};
 use grader::course::{Course, Exercise};
 use grader::grade::Options;
 
-use crate::outputs::{Outputs, Results, refuse_overwriting};
+use crate::outputs::{Outputs, Results, file_roles};
+use crate::seeds::Seeds;
 use crate::upload;
 
 /// The conventional exit code after Ctrl-C.
@@ -76,7 +77,8 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         .unwrap_or_else(|| beside(class, "gradebook.db"));
 
     // Check the output files first, so that a bad path fails before the slow work starts.
-    refuse_overwriting(flags, &gradebook_path, &rules_path, &rules)?;
+    let mut files = file_roles(flags, &gradebook_path, &rules_path, &rules);
+    files.check()?;
     let outputs = Outputs::open(flags)?;
     let maximum = maximum_of_grades(flags)?;
 
@@ -89,7 +91,10 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         session,
     };
     let intake = request.read_download()?;
-    let (gradebook, mut overlays, course) = request.open_gradebook(&gradebook_path)?;
+    let (gradebook, mut overlays, seeds) = request.open_gradebook(&gradebook_path)?;
+    let course = seeds.apply_to(overlays.course().map_err(overlay_failure)?);
+    files.reads_course(&course);
+    files.check()?;
 
     // Grade the submissions that have no stored result.
     let machine = Machine(Confinement::new(arguments.sandbox)?);
@@ -102,6 +107,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         request.rules = request.rules.with_maximum(&exercise.name, maximum);
     }
     let rules = &request.rules;
+    let seed_notes = seeds.remember(&run, &course, &mut gradebook)?;
     let (course, overlay_notes) = overlays
         .remember(&run, &mut gradebook)
         .map_err(overlay_failure)?;
@@ -122,7 +128,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         ineffective.map_err(Failure::setup)?,
     ))?;
     output::print(&classroom::note_on_leavers(&gradebook).map_err(Failure::setup)?)?;
-    for note in overlay_notes {
+    for note in overlay_notes.iter().chain(&seed_notes) {
         output::print(&format!("\n{note}\n"))?;
     }
 
@@ -158,11 +164,8 @@ impl Request<'_> {
         Intake::read(&class).map_err(failure)
     }
 
-    /// Opens the gradebook, chooses the overlays, and merges in the results of any shards.
-    ///
-    /// The returned course has the overlays applied. It may refer to their temporary folders, so
-    /// they must outlive it.
-    fn open_gradebook(&self, path: &Path) -> Result<(Gradebook, Overlays, Course), Failure> {
+    /// Opens the gradebook, chooses the overlays and seeds, and merges in the shards' results.
+    fn open_gradebook(&self, path: &Path) -> Result<(Gradebook, Overlays, Seeds), Failure> {
         let shard_paths = &self.arguments.whole_class.results_of;
         let shards: Vec<Gradebook> = shard_paths
             .iter()
@@ -170,20 +173,20 @@ impl Request<'_> {
             .collect::<Result<_, _>>()?;
         let mut gradebook = Gradebook::open(path).map_err(Failure::usage)?;
 
-        let mut overlays = Overlays::choose(
+        let overlays = Overlays::choose(
             self.session.course(),
             &self.arguments.exercises,
-            self.arguments.overlay.as_deref(),
+            self.arguments.overlay_or_spec(),
             &gradebook,
             &shards,
         )
         .map_err(overlay_failure)?;
-        let course = overlays.course().map_err(overlay_failure)?;
+        let seeds = Seeds::choose(self.session.course(), self.arguments, &gradebook, &shards)?;
 
         for shard in shards {
             gradebook.take_results_of(&shard).map_err(Failure::usage)?;
         }
-        Ok((gradebook, overlays, course))
+        Ok((gradebook, overlays, seeds))
     }
 
     /// Grades the submissions while showing progress, and returns the updated gradebook.
@@ -241,7 +244,6 @@ impl Request<'_> {
             limit: flags.limit.map(Duration::from_secs),
             options: Options {
                 profile: machine.0.profile(),
-                seed: self.arguments.seed.clone().unwrap_or(defaults.seed),
                 progress: None,
                 ..defaults
             },

@@ -10,6 +10,7 @@ mod exam;
 mod marks;
 mod outputs;
 mod progress;
+mod seeds;
 mod similar;
 mod simulate;
 mod upload;

@@ -16,7 +16,7 @@ use platforms::grades::Filled;
 
 use crate::class::{self, beside, overlay_failure};
 use crate::outputs::{
-    OutputFile, flavour, graded_copy_path, open_optional, refuse_overwriting, report_file,
+    OutputFile, file_roles, flavour, graded_copy_path, open_optional, report_file,
 };
 use crate::{correct, upload};
 
@@ -28,14 +28,17 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
         .unwrap_or_else(|| "gradebook.db".into());
     let mut gradebook = correct::open_existing_gradebook(&gradebook_path)?;
     let (rules, rules_path) = read_rules(arguments, &gradebook_path)?;
-    refuse_overwriting(arguments, &gradebook_path, &rules_path, &rules)?;
-    let table = Outlet::open(to).map_err(Failure::usage)?;
 
     // Use the overlays that the exercises were graded with.
     let session = Session::new(host)?;
     let mut overlays =
         Overlays::choose(session.course(), &[], None, &gradebook, &[]).map_err(overlay_failure)?;
     let course = overlays.course().map_err(overlay_failure)?;
+
+    let mut files = file_roles(arguments, &gradebook_path, &rules_path, &rules);
+    files.reads_course(&course);
+    files.check()?;
+    let table = Outlet::open(to).map_err(Failure::usage)?;
 
     // Store the roster and the upload records only if every file is accepted.
     let upload = open_optional(arguments.grades.as_deref().map(graded_copy_path))?;

@@ -140,15 +140,15 @@ pub fn open_optional(path: Option<PathBuf>) -> Result<Option<OutputFile>, Failur
     Ok(Some(OutputFile { path, outlet }))
 }
 
-/// Fails if an output would replace another output, an input, or the `gradebook`.
-pub fn refuse_overwriting(
+/// Lists the inputs and outputs of a run, except for the course and its overlays.
+pub fn file_roles(
     arguments: &ClassArgs,
     gradebook: &Path,
     rules_path: &Path,
     rules: &Rules,
-) -> Result<(), Failure> {
+) -> FileRoles {
     let mut files = FileRoles::default();
-    files.reads("--class", &arguments.class);
+    files.reads_sources("--class", arguments.class.as_deref());
     files.reads("--roster", &arguments.roster);
     files.reads("--grades", &arguments.grades);
     files.reads("--results-of", &arguments.results_of);
@@ -182,7 +182,7 @@ pub fn refuse_overwriting(
     files.writes("--csv", arguments.csv.as_ref());
     files.writes("--junit", arguments.junit.as_ref());
     files.writes("--feedback", arguments.feedback.as_ref());
-    files.check()
+    files
 }
 
 /// Returns the CSV flavour that `--excel` selects.

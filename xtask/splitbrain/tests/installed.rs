@@ -7,6 +7,9 @@ mod clusters;
 #[path = "installed/confinement.rs"]
 mod confinement;
 #[cfg(target_os = "linux")]
+#[path = "installed/guesses.rs"]
+mod guesses;
+#[cfg(target_os = "linux")]
 #[path = "installed/marks.rs"]
 mod marks;
 #[cfg(target_os = "linux")]
@@ -21,6 +24,9 @@ mod repositories;
 #[cfg(target_os = "linux")]
 #[path = "installed/round_trip.rs"]
 mod round_trip;
+#[cfg(target_os = "linux")]
+#[path = "installed/rubrics.rs"]
+mod rubrics;
 #[cfg(target_os = "linux")]
 #[path = "installed/school.rs"]
 mod school;

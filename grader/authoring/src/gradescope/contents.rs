@@ -61,6 +61,14 @@ pub(super) fn read_overlay(
     folder: &Path,
     exercise: &Exercise,
 ) -> Result<Contents, GradescopeError> {
+    if folder.is_file() {
+        let spec = std::fs::read(folder).map_err(|error| GradescopeError::read(folder, error))?;
+        let mut contents = Contents::default();
+        contents
+            .files
+            .insert(format!("{}.json", exercise.name), spec);
+        return Ok(contents);
+    }
     collect(folder, |path| {
         path.split(['/', '.']).next() == Some(&exercise.name)
     })

@@ -21,20 +21,16 @@ pub(super) fn problems(spec: &Spec) -> Vec<String> {
 
 fn check_points(spec: &Spec) -> Vec<String> {
     let mut problems = Vec::new();
-    let sum: u32 = spec.criteria.iter().map(|criterion| criterion.points).sum();
-    if sum != TOTAL_POINTS {
+    let criteria = spec.criteria.iter();
+    let sum: u64 = criteria.clone().map(|row| u64::from(row.points)).sum();
+    if sum != u64::from(TOTAL_POINTS) {
+        let points: Vec<String> = criteria
+            .map(|row| format!("{:?}: {}", row.name, row.points))
+            .collect();
         problems.push(format!(
-            "gives {sum} points in total; the `points` of the criteria must sum to {TOTAL_POINTS}"
-        ));
-    }
-    for criterion in spec
-        .criteria
-        .iter()
-        .filter(|criterion| criterion.points == 0)
-    {
-        problems.push(format!(
-            "gives criterion `{}` no points; give it at least one, or remove it",
-            criterion.name
+            "gives {sum} points in total; the `points` of the criteria must sum to \
+             {TOTAL_POINTS}, so adjust some of these: {}",
+            points.join(", ")
         ));
     }
     if let Some(percent) = spec

@@ -2,24 +2,27 @@
 
 use std::path::Path;
 
-use course::{Exercise, SIMULATION};
+use course::{Course, Exercise, SIMULATION};
 use rules::source::Files;
 
 use super::error::ExportError;
 use super::leak;
+use crate::handout::generated;
+use crate::marked;
 
 pub(super) const LESSON: &str = "LESSON.md";
 
 /// Returns the exercise's files, keyed by their paths inside its folder. Fails if they or the
 /// `shared_files` would leak any of its hidden material.
 pub(super) fn files(
+    course: &Course,
     exercise: &Exercise,
     starter: &Files,
     manifest: String,
     shared_files: &leak::SharedFiles<'_>,
 ) -> Result<Files, ExportError> {
     let mut files = Files::new();
-    files.insert("README.md".to_owned(), read(&exercise.handout_path())?);
+    files.insert("README.md".to_owned(), handout(course, exercise)?);
     if exercise.folder.join(LESSON).is_file() {
         files.insert(LESSON.to_owned(), read(&exercise.folder.join(LESSON))?);
     }
@@ -51,6 +54,13 @@ pub(super) fn files(
     }
     files.extend(starter.clone());
     Ok(files)
+}
+
+/// Reads the handout, and fills in the points and the other facts from the spec that is in use.
+fn handout(course: &Course, exercise: &Exercise) -> Result<String, ExportError> {
+    let place = course.outline().placement(&exercise.name);
+    let part = |kind: &str| generated::part(kind, &exercise.spec, place);
+    Ok(marked::fill(&read(&exercise.handout_path())?, part))
 }
 
 /// Returns the path of the exercise's lesson in the workspace, or of its handout if it has none.

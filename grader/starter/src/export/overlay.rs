@@ -1,41 +1,56 @@
-//! A workspace remembers the overlay that it was exported with, so that an update does not undo the
-//! instructor's specs.
+//! A workspace remembers the overlay and the single specs that it was exported with, so that an
+//! update does not undo the instructor's rubric.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use course::{Course, CourseError};
 use rules::exported::Record;
 
 use super::destination::relative_path;
 
-/// Returns the overlay's path, or `None` if there is no overlay or it is empty. The path is
-/// relative to the workspace, so that students see as little as possible of the instructor's
-/// folders.
-pub(super) fn path_to_record(course: &Course, workspace: &Path) -> Option<String> {
-    let overlay = course.overlay()?;
-    let _first_entry = std::fs::read_dir(overlay).ok()?.next()?.ok()?;
-    relative_path(workspace, overlay)
+/// Records the course's overlay, unless it is empty, and its single specs. The paths are relative
+/// to the workspace, so that students see as little as possible of the instructor's folders.
+pub(super) fn remember(course: &Course, record: &mut Record, workspace: &Path) {
+    let has_files = |folder: &&Path| folder.read_dir().is_ok_and(|files| files.count() > 0);
+    let overlay = course.overlay().filter(has_files);
+    record.overlay = overlay.and_then(|folder| relative_path(workspace, folder));
+    record.specs = course
+        .exercise_overlays()
+        .filter_map(|(name, file)| Some((name.to_owned(), relative_path(workspace, file)?)))
+        .collect();
 }
 
-/// Applies the recorded overlay to the course, unless the user has named one.
+/// Applies what the workspace has recorded to the course. An overlay that the user has named
+/// replaces all of it, whereas a single spec replaces only that of its exercise.
 pub(super) fn recall(
     course: &Course,
     record: &Record,
     workspace: &Path,
 ) -> Result<Course, CourseError> {
-    let (None, Some(recorded)) = (course.overlay(), &record.overlay) else {
-        return Ok(course.clone());
-    };
-    let path = workspace.join(recorded);
-    match path.canonicalize() {
-        Ok(overlay) => course.clone().with_overlay(&overlay),
-        Err(error) => Err(CourseError::Unreadable {
+    let mut course = course.clone();
+    if course.overlay().is_some() {
+        return Ok(course);
+    }
+    if let Some(folder) = &record.overlay {
+        course = course.with_overlay(&locate(workspace.join(folder), "--overlay")?)?;
+    }
+    for (name, file) in &record.specs {
+        if course.exercise_overlays().all(|(named, _)| named != name) {
+            let file = locate(workspace.join(file), &format!("{name} --spec"))?;
+            course = course.with_overlay_for(name, &file, &file);
+        }
+    }
+    Ok(course)
+}
+
+fn locate(path: PathBuf, flag: &str) -> Result<PathBuf, CourseError> {
+    path.canonicalize()
+        .map_err(|error| CourseError::Unreadable {
             path,
             fault: format!(
                 "is the overlay of this workspace, but cannot be read ({error}), so nothing was \
-                 changed; pass its new location with `--overlay`, or pass an empty folder to stop \
-                 using it"
+             changed; pass its new location with `{flag}`, or pass an empty folder to `--overlay` \
+             to stop using it"
             ),
-        }),
-    }
+        })
 }

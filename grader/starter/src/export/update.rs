@@ -41,6 +41,8 @@ pub struct Renewal {
     pub excluded_projects: Vec<String>,
     /// The overlay that was used.
     pub overlay: Option<PathBuf>,
+    /// Each exercise for which a single spec was used, with that file.
+    pub(crate) specs: Vec<(String, PathBuf)>,
 }
 
 /// Updates the workspace to the course's `files`, which contain these `exercises`. `present` lists
@@ -51,7 +53,7 @@ pub(super) fn apply(
     exercises: &[String],
     present: &[String],
     files: &Files,
-    overlay: Option<String>,
+    course: &course::Course,
 ) -> Result<Renewal, ExportError> {
     let mut plan = Plan::new(workspace, earlier, exercises, files)?;
 
@@ -59,7 +61,7 @@ pub(super) fn apply(
     let mut record = earlier.record.clone();
     record.set_files(files);
     record.is_unfinished = false;
-    record.overlay = overlay;
+    super::overlay::remember(course, &mut record, workspace);
     if record.course.is_some() {
         record.left_out.extend(earlier.starters.keys().cloned());
         record.left_out.retain(|name| !exercises.contains(name));

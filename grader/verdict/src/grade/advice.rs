@@ -66,7 +66,7 @@ fn types_of(contract: &Contract) -> BTreeSet<String> {
 /// Tells the student where to start if every test ended at a `todo!()`, which means that the
 /// submission is still the starter code.
 pub(super) fn starter_advice(verdict: &Verdict, files: &Files) -> Option<Finding> {
-    let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
+    let mut tests = verdict.graded_criteria().flat_map(|row| &row.tests);
     let untouched = verdict.outcome == Outcome::Graded
         && verdict.points == Some(Points::ZERO)
         && tests.all(|test| {
@@ -77,10 +77,10 @@ pub(super) fn starter_advice(verdict: &Verdict, files: &Files) -> Option<Finding
         return None;
     }
 
-    let first = verdict.criteria.first()?;
+    let first = verdict.graded_criteria().next()?;
     let passage = &first.passage;
     // Try every test, because a comparison with the reference may not know where the panic was.
-    let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
+    let mut tests = verdict.graded_criteria().flat_map(|row| &row.tests);
     let message = "nothing is implemented yet: every test ended at a `todo!()`";
     let remedy = format!("start with section \"{passage}\" of the handout");
     let mut finding = Finding::new("starter", message, Some(&remedy));

@@ -114,7 +114,7 @@ fn read_and_grade(
             // Report the broken exercise in its verdict, and continue with the others.
             Err(error) => verdict_without_spec(&name, &origin, &error.to_string(), options),
         };
-        verdict.provenance = Some(provenance.clone());
+        verdict.provenance = Some(provenance.for_exercise(course, &name));
         verdict
     });
     Ok(verdicts.collect())

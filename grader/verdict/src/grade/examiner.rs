@@ -85,6 +85,10 @@ impl<'a> Examiner<'a> {
         digest.add(std::fs::read(exercise.contract_path()).ok()?);
         for test in context.hidden.names() {
             digest.add(spec.timeout_ms(test).to_le_bytes());
+            // A stored verdict's findings must not be about tests that no longer count.
+            if spec.leaves_out(test) {
+                digest.add("left out");
+            }
         }
         // The count marks the boundary between the tests and the sources.
         digest.add((context.hidden.files.len() as u64).to_le_bytes());

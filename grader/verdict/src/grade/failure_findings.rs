@@ -124,6 +124,46 @@ mod tests {
     }
 
     #[test]
+    fn each_todo_is_blamed_only_for_the_tests_that_reached_it() {
+        let message = "your code panicked: not yet implemented";
+        let (verdict, report) = graded(vec![
+            failed(OTHER, Status::Panicked, message, Some(1)),
+            failed(ESSENTIAL, Status::Panicked, message, Some(2)),
+        ]);
+        assert_eq!(verdict.findings.len(), 2, "{report}");
+        for expected in [
+            "more than half\": the `todo!()` at src/lib.rs:1",
+            "a majority decides\": the `todo!()` at src/lib.rs:2",
+        ] {
+            assert!(report.contains(expected), "{report}");
+        }
+    }
+
+    #[test]
+    fn a_page_starts_with_the_likely_mistake_and_folds_further_findings() {
+        let message = "the result of `half`\n  got:      <1>\n  expected: 2";
+        let (mut verdict, _) = graded(vec![
+            failed(ESSENTIAL, Status::Failed, message, None),
+            failed(OTHER, Status::Failed, "another value", None),
+        ]);
+        verdict.add_known_mistakes(vec![super::Finding::of_known_mistake(
+            "`half` rounds",
+            "",
+            "",
+        )]);
+        let page = render(&[verdict], Format::Html, &Style::default());
+
+        let in_order = [
+            "<code>half</code> rounds",
+            "<dt>got:</dt><dd><code>&lt;1&gt;</code></dd>",
+            "<details",
+            "another value",
+        ];
+        let positions = in_order.map(|part| page.find(part).expect(part));
+        assert!(positions.is_sorted() && !page.contains('`'), "{page}");
+    }
+
+    #[test]
     fn a_panic_with_one_huge_line_gives_a_short_finding() {
         let message = format!("your code panicked: {}", "7, ".repeat(5_000));
         let (verdict, _) = graded(vec![failed(OTHER, Status::Panicked, &message, Some(2))]);

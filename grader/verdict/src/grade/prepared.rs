@@ -166,7 +166,7 @@ fn check_tests_match_spec(
         };
         return Err(PreparedError::Tests(format!(
             "the hidden test `{test}` of `{}` earns no points: list it under a criterion of \
-             {file}{copy}",
+             {file}{copy}. To leave a criterion out, keep it and give it 0 points",
             spec.package
         )));
     }

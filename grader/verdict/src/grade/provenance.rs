@@ -1,6 +1,7 @@
 //! Records when and with which versions a verdict was produced, so that a grade can be justified
 //! later.
 
+use std::path::Path;
 use std::time::SystemTime;
 
 use sandbox::tools::first_line;
@@ -14,9 +15,7 @@ use crate::score::Provenance;
 pub fn now(course: &Course) -> Provenance {
     let version = course.version().unwrap_or_default();
     let origin = origin(course).map_or(String::new(), |origin| format!(" ({origin})"));
-    let overlay = course.overlay().map_or(String::new(), |overlay| {
-        format!(", the tests and specs in {}", overlay.display())
-    });
+    let overlay = course.overlay().map_or_else(String::new, mention);
     let toolchain = Toolchain::find().ok();
     let rustc = toolchain
         .as_ref()
@@ -25,6 +24,28 @@ pub fn now(course: &Course) -> Provenance {
         graded_at: humantime::format_rfc3339_seconds(SystemTime::now()).to_string(),
         course: format!("{} {version}{origin}{overlay}", course.title()),
         toolchain: rustc.unwrap_or("rustc of an unknown version").to_owned(),
+    }
+}
+
+impl Provenance {
+    /// Returns a copy that also names the exercise's own overlay, if it has one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_exercise(&self, course: &Course, package: &str) -> Self {
+        let mut provenance = self.clone();
+        let mut overlays = course.exercise_overlays();
+        if let Some((_, overlay)) = overlays.find(|(name, _)| *name == package) {
+            provenance.course += &mention(overlay);
+        }
+        provenance
+    }
+}
+
+fn mention(overlay: &Path) -> String {
+    if overlay.is_file() {
+        format!(", the spec {}", overlay.display())
+    } else {
+        format!(", the tests and specs in {}", overlay.display())
     }
 }
 

@@ -139,7 +139,8 @@ impl<'a> ShownFailures<'a> {
         let covers_it = |finding: &&Finding| {
             let has_its_cause = match kind {
                 FindingKind::Panic => test.place.is_some() && finding.place == test.place,
-                FindingKind::Hang | FindingKind::Todo => finding.kind() == kind,
+                FindingKind::Todo => return finding.kind() == kind && finding.place == test.place,
+                FindingKind::Hang => finding.kind() == kind,
                 _ => false,
             };
             finding.message.contains(message) || has_its_cause && !is_example(finding, test)
@@ -149,7 +150,8 @@ impl<'a> ShownFailures<'a> {
             return follows.then(|| "not checked because of another failure".to_owned());
         }
         Some(match (kind, &test.place) {
-            (FindingKind::Todo, _) => "a `todo!()`".to_owned(),
+            (FindingKind::Todo, Some(at)) => format!("the `todo!()` at {}:{}", at.file, at.line),
+            (FindingKind::Todo, None) => "a `todo!()`".to_owned(),
             (FindingKind::Panic, Some(at)) => format!("the panic at {}:{}", at.file, at.line),
             (FindingKind::Panic, None) => "the panic".to_owned(),
             (FindingKind::Hang, _) => "a call that does not return".to_owned(),
@@ -189,7 +191,7 @@ impl<'a> ShownFailures<'a> {
     }
 }
 
-fn is_example(finding: &Finding, test: &TestResult) -> bool {
+pub(super) fn is_example(finding: &Finding, test: &TestResult) -> bool {
     finding.has_example(&sentence(&test.name))
 }
 

@@ -8,6 +8,7 @@ use crate::score::Verdict;
 
 mod findings;
 mod fragment;
+mod message;
 mod picture;
 mod placement;
 

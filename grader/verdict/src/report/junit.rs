@@ -73,7 +73,7 @@ pub fn suite(key: &str, verdict: &Verdict) -> String {
     let undotted = |name: &str| name.replace('.', "_");
     let class = format!("{}.{}", undotted(key), undotted(&verdict.exercise));
     let mut cases = vec![verdict_case(verdict, class.clone())];
-    for row in &verdict.criteria {
+    for row in verdict.graded_criteria() {
         let class = format!("{class}.{}", undotted(&row.name));
         for test in &row.tests {
             cases.push(test_case(verdict, row, test, class.clone()));

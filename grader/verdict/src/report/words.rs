@@ -262,7 +262,7 @@ pub fn more_findings(more: usize) -> String {
 /// failed test.
 #[must_use]
 pub fn rows_to_show(verdict: &Verdict) -> Vec<&Row> {
-    let rows = verdict.criteria.iter();
+    let rows = verdict.graded_criteria();
     let is_explained = verdict
         .findings
         .first()

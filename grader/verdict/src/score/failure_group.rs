@@ -8,7 +8,7 @@ use super::verdict::{Outcome, Row, Verdict};
 use crate::run::{ShortenedBecause, TestResult};
 
 /// The maximum number of groups of one kind. Further groups appear only in the table of criteria,
-/// unless they break an essential rule.
+/// unless they break an essential rule or name another `todo!()`.
 const MAX_GROUPS_PER_KIND: usize = 3;
 /// When failures are ranked by simplicity, one that is described in words counts as this many
 /// calls.
@@ -44,7 +44,7 @@ impl Verdict {
             return Vec::new();
         }
         let mut failures = Vec::new();
-        for row in &self.criteria {
+        for row in self.graded_criteria() {
             failures.extend(
                 row.tests
                     .iter()
@@ -185,8 +185,8 @@ impl FailureGroup<'_> {
     fn reason(&self) -> String {
         let record = &self.record;
         let text = match (self.kind, &self.example.place) {
-            (FindingKind::Hang | FindingKind::Todo, _) => "",
-            (FindingKind::Panic, Some(place)) => return place.to_string(),
+            (FindingKind::Hang, _) | (FindingKind::Todo, None) => "",
+            (FindingKind::Panic | FindingKind::Todo, Some(place)) => return place.to_string(),
             (FindingKind::Panic, None) => panic_message(record),
             _ => {
                 let rule = self.essential_rule.or(record.rule.as_deref());
@@ -200,6 +200,8 @@ impl FailureGroup<'_> {
 
     fn has_room_among(&self, groups: &[Self]) -> bool {
         let of_its_kind = groups.iter().filter(|group| group.kind == self.kind);
-        self.essential_rule.is_some() || of_its_kind.count() < MAX_GROUPS_PER_KIND
+        self.essential_rule.is_some()
+            || self.kind == FindingKind::Todo
+            || of_its_kind.count() < MAX_GROUPS_PER_KIND
     }
 }

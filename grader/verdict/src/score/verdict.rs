@@ -92,6 +92,12 @@ impl Verdict {
         findings
     }
 
+    /// Returns the criteria that count. One with 0 points is left out, although its results are
+    /// stored.
+    pub fn graded_criteria(&self) -> impl Iterator<Item = &Row> + Clone {
+        self.criteria.iter().filter(|row| row.max > 0)
+    }
+
     /// Returns whether the submission earned all 100 points.
     #[must_use]
     pub fn is_full(&self) -> bool {

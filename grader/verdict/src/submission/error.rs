@@ -253,7 +253,7 @@ fn ambiguity(exercise: &str, candidates: &[PathBuf]) -> String {
 }
 
 /// Quotes `path` for a shell, if necessary.
-pub(crate) fn quoted(path: &str) -> String {
+pub fn quoted(path: &str) -> String {
     let is_plain =
         |character: char| character.is_alphanumeric() || "/._-+=:@%,".contains(character);
     if !path.is_empty() && path.chars().all(is_plain) {

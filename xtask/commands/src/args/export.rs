@@ -1,6 +1,6 @@
 //! The arguments of `export`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -16,7 +16,6 @@ pub struct ExportArgs {
     #[arg(
         long,
         value_name = "DIR",
-        required_unless_present = "gradescope",
         conflicts_with_all = ["max_points", "visibility", "timeout", "no_diagnosis"]
     )]
     pub to: Option<PathBuf>,
@@ -28,6 +27,9 @@ pub struct ExportArgs {
         requires = "exercises"
     )]
     pub gradescope: Option<PathBuf>,
+    /// Use your own pass mark or weights, as for `grade --spec`. A workspace remembers the file
+    #[arg(long, value_name = "FILE", conflicts_with = "overlay")]
+    pub spec: Option<PathBuf>,
     /// Use your own specs and hidden tests from this folder, as for `grade --overlay`. A workspace
     /// gets only the specs [default: the overlay of the earlier export]
     #[arg(long, value_name = "DIR")]
@@ -38,6 +40,14 @@ pub struct ExportArgs {
     /// The flags for `--gradescope`.
     #[command(flatten, next_help_heading = "Gradescope")]
     pub autograder: AutograderArgs,
+}
+
+impl ExportArgs {
+    /// Returns the folder of `--overlay` or the file of `--spec`.
+    #[must_use]
+    pub fn overlay_or_spec(&self) -> Option<&Path> {
+        self.overlay.as_deref().or(self.spec.as_deref())
+    }
 }
 
 /// The flags of `export --gradescope`.

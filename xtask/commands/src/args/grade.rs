@@ -1,6 +1,6 @@
 //! The arguments of `grade`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use clap::{ArgGroup, Args};
@@ -26,8 +26,12 @@ pub struct GradeArgs {
         conflicts_with_all = ["submission", "max_points", "visibility"]
     )]
     pub tests: Option<PathBuf>,
+    /// Use your own pass mark or weights. The file needs only what differs from the course's spec,
+    /// as in {"passing_score": 80}. The gradebook of a class remembers it
+    #[arg(long, value_name = "FILE", conflicts_with = "overlay")]
+    pub spec: Option<PathBuf>,
     /// Also use your own hidden tests and specs from this folder. NAME/*.rs are added to the tests
-    /// of the exercise NAME, and NAME.json replaces its spec. The gradebook of a class remembers
+    /// of the exercise NAME, and NAME.json changes its spec. The gradebook of a class remembers
     /// the overlay
     #[arg(long, value_name = "DIR")]
     pub overlay: Option<PathBuf>,
@@ -47,7 +51,8 @@ pub struct GradeArgs {
     /// How many tests run in parallel [default: one per processor]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
     pub jobs: Option<u16>,
-    /// The seed for all random choices [default: the seed in spec/course.json]
+    /// The seed for all random choices. The gradebook of a class remembers it [default: the seed in
+    /// spec/course.json]
     #[arg(long, value_name = "TEXT")]
     pub seed: Option<String>,
     /// Do not name known mistakes in reports and on the class page
@@ -63,6 +68,14 @@ pub struct GradeArgs {
     /// The flags for `--format gradescope`.
     #[command(flatten, next_help_heading = "Gradescope")]
     pub results: ResultsArgs,
+}
+
+impl GradeArgs {
+    /// Returns the folder of `--overlay` or the file of `--spec`.
+    #[must_use]
+    pub fn overlay_or_spec(&self) -> Option<&Path> {
+        self.overlay.as_deref().or(self.spec.as_deref())
+    }
 }
 
 /// The arguments of `grade` that apply only to a whole class.
@@ -166,6 +179,7 @@ const ONLY_FOR_GRADING: &[&str] = &[
     "exercises",
     "submission",
     "tests",
+    "spec",
     "overlay",
     "format",
     "output",

@@ -43,8 +43,9 @@ Exit codes:
   70  The grader has a bug.";
 
 /// The options that `grade -h` shows, in this order, each with a description of one line.
-const GRADE_SUMMARY: [(&str, &str); 8] = [
+const GRADE_SUMMARY: [(&str, &str); 9] = [
     ("submission", "Grade this folder, file or archive"),
+    ("spec", "Use your own pass mark or weights"),
     ("output", "Write the report to a .json, .md or .html file"),
     ("verbose", "Show every failure in full"),
     ("class", "Grade a whole class's submissions"),

@@ -95,6 +95,8 @@ impl Invocation {
     }
 
     pub(super) fn from_grade(new: &args::GradeArgs) -> Self {
+        let mut old = types::GradeArgs::from(new);
+        old.overlay = new.overlay_or_spec().map(Into::into);
         Self {
             gradescope: GradescopeArgs {
                 results: new.results.clone(),
@@ -107,7 +109,7 @@ impl Invocation {
                 overwrite_all: new.whole_class.overwrite_all,
             },
             final_marks: new.whole_class.final_marks.clone(),
-            ..Self::new(Verb::Grade(Box::new(new.into())))
+            ..Self::new(Verb::Grade(Box::new(old)))
         }
     }
 
@@ -130,7 +132,7 @@ impl Invocation {
                     results: new.autograder.results.clone(),
                     timeout: new.autograder.timeout,
                     no_diagnosis: new.autograder.no_diagnosis,
-                    overlay: new.overlay.clone(),
+                    overlay: new.overlay_or_spec().map(Into::into),
                 },
                 plan: new.plan.clone(),
                 ..Self::new(Verb::Export(new.into()))

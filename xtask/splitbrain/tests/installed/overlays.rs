@@ -91,6 +91,17 @@ fn a_changed_overlay_affects_earlier_grades_only_when_they_are_regraded_with_it(
 }
 
 #[test]
+fn a_single_spec_does_not_replace_an_overlay_with_tests() {
+    let school = School::new();
+    school.write("hw/ada/quorum/src/lib.rs", RIGHT);
+    add_test(&school, "assert_eq!(crate::majority(5), 3);");
+    grade(&school, "--class hw --overlay ours", "", &["ada 100"]);
+    school.write("quorum.json", r#"{"passing_score": 50}"#);
+    let output = school.run(Allowed, "grade --class hw --spec quorum.json");
+    check(&output, 2, "which --spec would drop");
+}
+
+#[test]
 fn a_gradebook_without_a_copy_asks_once_for_the_overlay_that_its_results_name() {
     let school = School::new();
     school.write("hw1/ada/quorum/src/lib.rs", WRONG);

@@ -1,29 +1,79 @@
 //! Renders findings as HTML, each with its line of code.
 
+use super::message::{add_message, prose, with_code};
+use super::picture::picture;
+use crate::report::failures::{is_example, is_rule_relevant};
 use crate::report::markup::{add, escaped, text};
 use crate::report::sanitize::{self, Limit};
 use crate::report::terminal::{MAX_FINDINGS, code_and_columns_before};
 use crate::report::words;
-use crate::score::{Finding, Place};
+use crate::score::{Finding, Place, TestResult, Verdict};
 
-/// Adds `findings` to the page, up to the same limit as in the other reports.
-pub(super) fn add_findings(html: &mut String, findings: &[Finding]) {
-    for finding in findings.iter().take(MAX_FINDINGS) {
-        add_finding(html, finding);
+/// Adds the findings, with the likely mistake first. As in the terminal, only the simplest failure
+/// is shown in full. Returns its test, whose picture the page then has.
+pub(super) fn add_findings<'a>(html: &mut String, verdict: &'a Verdict) -> Option<&'a TestResult> {
+    let mut findings = verdict.shown_findings();
+    findings.sort_by_key(|finding| finding.known_mistake().is_none());
+    let simplest = findings.iter().position(Finding::is_about_failed_tests);
+
+    let mut illustrated = None;
+    for (index, finding) in findings.iter().take(MAX_FINDINGS).enumerate() {
+        let subject = prose(&finding.subject);
+        if let Some(tests) = finding.failed_tests()
+            && Some(index) != simplest
+        {
+            let tests = text(tests);
+            add!(html, "<details class=\"failure\">");
+            add!(
+                html,
+                "<summary><strong>{subject}.</strong> {tests}</summary>"
+            );
+            let (_, details) = finding.message.split_once('\n').unwrap_or_default();
+            add_body(html, finding, details);
+            html.push_str("</details>\n");
+            continue;
+        }
+
+        let class = finding
+            .known_mistake()
+            .map_or("failure", |_| "failure likely");
+        add!(
+            html,
+            "<div class=\"{class}\">\n<p><strong>{subject}</strong></p>"
+        );
+        add_body(html, finding, &finding.message);
+        if Some(index) == simplest {
+            illustrated = add_run_and_rule(html, verdict, finding);
+        }
+        html.push_str("</div>\n");
     }
     if let Some(more @ 1..) = findings.len().checked_sub(MAX_FINDINGS) {
         add!(html, "<p>{}</p>", text(&words::more_findings(more)));
     }
+    illustrated
 }
 
-fn add_finding(html: &mut String, finding: &Finding) {
-    add!(
-        html,
-        "<div class=\"failure\">\n<p><strong>{}</strong></p>",
-        text(&finding.subject)
-    );
-    let message = sanitize::lines(&finding.message, Limit::MESSAGE).join("\n");
-    add!(html, "<p class=\"lines\">{}</p>", with_code(&message));
+/// Adds the picture and the handout's rule for the test that `finding` shows, and returns the test.
+fn add_run_and_rule<'a>(
+    html: &mut String,
+    verdict: &'a Verdict,
+    finding: &Finding,
+) -> Option<&'a TestResult> {
+    let (row, test) = verdict.graded_criteria().find_map(|row| {
+        let mut failed = row.tests.iter().filter(|test| !test.passed());
+        Some((row, failed.find(|test| is_example(finding, test))?))
+    })?;
+    if let Some(run) = &test.picture {
+        picture(html, run);
+    }
+    if is_rule_relevant(row) {
+        add!(html, "<p>{}</p>", with_code(&words::passage(row)));
+    }
+    Some(test)
+}
+
+fn add_body(html: &mut String, finding: &Finding, message: &str) {
+    add_message(html, &sanitize::lines(message, Limit::MESSAGE));
     if let Some(place) = &finding.place {
         let at = text(&place.to_string());
         add!(html, "<p>at <code>{at}</code></p>");
@@ -33,7 +83,6 @@ fn add_finding(html: &mut String, finding: &Finding) {
         let remedy = sanitize::lines(remedy, Limit::MESSAGE).join("\n");
         add!(html, "<p class=\"lines\">→ {}</p>", with_code(&remedy));
     }
-    html.push_str("</div>\n");
 }
 
 /// Adds the line of code, with a caret under the column of `place`.
@@ -50,38 +99,4 @@ fn add_excerpt(html: &mut String, place: &Place, code: Option<&str>) {
         "<pre class=\"code\" tabindex=\"0\">{}{caret}</pre>",
         escaped(&code)
     );
-}
-
-/// Escapes sanitized `text`, and turns spans in backticks into `<code>` elements.
-fn with_code(text: &str) -> String {
-    let mut html = String::new();
-    let mut rest = text;
-    while let Some((before, code, after)) = code_span(rest) {
-        html += &format!("{}<code>{}</code>", escaped(before), escaped(code));
-        rest = after;
-    }
-    html + &escaped(rest)
-}
-
-/// Splits `text` into the parts before, inside and after its first code span.
-fn code_span(text: &str) -> Option<(&str, &str, &str)> {
-    let (before, rest) = text.split_once('`')?;
-    let (code, after) = rest.split_once('`')?;
-    (!code.is_empty() && !code.contains('\n')).then_some((before, code, after))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::with_code;
-
-    #[test]
-    fn what_stands_between_backticks_is_code_and_nothing_else_is() {
-        assert_eq!(
-            with_code("`a<b>` is not `c`"),
-            "<code>a&lt;b&gt;</code> is not <code>c</code>"
-        );
-        assert_eq!(with_code("one ` alone"), "one ` alone");
-        assert_eq!(with_code("``"), "``");
-        assert_eq!(with_code("`two\nlines`"), "`two\nlines`");
-    }
 }

@@ -1,10 +1,12 @@
 //! Renders one verdict as an HTML fragment.
 
 use super::findings;
+use super::message::{add_message, prose};
 use super::picture::picture;
 use crate::report::failures::{self, Reason, ShownFailures};
 use crate::report::markup::{add, escaped, text};
 use crate::report::sanitize::{self, Limit};
+use crate::report::terminal::findings_cover_all_failures;
 use crate::report::words::{self, Mark};
 use crate::score::{Outcome, Row, TestResult, Verdict};
 
@@ -27,7 +29,7 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     if !broken.is_empty() {
         html.push_str("<div class=\"rules\"><p>An essential rule is broken:</p>\n<ul>\n");
         for rule in broken {
-            add!(html, "<li><strong>{}</strong></li>", text(&rule));
+            add!(html, "<li><strong>{}</strong></li>", prose(&rule));
         }
         html.push_str("</ul></div>\n");
     }
@@ -37,7 +39,7 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     ] {
         add_paragraph(&mut html, &remark.unwrap_or_default());
     }
-    findings::add_findings(&mut html, &verdict.shown_findings());
+    let illustrated = findings::add_findings(&mut html, verdict);
     let rows = words::rows_to_show(verdict);
     if !rows.is_empty() {
         add_criteria(&mut html, &rows);
@@ -45,10 +47,7 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     if let Some(measured) = words::measurements(verdict) {
         add!(html, "<p class=\"lines\">{}</p>", escaped(&measured));
     }
-    let mut shown_failures = ShownFailures::after_findings(verdict);
-    for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
-        add_loss(&mut html, row, heading.clamp(2, 6), &mut shown_failures);
-    }
+    add_losses(&mut html, verdict, heading.clamp(2, 6), illustrated);
     html.push_str("<footer class=\"quiet\">\n");
     if !verdict.ignored.is_empty() {
         add_paragraph(&mut html, &words::ignored(&verdict.ignored));
@@ -118,12 +117,31 @@ fn sign(mark: Mark) -> String {
     )
 }
 
-fn add_loss<'a>(
-    html: &mut String,
-    row: &'a Row,
-    heading: u8,
-    shown_failures: &mut ShownFailures<'a>,
-) {
+/// Explains each criterion that lost points. This is folded away if the findings already cover
+/// every failure. The page has the picture of the `illustrated` test further up.
+fn add_losses(html: &mut String, verdict: &Verdict, heading: u8, illustrated: Option<&TestResult>) {
+    let is_folded = findings_cover_all_failures(verdict);
+    if is_folded {
+        html.push_str("<details>\n<summary>All failed tests, by criterion</summary>\n");
+    }
+    let mut shown_failures = ShownFailures::after_findings(verdict);
+    let rows = words::rows_to_show(verdict).into_iter();
+    for row in rows.filter(|row| Mark::of(row) != Mark::Full) {
+        add_heading_of_loss(html, row, heading);
+        for reason in shown_failures.reasons(row) {
+            match reason {
+                Reason::Remark(remark) => add_paragraph(html, &remark),
+                Reason::Failed(group, limit) => add_failure(html, &group, limit, illustrated),
+            }
+        }
+        add_paragraph(html, &failures::not_run(row).unwrap_or_default());
+    }
+    if is_folded {
+        html.push_str("</details>\n");
+    }
+}
+
+fn add_heading_of_loss(html: &mut String, row: &Row, heading: u8) {
     add!(
         html,
         "<h{heading}>{} {}: {} of {} points</h{heading}>",
@@ -136,20 +154,18 @@ fn add_loss<'a>(
         html,
         "<p>{}. Handout, <q>{}</q>: {}</p>",
         words::passed_tests(row),
-        text(&row.passage),
-        text(&row.expect)
+        prose(&row.passage),
+        prose(&row.expect)
     );
-    for reason in shown_failures.reasons(row) {
-        match reason {
-            Reason::Remark(remark) => add_paragraph(html, &remark),
-            Reason::Failed(group, limit) => add_failure(html, &group, limit),
-        }
-    }
-    add_paragraph(html, &failures::not_run(row).unwrap_or_default());
 }
 
 /// Adds the names of tests that failed in the same way, followed by their failure.
-fn add_failure(html: &mut String, group: &[&TestResult], limit: Limit) {
+fn add_failure(
+    html: &mut String,
+    group: &[&TestResult],
+    limit: Limit,
+    illustrated: Option<&TestResult>,
+) {
     let first = group[0];
     html.push_str("<div class=\"failure\">\n<ul>\n");
     for test in group {
@@ -157,11 +173,12 @@ fn add_failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     }
     html.push_str("</ul>\n");
     add_paragraph(html, words::remark(first).unwrap_or_default());
-    add_preformatted(
+    add_message(
         html,
         &sanitize::lines_keeping_rule(&first.message_without_picture(), limit),
     );
     if limit == Limit::MESSAGE
+        && illustrated != Some(first)
         && let Some(run) = &first.picture
     {
         picture(html, run);
@@ -188,6 +205,6 @@ fn add_preformatted(html: &mut String, lines: &[String]) {
 /// Adds a paragraph, unless `raw` is blank.
 fn add_paragraph(html: &mut String, raw: &str) {
     if !raw.trim().is_empty() {
-        add!(html, "<p>{}</p>", text(raw));
+        add!(html, "<p>{}</p>", prose(raw));
     }
 }

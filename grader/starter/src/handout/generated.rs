@@ -1,17 +1,19 @@
-//! Generates the parts of a handout that follow from the spec and the contract.
+//! Generates the parts of a handout that follow from the spec.
 
 use rules::outline::{Placement, working_time};
-use rules::spec::{Credit, Spec};
+use rules::spec::{Credit, EssentialRule, Spec};
 use rules::text::fill;
 
 /// The width at which text is wrapped, so that the Markdown source stays readable.
 const WIDTH: usize = 110;
 
 /// Returns the text for a generated region, or `None` if its `kind` is unknown.
-pub(super) fn part(kind: &str, spec: &Spec, contract: &str) -> Option<String> {
+pub fn part(kind: &str, spec: &Spec, place: Option<&Placement>) -> Option<String> {
     match kind {
-        "facts" => Some(facts(spec)),
-        "prototype" => Some(format!("```rust,ignore\n{}\n```", contract.trim_end())),
+        "facts" => Some(match place {
+            Some(place) if place.part.is_some() => facts_in_a_part(spec, place),
+            _ => facts(spec),
+        }),
         "points" => Some(points(spec)),
         "quiz" => Some(quiz(spec)),
         "recap" => Some(recap(spec)),
@@ -20,7 +22,7 @@ pub(super) fn part(kind: &str, spec: &Spec, contract: &str) -> Option<String> {
 }
 
 /// The facts of an exercise that `spec/course.json` places in a part.
-pub(super) fn facts_in_a_part(spec: &Spec, place: &Placement) -> String {
+fn facts_in_a_part(spec: &Spec, place: &Placement) -> String {
     let part = place.part.as_deref().unwrap_or_default();
     let kind = if place.core { "core" } else { "elective" };
     // Each prerequisite gets its own row, because a table row cannot be wrapped.
@@ -83,6 +85,7 @@ fn table_of_facts(rows: impl Iterator<Item = (&'static str, String)>) -> String 
 fn points(spec: &Spec) -> String {
     let rows = spec.criteria.iter().map(|row| {
         let whole = match row.credit {
+            _ if row.points == 0 => " (not graded)",
             Credit::Proportional => "",
             Credit::AllOrNothing => ", all or nothing",
         };
@@ -94,14 +97,26 @@ fn points(spec: &Spec) -> String {
         rows.join("\n"),
         spec.passing_score
     );
-    if spec.essential_rules.is_empty() {
-        text.push('.');
-        return text;
-    }
-    text.push_str(", and with none of these rules broken:\n\n");
+
     let rules = spec.essential_rules.iter();
-    let rules: Vec<String> = rules.map(|rule| item("- ", &rule.rule)).collect();
-    text + &rules.join("\n")
+    let (waived, essential): (Vec<_>, Vec<_>) = rules.partition(|rule| spec.waives(rule));
+    if essential.is_empty() {
+        text.push('.');
+    } else {
+        text += ", and with none of these rules broken:\n\n";
+        text += &list_of_rules(&essential);
+    }
+    if !waived.is_empty() {
+        text += "\n\nThese rules are not essential in your class, even where this handout says \
+                 that they are:\n\n";
+        text += &list_of_rules(&waived);
+    }
+    text
+}
+
+fn list_of_rules(rules: &[&EssentialRule]) -> String {
+    let items: Vec<String> = rules.iter().map(|rule| item("- ", &rule.rule)).collect();
+    items.join("\n")
 }
 
 /// The questions with their choices; the answers are there, but folded away.
@@ -152,7 +167,7 @@ mod tests {
     use crate::fixtures::quorum_spec;
 
     fn of(kind: &str) -> String {
-        part(kind, &quorum_spec(), "pub fn f();\n").unwrap()
+        part(kind, &quorum_spec(), None).unwrap()
     }
 
     #[test]
@@ -172,7 +187,6 @@ mod tests {
     #[test]
     fn each_part_says_what_the_spec_says() {
         assert!(of("facts").contains("| **Duration** | 10 min |"));
-        assert_eq!(of("prototype"), "```rust,ignore\npub fn f();\n```");
         let points = of("points");
         assert!(
             points.contains("| decisions | 1.3 Decisions | 40 |"),

@@ -9,7 +9,7 @@ const ENDS: &str = "end generated";
 
 /// Fills each region with the text that `part` returns for its kind. A region stays unchanged if
 /// `part` returns `None`, or if its end marker is missing.
-pub(crate) fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String {
+pub fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String {
     let mut filled = String::new();
     let mut rest = text;
     while let Some(line) = rest.split_inclusive('\n').next() {
@@ -37,8 +37,7 @@ pub fn is_generated(text: &str, kind: &str) -> bool {
 }
 
 /// Returns the lines of `text` that are outside its generated regions, each with its number.
-#[cfg(feature = "authors")]
-pub(crate) fn handwritten_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+pub fn handwritten_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let mut is_inside = false;
     (1..).zip(text.lines()).filter(move |(_, line)| {
         is_inside = (is_inside || line.contains(BEGINS)) && !line.contains(ENDS);

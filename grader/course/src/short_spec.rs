@@ -1,0 +1,198 @@
+//! Reads an instructor's spec, which may contain only what differs from the course's.
+//!
+//! A complete spec replaces the course's. Any other is merged into the course's as JSON, and the
+//! result then passes the same checks as a complete one.
+
+mod unique_keys;
+
+use std::path::Path;
+
+use rules::spec::{Criterion, Spec, SpecError};
+use rules::text::nearest;
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value, json};
+
+use super::{CourseError, read};
+use unique_keys::UniqueKeys;
+
+type Fields = Map<String, Value>;
+
+const EXAMPLE: &str = r#"{"passing_score": 80, "criteria": {"NAME": 20}}"#;
+
+/// Why a short spec cannot be applied. Each message follows the file's name.
+#[derive(Debug, thiserror::Error)]
+enum Problem {
+    #[error("is not a valid spec: {0}")]
+    Syntax(#[from] std::io::Error),
+    #[error("is not a valid spec: it should look like {EXAMPLE}")]
+    Shape,
+    #[error("has the unknown field `{field}`; {advice}")]
+    UnknownField { field: String, advice: String },
+    #[error(
+        "sets `{field}` to {value}, but it must be a whole number from 0 to 100, without quotes"
+    )]
+    NotPoints { field: String, value: Value },
+    #[error("has an invalid `{field}`: {error}")]
+    InvalidField {
+        field: String,
+        error: serde_json::Error,
+    },
+    #[error("names the unknown criterion `{name}`; {advice}")]
+    UnknownCriterion { name: String, advice: String },
+    #[error("lists the criterion `{0}` twice; remove one of them")]
+    RepeatedCriterion(String),
+    #[error("has the `name` {name}, but is used for `{package}`; correct the name, or remove it")]
+    OtherExercise { name: Value, package: String },
+}
+
+/// Loads an instructor's spec for `package` from `path`. Whatever the file leaves out comes from
+/// the course's spec at `course_path`.
+pub(super) fn load(package: &str, path: &Path, course_path: &Path) -> Result<Spec, CourseError> {
+    let invalid = |faults| SpecError {
+        path: path.to_owned(),
+        faults,
+    };
+    let mut text = read(path)?;
+    if serde_json::from_str::<Spec>(&text).is_err() {
+        let merged = merge(&Spec::load(course_path)?, &text);
+        text = merged
+            .map_err(|problem| invalid(vec![problem.to_string()]))?
+            .to_string();
+    }
+    // `from_json` compares the crate with the file's name, but a single spec may have any name.
+    let spec = Spec::from_json(&text, Path::new(&format!("{package}.json")));
+    Ok(spec.map_err(|error| invalid(error.faults))?)
+}
+
+/// Returns the exercise that the spec at `path` names in its field `crate` or `name`, if any.
+pub(super) fn named_exercise(path: &Path) -> Result<Option<String>, CourseError> {
+    let fields = parse(&read(path)?).map_err(|problem| CourseError::Unreadable {
+        path: path.to_owned(),
+        fault: problem.to_string(),
+    })?;
+    let name = fields.get("crate").or_else(|| fields.get("name"));
+    Ok(name.and_then(as_package))
+}
+
+fn as_package(name: &Value) -> Option<String> {
+    Some(name.as_str()?.replace('_', "-"))
+}
+
+fn parse(text: &str) -> Result<Fields, Problem> {
+    rules::json::from_str::<UniqueKeys>(text)?;
+    match rules::json::from_str(text)? {
+        Value::Object(fields) => Ok(fields),
+        _ => Err(Problem::Shape),
+    }
+}
+
+fn merge(course: &Spec, text: &str) -> Result<Value, Problem> {
+    let mut spec = json!(course);
+    for (field, value) in parse(text)? {
+        let merged = match (field.as_str(), value) {
+            ("name", name) if as_package(&name).as_ref() != Some(&course.package) => {
+                let package = course.package.clone();
+                return Err(Problem::OtherExercise { name, package });
+            }
+            ("criteria", changes) => json!(merge_criteria(&course.criteria, changes)?),
+            ("limits", Value::Object(changes)) => {
+                let mut limits = json!(course.limits);
+                for (limit, value) in changes {
+                    set::<rules::spec::Limits>(&mut limits, &limit, value)?;
+                }
+                limits
+            }
+            // The course's tags stay, because a tag can turn on a rule of the policy.
+            ("tags", Value::Array(mut added)) => {
+                added.retain(|tag| !course.tags.iter().any(|known| tag == known));
+                let tags = course.tags.iter().map(|tag| json!(tag));
+                tags.chain(added).collect()
+            }
+            (_, value) => value,
+        };
+        set::<Spec>(&mut spec, &field, merged)?;
+    }
+    Ok(spec)
+}
+
+fn merge_criteria(course: &[Criterion], changes: Value) -> Result<Vec<Value>, Problem> {
+    let mut criteria: Vec<Value> = course.iter().map(|criterion| json!(criterion)).collect();
+    for (name, change) in by_name(changes)? {
+        let mut fields = match change {
+            Value::Object(fields) => fields,
+            points => Fields::from_iter([("points".to_owned(), points)]),
+        };
+        if let Some(index) = course.iter().position(|criterion| criterion.name == name) {
+            for (field, value) in fields {
+                set::<Criterion>(&mut criteria[index], &field, value)?;
+            }
+        } else {
+            fields.insert("name".to_owned(), json!(name));
+            criteria.push(new_criterion(name, fields, course)?);
+        }
+    }
+    Ok(criteria)
+}
+
+/// Accepts the changed criteria either as an object, or as a list like that of a complete spec.
+fn by_name(changes: Value) -> Result<Fields, Problem> {
+    let list = match changes {
+        Value::Object(changes) => return Ok(changes),
+        Value::Array(list) => list,
+        _ => return Err(Problem::Shape),
+    };
+    let mut changes = Fields::new();
+    for change in list {
+        let name = change["name"].as_str().ok_or(Problem::Shape)?.to_owned();
+        if changes.insert(name.clone(), change).is_some() {
+            return Err(Problem::RepeatedCriterion(name));
+        }
+    }
+    Ok(changes)
+}
+
+/// Accepts a criterion that the course lacks only if it is complete. Otherwise its name is
+/// probably misspelled.
+fn new_criterion(name: String, fields: Fields, course: &[Criterion]) -> Result<Value, Problem> {
+    let has_only_points = fields.keys().all(|key| key == "name" || key == "points");
+    let criterion = Value::Object(fields);
+    let Err(error) = serde_json::from_value::<Criterion>(criterion.clone()) else {
+        return Ok(criterion);
+    };
+
+    let known: Vec<&str> = course.iter().map(|known| known.name.as_str()).collect();
+    let advice = match nearest(&name, known.iter().copied()) {
+        Some(meant) => format!("did you mean `{meant}`?"),
+        None if has_only_points => format!("the criteria are `{}`", known.join("`, `")),
+        None => format!("a new criterion must be complete: {error}"),
+    };
+    Err(Problem::UnknownCriterion { name, advice })
+}
+
+/// Sets one field of `object`, and checks that it still describes a `T`. Checking after each
+/// change tells us which field is wrong.
+fn set<T: DeserializeOwned>(object: &mut Value, field: &str, value: Value) -> Result<(), Problem> {
+    let field = field.to_owned();
+    let is_points = object.get(&field).is_some() && ["points", "passing_score"].contains(&&*field);
+    if is_points && value.as_u64().is_none_or(|points| points > 100) {
+        return Err(Problem::NotPoints { field, value });
+    }
+    object[&field] = value;
+    let Err(error) = serde_json::from_value::<T>(object.clone()) else {
+        return Ok(());
+    };
+
+    // Only serde's message lists all fields, including the optional ones, each in backticks.
+    let message = error.to_string();
+    let Some(expected) = message.strip_prefix(&format!("unknown field `{field}`")) else {
+        return Err(Problem::InvalidField { field, error });
+    };
+    let advice = match nearest(&field, expected.split('`').skip(1).step_by(2)) {
+        Some(meant) => format!("did you mean `{meant}`?"),
+        None => format!("a spec looks like {EXAMPLE}, and spec/schema.json lists all fields"),
+    };
+    Err(Problem::UnknownField { field, advice })
+}
+
+#[cfg(test)]
+mod tests;

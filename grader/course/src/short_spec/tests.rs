@@ -1,0 +1,113 @@
+use std::path::Path;
+
+use rules::spec::Spec;
+use serde_json::json;
+
+use crate::Course;
+
+fn course() -> Course {
+    Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+fn spec_of_course() -> Spec {
+    course().spec_of("vector-clock").unwrap()
+}
+
+/// Returns the spec of `vector-clock` under an instructor's file with these `contents`.
+fn apply(contents: impl AsRef<[u8]>) -> Result<Spec, String> {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("ours.json");
+    std::fs::write(&file, contents).unwrap();
+    let course = course().with_spec(&file, &["vector-clock".to_owned()]);
+    let spec = course.and_then(|course| course.spec_of("vector-clock"));
+    spec.map_err(|error| error.to_string())
+}
+
+#[test]
+fn only_the_given_fields_change() {
+    let mut expected = spec_of_course();
+    expected.passing_score = 85;
+    expected.limits.cpu_seconds = 7;
+    expected.tags.push("ours".to_owned());
+    let short = json!({"passing_score": 85, "limits": {"cpu_seconds": 7}, "tags": ["ours"]});
+    assert_eq!(apply(short.to_string()), Ok(expected));
+}
+
+#[test]
+fn criteria_may_be_an_object_or_a_list() {
+    let mut expected = spec_of_course();
+    expected.criteria[0].points = 0;
+    expected.criteria[1].points = 30;
+    for criteria in [
+        json!({"ticks": 0, "merging": 30}),
+        json!({"ticks": {"points": 0}, "merging": {"points": 30}}),
+        json!([{"name": "merging", "points": 30}, {"name": "ticks", "points": 0}]),
+    ] {
+        let short = json!({ "criteria": criteria }).to_string();
+        assert_eq!(apply(&short).as_ref(), Ok(&expected), "{short}");
+    }
+}
+
+#[test]
+fn a_complete_criterion_is_added() {
+    let mut added = spec_of_course().criteria.remove(0);
+    added.name = "house rules".to_owned();
+    added.tests.clear();
+    let short = json!({"criteria": [{"name": "ticks", "points": 0}, added]});
+    let spec = apply(short.to_string()).unwrap();
+    assert_eq!(spec.criteria.last(), Some(&added));
+}
+
+#[test]
+fn a_complete_spec_takes_nothing_from_the_course() {
+    let mut complete = json!(spec_of_course());
+    complete.as_object_mut().unwrap().remove("essential_rules");
+    assert_eq!(apply(complete.to_string()).unwrap().essential_rules, []);
+}
+
+#[test]
+fn the_six_fields_of_the_syllabus_are_a_spec() {
+    let short = json!({
+        "name": "vector_clock", "language": "rust", "type": "code", "tier": 3,
+        "tags": ["phase5"], "passing_score": 60
+    });
+    let spec = apply(short.to_string()).unwrap();
+    assert_eq!((spec.tier, spec.passing_score), (3, 60));
+}
+
+#[test]
+fn a_file_from_notepad_is_read() {
+    let spec = apply("\u{feff}{\r\n\"passing_score\": 85\r\n}\r\n").unwrap();
+    assert_eq!(spec.passing_score, 85);
+}
+
+#[test]
+fn no_mistake_is_ignored() {
+    for (text, expected) in [
+        (r#"{"pasing_score": 8}"#, "did you mean `passing_score`?"),
+        (r#"{"student_test_percent": 8}"#, "`student_tests_percent`?"),
+        (r#"{"weights": {}}"#, "`weights`; a spec looks like {"),
+        (r#"{"limits": {"cpu_second": 1}}"#, "mean `cpu_seconds`?"),
+        (r#"{"tier": "one"}"#, "has an invalid `tier`"),
+        (r#"{"passing_score": "80"}"#, "without quotes"),
+        (r#"{"passing_score": 80,}"#, "trailing comma"),
+        (r#"{"name": "raft_core"}"#, "is the spec of `raft-core`"),
+        (r#"{"name": "vector_clok"}"#, "did you mean `vector-clock`?"),
+        (r#"{"criteria": {"mergin": 18}}"#, "did you mean `merging`?"),
+        (r#"{"criteria": {"style": 0}}"#, "the criteria are `ticks`,"),
+        (r#"{"criteria": {"ours": {"tests": []}}}"#, "be complete"),
+        (r#"{"criteria": {"ticks": {"point": 1}}}"#, "mean `points`?"),
+        (r#"{"criteria": {"ticks": 17.5}}"#, "a whole number"),
+        (r#"{"criteria": {"ticks": 0}}"#, "gives 88 points in total"),
+        (r#"{"criteria": {"ticks": 1, "ticks": 12}}"#, "second time"),
+        (r#"{"criteria": [{"name": "a"}, {"name": "a"}]}"#, "twice"),
+        (r#"{"criteria": [12]}"#, "should look like"),
+        ("[]", "should look like"),
+    ] {
+        let error = apply(text).unwrap_err();
+        assert!(
+            error.contains("ours.json") && error.contains(expected),
+            "{text}: expected {expected:?} in {error:?}"
+        );
+    }
+}

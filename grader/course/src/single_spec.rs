@@ -1,0 +1,73 @@
+//! Uses a single spec file as the overlay of the exercises that it is meant for.
+
+use std::path::Path;
+
+use super::{Course, CourseError, short_spec};
+
+impl Course {
+    /// Uses the spec in `file`, which may contain only what differs from the course's. It applies
+    /// to the exercise that its contents or its path name, and otherwise to all of `exercises`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the spec is invalid, or if it is unclear which exercise it is for.
+    pub fn with_spec(mut self, file: &Path, exercises: &[String]) -> Result<Self, CourseError> {
+        for package in self.packages_for_spec(file, exercises)? {
+            self = self.with_overlay_for(&package, file, file);
+            self.spec_of(&package)?;
+        }
+        Ok(self)
+    }
+
+    /// Returns each exercise that has an overlay of its own, with the instructor's file or folder.
+    pub fn exercise_overlays(&self) -> impl Iterator<Item = (&str, &Path)> {
+        let overlays = self.exercise_overlays.iter();
+        overlays.map(|(package, overlay)| (package.as_str(), overlay.origin.as_path()))
+    }
+
+    fn packages_for_spec(
+        &self,
+        file: &Path,
+        exercises: &[String],
+    ) -> Result<Vec<String>, CourseError> {
+        let unusable = |fault| CourseError::Unreadable {
+            path: file.to_owned(),
+            fault,
+        };
+        let requested: Vec<String> = exercises
+            .iter()
+            .map(|name| self.package_of(name).map(str::to_owned))
+            .collect::<Result<_, _>>()?;
+        let named = match short_spec::named_exercise(file)? {
+            Some(name) => Some(
+                self.package_of(&name)
+                    .map_err(|error| unusable(format!("cannot be used: {error}")))?,
+            ),
+            None => self.package_in_path(file),
+        };
+
+        match named.map(str::to_owned) {
+            Some(named) if requested.is_empty() || requested.contains(&named) => Ok(vec![named]),
+            Some(named) => Err(unusable(format!(
+                "is the spec of `{named}`, but the command is about `{}`",
+                requested.join("`, `")
+            ))),
+            None if requested.is_empty() => Err(unusable(
+                "does not say which exercise it is for; name the exercise in the command, or add \
+                 \"name\": \"EXERCISE\" to the file"
+                    .to_owned(),
+            )),
+            None => Ok(requested),
+        }
+    }
+
+    /// Recognises the paths `NAME.json` and `NAME/spec.json`.
+    fn package_in_path(&self, file: &Path) -> Option<&str> {
+        let name = if file.ends_with("spec.json") {
+            file.parent()?.file_name()?
+        } else {
+            file.file_stem()?
+        };
+        self.written().into_iter().find(|package| name == *package)
+    }
+}

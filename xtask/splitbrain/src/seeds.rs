@@ -1,0 +1,116 @@
+//! Chooses each exercise's seed. The gradebook remembers a private seed, so that a later run
+//! without `--seed` does not fall back to the published inputs.
+//!
+//! No message quotes a seed, because the output may end up in a shared log.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use classroom::Run;
+use commands::args::GradeArgs;
+use commands::exit::Failure;
+use gradebook::Gradebook;
+use grader::course::Course;
+
+/// The seeds of one run, by exercise. An exercise without an entry uses the course's seed.
+pub struct Seeds(BTreeMap<String, Choice>);
+
+struct Choice {
+    seed: String,
+    /// The seed that the gradebook had for the exercise before this run.
+    stored: Option<String>,
+    /// Whether a gradebook of `--results-of` was graded with another seed.
+    differs_from_a_shard: bool,
+}
+
+impl Seeds {
+    /// Prefers `--seed`, then the exercise's stored seed, then that of the `shards`, and finally
+    /// the seed that an earlier exercise was graded with.
+    pub fn choose(
+        course: &Course,
+        arguments: &GradeArgs,
+        gradebook: &Gradebook,
+        shards: &[Gradebook],
+    ) -> Result<Self, Failure> {
+        let requested = &arguments.exercises;
+        let mut names: Vec<&str> = requested
+            .iter()
+            .flat_map(|name| course.package_of(name))
+            .collect();
+        if requested.is_empty() {
+            names = course.written();
+        }
+
+        let mut choices = BTreeMap::new();
+        for name in names {
+            let stored = gradebook.seed(name).map_err(Failure::setup)?;
+            let inherited = gradebook.inherited_seed(name).map_err(Failure::setup)?;
+            let mut of_shards = BTreeSet::new();
+            for shard in shards {
+                of_shards.extend(shard.seed(name).map_err(Failure::usage)?);
+            }
+
+            let own = arguments.seed.as_ref().or(stored.as_ref());
+            if own.is_none() && of_shards.len() > 1 {
+                return Err(Failure::usage(format!(
+                    "the gradebooks of --results-of have different seeds for `{name}`; name the \
+                     right one with --seed"
+                )));
+            }
+            if let Some(seed) = own.or(of_shards.first()).cloned().or(inherited) {
+                let choice = Choice {
+                    differs_from_a_shard: of_shards.iter().any(|other| *other != seed),
+                    seed,
+                    stored,
+                };
+                choices.insert(name.to_owned(), choice);
+            }
+        }
+        Ok(Self(choices))
+    }
+
+    pub fn apply_to(&self, mut course: Course) -> Course {
+        for (name, choice) in &self.0 {
+            course = course.with_seed_for(name, &choice.seed);
+        }
+        course
+    }
+
+    /// Stores the seeds of the exercises that `run` has graded, and returns notes for the
+    /// instructor.
+    pub fn remember(
+        &self,
+        run: &Run,
+        course: &Course,
+        gradebook: &mut Gradebook,
+    ) -> Result<Vec<String>, Failure> {
+        let mut notes = Vec::new();
+        for name in run.exercises.iter().map(|exercise| &exercise.name) {
+            let Some(choice) = self.0.get(name) else {
+                continue;
+            };
+            let seed = &choice.seed;
+            let is_new = choice.stored.as_ref() != Some(seed);
+            if is_new {
+                gradebook.keep_seed(name, seed).map_err(Failure::setup)?;
+            }
+
+            if is_new && choice.stored.is_some() {
+                notes.push(format!(
+                    "The seed of `{name}` has changed, so its tests use other random inputs from \
+                     now on."
+                ));
+            } else if seed != course.seed() {
+                notes.push(format!(
+                    "`{name}` is graded with your private seed, which the gradebook remembers."
+                ));
+            }
+            if choice.differs_from_a_shard {
+                notes.push(format!(
+                    "A gradebook of --results-of has another seed for `{name}`, so its results \
+                     were not used."
+                ));
+            }
+        }
+        Ok(notes)
+    }
+}

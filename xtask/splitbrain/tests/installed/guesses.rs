@@ -1,0 +1,36 @@
+//! Tests that a reasonable guess at a command is answered with the command that works.
+
+use crate::check;
+use crate::school::Namespaces::Allowed;
+use crate::school::{RIGHT, School, WRONG};
+
+#[test]
+fn a_guess_is_answered_with_the_right_command() {
+    let school = School::new();
+    school.write("hw/ada/src/lib.rs", RIGHT);
+    school.write("hw/bob/src/lib.rs", WRONG);
+    school.write("cy.rs", RIGHT);
+    school.write("a.json", "{}");
+    for (guess, command) in [
+        ("grade quorum cy.rs", "grade quorum --submission cy.rs"),
+        ("grade quorum hw/ada", "grade quorum --submission hw/ada"),
+        ("grade quorum hw -j 2", "grade quorum --class hw -j 2"),
+        ("grade quorum hw/ada hw/bob", "grade quorum --class hw"),
+        ("grade quorum --submission hw", "grade quorum --class hw"),
+        ("grade hw a.json", "grade --class hw --spec a.json"),
+        ("grade --weights=a.json", "grade --spec a.json"),
+        ("grade -p quorum", "grade quorum"),
+        ("verify crates/quorum", "verify quorum"),
+        ("verify --all", "verify"),
+        ("verify quorum cy.rs", "grade quorum --submission cy.rs"),
+        ("verify quorum --spec a.json", "grade quorum --spec a.json"),
+        ("mutants quorum cy.rs", "grade quorum --tests cy.rs"),
+        ("mutants quorum half-is-a-majority", "mutants quorum"),
+        ("export quorum ../ws", "export quorum --to ../ws"),
+        ("export --output ws", "export --to ws"),
+        ("export quorum a.zip", "export quorum --gradescope a.zip"),
+    ] {
+        check(&school.run(Allowed, guess), 2, &format!(" {command}\n"));
+    }
+    check(&school.run(Allowed, "grade quorom"), 2, "did you mean");
+}

@@ -1,0 +1,170 @@
+//! Tests an instructor's own weights and seed, from the handout to the gradebook.
+
+use crate::check;
+use crate::school::Namespaces::Allowed;
+use crate::school::{RIGHT, School, WRONG};
+
+/// Under this spec, [`WRONG`] earns 30 points instead of 60.
+const WEIGHTS: &str = r#"{"passing_score": 85, "criteria": {"majorities": 30, "decisions": 70}}"#;
+/// Leaves out the only criterion that [`WRONG`] fails, although it has an essential rule.
+const WITHOUT_DECISIONS: &str = r#"{
+    "criteria": {"majorities": 100, "decisions": 0},
+    "essential_rules": [{"rule": "Only a majority decides.", "tests": ["decisions"]}]
+}"#;
+const PRIVATE_SEED: &str = "is graded with your private seed";
+
+/// Runs a command that must succeed, and returns its output.
+#[track_caller]
+fn succeed(school: &School, words: &str, says: &str) -> String {
+    let output = school.run(Allowed, words);
+    check(&output, 0, says);
+    String::from_utf8(output.stdout).unwrap()
+}
+
+fn school_with_two_weeks() -> School {
+    let school = School::new();
+    school.write("hw1/ada/quorum/src/lib.rs", WRONG);
+    school.write("hw2/ada/leases/src/lib.rs", WRONG);
+    school
+}
+
+#[test]
+fn the_gradebook_remembers_a_spec_for_its_exercise_only() {
+    let school = school_with_two_weeks();
+    school.write("ours.json", WEIGHTS);
+    succeed(&school, "grade quorum --class hw1 --spec ours.json", "");
+    succeed(&school, "grade --class hw2 --csv all.csv", "");
+    assert_eq!(school.points("all.csv"), ["ada 30", "ada 60"]);
+
+    school.write("ours.json", "{}");
+    succeed(&school, "grade --class hw1", "has not been applied");
+    std::fs::remove_file(school.path("ours.json")).unwrap();
+    succeed(&school, "grade --class hw1 --csv all.csv", "copy");
+    assert_eq!(school.points("all.csv"), ["ada 30", "ada 60"]);
+}
+
+#[test]
+fn a_criterion_without_points_affects_neither_the_grade_nor_the_reports() {
+    let school = school_with_two_weeks();
+    school.write("ours.json", WITHOUT_DECISIONS);
+    for format in ["terminal", "html", "markdown", "junit", "gradescope"] {
+        let words = format!("grade quorum --submission hw1/ada --spec ours.json --format {format}");
+        let report = succeed(&school, &words, "majorities");
+        assert!(!report.contains("decisions"), "{report}");
+    }
+
+    // The findings of an earlier run must not come back from the gradebook.
+    let class = "grade quorum --class hw1 --html class.html --csv all.csv";
+    succeed(&school, class, "");
+    assert!(school.read("class.html").contains("a majority decides"));
+    succeed(&school, &format!("{class} --spec ours.json"), "");
+    assert!(!school.read("class.html").contains("a majority decides"));
+    assert_eq!(school.points("all.csv"), ["ada 100"]);
+}
+
+#[test]
+fn a_workspace_keeps_each_exercises_rubric_through_updates() {
+    let school = School::new();
+    for name in ["quorum", "leases"] {
+        let path = format!("crates/{name}/README.md");
+        let points = "\n<!-- generated: points -->\n<!-- end generated -->\n";
+        school.write(&path, &(school.read(&path) + points));
+    }
+    school.write("first.json", WEIGHTS);
+    school.write("second.json", WITHOUT_DECISIONS);
+    let workspace = tempfile::tempdir().unwrap();
+    let to = workspace.path().display();
+    for words in [
+        "quorum --spec first.json",
+        "leases --spec second.json",
+        "quorum",
+    ] {
+        succeed(
+            &school,
+            &format!("export {words} --to {to}"),
+            "first.json for quorum",
+        );
+    }
+
+    for (name, expected) in [
+        ("quorum", "| 70 |\n\nYou pass with 85 of 100 points."),
+        (
+            "leases",
+            "| 0 (not graded) |\n\nYou pass with 70 of 100 points.",
+        ),
+        ("leases", "not essential in your class"),
+    ] {
+        let handout = school.read(&format!("{to}/crates/{name}/README.md"));
+        assert!(handout.contains(expected), "{expected} is not in {handout}");
+    }
+}
+
+#[test]
+fn a_private_seed_applies_to_later_runs_but_not_to_earlier_exercises() {
+    let school = school_with_two_weeks();
+    succeed(&school, "grade --class hw1", "");
+    succeed(&school, "grade --class hw2 --seed secret", PRIVATE_SEED);
+
+    let again = succeed(&school, "grade --class hw2", PRIVATE_SEED);
+    assert!(
+        again.contains("earlier run") && !again.contains("secret"),
+        "{again}"
+    );
+    let earlier = succeed(&school, "grade --class hw1", "earlier run");
+    assert!(!earlier.contains("seed"), "{earlier}");
+    let changed = succeed(&school, "grade --class hw2 --seed other", "has changed");
+    assert!(!changed.contains("earlier run"), "{changed}");
+}
+
+#[test]
+fn a_merge_takes_the_seed_of_its_shards_and_passes_it_on() {
+    let school = school_with_two_weeks();
+    school.write("hw1/bob/quorum/src/lib.rs", RIGHT);
+    for (part, seed) in [(1, "a"), (2, "a"), (2, "b")] {
+        let shard = format!("--shard {part}/2 --seed {seed} --gradebook {seed}{part}.db");
+        succeed(&school, &format!("grade --class hw1 {shard}"), "");
+    }
+
+    let merge = "grade --class hw1 --results-of a1.db --results-of";
+    check(
+        &school.run(Allowed, &format!("{merge} b2.db")),
+        2,
+        "different seeds",
+    );
+    succeed(&school, &format!("{merge} a2.db"), "earlier run");
+    succeed(&school, "grade --class hw1", PRIVATE_SEED);
+    succeed(&school, "grade --class hw2", PRIVATE_SEED);
+}
+
+#[test]
+fn no_output_replaces_a_file_inside_an_input_folder() {
+    let school = school_with_two_weeks();
+    school.write("ours/quorum.json", WEIGHTS);
+    succeed(&school, "grade --class hw1 --overlay ours", "");
+    let source = "hw1/ada/quorum/src/lib.rs";
+    for (words, file) in [
+        ("grade quorum --submission hw1/ada --output", source),
+        ("grade --class hw1 --csv", source),
+        ("grade quorum --output", "spec/quorum.json"),
+        ("grade quorum --overlay ours --output", "ours/quorum.json"),
+        ("grade --spec ours/quorum.json --output", "ours/quorum.json"),
+        ("grade --class hw1 --html", "ours/quorum.json"),
+        (
+            "export quorum --overlay ours --gradescope",
+            "ours/quorum.json",
+        ),
+    ] {
+        let before = school.read(file);
+        check(
+            &school.run(Allowed, &format!("{words} {file}")),
+            2,
+            "would replace",
+        );
+        assert_eq!(school.read(file), before, "{words}");
+    }
+
+    // An earlier report beside the sources is not an input.
+    school.write("hw1/ada/report.json", "");
+    let words = "grade quorum --submission hw1/ada --output hw1/ada/report.json";
+    check(&school.run(Allowed, words), 1, "");
+}
