@@ -6,6 +6,8 @@
 # The words after the two paths go to `splitbrain grade`. Options of sbatch come from its variables, such as
 # SBATCH_PARTITION and SBATCH_TIMELIMIT. Each processor needs 1 GB or more: SBATCH_MEM_PER_CPU=2G is safe.
 #
+# If a task fails or is cancelled, Slurm cancels the merge too. Run the same command again, which grades only what is missing.
+#
 # The class and the results must be on storage that all nodes share. Each node needs `splitbrain`, a C compiler and the
 # same Rust toolchain on its PATH; `srun splitbrain doctor` checks a node. The first grade of an exercise downloads and
 # builds its libraries. If the nodes cannot reach crates.io, run `splitbrain grade EXERCISE` once on a machine that can,
