@@ -29,7 +29,8 @@ enum Problem {
     #[error("has the unknown field `{field}`; {advice}")]
     UnknownField { field: String, advice: String },
     #[error(
-        "sets `{field}` to {value}, but it must be a whole number from 0 to 100, without quotes"
+        "sets `{field}` to {value}, but it must be a whole number from 0 to 100, without \
+         quotes or a decimal point"
     )]
     NotPoints { field: String, value: Value },
     #[error("has an invalid `{field}`: {error}")]

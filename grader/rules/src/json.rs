@@ -57,6 +57,8 @@ enum Mistake {
     ByteOrderMark,
     #[error("JSON does not allow comments; remove this one")]
     Comment,
+    #[error("backticks belong to Markdown, not to JSON; remove the code fence")]
+    CodeFence,
     #[error("JSON does not allow a trailing comma; remove it")]
     TrailingComma,
     #[error("a comma or a colon is missing before this")]
@@ -110,6 +112,7 @@ impl Mistake {
                 Self::InvisibleCharacter(refused.into())
             }
             '/' | '#' => Self::Comment,
+            '`' => Self::CodeFence,
             '\'' => Self::SingleQuote,
             '“' | '”' | '„' | '‘' | '’' | '«' | '»' => Self::CurlyQuote,
             ']' | '}' if previous == Some(',') => Self::TrailingComma,
@@ -169,6 +172,7 @@ mod tests {
             ("\u{feff}{}", Mistake::ByteOrderMark),
             ("// ours\n{}", Mistake::Comment),
             ("{\"a\": 1 /* was 2 */}", Mistake::Comment),
+            ("```json\n{}\n```", Mistake::CodeFence),
             ("{}\n# end", Mistake::Comment),
             (r#"["it's \" // “text”",]"#, Mistake::TrailingComma),
             ("{\"a\": 1\n \"b\": 2}", Mistake::MissingSeparator),

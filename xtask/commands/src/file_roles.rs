@@ -83,7 +83,8 @@ impl FileRoles {
     }
 
     fn reads_below(&mut self, flag: &'static str, path: &Path, extensions: &'static [&str]) {
-        self.reads(flag, path.ancestors().find(|path| path.is_file()));
+        // One of the ancestors may be an archive.
+        self.reads(flag, path.ancestors());
         self.input_folders.push(InputFolder {
             flag,
             path: path.to_owned(),
