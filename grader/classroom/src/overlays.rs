@@ -7,7 +7,6 @@ use std::path::{Component, Path, PathBuf};
 use gradebook::{Gradebook, GradebookError, Overlay};
 use grader::course::{Course, CourseError};
 use grader::source::Files;
-use grader::tools::command;
 use tempfile::TempDir;
 
 use crate::run::Run;
@@ -74,6 +73,7 @@ pub struct Overlays {
     course: Course,
     choices: BTreeMap<String, Choice>,
     copies: Vec<TempDir>,
+    unapplied: Vec<String>,
 }
 
 #[derive(Debug)]
@@ -157,6 +157,7 @@ impl Overlays {
             course: course.clone(),
             choices,
             copies: Vec::new(),
+            unapplied: Vec::new(),
         })
     }
 
@@ -197,7 +198,9 @@ impl Overlays {
             .clone();
             overlay.is_used = was_used || has_worked && (is_graded || choice.has_attempts);
 
-            notes.extend(note(name, choice, &overlay, is_graded));
+            let warning = warning(name, choice, &overlay, is_graded);
+            self.unapplied.extend(warning.clone());
+            notes.extend(warning.or_else(|| note(name, choice, &overlay, is_graded)));
             if is_graded
                 && choice
                     .from_shards
@@ -218,6 +221,13 @@ impl Overlays {
             apply(&self.course, overlays.iter(), &mut self.copies)?,
             notes,
         ))
+    }
+
+    /// Returns the notes of [`remember`](Self::remember) that warn of an edited overlay or spec
+    /// which has not been applied.
+    #[must_use]
+    pub fn unapplied(&self) -> &[String] {
+        &self.unapplied
     }
 }
 
@@ -340,41 +350,41 @@ fn apply<'a>(
     Ok(course)
 }
 
+/// Returns the word for an overlay at this path, which is also the name of its flag.
+fn kind_of(path: &Path) -> &'static str {
+    if path.is_file() { "spec" } else { "overlay" }
+}
+
+/// Returns a warning if the instructor's files differ from the `overlay` that now applies.
+fn warning(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
+    let path = choice.named.as_ref().unwrap_or(overlay).folder.as_deref()?;
+    let differs = match &choice.named {
+        Some(named) => named.files != overlay.files && (is_graded || !named.files.is_empty()),
+        None => overlay.is_used && path.exists() && !is_unchanged(path, name, overlay),
+    };
+    let kind = kind_of(path);
+    let path = path.display();
+    differs.then(|| {
+        format!(
+            "The {kind} {path} differs from what `{name}` was graded with, and has not been \
+             applied. To apply it, grade `{name}` again with `--{kind} {path}`."
+        )
+    })
+}
+
 /// Returns a note for the instructor about the overlay that now applies to an exercise.
 fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
-    let kind_of = |path: &Path| if path.is_file() { "spec" } else { "overlay" };
-    let not_applied = |folder: &Path| {
-        let kind = kind_of(folder);
-        format!(
-            "The {kind} {0} differs from what `{name}` was graded with, and has not been \
-             applied. To apply it: {1} grade {name} --class DOWNLOAD --{kind} {0}",
-            folder.display(),
-            command()
-        )
-    };
-
-    // With `--overlay`, report only what the instructor may not expect.
-    if let Some(named) = &choice.named {
-        if named.files != overlay.files && (is_graded || !named.files.is_empty()) {
-            return named.folder.as_deref().map(not_applied);
-        }
-        if overlay.files.is_empty() && !choice.remembered.files.is_empty() {
-            return Some(format!(
-                "The overlay {} has nothing for `{name}`, which is graded without an overlay \
-                 from now on.",
-                overlay.folder.as_deref()?.display()
-            ));
-        }
-        return None;
+    let folder = overlay.folder.as_deref()?;
+    if choice.named.is_some() && overlay.files.is_empty() && !choice.remembered.files.is_empty() {
+        return Some(format!(
+            "The overlay {} has nothing for `{name}`, which is graded without an overlay from now \
+             on.",
+            folder.display()
+        ));
     }
 
-    // Without it, report what has become of the remembered folder.
-    let folder = overlay.folder.as_deref()?;
     let exists = folder.exists();
     let kind = kind_of(folder);
-    if overlay.is_used && exists && !is_unchanged(folder, name, overlay) {
-        return Some(not_applied(folder));
-    }
     if !is_graded {
         return None;
     }

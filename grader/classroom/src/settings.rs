@@ -6,7 +6,7 @@ use grader::course::Course;
 use crate::message::truncate;
 
 /// The heading under which summaries list the [`ineffective_settings`].
-pub(crate) const HEADING: &str = "these settings in the rules look mistyped or have no effect";
+pub(crate) const HEADING: &str = "these settings look mistyped or have no effect";
 
 /// Describes each setting in `rules` that looks mistyped or has no effect, and says what to do.
 ///

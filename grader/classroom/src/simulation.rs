@@ -132,7 +132,7 @@ impl fmt::Display for Summary {
         }
         write!(
             formatter,
-            "  {}  the verdicts that a correct grader gives",
+            "  {}  the correct verdicts, with the course's weights",
             self.folder.join(EXPECTED).display()
         )
     }

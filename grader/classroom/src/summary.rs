@@ -312,11 +312,21 @@ fn changes(standings: &[Standings]) -> Vec<String> {
             .map(|entry| &entry.student)
             .chain(absent);
         let students: BTreeMap<_, _> = students.map(|student| (student.key, student)).collect();
+        let failed = results
+            .entries
+            .iter()
+            .filter(|entry| !entry.standing.passed);
+        let failed: BTreeSet<_> = failed.map(|entry| entry.student.key).collect();
         for change in &results.changes {
             let student = students.get(&change.student);
             let name = student.map_or(String::new(), |student| display_name(&student.person));
+            let result = if failed.contains(&change.student) {
+                " (not passed)"
+            } else {
+                ""
+            };
             lines.push(format!(
-                "{name}, {}: {} of 100 before, now {}",
+                "{name}, {}: {} of 100 before, now {}{result}",
                 results.exercise.name, change.before, change.now
             ));
         }

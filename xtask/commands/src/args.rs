@@ -133,7 +133,14 @@ pub(crate) fn parse<P: Parser>(name: &'static str, version: Option<&'static str>
     if let Some(version) = version {
         command = command.disable_version_flag(false).version(version);
     }
-    let matches = command.get_matches_mut();
+    let matches = command.try_get_matches_from_mut(std::env::args_os());
+    let matches = matches.unwrap_or_else(|mut error| {
+        // clap would suggest passing an unknown flag as the name of an exercise.
+        if error.kind() == clap::error::ErrorKind::UnknownArgument {
+            error.remove(clap::error::ContextKind::Suggested);
+        }
+        error.exit()
+    });
     P::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit())
 }
 

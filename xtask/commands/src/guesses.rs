@@ -14,6 +14,9 @@ use crate::session::Session;
 /// The commands that take a list of exercises, and whose flags people guess.
 const VERBS: [&str; 4] = ["grade", "verify", "mutants", "export"];
 
+const HOW_TO_SET_THE_PASS_MARK: &str = "\nTo change the pass mark, write {\"passing_score\": 80} \
+    into a file, and pass that file with `--spec`.";
+
 const GRADE_SUBMISSION: Meaning = Meaning::new("grade one submission", "grade", "--submission");
 const GRADE_CLASS: Meaning = Meaning::new("grade a whole class", "grade", "--class");
 const GRADE_TESTS: Meaning = Meaning::new("run tests on the mutants", "grade", "--tests");
@@ -97,27 +100,41 @@ pub(crate) fn refuse_guessed_flag(program: &'static str) -> Result<(), Failure> 
     let Some(line) = Line::of_process(program) else {
         return Ok(());
     };
+    if line.words.iter().filter(|word| *word == "--spec").count() > 1 {
+        return Err(Failure::usage(
+            "`--spec` takes one file; to use several, put them into a folder as EXERCISE.json, and \
+             pass that folder with `--overlay`",
+        ));
+    }
     for flag in line.words.iter().take_while(|word| *word != "--") {
-        let mut corrected = line.clone();
-        let purpose = if let Some(meaning) = meaning_of_flag(line.verb, flag) {
-            corrected.verb = meaning.verb;
-            corrected.replace(flag, &[meaning.flag]);
-            meaning.purpose
-        } else {
-            corrected.replace(flag, &[]);
-            match flag.as_str() {
-                "--exercise" | "--package" | "-p" => "choose an exercise, just name it",
-                "--all" | "--workspace" => "choose all exercises, name none",
-                _ => continue,
-            }
-        };
-        return Err(Failure::usage(format!(
-            "`{}` has no option `{flag}`.{}",
-            line.verb,
-            corrected.suggest(purpose)
-        )));
+        if let Some(advice) = advice_on_flag(line.clone(), flag) {
+            let verb = line.verb;
+            return Err(Failure::usage(format!(
+                "`{verb}` has no option `{flag}`.{advice}"
+            )));
+        }
     }
     Ok(())
+}
+
+fn advice_on_flag(mut line: Line, flag: &str) -> Option<String> {
+    if let Some(meaning) = meaning_of_flag(line.verb, flag) {
+        line.verb = meaning.verb;
+        line.replace(flag, &[meaning.flag]);
+        return Some(line.suggest(meaning.purpose));
+    }
+    let (purpose, replacement): (&str, &[&str]) = match (line.verb, flag) {
+        (_, "--exercise" | "--package" | "-p") => ("choose an exercise, just name it", &[]),
+        (_, "--all" | "--workspace") => ("choose all exercises, name none", &[]),
+        ("grade", "--json") => ("get the report as JSON", &["--format", "json"]),
+        ("mutants", "--list") => ("run and list the mutants", &[]),
+        (_, "--pass-mark" | "--passing-score" | "--threshold") => {
+            return Some(HOW_TO_SET_THE_PASS_MARK.to_owned());
+        }
+        _ => return None,
+    };
+    line.replace(flag, replacement);
+    Some(line.suggest(purpose))
 }
 
 fn meaning_of_flag(verb: &str, flag: &str) -> Option<Meaning> {
@@ -168,10 +185,14 @@ fn suggestions(mut line: Line, unknown: &[&str], course: &Course) -> Option<Stri
     let mut suggestions = None;
     let mut first_submission: Option<&str> = None;
     for word in unknown {
+        if *word == "help" {
+            line.words = vec!["--help".to_owned()];
+            return Some(line.suggest("see the options"));
+        }
         if let Some(package) = exercise_at(word, course) {
             let is_named = line.words.iter().any(|other| other == package);
             line.replace(word, (!is_named).then_some(package).as_slice());
-            suggestions = Some(line.suggest("choose an exercise, use its name"));
+            suggestions = Some(line.suggest("run this command, name a whole exercise"));
             continue;
         }
 

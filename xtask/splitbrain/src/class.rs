@@ -108,7 +108,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     }
     let rules = &request.rules;
     let seed_notes = seeds.remember(&run, &course, &mut gradebook)?;
-    let (course, overlay_notes) = overlays
+    let (course, mut overlay_notes) = overlays
         .remember(&run, &mut gradebook)
         .map_err(overlay_failure)?;
     let all =
@@ -119,13 +119,15 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let current = without_leavers(&all, &leavers);
 
     // Print the summary, which covers only the students who are still enrolled.
-    let ineffective = classroom::ineffective_settings(&gradebook, rules, &course);
+    let mut ineffective =
+        classroom::ineffective_settings(&gradebook, rules, &course).map_err(Failure::setup)?;
+    ineffective.extend(overlay_notes.extract_if(.., |note| overlays.unapplied().contains(note)));
     output::print(&classroom::summary_with_settings(
         &run,
         &without_leavers(&standings, &leavers),
         &current,
         began.elapsed(),
-        ineffective.map_err(Failure::setup)?,
+        ineffective,
     ))?;
     output::print(&classroom::note_on_leavers(&gradebook).map_err(Failure::setup)?)?;
     for note in overlay_notes.iter().chain(&seed_notes) {

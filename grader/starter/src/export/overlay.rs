@@ -32,25 +32,30 @@ pub(super) fn recall(
         return Ok(course);
     }
     if let Some(folder) = &record.overlay {
-        course = course.with_overlay(&locate(workspace.join(folder), "--overlay")?)?;
+        let advice = "pass its new location with `--overlay`, or pass an empty folder to stop \
+                      using it";
+        course = course.with_overlay(&locate(workspace.join(folder), "the overlay", advice)?)?;
     }
     for (name, file) in &record.specs {
         if course.exercise_overlays().all(|(named, _)| named != name) {
-            let file = locate(workspace.join(file), &format!("{name} --spec"))?;
+            let advice = format!(
+                "put it back, or run `export {name} --to {} --spec FILE` with its new location",
+                workspace.display()
+            );
+            let file = locate(workspace.join(file), "a spec", &advice)?;
             course = course.with_overlay_for(name, &file, &file);
         }
     }
     Ok(course)
 }
 
-fn locate(path: PathBuf, flag: &str) -> Result<PathBuf, CourseError> {
+fn locate(path: PathBuf, what: &str, advice: &str) -> Result<PathBuf, CourseError> {
     path.canonicalize()
         .map_err(|error| CourseError::Unreadable {
             path,
             fault: format!(
-                "is the overlay of this workspace, but cannot be read ({error}), so nothing was \
-             changed; pass its new location with `{flag}`, or pass an empty folder to `--overlay` \
-             to stop using it"
+                "is {what} of this workspace, but cannot be read ({error}), so nothing was \
+                 changed; {advice}"
             ),
         })
 }

@@ -1,5 +1,6 @@
 //! Generates the parts of a handout that follow from the spec.
 
+use rules::catalogue::section_number;
 use rules::outline::{Placement, working_time};
 use rules::spec::{Credit, EssentialRule, Spec};
 use rules::text::fill;
@@ -11,14 +12,32 @@ const WIDTH: usize = 110;
 pub fn part(kind: &str, spec: &Spec, place: Option<&Placement>) -> Option<String> {
     match kind {
         "facts" => Some(match place {
-            Some(place) if place.part.is_some() => facts_in_a_part(spec, place),
-            _ => facts(spec),
+            Some(place) if place.part.is_some() => facts_in_a_part(spec, place) + &left_out(spec),
+            _ => facts(spec) + &left_out(spec),
         }),
         "points" => Some(points(spec)),
         "quiz" => Some(quiz(spec)),
         "recap" => Some(recap(spec)),
         _ => None,
     }
+}
+
+/// Returns a paragraph that names the criteria with 0 points, or nothing if there are none.
+fn left_out(spec: &Spec) -> String {
+    let criteria = spec.criteria.iter().filter(|row| row.points == 0);
+    let names: Vec<String> = criteria
+        .map(|row| format!("{} (section {})", row.name, section_number(&row.passage)))
+        .collect();
+    if names.is_empty() {
+        return String::new();
+    }
+    let text = format!(
+        "**Not graded in your class: {}.** Those tests do not count, even where this handout calls \
+         a rule essential. The lesson and the public tests still cover the whole exercise, and \
+         your code must keep the whole API.",
+        names.join(", ")
+    );
+    format!("\n\n{}", item("", &text))
 }
 
 /// The facts of an exercise that `spec/course.json` places in a part.

@@ -43,7 +43,11 @@ impl Provenance {
 
 fn mention(overlay: &Path) -> String {
     if overlay.is_file() {
-        format!(", the spec {}", overlay.display())
+        // Students read this, and need not see the instructor's folders.
+        format!(
+            ", the spec {}",
+            overlay.file_name().unwrap_or_default().display()
+        )
     } else {
         format!(", the tests and specs in {}", overlay.display())
     }

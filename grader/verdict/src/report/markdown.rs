@@ -4,6 +4,7 @@
 //! become markup, a link or a mention. All other text is escaped.
 
 use super::failures::{self, Reason, ShownFailures};
+use super::markup::code_span;
 use super::sanitize::{self, Limit};
 use super::terminal;
 use super::words::{self, Mark};
@@ -85,7 +86,9 @@ fn add_verdict(blocks: &mut Vec<String>, verdict: &Verdict) {
     blocks.push(line.trim_end().to_owned());
     let broken = words::broken_rules(verdict);
     if !broken.is_empty() {
-        let rules = broken.iter().map(|rule| format!("- ✗ **{}**", prose(rule)));
+        let rules = broken
+            .iter()
+            .map(|rule| format!("- ✗ **{}**", prose_with_code(rule)));
         let rules: Vec<String> = rules.collect();
         blocks.push(format!(
             "An essential rule is broken:\n\n{}",
@@ -141,11 +144,11 @@ fn add_loss<'a>(blocks: &mut Vec<String>, row: &'a Row, shown_failures: &mut Sho
     blocks.push(format!(
         "Handout, \"{}\": {}",
         prose(&row.passage),
-        prose(&row.expect)
+        prose_with_code(&row.expect)
     ));
     for reason in shown_failures.reasons(row) {
         match reason {
-            Reason::Remark(remark) => blocks.push(prose(&remark)),
+            Reason::Remark(remark) => blocks.push(prose_with_code(&remark)),
             Reason::Failed(group, limit) => add_failure(blocks, &group, limit),
         }
     }
@@ -186,8 +189,28 @@ fn add_failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
 /// Escapes `raw` as a single line of plain text, so that it cannot become markup, a link or a
 /// mention.
 fn prose(raw: &str) -> String {
+    escaped(&sanitize::line(raw))
+}
+
+/// Works like [`prose`], but keeps the spans in backticks as code.
+fn prose_with_code(raw: &str) -> String {
+    let line = sanitize::long_line(raw);
+    // Two adjacent spans would run together, and an escaped `@` is a span too.
+    if line.contains('@') || line.contains("``") {
+        return escaped(&line);
+    }
     let mut text = String::new();
-    for character in sanitize::line(raw).chars() {
+    let mut rest = line.as_str();
+    while let Some((before, code, after)) = code_span(rest) {
+        text += &format!("{}`{code}`", escaped(before));
+        rest = after;
+    }
+    text + &escaped(rest)
+}
+
+fn escaped(sanitized: &str) -> String {
+    let mut text = String::new();
+    for character in sanitized.chars() {
         match character {
             '&' => text.push_str("&amp;"),
             '<' => text.push_str("&lt;"),
@@ -232,7 +255,7 @@ fn longest_backtick_run(text: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::{code, fenced, prose};
+    use super::{code, fenced, prose, prose_with_code};
 
     #[track_caller]
     fn check(raw: &str, expect: &str) {
@@ -252,6 +275,15 @@ mod tests {
             "a plain sentence: 2 of 3 (so far).",
             "a plain sentence: 2 of 3 (so far).",
         );
+    }
+
+    #[test]
+    fn only_whole_spans_stay_code() {
+        assert_eq!(
+            prose_with_code("the `todo!()` `!"),
+            "the `todo!()` &#96;\\!"
+        );
+        assert_eq!(prose_with_code("@`<b>`"), "`@`&#96;&lt;b&gt;&#96;");
     }
 
     #[test]

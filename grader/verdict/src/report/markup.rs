@@ -23,6 +23,13 @@ pub(super) fn text(raw: &str) -> String {
     escaped(&sanitize::line(raw))
 }
 
+/// Splits `text` into the parts before, inside and after its first code span.
+pub(super) fn code_span(text: &str) -> Option<(&str, &str, &str)> {
+    let (before, rest) = text.split_once('`')?;
+    let (code, after) = rest.split_once('`')?;
+    (!code.is_empty() && !code.contains('\n')).then_some((before, code, after))
+}
+
 /// Adds a line of markup.
 macro_rules! add {
     ($page:ident, $($format:tt)*) => {{

@@ -21,6 +21,8 @@ fn a_guess_is_answered_with_the_right_command() {
         ("grade --weights=a.json", "grade --spec a.json"),
         ("grade -p quorum", "grade quorum"),
         ("verify crates/quorum", "verify quorum"),
+        ("grade --json", "grade --format json"),
+        ("grade help", "grade --help"),
         ("verify --all", "verify"),
         ("verify quorum cy.rs", "grade quorum --submission cy.rs"),
         ("verify quorum --spec a.json", "grade quorum --spec a.json"),

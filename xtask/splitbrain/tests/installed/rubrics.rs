@@ -37,7 +37,8 @@ fn the_gradebook_remembers_a_spec_for_its_exercise_only() {
     assert_eq!(school.points("all.csv"), ["ada 30", "ada 60"]);
 
     school.write("ours.json", "{}");
-    succeed(&school, "grade --class hw1", "has not been applied");
+    let output = succeed(&school, "grade --class hw1", "has not been applied");
+    assert!(output.contains("Needs your attention"), "{output}");
     std::fs::remove_file(school.path("ours.json")).unwrap();
     succeed(&school, "grade --class hw1 --csv all.csv", "copy");
     assert_eq!(school.points("all.csv"), ["ada 30", "ada 60"]);

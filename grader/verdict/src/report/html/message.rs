@@ -1,6 +1,6 @@
 //! Sets the plain text of a message as HTML, with its code in a fixed-width font.
 
-use crate::report::markup::{add, escaped};
+use crate::report::markup::{add, code_span, escaped};
 use crate::report::sanitize;
 
 /// The labels of the lines that compare a value with the expected one.
@@ -68,13 +68,6 @@ pub(super) fn with_code(text: &str) -> String {
         rest = after;
     }
     html + &escaped(rest)
-}
-
-/// Splits `text` into the parts before, inside and after its first code span.
-fn code_span(text: &str) -> Option<(&str, &str, &str)> {
-    let (before, rest) = text.split_once('`')?;
-    let (code, after) = rest.split_once('`')?;
-    (!code.is_empty() && !code.contains('\n')).then_some((before, code, after))
 }
 
 #[cfg(test)]
