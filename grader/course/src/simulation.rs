@@ -1,4 +1,4 @@
-//! Adds an exercise's simulation to its hidden tests, which use it as a module.
+//! Adds an exercise's simulation or public model to its hidden tests, which use it as a module.
 
 use std::path::Path;
 
@@ -8,21 +8,27 @@ use super::{CourseError, rust_files};
 
 /// The name of the simulation's folder inside an exercise.
 pub const FOLDER: &str = "simulation";
-/// The attribute with which `hidden/mod.rs` declares the simulation as a module.
-const MOUNT: &str = "#[path = \"../simulation/mod.rs\"]";
+/// The folders that `hidden/mod.rs` may declare with `#[path]`, each with its module's name.
+const SHARED: [(&str, &str); 2] = [(FOLDER, FOLDER), ("public/model", "model")];
 /// The paths that belong only to the simulation's program, and not to the module.
 const PROGRAM: [&str; 3] = ["main.rs", "play.rs", "play/"];
 
-/// Copies the simulation's files into `hidden` if the tests use them, so that the tests can be
+/// Copies the shared folders into `hidden` if the tests use them, so that the tests can be
 /// compiled outside the exercise's `folder`.
 pub(super) fn include(folder: &Path, hidden: &mut Files) -> Result<(), CourseError> {
-    let Some(root) = hidden.get_mut("mod.rs").filter(|root| root.contains(MOUNT)) else {
-        return Ok(());
-    };
-    *root = root.replace(MOUNT, "");
-    for (path, text) in rust_files(&folder.join(FOLDER))? {
-        if !PROGRAM.iter().any(|part| path.starts_with(part)) {
-            hidden.insert(format!("{FOLDER}/{path}"), text);
+    for (shared, module) in SHARED {
+        let mount = format!("#[path = \"../{shared}/mod.rs\"]");
+        let Some(root) = hidden
+            .get_mut("mod.rs")
+            .filter(|root| root.contains(&mount))
+        else {
+            continue;
+        };
+        *root = root.replace(&mount, "");
+        for (path, text) in rust_files(&folder.join(shared))? {
+            if !PROGRAM.iter().any(|part| path.starts_with(part)) {
+                hidden.insert(format!("{module}/{path}"), text);
+            }
         }
     }
     Ok(())
