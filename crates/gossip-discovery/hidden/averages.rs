@@ -7,10 +7,14 @@ use std::sync::Arc;
 
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, vec};
 use testbed::{check, check_eq};
+use tokio::sync::RwLock;
 
 use super::overlaps::{self, Demand};
 use super::poll::{now, try_to_finish};
+use super::rules::CALLS_RETURN;
 use crate::AggregateGossip;
+
+const SEQUENCES: u32 = 120;
 
 #[derive(Clone, Copy)]
 enum Call {
@@ -40,20 +44,30 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     vec(call, 1..15)
 }
 
+fn two_nodes(values: [f64; 2], weights: [f64; 2]) -> [AggregateGossip; 2] {
+    [
+        AggregateGossip::with_weight("a".into(), values[0], weights[0]),
+        AggregateGossip::with_weight("b".into(), values[1], weights[1]),
+    ]
+}
+
 #[test]
 fn averages_agree_with_the_reference_and_allow_tiny_weights() {
-    testbed::compare_sides!("averages", 120, calls, Nodes::default());
+    testbed::compare_sides!("averages", SEQUENCES, calls, Nodes::default());
+    a_tiny_weight_does_not_count_as_zero();
+}
+
+fn a_tiny_weight_does_not_count_as_zero() {
     let tiny = 0.5_f64.powi(100);
-    let [a, b] = [("a", 1.0, 2.0), ("b", 5.0, 0.0)].map(|(id, value, weight)| {
-        AggregateGossip::with_weight(id.into(), value * tiny, weight * tiny)
-    });
+    let [a, b] = two_nodes([tiny, 5.0 * tiny], [2.0 * tiny, 0.0]);
     now(a.exchange(&b));
     check_eq(
-        "`cluster_average` after an exchange of the values 1 and 5 with the weights 2 and 0, all times 2^-100",
+        "`cluster_average` after an exchange of the values 1 and 5 with the weights 2 and 0, all \
+         times 2^-100",
         now(b.cluster_average()),
         3.0,
-        "An exchange averages the two estimates and the two weights. `cluster_average` is the estimate divided \
-         by the weight, however small the weight is. (1.6)",
+        "An exchange averages the two estimates and the two weights. `cluster_average` is the \
+         estimate divided by the weight, however small the weight is. (1.6)",
     );
 }
 
@@ -65,40 +79,43 @@ fn the_mean_of_the_largest_numbers_is_finite() {
         ([-max, max / 2.0], [1.0, 1.0], [-0.25 * max, 1.0]),
         ([2.0, 4.0], [max, max / 2.0], [3.0, 0.75 * max]),
     ] {
-        let [a, b] =
-            [0, 1].map(|at| AggregateGossip::with_weight(at.to_string(), values[at], weights[at]));
+        let [a, b] = two_nodes(values, weights);
         now(a.exchange(&b));
+
         for node in [a, b] {
-            let found = [*now(node.estimate.read()), *now(node.weight.read())];
+            let actual = [*now(node.estimate.read()), *now(node.weight.read())];
             check(
-                (0..2).all(|at| (found[at] / means[at] - 1.0).abs() < 1e-9),
+                actual
+                    .iter()
+                    .zip(means)
+                    .all(|(number, mean)| (number / mean - 1.0).abs() < 1e-9),
                 &format!(
-                    "estimate and weight after an exchange of the estimates {values:?} with the weights {weights:?}"
+                    "estimate and weight after an exchange of the estimates {values:?} with the \
+                     weights {weights:?}"
                 ),
-                &found,
+                &actual,
                 &format!(
-                    "{means:?}, because the mean of two finite numbers is finite, even if their sum overflows (1.6)"
+                    "{means:?}, because the mean of two finite numbers is finite, even if their \
+                     sum overflows (1.6)"
                 ),
             );
         }
     }
 }
 
-/// Two nodes, and a lock that another call holds while they begin an exchange.
-fn with_each_lock(mut check: impl FnMut(&[AggregateGossip; 2], Box<dyn Any + '_>)) {
-    for held in 0..8 {
-        let nodes = [("a", 10.0, 1.0), ("b", 20.0, 0.0)];
-        let start = |(id, value, weight): (&str, _, _)| {
-            AggregateGossip::with_weight(id.into(), value, weight)
-        };
-        let nodes = nodes.map(start);
-        let [one, other] = &nodes;
-        let numbers = [&one.estimate, &one.weight, &other.estimate, &other.weight];
-        let number = Arc::clone(numbers[held / 2]);
-        if held % 2 == 0 {
-            check(&nodes, Box::new(now(number.read_owned())));
-        } else {
-            check(&nodes, Box::new(now(number.write_owned())));
+/// Runs `scenario` once for each way to hold an estimate or a weight of two nodes. The scenario
+/// gets new nodes, and the guard of the lock that is held.
+fn with_each_lock(scenario: impl Fn(&[AggregateGossip; 2], Box<dyn Any>)) {
+    for index in 0..4 {
+        for is_exclusive in [false, true] {
+            let nodes = two_nodes([10.0, 20.0], [1.0, 0.0]);
+            let [a, b] = &nodes;
+            let lock = Arc::clone([&a.estimate, &a.weight, &b.estimate, &b.weight][index]);
+            if is_exclusive {
+                scenario(&nodes, Box::new(now(lock.write_owned())));
+            } else {
+                scenario(&nodes, Box::new(now(lock.read_owned())));
+            }
         }
     }
 }
@@ -111,8 +128,7 @@ fn no_exchange_changes_the_sum() {
         ([-3.0, 1e12], [0.0, 0.0]),
         ([0.0, 0.1], [0.25, 3.0]),
     ] {
-        let [a, b] =
-            [0, 1].map(|at| AggregateGossip::with_weight(at.to_string(), values[at], weights[at]));
+        let [a, b] = two_nodes(values, weights);
         now(a.exchange(&b));
         let sum = *now(a.estimate.read()) + *now(b.estimate.read());
         let action = format!(
@@ -125,18 +141,19 @@ fn no_exchange_changes_the_sum() {
             "the same sum as before the exchange (1.6)",
         );
     }
-    with_each_lock(|nodes, lock| {
+    with_each_lock(|nodes, guard| {
         let [one, other] = nodes;
-        let given_up = try_to_finish(&mut pin!(one.exchange(other))).is_none();
-        drop(lock);
+        let was_dropped = try_to_finish(&mut pin!(one.exchange(other))).is_none();
+        drop(guard);
         let estimates = || nodes.each_ref().map(|node| *now(node.estimate.read()));
         let rule = "An exchange gives both nodes the mean of their two estimates. (1.6)";
-        let action = "the estimates of two nodes that started with 10 and 20, after an exchange that the caller dropped early";
-        let found = estimates();
+        let action = "the estimates of two nodes that started with 10 and 20, after an exchange \
+                      that the caller dropped early";
+        let actual = estimates();
         check(
-            !given_up || found.iter().sum::<f64>() == 30.0,
+            !was_dropped || actual.iter().sum::<f64>() == 30.0,
             action,
-            &found,
+            &actual,
             "a sum of 30, because an exchange must change both nodes or neither (1.6)",
         );
         now(other.exchange(one));
@@ -153,17 +170,19 @@ fn no_exchange_changes_the_sum() {
 
 #[test]
 fn an_exchange_that_was_given_up_changes_nothing() {
-    with_each_lock(|[one, other], lock| {
-        let given_up = try_to_finish(&mut pin!(one.exchange(other))).is_none();
-        drop(lock);
+    with_each_lock(|[one, other], guard| {
+        let was_dropped = try_to_finish(&mut pin!(one.exchange(other))).is_none();
+        drop(guard);
+
         let numbers = [&one.estimate, &one.weight, &other.estimate, &other.weight];
         let numbers = numbers.map(|number| *now(number.read()));
         check(
-            numbers == [15.0, 0.5, 15.0, 0.5] || given_up && numbers == [10.0, 1.0, 20.0, 0.0],
-            "the estimates and weights of two nodes, at first [10, 1, 20, 0], after an exchange that was dropped \
-             while it waited for a lock",
+            numbers == [15.0, 0.5, 15.0, 0.5] || was_dropped && numbers == [10.0, 1.0, 20.0, 0.0],
+            "the estimates and weights of two nodes, at first [10, 1, 20, 0], after an exchange \
+             that was dropped while it waited for a lock",
             &numbers,
-            "the original numbers or [15, 0.5, 15, 0.5], because an exchange must change all four numbers or none (1.6)",
+            "the original numbers or [15, 0.5, 15, 0.5], because an exchange must change all four \
+             numbers or none (1.6)",
         );
     });
 }
@@ -171,57 +190,56 @@ fn an_exchange_that_was_given_up_changes_nothing() {
 #[test]
 fn exchanges_that_cross_end() {
     overlaps::of_averages(Demand::End);
-    with_each_lock(|[one, other], lock| {
+    with_each_lock(|[one, other], guard| {
         let mut calls = pin!(async { tokio::join!(one.exchange(other), other.exchange(one)) });
-        let ended = try_to_finish(&mut calls).is_some();
-        drop(lock);
-        let ended = ended || try_to_finish(&mut calls).is_some();
-        let action = "whether both calls return when two nodes start an exchange with each other at the same time";
-        check_eq(
-            &testbed::no_progress(action),
-            ended,
-            true,
-            "Every call must return, even if it overlaps with other calls. This includes two nodes that call \
-             each other at the same time, and a node that calls itself. (1.5)",
-        );
-        let ended = try_to_finish(&mut pin!(one.exchange(one))).is_some();
+        let returned = try_to_finish(&mut calls).is_some();
+        drop(guard);
+        let returned = returned || try_to_finish(&mut calls).is_some();
+        let action = "whether both calls return when two nodes start an exchange with each other \
+                      at the same time";
+        check_eq(&testbed::no_progress(action), returned, true, CALLS_RETURN);
+
+        let returned = try_to_finish(&mut pin!(one.exchange(one))).is_some();
         let action = "whether an exchange of a node with itself returns";
-        check_eq(
-            &testbed::no_progress(action),
-            ended,
-            true,
-            "Every call must return, even if it overlaps with other calls. This includes two nodes that call \
-             each other at the same time, and a node that calls itself. (1.5)",
-        );
+        check_eq(&testbed::no_progress(action), returned, true, CALLS_RETURN);
     });
 }
 
 #[test]
 fn an_average_is_of_one_moment() {
-    for held in 0..2 {
-        let node = AggregateGossip::with_weight("a".into(), 20.0, 2.0);
-        let numbers = [&node.estimate, &node.weight];
-        let mut lock = now(numbers[held].write());
-        let mut average = pin!(node.cluster_average());
-        try_to_finish(&mut average);
-        // An exchange would change both numbers now, unless the call keeps it out: by the lock of the other
-        // number, by that of `local_value`, or by one lock for all nodes.
-        let [b, c] = ["b", "c"].map(|id| AggregateGossip::new(id.into(), 1.0));
-        if try_to_finish(&mut pin!(b.exchange(&c))).is_some()
-            && node.local_value.try_write().is_ok()
-            && let Ok(mut other) = numbers[1 - held].try_write()
-        {
-            (*lock, *other) = if held == 0 { (90.0, 3.0) } else { (3.0, 90.0) };
-        }
-        drop(lock);
-        let found = try_to_finish(&mut average);
-        let expected = "10 or 30, because the estimate (which changes from 20 to 90) and the weight (from 2 to 3) must be \
-             read at the same moment (1.6)";
-        check(
-            matches!(found, Some(10.0 | 30.0)),
-            "`cluster_average` during an exchange",
-            &found,
-            expected,
-        );
+    let node = AggregateGossip::with_weight("a".into(), 20.0, 2.0);
+    check_average_during_update(&node, [(&node.estimate, 90.0), (&node.weight, 3.0)]);
+
+    let node = AggregateGossip::with_weight("a".into(), 20.0, 2.0);
+    check_average_during_update(&node, [(&node.weight, 3.0), (&node.estimate, 90.0)]);
+}
+
+/// Imitates an exchange that writes a new value to each of two locks. It already holds the first
+/// lock when `cluster_average` is called.
+fn check_average_during_update(node: &AggregateGossip, writes: [(&RwLock<f64>, f64); 2]) {
+    let [(first_lock, first_value), (second_lock, second_value)] = writes;
+    let mut first = now(first_lock.write());
+    let mut average = pin!(node.cluster_average());
+    try_to_finish(&mut average);
+
+    // A solution may keep exchanges out with one lock for all nodes, with the lock of
+    // `local_value`, or with that of the second number. In those cases, nothing is written.
+    let [b, c] = ["b", "c"].map(|id| AggregateGossip::new(id.into(), 1.0));
+    if try_to_finish(&mut pin!(b.exchange(&c))).is_some()
+        && node.local_value.try_write().is_ok()
+        && let Ok(mut second) = second_lock.try_write()
+    {
+        *first = first_value;
+        *second = second_value;
     }
+    drop(first);
+
+    let actual = try_to_finish(&mut average);
+    check(
+        matches!(actual, Some(10.0 | 30.0)),
+        "`cluster_average` during an exchange",
+        &actual,
+        "10 or 30, because the estimate (which changes from 20 to 90) and the weight (from 2 to \
+         3) must be read at the same moment (1.6)",
+    );
 }

@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Performs the calls of `averages.rs`. This file is included twice: `api` is the reference in one
+// copy, and the submission in the other.
 
 use testbed::{Side, View};
 
@@ -6,7 +7,28 @@ use super::super::poll::now;
 use super::Call;
 use api::AggregateGossip;
 
-/// Two nodes with weight 1, and two without weight.
+const ESTIMATE: &str = "An exchange gives both nodes the mean of their estimates. `set_value` \
+                        adds the difference between the new and the old value to the estimate. \
+                        (1.6)";
+const WEIGHT: &str = "An exchange gives both nodes the mean of their weights, and nothing else \
+                      changes a weight. (1.6)";
+const LOCAL_VALUE: &str = "`local_value` holds the node's initial value until `set_value` \
+                           replaces it. An exchange does not change it. (1.6)";
+const AVERAGE: &str =
+    "`cluster_average` is the estimate divided by the weight, or 0 if the weight is 0. (1.6)";
+
+/// Allows for solutions that round differently.
+const TOLERANCE: f64 = 1e-6;
+
+/// How a failure message describes the initial state of each node.
+const INITIAL_STATES: [&str; 4] = [
+    "10, weight 1",
+    "20, weight 1",
+    "30, weight 0",
+    "-40, weight 0",
+];
+
+/// Two nodes with weight 1, and two with weight 0.
 pub struct Nodes([AggregateGossip; 4]);
 
 impl Default for Nodes {
@@ -22,38 +44,21 @@ impl Default for Nodes {
 
 impl Side<Call> for Nodes {
     fn apply(&mut self, call: &Call, view: &mut View) {
+        let Self(nodes) = self;
         match *call {
-            Call::Exchange { node, with } => now(self.0[node].exchange(&self.0[with])),
-            Call::SetValue { node, value } => now(self.0[node].set_value(value.into())),
+            Call::Exchange { node, with } => now(nodes[node].exchange(&nodes[with])),
+            Call::SetValue { node, value } => now(nodes[node].set_value(value.into())),
         }
-        let starts = [
-            "10, weight 1",
-            "20, weight 1",
-            "30, weight 0",
-            "-40, weight 0",
-        ];
-        for (node, start) in self.0.iter().zip(starts) {
-            let mut near = |name: &str, value: f64, rule| {
-                view.near(
-                    format!("{name} of node {} (at first {start})", node.node_id),
-                    value,
-                    1e-6,
-                    rule,
-                );
+
+        for (node, initial) in nodes.iter().zip(INITIAL_STATES) {
+            let mut observe = |name: &str, value: f64, rule| {
+                let name = format!("`{name}` of node {} (at first {initial})", node.node_id);
+                view.near(name, value, TOLERANCE, rule);
             };
-            let rule = "An exchange gives both nodes the mean of their estimates. `set_value` adds the difference \
-                 between the new and the old value to the estimate. (1.6)";
-            near("`estimate`", *now(node.estimate.read()), rule);
-            near(
-                "`weight`",
-                *now(node.weight.read()),
-                "An exchange gives both nodes the mean of their weights, and nothing else changes a weight. (1.6)",
-            );
-            let rule = "`local_value` holds the node's initial value until `set_value` replaces it. An exchange does \
-                 not change it. (1.6)";
-            near("`local_value`", *now(node.local_value.read()), rule);
-            let rule = "`cluster_average` is the estimate divided by the weight, or 0 if the weight is 0. (1.6)";
-            near("`cluster_average`", now(node.cluster_average()), rule);
+            observe("estimate", *now(node.estimate.read()), ESTIMATE);
+            observe("weight", *now(node.weight.read()), WEIGHT);
+            observe("local_value", *now(node.local_value.read()), LOCAL_VALUE);
+            observe("cluster_average", now(node.cluster_average()), AVERAGE);
         }
     }
 }

@@ -1,16 +1,26 @@
-//! Three nodes that publish keys: the same calls on the reference and on the submission.
+//! Random calls on three nodes that publish keys, for comparisons with the reference.
 
 use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 use super::explore::ALL;
-use super::poll::now;
-use crate::ChitchatCluster;
 
 const SEQUENCES: u32 = 120;
 const NAMES: [&str; 3] = ["a", "b", "c"];
 
+/// Keys that a solution might wrongly treat as equal, or as missing.
+const KEYS: [&str; 3] = ["x", "X", ""];
+/// Times are multiples of this unit, so that most of them do not fit in 32 bits.
+const TIME_UNIT: u64 = 1 << 31;
+
+#[derive(Clone, Copy)]
+pub(super) enum Workload {
+    WithoutDeletions,
+    WithDeletions,
+}
+
+/// One step of a comparison. Nodes are indices into `NAMES`.
 #[derive(Clone, Copy)]
 pub(super) enum Call {
     Set {
@@ -26,18 +36,18 @@ pub(super) enum Call {
         node: usize,
         before: u64,
     },
-    /// With a greater generation.
+    /// The node restarts with an empty memory and a greater generation.
     Restart {
         node: usize,
     },
-    /// Only what is about one node.
+    /// Node `from` sends node `to` a delta with up to `most` changes of the owner `about`.
     Send {
         from: usize,
         to: usize,
         about: usize,
         most: usize,
     },
-    /// The delta that was sent as this one, from 0 on.
+    /// An earlier delta arrives again. Deltas are numbered from 0.
     DeliverAgain {
         nth: usize,
     },
@@ -45,7 +55,8 @@ pub(super) enum Call {
         from: usize,
         to: usize,
     },
-    /// All nodes ask node a until they lack nothing. Then its deleted keys are checked, or its present ones.
+    /// Both copies catch up with node a. They must then lack its deleted keys if `checks_deleted`
+    /// is set, and otherwise have its current ones.
     CatchUp {
         checks_deleted: bool,
     },
@@ -87,14 +98,43 @@ impl fmt::Debug for Call {
 
 testbed::sides!(pub(super) "cluster_side.rs");
 
-/// Random calls. Node a has most of the changes, so that there is more to say about one node.
-fn calls(deletes: bool) -> BoxedStrategy<Vec<Call>> {
+fn calls(workload: Workload) -> BoxedStrategy<Vec<Call>> {
+    let opening_length = select(match workload {
+        Workload::WithoutDeletions => vec![0, 4],
+        Workload::WithDeletions => vec![0, 5, 6, 7, 7, 9],
+    });
+    (opening_length, vec(call(workload), 1..24))
+        .prop_map(|(length, calls)| with_times([&opening()[..length], &calls].concat()))
+}
+
+/// Random calls rarely get as far as a purge, so each run begins with a prefix of these calls.
+fn opening() -> [Call; 9] {
+    let set = |key| Call::Set { node: 0, key };
+    [
+        set("x"),
+        set("X"),
+        set(""),
+        Call::Merge { from: 0, to: 1 },
+        Call::Delete {
+            node: 0,
+            key: "X",
+            now: 0,
+        },
+        Call::Purge { node: 0, before: 0 },
+        Call::Merge { from: 0, to: 2 },
+        Call::Restart { node: 0 },
+        set("X"),
+    ]
+}
+
+fn call(workload: Workload) -> BoxedStrategy<Call> {
+    // Most changes happen at node a, so that they affect each other.
     let node = || select(vec![0, 0, 0, 1, 2]);
     let pair = || (0..3_usize, 1..3_usize).prop_map(|(from, by)| (from, (from + by) % 3));
-    let key = || select(vec!["x", "X", ""]);
+    let key = || select(KEYS.to_vec());
+
     let set = (node(), key()).prop_map(|(node, key)| Call::Set { node, key });
     let delete = (node(), key()).prop_map(|(node, key)| Call::Delete { node, key, now: 0 });
-    // Until the calls have their times, this is how many of the last ones keep their tombstones.
     let purge = (node(), 0..4_u64).prop_map(|(node, before)| Call::Purge { node, before });
     let send = (pair(), node(), select(vec![1, 2, ALL, ALL]));
     let send = send.prop_map(|((from, to), about, most)| Call::Send {
@@ -104,8 +144,12 @@ fn calls(deletes: bool) -> BoxedStrategy<Vec<Call>> {
         most,
     });
     let merge = pair().prop_map(|(from, to)| Call::Merge { from, to });
-    let (deletions, restarts) = if deletes { (3, 1) } else { (0, 2) };
-    let call = prop_oneof![
+
+    let (deletions, restarts) = match workload {
+        Workload::WithoutDeletions => (0, 2),
+        Workload::WithDeletions => (3, 1),
+    };
+    prop_oneof![
         4 => set,
         deletions => delete,
         deletions => purge,
@@ -113,40 +157,17 @@ fn calls(deletes: bool) -> BoxedStrategy<Vec<Call>> {
         8 => send,
         3 => (0..9_usize).prop_map(|nth| Call::DeliverAgain { nth }),
         2 => merge,
-    ];
-    // Random calls rarely get as far as a purge, so a run begins with some of these.
-    let [x, y, z] = ["x", "X", ""].map(|key| Call::Set { node: 0, key });
-    let [b, c] = [1, 2].map(|to| Call::Merge { from: 0, to });
-    let opening = [
-        x,
-        y,
-        z,
-        b,
-        Call::Delete {
-            node: 0,
-            key: "X",
-            now: 0,
-        },
-        Call::Purge { node: 0, before: 0 },
-        c,
-        Call::Restart { node: 0 },
-        y,
-    ];
-    let length = select(if deletes {
-        vec![0, 5, 6, 7, 7, 9]
-    } else {
-        vec![0, 4]
-    });
-    (length, vec(call, 1..24))
-        .prop_map(move |(length, calls)| with_times([&opening[..length], &calls].concat()))
+    ]
 }
 
-/// The time begins at 0, and grows with every second call.
+/// Fills in the times, from a clock that ticks at every second call. The generated `before` of a
+/// purge says for how many ticks tombstones are kept, and becomes an absolute time here.
 fn with_times(mut calls: Vec<Call>) -> Vec<Call> {
-    for (time, call) in (1_u64..).zip(&mut calls) {
+    for (number, call) in (1_u64..).zip(&mut calls) {
+        let tick = number / 2;
         match call {
-            Call::Delete { now, .. } => *now = (time / 2) << 31,
-            Call::Purge { before, .. } => *before = (time / 2 + 1).saturating_sub(*before) << 31,
+            Call::Delete { now, .. } => *now = tick * TIME_UNIT,
+            Call::Purge { before, .. } => *before = (tick + 1).saturating_sub(*before) * TIME_UNIT,
             _ => {}
         }
     }
@@ -154,26 +175,16 @@ fn with_times(mut calls: Vec<Call>) -> Vec<Call> {
 }
 
 #[track_caller]
-pub(super) fn agree(test: &str, deletes: bool) {
-    testbed::compare_sides!(test, SEQUENCES, move || calls(deletes), Nodes::default());
+pub(super) fn compare_with_reference(test: &str, workload: Workload) {
+    testbed::compare_sides!(test, SEQUENCES, move || calls(workload), Nodes::default());
 }
 
 /// Checks only that the copies end with the owner's keys, or without those that it has deleted.
 #[track_caller]
 pub(super) fn copies_catch_up(test: &str, checks_deleted: bool) {
     let calls = move || {
-        calls(true).prop_map(move |calls| [calls, vec![Call::CatchUp { checks_deleted }]].concat())
+        calls(Workload::WithDeletions)
+            .prop_map(move |calls| [calls, vec![Call::CatchUp { checks_deleted }]].concat())
     };
     testbed::compare_bounds!(test, SEQUENCES, calls, Nodes::without_states());
-}
-
-/// Asks until an answer brings nothing new.
-pub(super) fn catch_up(copy: &ChitchatCluster, from: &ChitchatCluster, most: usize) {
-    for _ in 0..200 {
-        let digest = now(copy.digest());
-        now(copy.apply(now(from.delta(&digest, most))));
-        if now(copy.digest()) == digest {
-            return;
-        }
-    }
 }

@@ -1,48 +1,49 @@
-//! The search for a copy with wrong keys, and the picture of the steps that lead there.
+//! Runs the search of `explore`, and reports a failure with a space-time diagram.
 
 use testbed::Recording;
 
 use super::explore::{Copies, Event, Keys, Move, NODES, OWNER};
 use crate::Delta;
 
-/// Fails if some order of deltas and of the owner's `history` leaves a copy for which `is_wrong` holds. Returns how
-/// many states it has visited, `most` at the most.
+/// Fails if some order of deltas and of the owner's `history` leaves a copy with wrong keys, as
+/// judged by `is_wrong(owner, copy)`. Returns the number of states that it has visited.
 #[track_caller]
 pub(super) fn check_every_order(
     history: &'static [Event],
-    most: usize,
+    max_states: usize,
     is_wrong: fn(&Keys, &Keys) -> bool,
     rule: &str,
 ) -> usize {
     let (mut copies, start) = Copies::new(history);
-    let covered = testbed::try_every_state_with_labels(start, most, |state, steps| {
+    let covered = testbed::try_every_state_with_labels(start, max_states, |state, steps| {
         copies.check(state, is_wrong, rule)?;
         copies.next(state, steps);
         Ok(())
     });
+
     match covered {
         Ok(covered) => {
             println!("{history:?}: {covered}");
             covered.states
         }
-        Err(mut way) => {
-            way.steps.extend(copies.failed);
-            let picture = picture(&copies, &way.steps);
+        Err(mut failure) => {
+            failure.steps.extend(copies.failed);
+            let picture = picture(&copies, &failure.steps);
             panic!(
                 "{} This is the shortest run that shows it.\n{picture}",
-                way.message
+                failure.message
             );
         }
     }
 }
 
-/// The last move is the one that shows the mistake.
+/// Draws the moves, and marks the last delivery, which shows the mistake.
 fn picture(copies: &Copies, moves: &[Move]) -> Recording {
     let mut run = Recording::default();
     for (node, name) in (0..).zip(NODES) {
         run.name(node, name);
     }
-    let keys = |state| {
+    let describe_state = |state| {
         let keys = copies.keys(state);
         let pairs: Vec<String> = keys
             .iter()
@@ -50,12 +51,13 @@ fn picture(copies: &Copies, moves: &[Move]) -> Recording {
             .collect();
         format!("[{}] v{}", pairs.join(" "), copies.version(state))
     };
-    let mut last = OWNER;
+
+    let mut last_receiver = OWNER;
     for &step in moves {
         match step {
             Move::Owner(event, state) => {
-                run.step(OWNER as _, cause(event));
-                run.set_state(OWNER as _, keys(state));
+                run.step(OWNER as _, describe_event(event));
+                run.set_state(OWNER as _, describe_state(state));
             }
             Move::Restart(node) => {
                 run.step(node as _, "a restart");
@@ -68,24 +70,24 @@ fn picture(copies: &Copies, moves: &[Move]) -> Recording {
                 is_sent_now,
                 after,
             } => {
-                let text = label(copies.delta(delta));
+                let text = describe_delta(copies.delta(delta));
                 if is_sent_now {
                     run.step(from as _, format!("asked by {}", NODES[to]));
                     run.send(from as _, &text);
                 }
                 if let Some(state) = after {
                     run.receive(to as _, from as _, text);
-                    run.set_state(to as _, keys(state));
-                    last = to;
+                    run.set_state(to as _, describe_state(state));
+                    last_receiver = to;
                 }
             }
         }
     }
-    run.mark(last as _);
+    run.mark(last_receiver as _);
     run
 }
 
-fn cause(event: Event) -> String {
+fn describe_event(event: Event) -> String {
     match event {
         Event::Set(key) => format!("set {key}"),
         Event::Delete(key) => format!("delete {key}"),
@@ -94,7 +96,7 @@ fn cause(event: Event) -> String {
     }
 }
 
-fn label(delta: &Delta) -> String {
+fn describe_delta(delta: &Delta) -> String {
     let Some(delta) = delta.first() else {
         return "no changes".to_owned();
     };

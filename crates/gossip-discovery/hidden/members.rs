@@ -1,4 +1,4 @@
-//! Three nodes that gossip about members: the same calls on the reference and on the submission.
+//! Random calls on three nodes that gossip about members, for comparisons with the reference.
 
 use std::fmt;
 
@@ -8,13 +8,23 @@ const SEQUENCES: u32 = 140;
 /// Each node is named after its mode.
 const NAMES: [&str; 3] = ["push", "pull", "push_pull"];
 
+/// How much of the protocol a comparison covers.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Scope {
+    /// Nodes only exchange records.
+    Records,
+    /// Rounds pass too, and each member's `state` is compared.
+    FailureDetection,
+}
+
+/// One step of a comparison. Nodes are indices into `NAMES`.
 #[derive(Clone, Copy)]
 pub(super) enum Call {
     Announce {
         node: usize,
         port: u8,
     },
-    /// With a greater generation.
+    /// The node restarts with an empty memory and a greater generation.
     Restart {
         node: usize,
     },
@@ -24,7 +34,7 @@ pub(super) enum Call {
         to: usize,
         answer_is_lost: bool,
     },
-    /// The message that was sent as this one, from 0 on.
+    /// An earlier message arrives again. Messages are numbered from 0.
     DeliverAgain {
         nth: usize,
     },
@@ -32,7 +42,7 @@ pub(super) enum Call {
         node: usize,
         with: usize,
     },
-    /// Rounds whose messages are lost.
+    /// The node runs `count` rounds, all of whose messages are lost.
     Rounds {
         node: usize,
         count: u8,
@@ -45,7 +55,8 @@ impl fmt::Debug for Call {
             Call::Announce { node, port } => {
                 write!(
                     f,
-                    "node {} announces 10.0.0.1:{port}, and adds the port to its metadata (0 clears them)",
+                    "node {} announces 10.0.0.1:{port}, and adds the port to its metadata (0 \
+                     clears them)",
                     NAMES[node]
                 )
             }
@@ -83,8 +94,7 @@ impl fmt::Debug for Call {
 
 testbed::sides!(pub(super) "members_side.rs");
 
-/// Random calls. With `rounds`, there are enough of them for members to become suspect, and dead.
-fn calls(rounds: bool) -> BoxedStrategy<Vec<Call>> {
+fn calls(scope: Scope) -> BoxedStrategy<Vec<Call>> {
     let pair = || (0..3_usize, 1..3_usize).prop_map(|(from, by)| (from, (from + by) % 3));
     let exchange =
         (pair(), select(vec![false, false, true])).prop_map(|((from, to), answer_is_lost)| {
@@ -95,20 +105,31 @@ fn calls(rounds: bool) -> BoxedStrategy<Vec<Call>> {
             }
         });
     let converge = pair().prop_map(|(node, with)| Call::CheckConvergence { node, with });
-    let lost = (0..3_usize, select(vec![1, 9, 10, 20]));
+    // These counts add up to the limits for `Suspect` and `Dead`, or to one round less.
+    let rounds = (0..3_usize, select(vec![1, 9, 10, 20]));
+    let rounds_weight = match scope {
+        Scope::Records => 0,
+        Scope::FailureDetection => 4,
+    };
+
     let call = prop_oneof![
         3 => (0..3_usize, 0..3_u8).prop_map(|(node, port)| Call::Announce { node, port }),
         1 => (0..3_usize).prop_map(|node| Call::Restart { node }),
         6 => exchange,
         1 => (0..9_usize).prop_map(|nth| Call::DeliverAgain { nth }),
         2 => converge,
-        if rounds { 4 } else { 0 } => lost.prop_map(|(node, count)| Call::Rounds { node, count }),
+        rounds_weight => rounds.prop_map(|(node, count)| Call::Rounds { node, count }),
     ];
     vec(call, 1..25)
 }
 
-/// With `states`, what the nodes think of each other is compared as well.
 #[track_caller]
-pub(super) fn agree(test: &str, states: bool) {
-    testbed::compare_sides!(test, SEQUENCES, move || calls(states), Nodes::new(states));
+pub(super) fn compare_with_reference(test: &str, scope: Scope) {
+    let shows_states = scope == Scope::FailureDetection;
+    testbed::compare_sides!(
+        test,
+        SEQUENCES,
+        move || calls(scope),
+        Nodes::new(shows_states)
+    );
 }

@@ -2,7 +2,7 @@
 
 use testbed::check_eq;
 
-use super::clusters::catch_up;
+use super::key_nodes::catch_up;
 use super::poll::{call, now, overlap};
 use crate::{AggregateGossip, ChitchatCluster, Digest, GossipMessage, GossipMode, GossipProtocol};
 
@@ -20,8 +20,8 @@ impl Demand {
                 &testbed::no_progress(format!("whether {calls} all return")),
                 *have_ended,
                 true,
-                "Every call must return, even if it overlaps with other calls. This includes two nodes that call \
-                 each other at the same time, and a node that calls itself. (1.5)",
+                "Every call must return, even if it overlaps with other calls. This includes two \
+                 nodes that call each other at the same time, and a node that calls itself. (1.5)",
             );
         }
         self == Self::Result && *have_ended
@@ -65,8 +65,9 @@ pub(super) fn of_averages(demand: Demand) {
                 &format!("the sum of the estimates 16, 32 and 80 after {}", ran.0),
                 sum,
                 expected,
-                "Exchanges must not change the sum of all estimates, even if they overlap. Only `set_value` \
-                 changes it, by the difference between the new and the old value. (1.6)",
+                "Exchanges must not change the sum of all estimates, even if they overlap. Only \
+                 `set_value` changes it, by the difference between the new and the old value. \
+                 (1.6)",
             );
         }
     }
@@ -110,8 +111,8 @@ pub(super) fn of_keys(demand: Demand) {
                 &format!("whether a copy gets x and y after {} at the owner", ran.0),
                 [has("x"), has("y")],
                 [pair.contains(&0), true],
-                "A copy must not skip any change. Once it has caught up, it must have all of the owner's keys \
-                 and values. (1.3)",
+                "A copy must not skip any change. Once it has caught up, it must have all of the \
+                 owner's keys and values. (1.3)",
             );
         }
     }
@@ -160,13 +161,14 @@ pub(super) fn of_members(demand: Demand) {
             ];
             check_eq(
                 &format!(
-                    "the node's own heartbeat (at first 1) and its record of b's heartbeat after {}",
+                    "the node's own heartbeat (at first 1) and its record of b's heartbeat after \
+                     {}",
                     ran.0
                 ),
                 found,
                 expected,
-                "Even if calls overlap, every `announce` and every round must raise the heartbeat by 1, and a \
-                 node must keep the newest record of each member. (1.5, 1.7)",
+                "Even if calls overlap, every `announce` and every round must raise the heartbeat \
+                 by 1, and a node must keep the newest record of each member. (1.5, 1.7)",
             );
         }
     }

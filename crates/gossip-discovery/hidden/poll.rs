@@ -1,9 +1,12 @@
-//! Futures without a runtime: a test says when they continue.
+//! Polls futures without a runtime, so that a test decides when each one continues.
 
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll, Waker};
 
-/// The result of a future. Nothing else runs, so it has nothing to wait for.
+/// A call may yield a few times. If it is still pending after this many polls, it is blocked.
+const MAX_POLLS: usize = 100;
+
+/// Runs a call that overlaps with no other, and fails the test if the call blocks.
 pub(super) fn now<T>(future: impl Future<Output = T>) -> T {
     let Some(result) = try_to_finish(&mut pin!(future)) else {
         let message = "the last call has not returned, although no other call is running";
@@ -12,10 +15,10 @@ pub(super) fn now<T>(future: impl Future<Output = T>) -> T {
     result
 }
 
-/// The result of a future, if it has one before it has to wait for something else.
+/// Runs a call as far as it can get, and returns `None` if it blocks.
 pub(super) fn try_to_finish<F: Future>(future: &mut Pin<&mut F>) -> Option<F::Output> {
     let mut context = Context::from_waker(Waker::noop());
-    (0..100).find_map(|_| match future.as_mut().poll(&mut context) {
+    (0..MAX_POLLS).find_map(|_| match future.as_mut().poll(&mut context) {
         Poll::Ready(result) => Some(result),
         Poll::Pending => None,
     })
@@ -33,8 +36,9 @@ pub(super) fn call<'a>(name: &'static str, future: impl Future + 'a) -> Call<'a>
     )
 }
 
-/// Begins the calls while the test holds `lock`, and then lets them take turns. The locks are fair, so the others get in
-/// wherever a call releases a lock or asks for another. Returns the calls in words, and whether all have ended.
+/// Begins the calls while the test holds `lock`, and then lets them take turns. The locks are fair,
+/// so the others get in wherever a call releases a lock or asks for another. Returns the calls in
+/// words, and whether all have ended.
 pub(super) fn overlap(mut calls: Vec<Call<'_>>, lock: impl Sized) -> (String, bool) {
     let names = Vec::from_iter(calls.iter().map(|call| call.0)).join(", ");
     let mut lock = Some(lock);

@@ -37,7 +37,8 @@ async fn a_pull_fetches_only_what_is_missing() {
     let [api, web] = api_that_knows_web(GossipMode::Pull).await;
     let answer = api.handle_data(web.open_exchange().await).await;
     assert!(
-        matches!(&answer, GossipMessage::Push(records) if records.len() == 1 && records[0].id == "api"),
+        matches!(&answer, GossipMessage::Push(records)
+            if records.len() == 1 && records[0].id == "api"),
         "expected a `Push` with the record of api alone, as web has its own; got {answer:?}"
     );
 }

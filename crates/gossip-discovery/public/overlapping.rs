@@ -1,4 +1,5 @@
-//! Calls that overlap or are dropped. Each test holds a lock, so that a call has to wait at a known point.
+//! Calls that overlap or are dropped. Each test holds a lock, so that a call has to wait at a known
+//! point.
 
 use std::pin::pin;
 
@@ -44,7 +45,8 @@ async fn a_dropped_exchange_keeps_the_sum() {
         assert_eq!(
             estimates[0] + estimates[1],
             30.0,
-            "a dropped exchange should change both of the estimates 10 and 20, or neither; got {estimates:?}"
+            "a dropped exchange should change both of the estimates 10 and 20, or neither; got \
+             {estimates:?}"
         );
     }
 }
@@ -60,7 +62,8 @@ async fn two_nodes_may_average_with_each_other_at_once() {
     drop(reader);
     assert!(
         finished || finishes(both).await,
-        "`a.exchange(b)` and `b.exchange(a)` wait for each other: do both take the locks in the same order?"
+        "`a.exchange(b)` and `b.exchange(a)` wait for each other: do both take the locks in the \
+         same order?"
     );
     assert!(
         finishes(a.exchange(&a)).await,
@@ -85,7 +88,8 @@ async fn two_nodes_may_compare_with_each_other_at_once() {
     drop(writers);
     assert!(
         finished || finishes(all).await,
-        "two calls of `check_convergence` wait forever while both nodes announce themselves: a reader queues behind \
-         a waiting writer, so do not hold one node's lock while you wait for the other's"
+        "two calls of `check_convergence` wait forever while both nodes announce themselves: a \
+         reader queues behind a waiting writer, so do not hold one node's lock while you wait for \
+         the other's"
     );
 }

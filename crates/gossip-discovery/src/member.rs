@@ -1,4 +1,4 @@
-//! What a node knows of the members, and how it asks for more.
+//! Membership records, and the messages that carry them.
 
 use std::collections::HashMap;
 
@@ -9,39 +9,39 @@ use serde::{Deserialize, Serialize};
 pub struct MemberInfo {
     /// The name of the member.
     pub id: String,
-    /// Where it can be reached.
+    /// The address at which the member can be reached.
     pub address: String,
-    /// What the node that keeps this record thinks of the member.
+    /// Whether the node that keeps this record considers the member alive.
     pub state: MemberState,
-    /// Which start of the member this is. A later start has a greater one.
+    /// Identifies one start of the member. A later start has a greater generation.
     pub generation: u64,
-    /// Rises while the member runs.
+    /// A counter that the member raises in each round, and with each announcement.
     pub heartbeat: u64,
-    /// What else the member says of itself.
+    /// Application data that the member publishes with its record.
     pub metadata: HashMap<String, String>,
     /// The round in which the node that keeps this record last heard news of the member.
     pub last_seen: u64,
 }
 
 impl MemberInfo {
-    /// Of two records of a member, the one with the greater age is newer.
-    pub(crate) fn age(&self) -> (u64, u64) {
+    /// Orders the records of one member: a newer record has a greater value.
+    pub(crate) fn recency(&self) -> (u64, u64) {
         (self.generation, self.heartbeat)
     }
 }
 
-/// What a node thinks of a member.
+/// A node's own judgement of whether a member is running.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum MemberState {
-    /// It was heard of lately.
+    /// A newer record of the member has arrived within the last 10 rounds.
     Alive,
-    /// It was not heard of for 10 rounds.
+    /// No newer record has arrived for 10 rounds.
     Suspect,
-    /// It was not heard of for 30 rounds.
+    /// No newer record has arrived for 30 rounds.
     Dead,
 }
 
-/// Who sends what in an exchange.
+/// The direction in which records travel when a node begins an exchange.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum GossipMode {
     /// The node sends what it knows.
@@ -57,7 +57,7 @@ pub enum GossipMode {
 pub enum GossipMessage {
     /// Records for the receiver.
     Push(Vec<MemberInfo>),
-    /// The generation and the heartbeat of each member that the sender knows. It asks for newer records.
+    /// A request for newer records, with the generation and heartbeat of each known member.
     Pull(HashMap<String, (u64, u64)>),
     /// All records of the sender, which asks for newer ones.
     PushPull(Vec<MemberInfo>),

@@ -79,7 +79,7 @@ impl GossipProtocol {
     pub async fn open_exchange(&self) -> GossipMessage {
         match self.mode {
             GossipMode::Push => GossipMessage::Push(self.members().await),
-            GossipMode::Pull => GossipMessage::Pull(self.ages().await),
+            GossipMode::Pull => GossipMessage::Pull(self.digest().await),
             GossipMode::PushPull => GossipMessage::PushPull(self.members().await),
         }
     }
@@ -91,11 +91,11 @@ impl GossipProtocol {
                 self.merge(members).await;
                 GossipMessage::Ack
             }
-            GossipMessage::Pull(ages) => GossipMessage::Push(self.newer_than(&ages).await),
+            GossipMessage::Pull(digest) => GossipMessage::Push(self.newer_than(&digest).await),
             GossipMessage::PushPull(members) => {
-                let ages = ages(&members);
+                let digest = digest(&members);
                 self.merge(members).await;
-                GossipMessage::Push(self.newer_than(&ages).await)
+                GossipMessage::Push(self.newer_than(&digest).await)
             }
             GossipMessage::Ack => GossipMessage::Ack,
         }
@@ -106,7 +106,8 @@ impl GossipProtocol {
         self.members.read().await.values().cloned().collect()
     }
 
-    /// Chooses `fanout` other members at random among those that are alive, or all of them if there are fewer.
+    /// Chooses `fanout` other members at random among those that are alive, or all of them if there
+    /// are fewer.
     pub async fn select_peers(&self) -> Vec<MemberInfo> {
         self.choose(self.fanout, |state| *state == MemberState::Alive)
             .await
@@ -129,7 +130,7 @@ impl GossipProtocol {
         }
         drop(members);
         let mut peers = self.select_peers().await;
-        // After a partition, each side takes the other one for dead: one of them has to ask.
+        // After a partition, each side considers the other dead, so one must make contact anyway.
         peers.extend(self.choose(1, |state| *state != MemberState::Alive).await);
         let message = self.open_exchange().await;
         let messages = peers.into_iter().map(|peer| (peer, message.clone()));
@@ -138,18 +139,20 @@ impl GossipProtocol {
 
     /// Whether both nodes know the same members, with the same generations and heartbeats.
     pub async fn check_convergence(&self, other: &GossipProtocol) -> bool {
-        self.ages().await == other.ages().await
+        self.digest().await == other.digest().await
     }
 
-    async fn ages(&self) -> HashMap<String, (u64, u64)> {
-        ages(self.members.read().await.values())
+    async fn digest(&self) -> HashMap<String, (u64, u64)> {
+        digest(self.members.read().await.values())
     }
 
-    async fn newer_than(&self, ages: &HashMap<String, (u64, u64)>) -> Vec<MemberInfo> {
+    async fn newer_than(&self, digest: &HashMap<String, (u64, u64)>) -> Vec<MemberInfo> {
         let members = self.members.read().await;
-        let newer = members
-            .values()
-            .filter(|member| ages.get(&member.id).is_none_or(|age| *age < member.age()));
+        let newer = members.values().filter(|member| {
+            digest
+                .get(&member.id)
+                .is_none_or(|seen| *seen < member.recency())
+        });
         newer.cloned().collect()
     }
 
@@ -157,9 +160,9 @@ impl GossipProtocol {
         let mut members = self.members.write().await;
         for mut member in incoming {
             let known = members.get(&member.id);
-            let is_news = known.is_none_or(|known| known.age() < member.age());
+            let is_news = known.is_none_or(|known| known.recency() < member.recency());
             if is_news && member.id != self.node_id {
-                // Both are the sender's view, by the sender's count of rounds.
+                // Replace the sender's judgement, which is based on its own count of rounds.
                 member.state = MemberState::Alive;
                 member.last_seen = self.rounds.load(Ordering::Relaxed);
                 members.insert(member.id.clone(), member);
@@ -167,12 +170,12 @@ impl GossipProtocol {
         }
     }
 
-    /// Up to `most` other members whose state is `wanted`.
+    /// Picks up to `most` other members at random, among those whose state satisfies `wanted`.
     async fn choose(&self, most: usize, wanted: impl Fn(&MemberState) -> bool) -> Vec<MemberInfo> {
         let members = self.members.read().await;
         let others = members.values().filter(|member| member.id != self.node_id);
         let mut candidates: Vec<_> = others.filter(|member| wanted(&member.state)).collect();
-        // The order of a hash map differs from run to run.
+        // A hash map's order differs from run to run, but the same seed must give the same peers.
         candidates.sort_unstable_by_key(|member| &member.id);
         let mut random = self.random.lock().unwrap_or_else(PoisonError::into_inner);
         let chosen = candidates.sample(&mut *random, most);
@@ -180,9 +183,10 @@ impl GossipProtocol {
     }
 }
 
-fn ages<'a>(members: impl IntoIterator<Item = &'a MemberInfo>) -> HashMap<String, (u64, u64)> {
-    let ages = members
+/// Returns the generation and heartbeat of each member, as a `Pull` carries them.
+fn digest<'a>(members: impl IntoIterator<Item = &'a MemberInfo>) -> HashMap<String, (u64, u64)> {
+    let digest = members
         .into_iter()
-        .map(|member| (member.id.clone(), member.age()));
-    ages.collect()
+        .map(|member| (member.id.clone(), member.recency()));
+    digest.collect()
 }

@@ -1,4 +1,4 @@
-//! More states than a grading run has time for.
+//! Runs the exhaustive search of the hidden tests on longer histories than grading has time for.
 
 use gossip_discovery::{ChitchatCluster, ClusterState, Delta, Digest};
 
@@ -12,7 +12,8 @@ mod poll;
 
 use explore::Event::{self, Delete, ForgetTombstones, Restart, Set};
 
-/// Fails if a copy differs from the keys of their owner, although it has asked the owner for all that it lacks.
+/// Checks that a copy which catches up always gets its owner's keys. Returns the number of states,
+/// which the test compares so that the search cannot shrink unnoticed.
 fn explore(history: &'static [Event]) -> usize {
     let rule = "a copy has the keys of its owner";
     diagram::check_every_order(history, 1_000_000, |owner, copy| owner != copy, rule)
@@ -30,6 +31,7 @@ fn no_change_is_skipped_and_no_deleted_key_returns() {
         Set("z"),
     ];
     assert_eq!(explore(restart), 8_313);
+
     let purge = &[
         Set("y"),
         Set("x"),
@@ -39,6 +41,7 @@ fn no_change_is_skipped_and_no_deleted_key_returns() {
         Set("x"),
     ];
     assert_eq!(explore(purge), 8_624);
+
     let two_purges = &[
         Set("x"),
         Set("y"),

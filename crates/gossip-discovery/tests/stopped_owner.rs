@@ -1,4 +1,4 @@
-//! An owner stops while a copy of its keys is being reset. Random faults reach this state only rarely.
+//! Corner cases of a reset that random faults rarely reach, such as an owner that stops halfway.
 
 use gossip_discovery::ChitchatCluster;
 
@@ -9,7 +9,7 @@ async fn ask(asker: &ChitchatCluster, peer: &ChitchatCluster, max_changes: usize
 
 #[tokio::test]
 async fn changes_that_a_copy_ignores_do_not_take_the_room_of_others() {
-    // Each cluster has its own order of nodes in its hash map.
+    // Repeat the run, because each new hash map lists the nodes in a different order.
     for _ in 0..30 {
         let [api, web, db] =
             ["api", "web", "db"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
@@ -18,22 +18,27 @@ async fn changes_that_a_copy_ignores_do_not_take_the_room_of_others() {
         }
         api.delete("port", 1).await;
         ask(&db, &api, 100).await;
+
+        // Only web hears of the purge, and api stops before that copy is complete.
         api.purge(2).await;
         ask(&web, &api, 1).await;
+
         db.set("role".into(), "primary".into()).await;
         for _ in 0..10 {
             ask(&web, &db, 1).await;
         }
+
         let keys = web.node_states().await.remove("db");
         assert_eq!(
             keys.map(|copy| copy.key_values.len()),
             Some(1),
-            "after ten answers of db, web should have the key of db, although it ignores what db says of api"
+            "after ten answers of db, web should have the key of db, although it ignores what db \
+             says of api"
         );
     }
 }
 
-/// The limit that section 1.4 of the handout states.
+/// Section 1.4 of the handout allows this exception to "a deleted key does not come back".
 #[tokio::test]
 async fn a_key_that_was_set_again_may_show_an_old_value_until_the_copy_catches_up() {
     let [api, web, db] =

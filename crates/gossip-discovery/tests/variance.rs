@@ -1,4 +1,4 @@
-//! How fast averaging converges: the figure that the handout names.
+//! Checks the handout's claim that each round of averaging leaves about 0.3 of the variance.
 
 use gossip_discovery::AggregateGossip;
 use testbed::Random;
@@ -30,16 +30,21 @@ async fn a_cycle_leaves_three_tenths_of_the_variance_and_the_whole_sum() {
     let node = |number: usize| AggregateGossip::new(format!("node {number}"), number as f64);
     let nodes: Vec<_> = (0..NODES).map(node).collect();
     let before = estimates(&nodes).await;
+
     for _ in 0..CYCLES {
         for node in &nodes {
             node.exchange(&nodes[random.below(NODES)]).await;
         }
     }
+
     let after = estimates(&nodes).await;
-    let left = (variance(&after) / variance(&before)).powf(1.0 / f64::from(CYCLES));
-    println!("each cycle leaves {left:.3} of the variance");
-    // 1 / (2 * sqrt(e)) = 0.303 (Jelasity and others, 2005).
-    assert!((0.28..0.33).contains(&left), "{left}");
+    let ratio = (variance(&after) / variance(&before)).powf(1.0 / f64::from(CYCLES));
+    println!("each cycle leaves {ratio:.3} of the variance");
+    // In theory, the ratio is 1 / (2 * sqrt(e)) = 0.303 (Jelasity and others, 2005).
+    assert!(
+        (0.28..0.33).contains(&ratio),
+        "each cycle leaves {ratio} of the variance, expected about 0.3"
+    );
     assert!(
         (mean(&after) - mean(&before)).abs() < 1e-9,
         "the sum has changed"

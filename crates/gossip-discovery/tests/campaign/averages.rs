@@ -1,4 +1,4 @@
-//! Nodes average their values, while callers give up exchanges that wait for a lock.
+//! Nodes average their values, while callers cancel exchanges that wait for a lock.
 
 use std::pin::pin;
 
@@ -8,52 +8,67 @@ use testbed::campaign::{Fault, Injector};
 
 use crate::poll::{now, try_to_finish};
 
+/// A unit so large that 100 of it are finite, but the sum of two values may overflow.
+const HUGE_UNIT: f64 = f64::MAX / 128.0;
+
 pub fn run(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let size = 2 + random.below(3);
-    // The values are multiples of this unit, of which 100 are still finite.
-    let unit = [1.0, 1e-30, f64::MAX / 128.0][random.below(3)];
-    let mut values = Vec::from_iter((0..size).map(|_| random.below(100) as f64));
-    let weights = Vec::from_iter(
-        (0..size).map(|id| (usize::from(id == 0 || unit > 1.0) + random.below(3)) as f64),
-    );
-    let node =
-        |id: usize| AggregateGossip::with_weight(id.to_string(), values[id] * unit, weights[id]);
-    let nodes = Vec::from_iter((0..size).map(node));
+    let unit = [1.0, 1e-30, HUGE_UNIT][random.below(3)];
+    let mut values: Vec<f64> = (0..size).map(|_| random.below(100) as f64).collect();
+    // Some node needs a weight, and a huge estimate must not be divided by less than 1.
+    let min_weight = |id| usize::from(id == 0 || unit == HUGE_UNIT);
+    let weights: Vec<f64> = (0..size)
+        .map(|id| (min_weight(id) + random.below(3)) as f64)
+        .collect();
+    let nodes: Vec<_> = (0..size)
+        .map(|id| AggregateGossip::with_weight(id.to_string(), values[id] * unit, weights[id]))
+        .collect();
+
     for _ in 0..10 {
-        let pair = [random.below(size), random.below(size)];
-        // With the greatest unit, a new value could make an estimate overflow.
-        if unit <= 1.0 && random.below(4) == 0 {
-            values[pair[0]] = random.below(100) as f64;
-            now(nodes[pair[0]].set_value(values[pair[0]] * unit));
+        let caller = random.below(size);
+        let peer = random.below(size);
+        // With the huge unit, a new value could make an estimate overflow.
+        if unit != HUGE_UNIT && random.below(4) == 0 {
+            values[caller] = random.below(100) as f64;
+            now(nodes[caller].set_value(values[caller] * unit));
         }
-        let exchange = nodes[pair[0]].exchange(&nodes[pair[1]]);
-        match faults.at(
-            format_args!("the exchange of {pair:?}"),
-            &[Fault::Cancellation],
-        ) {
-            Some(mut injection) => {
-                let node = &nodes[pair[injection.below(2)]];
-                let _reader = now([&node.estimate, &node.weight][injection.below(2)].read());
-                try_to_finish(&mut pin!(exchange));
-            }
-            None => now(exchange),
-        }
+        exchange_or_cancel(&nodes[caller], &nodes[peer], faults);
     }
+
+    // Let the estimates converge.
     faults.stop();
     for id in (0..size).cycle().take(40 * size) {
         now(nodes[id].exchange(&nodes[(id + 1) % size]));
     }
+
     let expected = values.iter().sum::<f64>() / weights.iter().sum::<f64>();
-    let found = Vec::from_iter(nodes.iter().map(|it| now(it.cluster_average()) / unit));
-    match found
+    let actual: Vec<f64> = nodes
+        .iter()
+        .map(|node| now(node.cluster_average()) / unit)
+        .collect();
+    if actual
         .iter()
         .all(|average| (average - expected).abs() < 1e-6)
     {
-        true => Ok(()),
-        false => Err(format!(
-            "in units of {unit:e}, the values {values:?} with the weights {weights:?} give the averages {found:?}, expected \
-             {expected}: no exchange changes the sum (1.6)"
-        )),
+        return Ok(());
+    }
+    Err(format!(
+        "in units of {unit:e}, the values {values:?} with the weights {weights:?} give the \
+         averages {actual:?}, expected {expected}: no exchange changes the sum (1.6)"
+    ))
+}
+
+fn exchange_or_cancel(caller: &AggregateGossip, peer: &AggregateGossip, faults: &Injector) {
+    let exchange = caller.exchange(peer);
+    let step = format!("the exchange of [{}, {}]", caller.node_id, peer.node_id);
+    match faults.at(step, &[Fault::Cancellation]) {
+        Some(mut injection) => {
+            // Block the exchange at one of its four locks, and drop it there.
+            let node = [caller, peer][injection.below(2)];
+            let _reader = now([&node.estimate, &node.weight][injection.below(2)].read());
+            try_to_finish(&mut pin!(exchange));
+        }
+        None => now(exchange),
     }
 }

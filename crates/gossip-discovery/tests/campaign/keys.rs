@@ -6,10 +6,12 @@ use gossip_discovery::{ChitchatCluster, ClusterState, Delta, Digest};
 use testbed::Random;
 use testbed::campaign::Injector;
 
-use crate::network::Network;
+use crate::network::{Network, Packet};
 use crate::poll::now;
 
-const CALM_FROM: u64 = 10;
+/// The round in which faults and changes end.
+const FAULTS_END: u64 = 10;
+/// The round by which all running nodes must agree.
 const DEADLINE: u64 = 600;
 
 #[derive(Clone)]
@@ -23,8 +25,8 @@ enum Message {
 /// A node's id and generation.
 type Start = (String, u64);
 
-/// The version that has deleted each key, unless its owner has set it again. In that case the handout lets any earlier value
-/// return until the copy has caught up.
+/// The version that has deleted each key, unless its owner has set it again. In that case the
+/// handout lets any earlier value return until the copy has caught up.
 type Deletions = BTreeMap<(Start, String), u64>;
 
 struct Node {
@@ -37,29 +39,37 @@ pub fn run(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let size = [2, 3, 3, 3, 4, 6][random.below(6)];
     let max_changes = [1, 1, 2, 3, 100][random.below(5)];
-    let mut nodes = Vec::from_iter((0..size).map(|id| Node::new(id, 0)));
-    let mut network = Network::new(faults, size, CALM_FROM);
+    let mut nodes: Vec<_> = (0..size).map(|id| Node::new(id, 0)).collect();
+    let mut network = Network::new(faults, size, FAULTS_END);
     let mut deletions = Deletions::new();
+
     while network.round < DEADLINE {
         for id in network.next_round() {
             nodes[id] = Node::new(id, network.round);
         }
         let running = network.running();
+
         for &id in &running {
             // The first node is the busiest.
             let calls = random.below(if id == 0 { 5 } else { 2 });
-            for _ in (0..calls).filter(|_| !network.is_calm()) {
-                nodes[id].change(network.round, &mut random, &mut deletions);
+            if !network.is_fault_free() {
+                for _ in 0..calls {
+                    nodes[id].change(network.round, &mut random, &mut deletions);
+                }
             }
             let peer = (id + 1 + random.below(size - 1)) % size;
             let cluster = &nodes[id].cluster;
             let message = match random.below(12) {
-                0 if !network.is_calm() => Message::State(now(cluster.state.read()).clone()),
+                0 if !network.is_fault_free() => Message::State(now(cluster.state.read()).clone()),
                 _ => Message::Digest(now(cluster.digest())),
             };
             network.send(id, peer, message);
         }
-        while let Some((from, to, message)) = network.receive() {
+
+        while let Some(Packet {
+            from, to, message, ..
+        }) = network.receive()
+        {
             match message {
                 Message::Digest(digest) => {
                     let delta = now(nodes[to].cluster.delta(&digest, max_changes));
@@ -70,7 +80,8 @@ pub fn run(faults: &Injector) -> Result<(), String> {
             }
             nodes[to].check_deletions(&deletions)?;
         }
-        if network.is_calm() && check_copies(&nodes, &running).is_ok() {
+
+        if network.is_fault_free() && check_copies(&nodes, &running).is_ok() {
             break;
         }
     }
@@ -85,27 +96,29 @@ impl Node {
         }
     }
 
+    /// Makes a random call of `purge`, `delete` or `set`.
     fn change(&self, round: u64, random: &mut Random, deletions: &mut Deletions) {
         let own = now(self.cluster.self_node_state()).expect("a node has a state");
         let key = ["w", "x", "y", "z"][random.below(4)].to_owned();
         let name = ((own.id, own.generation), key.clone());
         match random.below(5) {
-            0 => now(self
-                .cluster
-                .purge((round + 1).saturating_sub(random.below(3) as u64))),
+            0 => {
+                let before = (round + 1).saturating_sub(random.below(3) as u64);
+                now(self.cluster.purge(before));
+            }
             1 | 2 if own.key_values.contains_key(&key) => {
                 now(self.cluster.delete(&key, round));
                 deletions.insert(name, own.version + 1);
             }
             _ => {
-                now(self
-                    .cluster
-                    .set(key, format!("{}.{}", own.generation, own.version)));
+                let value = format!("{}.{}", own.generation, own.version);
+                now(self.cluster.set(key, value));
                 deletions.remove(&name);
             }
         }
     }
 
+    /// Checks that no copy has a key whose deletion it has already passed.
     fn check_deletions(&mut self, deletions: &Deletions) -> Result<(), String> {
         for (id, copy) in &now(self.cluster.state.read()).nodes {
             let start = (id.clone(), copy.generation);
@@ -115,8 +128,9 @@ impl Node {
                 let deleted = deletions.get(&(start.clone(), key.clone()));
                 if let Some(deleted) = deleted.filter(|&version| *version <= *reached) {
                     return Err(format!(
-                        "node {} has the key {key} of node {id}, which change {deleted} deleted, after it had reached version \
-                         {reached}; expected that a deleted key does not come back (1.4)",
+                        "node {} has the key {key} of node {id}, which change {deleted} deleted, \
+                         after it had reached version {reached}; expected that a deleted key does \
+                         not come back (1.4)",
                         self.cluster.node_id
                     ));
                 }
@@ -130,12 +144,13 @@ fn check_copies(nodes: &[Node], running: &[usize]) -> Result<(), String> {
     for &id in running {
         let copies = now(nodes[id].cluster.node_states());
         for owner in running {
-            let expected = now(nodes[*owner].cluster.self_node_state()).map(|it| it.key_values);
-            let found = copies.get(&owner.to_string()).map(|it| &it.key_values);
-            if found != expected.as_ref() {
+            let expected = now(nodes[*owner].cluster.self_node_state()).map(|own| own.key_values);
+            let actual = copies.get(&owner.to_string()).map(|copy| &copy.key_values);
+            if actual != expected.as_ref() {
                 return Err(format!(
-                    "in round {DEADLINE}, node {id} has {found:?} of node {owner}, expected its keys {expected:?}: the faults \
-                     ended in round {CALM_FROM}, and no change is skipped (1.3)"
+                    "in round {DEADLINE}, node {id} has {actual:?} of node {owner}, expected its \
+                     keys {expected:?}: the faults ended in round {FAULTS_END}, and no change is \
+                     skipped (1.3)"
                 ));
             }
         }

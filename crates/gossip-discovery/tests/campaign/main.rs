@@ -1,4 +1,4 @@
-//! The reference under the faults of its handout.
+//! Tests the reference under every fault that its handout allows.
 
 mod averages;
 mod keys;
