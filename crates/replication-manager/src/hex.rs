@@ -1,21 +1,21 @@
-//! Bytes as a string of hexadecimal digits: JSON's list of numbers is twice as long.
+//! Serializes bytes as a hexadecimal string, which is about half as long as a JSON array.
 
 use serde::de::{Deserialize, Deserializer, Error};
 use serde::ser::Serializer;
 
 const DIGITS: &[u8; 16] = b"0123456789abcdef";
 
-pub(crate) fn serialize<S: Serializer>(bytes: &[u8], to: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn serialize<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
     let mut text = String::with_capacity(bytes.len() * 2);
     for byte in bytes {
         text.push(char::from(DIGITS[usize::from(byte >> 4)]));
         text.push(char::from(DIGITS[usize::from(byte & 15)]));
     }
-    to.serialize_str(&text)
+    serializer.serialize_str(&text)
 }
 
-pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u8>, D::Error> {
-    let text = String::deserialize(from)?;
+pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u8>, D::Error> {
+    let text = String::deserialize(deserializer)?;
     let mut bytes = Vec::with_capacity(text.len() / 2);
     for pair in text.as_bytes().chunks(2) {
         let &[high, low] = pair else {

@@ -10,11 +10,11 @@ use crate::member::{NodeId, NodeRole};
 use crate::message::HeartbeatResponse;
 use crate::record::{Lsn, WalRecord};
 
-/// A client for tests. A node is reachable once it has a response, and answers with the one that was
-/// set last.
+/// A client for tests. A node is reachable once it has a response, and answers with the one that
+/// was set last.
 ///
-/// A reachable node accepts every record, and votes for a candidate whose LSN is not below the applied
-/// LSN of its response, unless that response is a primary's.
+/// A reachable node accepts every record, and votes for a candidate whose LSN is not below the
+/// applied LSN of its response, unless that response is a primary's.
 ///
 /// ```
 /// use replication_manager::{MockReplicationClient, NodeId, ReplicationClient};

@@ -1,4 +1,4 @@
-//! Heartbeats, the health of the others, and what a node does when somebody falls silent.
+//! Heartbeats, failure detection, and the background task that reacts to failures.
 
 use std::sync::Arc;
 
@@ -13,37 +13,36 @@ use crate::record::Lsn;
 use crate::state::Tenure;
 
 impl Node {
-    /// One heartbeat to `peer`, and what its answer tells.
+    /// Sends one heartbeat to `peer`, and processes the reply.
     pub(crate) async fn exchange(&self, peer: NodeId) -> Result<HeartbeatReply, ReplicationError> {
         let (request, acknowledged) = self.heartbeat_to(peer).await;
         let call = self.client.heartbeat(peer, request);
         let reply = self.call(peer, self.rpc_timeout(), call).await?;
-        self.observe(peer, &reply, acknowledged).await?;
+        self.on_heartbeat_reply(peer, &reply, acknowledged).await?;
         Ok(reply)
     }
 
+    /// Builds a heartbeat, and also returns the LSN that `peer` has acknowledged so far.
     async fn heartbeat_to(&self, peer: NodeId) -> (HeartbeatRequest, Option<Lsn>) {
         let state = self.state.lock().await;
         let role = match *self.role.read().await {
             NodeRole::Primary if state.tenure != Tenure::Elected => NodeRole::Candidate,
             role => role,
         };
-        let (last_epoch, applied_lsn) = state.end();
-        let node_id = self.config.node_id;
-        let epoch = state.epoch;
+        let last = state.last_position();
         let request = HeartbeatRequest {
-            node_id,
+            node_id: self.config.node_id,
             role,
-            epoch,
-            last_epoch,
-            applied_lsn,
+            epoch: state.epoch,
+            last_epoch: last.epoch,
+            applied_lsn: last.lsn,
         };
         (request, state.matched(peer))
     }
 
-    /// Learns from the answer of `peer`, which had acknowledged the log up to `acknowledged` when
-    /// it was asked.
-    async fn observe(
+    /// Processes a heartbeat reply. `acknowledged` is the LSN that `peer` had acknowledged when the
+    /// heartbeat was sent, so the reply should report at least that much.
+    async fn on_heartbeat_reply(
         &self,
         peer: NodeId,
         reply: &HeartbeatReply,
@@ -55,8 +54,10 @@ impl Node {
         if reply.primary == Some(peer) && reply.epoch == state.epoch {
             verdict = self.meet_primary(&mut state, peer).await;
         }
+
         let mut applied = reply.response.applied_lsn;
-        // A peer that has restarted reports less than it acknowledged, unless a late append of an old epoch has filled its log.
+        // A restarted peer reports less than it acknowledged. If a delayed append has refilled its
+        // log with old records, its last entry differs from ours instead.
         let differs = state.log.epoch_at(applied) != Some(reply.last_epoch);
         if acknowledged.is_some_and(|held| applied < held || differs) {
             state.forget_progress(peer);
@@ -67,8 +68,9 @@ impl Node {
                 .matched(peer)
                 .map_or(applied, |held| held.max(applied));
         }
+
         let role = Some(reply.response.role);
-        self.touch(&state, peer, role, applied).await;
+        self.record_contact(&state, peer, role, applied).await;
         verdict
     }
 
@@ -87,13 +89,13 @@ impl Node {
         let mut ticks = every(self.config.heartbeat_interval);
         loop {
             ticks.tick().await;
-            // A peer that does not answer is marked by the call itself.
+            // If the call fails, it has already marked the peer as unreachable.
             let _ = self.exchange(peer).await;
         }
     }
 
-    /// Judges every node by its silence. Returns the one that has been silent longest, if it has
-    /// been so for the election timeout; among equals the lowest id.
+    /// Updates the health of all peers, and returns the failed one that has been silent longest.
+    /// The lowest id breaks a tie.
     pub(crate) async fn failure_detection(&self) -> Option<NodeId> {
         let now = Instant::now().into_std();
         let mut replicas = self.replicas.write().await;
@@ -121,7 +123,8 @@ impl Node {
         }
     }
 
-    /// Watches over the cluster for as long as the node runs.
+    /// Periodically detects failures. An elected primary then checks its quorum, an appointed one
+    /// tries to get elected, and a follower starts a failover if one is due.
     pub(crate) async fn monitor_loop(self: Arc<Self>) {
         let mut ticks = every(self.config.heartbeat_interval / 2);
         let mut not_before = Instant::now();
@@ -130,11 +133,11 @@ impl Node {
             self.failure_detection().await;
             let tenure = self.state.lock().await.tenure;
             match tenure {
-                Tenure::Elected => self.keep_quorum().await,
+                Tenure::Elected => self.check_quorum().await,
                 Tenure::Appointed { .. } => drop(self.start_election().await),
                 Tenure::Follower if self.should_fail_over(not_before).await => {
                     let _ = self.auto_failover().await;
-                    not_before = Instant::now() + self.turn();
+                    not_before = Instant::now() + self.failover_delay();
                 }
                 Tenure::Follower => {}
             }
@@ -143,7 +146,7 @@ impl Node {
 
     /// Steps down once a majority has been silent for the election timeout: it may have elected
     /// another primary by then.
-    async fn keep_quorum(&self) {
+    async fn check_quorum(&self) {
         let mut state = self.state.lock().await;
         let reached = {
             let replicas = self.replicas.read().await;
@@ -159,23 +162,24 @@ impl Node {
         }
     }
 
-    /// Whether this node has waited for a primary long enough. The higher its priority, the
-    /// shorter the wait, so that two nodes seldom stand at once; so it is after an attempt.
+    /// Whether this node has been without a primary for long enough to start a failover.
+    /// `not_before` is the end of the backoff after its previous attempt.
     async fn should_fail_over(&self, not_before: Instant) -> bool {
         if !self.config.is_voter(self.config.node_id) {
             return false;
         }
-        let wait = self.config.election_timeout + self.turn();
+        let wait = self.config.election_timeout + self.failover_delay();
         let waiting_since = self.state.lock().await.waiting_since;
         Instant::now() >= not_before && waiting_since.elapsed() >= wait
     }
 
-    /// How long this node leaves the field to those with a higher priority.
-    fn turn(&self) -> Duration {
+    /// The head start of the voters with higher priorities, which makes split votes rare.
+    fn failover_delay(&self) -> Duration {
         self.config.heartbeat_interval * self.config.rank(self.config.node_id)
     }
 }
 
+/// Creates a timer that does not fire in a burst after it has missed ticks.
 fn every(period: Duration) -> tokio::time::Interval {
     let mut ticks = interval(period.max(Duration::from_millis(1)));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);

@@ -1,4 +1,4 @@
-//! What the tasks of a manager share.
+//! The state that a manager's tasks share, and the operations that they all use.
 //!
 //! Locks are taken in the order `state`, `role`, `replicas`, `stats`, and none is held across a
 //! call to another node.
@@ -19,7 +19,7 @@ use crate::record::{Epoch, Lsn};
 use crate::state::{State, Tenure};
 use crate::stats::ReplicationStats;
 
-/// One node: its state, and its way to the others.
+/// The shared core of a manager. Other modules add the methods for their part of the protocol.
 pub(crate) struct Node {
     pub(crate) config: ReplicationConfig,
     pub(crate) client: Arc<dyn ReplicationClient>,
@@ -27,19 +27,21 @@ pub(crate) struct Node {
     pub(crate) replicas: Arc<RwLock<HashMap<NodeId, ReplicaState>>>,
     pub(crate) state: Mutex<State>,
     pub(crate) stats: RwLock<ReplicationStats>,
-    /// Held while this node stands for election: one attempt at a time.
-    pub(crate) turn: Mutex<()>,
+    /// Held during an election, so that the node runs only one at a time.
+    pub(crate) election_lock: Mutex<()>,
     pub(crate) stopped: AtomicBool,
-    pub(crate) born: Instant,
+    pub(crate) created_at: Instant,
+    /// When each lagging peer fell behind.
     behind_since: std::sync::Mutex<HashMap<NodeId, Instant>>,
+    /// Signals changes of the log, the role or a peer's progress.
     changed: watch::Sender<u64>,
 }
 
 impl Node {
-    /// A node in the state before anything happened.
+    /// Creates a node with an empty log, in the role that the configuration gives it.
     pub(crate) fn new(config: ReplicationConfig, client: Arc<dyn ReplicationClient>) -> Self {
         let now = Instant::now();
-        let stranger = |node_id| ReplicaState {
+        let initial_state = |node_id| ReplicaState {
             node_id,
             role: config.first_role(node_id),
             health: NodeHealth::Degraded,
@@ -52,16 +54,16 @@ impl Node {
         let replicas = config
             .peers()
             .into_iter()
-            .map(|peer| (peer, stranger(peer)))
+            .map(|peer| (peer, initial_state(peer)))
             .collect();
         Node {
             role: Arc::new(RwLock::new(config.first_role(config.node_id))),
             replicas: Arc::new(RwLock::new(replicas)),
             state: Mutex::new(State::new(&config, now)),
             stats: RwLock::default(),
-            turn: Mutex::default(),
+            election_lock: Mutex::default(),
             stopped: AtomicBool::new(false),
-            born: now,
+            created_at: now,
             behind_since: std::sync::Mutex::default(),
             changed: watch::Sender::new(0),
             config,
@@ -69,13 +71,13 @@ impl Node {
         }
     }
 
-    /// Wakes everything that waits for a change of the state.
+    /// Wakes the senders and the waiting writes, so that they check the state again.
     pub(crate) fn notify(&self) {
         self.changed
             .send_modify(|version| *version = version.wrapping_add(1));
     }
 
-    /// Sees every change from now on.
+    /// Subscribes to [`notify`](Self::notify).
     pub(crate) fn changes(&self) -> watch::Receiver<u64> {
         self.changed.subscribe()
     }
@@ -84,7 +86,7 @@ impl Node {
         self.stopped.load(Ordering::Acquire)
     }
 
-    /// The voting nodes but this one.
+    /// All voters except this node.
     pub(crate) fn voting_peers(&self) -> Vec<NodeId> {
         let mut voters = self.config.voters();
         voters.retain(|&voter| voter != self.config.node_id);
@@ -96,7 +98,7 @@ impl Node {
         votes > self.config.voters().len() / 2
     }
 
-    /// Gives a call to `peer` a deadline, so that a peer that never answers holds nothing up.
+    /// Awaits a call with a timeout, and marks `peer` as unreachable if the call fails.
     pub(crate) async fn call<T>(
         &self,
         peer: NodeId,
@@ -111,21 +113,21 @@ impl Node {
         answer
     }
 
-    /// Takes note of another node's epoch, and follows if it is newer.
+    /// Adopts `epoch` and steps down, if it is newer than this node's epoch.
     pub(crate) async fn see_epoch(&self, state: &mut State, epoch: Epoch) {
         if state.see_epoch(epoch, Instant::now()) {
             self.set_role(self.config.following_role()).await;
         }
     }
 
-    /// Gives up whatever this node was in its epoch.
+    /// Steps down as primary or candidate, without changing the epoch.
     pub(crate) async fn resign(&self, state: &mut State) {
         state.resign(Instant::now());
         self.set_role(self.config.following_role()).await;
     }
 
-    /// Meets the elected primary of the current epoch, and follows it. Two elected ones can only be
-    /// where a client carries no epochs.
+    /// Follows the elected primary of the current epoch. If this node was elected too, which takes
+    /// a client without epochs, it steps down and returns `SplitBrain`.
     pub(crate) async fn meet_primary(
         &self,
         state: &mut State,
@@ -140,14 +142,14 @@ impl Node {
         Ok(())
     }
 
-    /// The role, and a sign to those who wait for it.
+    /// Sets the role, and wakes the tasks that depend on it.
     pub(crate) async fn set_role(&self, role: NodeRole) {
         *self.role.write().await = role;
         self.notify();
     }
 
-    /// Writes down that `peer` was heard from, and its role if it said so.
-    pub(crate) async fn touch(
+    /// Records a message from `peer`. `role` is `None` if the message does not report one.
+    pub(crate) async fn record_contact(
         &self,
         state: &State,
         peer: NodeId,
@@ -158,27 +160,28 @@ impl Node {
         let Some(replica) = replicas.get_mut(&peer) else {
             return;
         };
+
         replica.role = role.unwrap_or(replica.role);
         replica.applied_lsn = applied;
         replica.received_lsn = applied;
         replica.last_heartbeat = Instant::now().into_std();
-        self.measure(state, replica);
+        self.update_lag(state, replica);
         replica.health = self.health_by_lag(replica);
         self.note_lag(replica.lag_bytes).await;
     }
 
-    /// Measures every lag anew, after the log has grown.
-    pub(crate) async fn measure_all(&self, state: &State) {
+    /// Recomputes the lag of every peer after the log has grown.
+    pub(crate) async fn update_all_lags(&self, state: &State) {
         let mut replicas = self.replicas.write().await;
         let mut worst = 0;
         for replica in replicas.values_mut() {
-            self.measure(state, replica);
+            self.update_lag(state, replica);
             worst = worst.max(replica.lag_bytes);
         }
         self.note_lag(worst).await;
     }
 
-    fn measure(&self, state: &State, replica: &mut ReplicaState) {
+    fn update_lag(&self, state: &State, replica: &mut ReplicaState) {
         replica.lag_bytes = state.log.bytes_after(replica.applied_lsn);
         let mut behind = lock(&self.behind_since);
         if replica.applied_lsn >= state.log.last_lsn() {
@@ -216,7 +219,7 @@ impl Node {
     }
 }
 
-/// A poisoned lock holds a map that is whole all the same: each change to it is one step.
+/// Locks a mutex and ignores poisoning, since no update can leave the map half changed.
 fn lock<T>(mutex: &std::sync::Mutex<T>) -> std::sync::MutexGuard<'_, T> {
     mutex
         .lock()

@@ -1,4 +1,4 @@
-//! What a node does with the messages of the others.
+//! The handlers for incoming appends, heartbeats and ballots.
 
 use tokio::time::Instant;
 
@@ -13,7 +13,8 @@ use crate::record::{Epoch, LogEntry, Lsn, WalRecord};
 use crate::state::{State, Tenure};
 
 impl Node {
-    /// Answers an append: refused if its epoch is old, else its sender is the primary.
+    /// Handles an append. Unless its epoch is stale, this node follows the sender, and stores the
+    /// entries if the logs match.
     pub(crate) async fn on_append(&self, request: AppendRequest) -> AppendReply {
         let mut state = self.state.lock().await;
         let stale = request.epoch < state.epoch || !self.config.is_voter(request.primary);
@@ -29,29 +30,34 @@ impl Node {
                 lsn,
             };
         }
-        let (primary, prev) = (request.primary, request.prev_lsn);
+
+        let primary = request.primary;
+        let prev = request.prev_lsn;
         let reply = state.accept(request);
+
+        // The primary's log reaches at least as far as this append.
         let seen = prev.max(reply.lsn);
         let role = Some(NodeRole::Primary);
-        self.touch(&state, primary, role, seen).await;
+        self.record_contact(&state, primary, role, seen).await;
         reply
     }
 
-    /// Answers a heartbeat, and learns from it.
+    /// Handles a heartbeat, and replies with this node's resulting state.
     pub(crate) async fn on_heartbeat(&self, request: HeartbeatRequest) -> HeartbeatReply {
         let mut state = self.state.lock().await;
         if self.config.knows(request.node_id) {
-            self.learn(&mut state, &request).await;
+            self.record_heartbeat(&mut state, &request).await;
         }
         HeartbeatReply {
-            response: self.introduce(&state).await,
+            response: self.heartbeat_response(&state).await,
             epoch: state.epoch,
-            last_epoch: state.end().0,
+            last_epoch: state.last_position().epoch,
             primary: state.living_primary(Instant::now(), self.config.election_timeout),
         }
     }
 
-    async fn learn(&self, state: &mut State, request: &HeartbeatRequest) {
+    /// Updates the epoch, the known primary and the sender's state from a heartbeat.
+    async fn record_heartbeat(&self, state: &mut State, request: &HeartbeatRequest) {
         let sender = request.node_id;
         if request.role == NodeRole::Primary && request.epoch >= state.epoch {
             self.follow_primary(state, sender, request.epoch).await;
@@ -59,35 +65,36 @@ impl Node {
             self.see_epoch(state, request.epoch).await;
         }
         if request.role != NodeRole::Primary && state.primary == Some(sender) {
-            // It was the primary and says that it is no more: nobody need wait for it to time out.
+            // The primary has stepped down, so there is no need to wait for its timeout.
             state.primary = None;
         }
-        // An acknowledgement may have overtaken what it says of its log.
+
+        // An acknowledgement may have overtaken this heartbeat.
         let applied = state
             .matched(sender)
             .map_or(request.applied_lsn, |held| held.max(request.applied_lsn));
         let role = Some(request.role);
-        self.touch(state, sender, role, applied).await;
+        self.record_contact(state, sender, role, applied).await;
     }
 
-    /// Follows an elected primary whose epoch is not old; false if this node is one itself.
+    /// Follows the primary of `epoch`, which must not be stale. Returns false if this node was
+    /// elected in the same epoch.
     async fn follow_primary(&self, state: &mut State, primary: NodeId, epoch: Epoch) -> bool {
         self.see_epoch(state, epoch).await;
         self.meet_primary(state, primary).await.is_ok()
     }
 
-    /// Says how this node is.
-    async fn introduce(&self, state: &State) -> HeartbeatResponse {
+    async fn heartbeat_response(&self, state: &State) -> HeartbeatResponse {
         HeartbeatResponse {
             node_id: self.config.node_id,
             role: *self.role.read().await,
-            applied_lsn: state.end().1,
-            timestamp: u64::try_from(self.born.elapsed().as_millis()).unwrap_or(u64::MAX),
+            applied_lsn: state.last_position().lsn,
+            timestamp: u64::try_from(self.created_at.elapsed().as_millis()).unwrap_or(u64::MAX),
         }
     }
 
-    /// Answers a candidate. Who hears a living primary does not even look at the epoch: a
-    /// candidate that the primary cannot reach must not depose it (Raft thesis §4.2.3).
+    /// Handles a ballot. A node that knows a living primary does not even adopt the epoch, so that
+    /// a partitioned candidate cannot depose that primary (Raft thesis §4.2.3).
     pub(crate) async fn on_ballot(&self, request: BallotRequest) -> BallotReply {
         let mut state = self.state.lock().await;
         let now = Instant::now();
@@ -100,6 +107,7 @@ impl Node {
                 granted: false,
             };
         }
+
         self.see_epoch(&mut state, request.epoch).await;
         let granted = state.grant(&request, now);
         BallotReply {
@@ -108,27 +116,29 @@ impl Node {
         }
     }
 
-    /// The vote without epochs: for the next epoch, and by LSN alone.
+    /// Handles a vote request without epochs, by treating it as a ballot for the next epoch.
     pub(crate) async fn vote(&self, candidate: NodeId, candidate_lsn: Lsn) -> bool {
         let request = {
             let state = self.state.lock().await;
             BallotRequest {
                 candidate,
                 epoch: state.epoch.next(),
-                last_epoch: state.end().0,
+                last_epoch: state.last_position().epoch,
                 last_lsn: candidate_lsn,
             }
         };
         self.on_ballot(request).await.granted
     }
 
-    /// Puts one record into a replica's log. A record that is there already is fine.
+    /// Appends one record to a replica's log, and ignores a duplicate.
     pub(crate) async fn apply(&self, record: WalRecord) -> Result<(), ReplicationError> {
         let mut state = self.state.lock().await;
         if state.tenure != Tenure::Follower {
             return Err(ReplicationError::SplitBrain);
         }
-        let (lsn, next) = (record.lsn, state.log.last_lsn().next());
+
+        let lsn = record.lsn;
+        let next = state.log.last_lsn().next();
         if let Some(held) = state.log.get(lsn) {
             return same_record(&held.record, &record);
         }
@@ -136,6 +146,7 @@ impl Node {
             let why = format!("record {} does not follow: the next is {}", lsn.0, next.0);
             return Err(ReplicationError::Wal(why));
         }
+
         let epoch = state.epoch;
         state.log.push(LogEntry { epoch, record });
         self.notify();
@@ -143,6 +154,7 @@ impl Node {
     }
 }
 
+/// Checks that `record` is a duplicate of the record that the log holds at its LSN.
 fn same_record(held: &WalRecord, record: &WalRecord) -> Result<(), ReplicationError> {
     if held.data == record.data && held.timestamp == record.timestamp {
         return Ok(());

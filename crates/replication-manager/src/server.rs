@@ -1,4 +1,4 @@
-//! The listener of a node.
+//! The TCP server, which passes incoming calls to the node's handlers.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::member::NodeId;
 use crate::node::Node;
 use crate::wire::{Answer, Call, network, read_frame, write_frame};
 
-/// More connections than the other nodes need; the rest wait in the system's queue.
+/// The limit on open connections. Further ones wait in the listen backlog.
 const MAX_CONNECTIONS: usize = 256;
 
 impl Node {
@@ -23,7 +23,7 @@ impl Node {
         TcpListener::bind(&node.address).await.map_err(network)
     }
 
-    /// Serves the others for as long as the node runs. Dropping it closes every connection.
+    /// Accepts connections, and serves each in its own task. Dropping the future closes them all.
     pub(crate) async fn serve(self: Arc<Self>, listener: TcpListener) {
         let mut connections = JoinSet::new();
         loop {
@@ -31,22 +31,27 @@ impl Node {
                 connections.join_next().await;
             }
             while connections.try_join_next().is_some() {}
+
             match listener.accept().await {
                 Ok((stream, _)) => {
                     let node = Arc::clone(&self);
-                    // An error closes this connection, and concerns nobody else.
-                    connections.spawn(async move { node.converse(stream).await });
+                    // An error closes only this connection.
+                    connections.spawn(async move { node.serve_connection(stream).await });
                 }
-                // Out of descriptors, most likely: give others time to free some.
+                // The process has probably run out of file descriptors, so back off.
                 Err(_) => tokio::time::sleep(self.config.heartbeat_interval).await,
             }
         }
     }
 
-    async fn converse(self: Arc<Self>, mut stream: TcpStream) -> Result<(), ReplicationError> {
+    /// Answers calls until the peer disconnects, stays idle or sends an invalid frame.
+    async fn serve_connection(
+        self: Arc<Self>,
+        mut stream: TcpStream,
+    ) -> Result<(), ReplicationError> {
         stream.set_nodelay(true).map_err(network)?;
         loop {
-            // Whoever is silent this long has gone, or holds a place that others need.
+            // Close idle connections, so that dead peers cannot use up the limit.
             let call = timeout(self.config.election_timeout * 20, read_frame(&mut stream)).await;
             let Some(call) = call.map_err(network)?? else {
                 return Ok(());

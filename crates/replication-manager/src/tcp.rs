@@ -16,14 +16,14 @@ use crate::message::{
 use crate::record::{Lsn, WalRecord};
 use crate::wire::{Answer, Call, network, read_frame, write_frame};
 
-/// The connections to one node: records have their own, so that a long batch delays no heartbeat.
+/// The connections to one peer. Appends have their own, so that they cannot delay heartbeats.
 struct Peer {
     address: String,
     records: Mutex<Option<TcpStream>>,
     control: Mutex<Option<TcpStream>>,
 }
 
-/// Calls over TCP, one after the other on each connection; connects when it is first needed.
+/// A client that connects lazily, and makes one call at a time on each connection.
 pub(crate) struct TcpClient {
     peers: HashMap<NodeId, Peer>,
 }
@@ -53,7 +53,8 @@ impl TcpClient {
             _ => &peer.control,
         };
         let mut lane = lane.lock().await;
-        // Taken out: a call that fails or is given up must leave no half-read connection behind.
+
+        // Take the stream, so that a failed or cancelled call drops it with any unread reply.
         let kept = lane.take();
         let reused = kept.is_some();
         let mut stream = match kept {
@@ -62,7 +63,7 @@ impl TcpClient {
         };
         let mut outcome = ask(&mut stream, call).await;
         if reused && outcome.is_err() {
-            // The node may have restarted since. Every call may arrive twice without harm.
+            // The peer may have restarted. Retrying is safe, since duplicates do no harm.
             stream = connect(node, &peer.address).await?;
             outcome = ask(&mut stream, call).await;
         }
@@ -88,11 +89,11 @@ async fn ask(stream: &mut TcpStream, call: &Call) -> Result<Answer, ReplicationE
 }
 
 fn unexpected(answer: &Answer) -> ReplicationError {
-    network(format!("an answer to another question: {answer:?}"))
+    network(format!("the answer does not match the call: {answer:?}"))
 }
 
-/// What carries no epoch does not travel over TCP: nobody could be fenced. A manager calls the four
-/// methods below, which do.
+/// The error for the three methods without epochs. They could not fence off an old primary, so the
+/// manager never calls them on this client.
 fn unfenced() -> ReplicationError {
     network("over TCP every call carries an epoch")
 }

@@ -1,7 +1,7 @@
-//! Frames: four bytes of length, big-endian, then as many bytes of JSON.
+//! The wire format. A frame is a four-byte big-endian length, followed by that many bytes of JSON.
 //!
-//! The peer is taken to be hostile. A frame that claims more than [`MAX_FRAME_BYTES`], ends early
-//! or does not parse is an error, and whoever reads it closes the connection.
+//! Input is not trusted. If a frame exceeds [`MAX_FRAME_BYTES`], ends early or does not parse,
+//! reading it fails, and the caller closes the connection.
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -13,11 +13,11 @@ use crate::message::{
     AppendReply, AppendRequest, BallotReply, BallotRequest, HeartbeatReply, HeartbeatRequest,
 };
 
-/// The longest frame that is read. What is written stays well below: see the limits of a record and
-/// of a batch.
+/// The size limit of an incoming frame. The limits on records and batches keep outgoing frames well
+/// below it.
 pub(crate) const MAX_FRAME_BYTES: usize = 16 << 20;
 
-/// A call, as it travels. Each carries an epoch, or leads to one that does.
+/// A request to another node.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Call {
     Append(AppendRequest),
@@ -35,6 +35,7 @@ pub(crate) enum Answer {
     Nominate(Option<NodeId>),
 }
 
+/// Wraps any error in [`ReplicationError::Network`].
 pub(crate) fn network(error: impl std::fmt::Display) -> ReplicationError {
     ReplicationError::Network(error.to_string())
 }
@@ -65,7 +66,8 @@ pub(crate) async fn read_frame<T: DeserializeOwned>(
     if length > MAX_FRAME_BYTES as u64 {
         return Err(network(format!("a frame of {length} bytes is too long")));
     }
-    // Memory grows with what comes, not with what was claimed.
+
+    // Grow the buffer as data arrives, so that a false length cannot reserve memory.
     let mut body = Vec::new();
     let got = reader.take(length).read_to_end(&mut body).await;
     if got.map_err(network)? as u64 != length {
