@@ -1,3 +1,5 @@
+//! Criterion "auto_failover": the best replica replaces a failed primary (1.8).
+
 use std::sync::Arc;
 
 use tokio::time::{Duration, Instant};
@@ -5,31 +7,41 @@ use tokio::time::{Duration, Instant};
 use super::calls::Topic;
 use super::messages::agree;
 use super::{
-    Cluster, ELECTION, HEARTBEAT, Link, Must, Watch, append, check, config, heartbeat_from,
-    log_entry, record, response,
+    Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, Link, Must, THREE_VOTERS, Watch, append, check,
+    config, heartbeat_from, log_entry, record, response,
 };
 use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationManager, ReplicationMode};
 
 #[tokio::test(start_paused = true)]
 async fn a_dead_primary_is_replaced_without_anybody_asking() {
-    let cluster = Cluster::running(&[100, 90, 80, 70, 60], ReplicationMode::SemiSync).await;
-    let (mut primary, mut alive) = (1, vec![1, 2, 3, 4, 5]);
-    for death in ["first", "second"] {
+    two_primaries_crash_in_a_row().await;
+    a_newer_log_takes_over_from_a_longer_one().await;
+}
+
+async fn two_primaries_crash_in_a_row() {
+    let cluster = Cluster::running(&FIVE_VOTERS, ReplicationMode::SemiSync).await;
+    let mut primary = 1;
+    let mut alive = cluster.ids();
+    for ordinal in ["first", "second"] {
         cluster.crash(primary).await;
         alive.retain(|&id| id != primary);
         let start = Instant::now();
         primary = cluster.confirmed(&alive).await;
         let took = start.elapsed();
-        let done =
-            format!("time until the nodes {alive:?} have a primary, after the {death} crash");
-        let rule = "at most 5 s. If a majority of the voters is alive, it must elect a primary within ten election timeouts. (1.8)";
-        check(took <= ELECTION * 10, &done, &took, rule);
-        cluster.write(primary, death).await;
+        let action =
+            format!("time until the nodes {alive:?} have a primary, after the {ordinal} crash");
+        let rule = "at most 5 s. If a majority of the voters is alive, it must elect a primary \
+                    within ten election timeouts. (1.8)";
+        check(took <= ELECTION * 10, &action, &took, rule);
+
+        cluster.write(primary, ordinal).await;
     }
     cluster.logs_read(&alive, &["first", "second"]).await;
+}
 
-    // The longer log ends in the older epoch, so only the other node can win.
-    let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
+/// The longer log ends in the older epoch, so only the other node can win.
+async fn a_newer_log_takes_over_from_a_longer_one() {
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
     cluster.crash(1).await;
     for (id, epoch, length) in [(2, 1, 3), (3, 2, 1)] {
         let entries = (1..=length).map(|lsn| log_entry(epoch, lsn, "a")).collect();
@@ -54,10 +66,12 @@ async fn the_replica_with_the_acknowledged_records_takes_over() {
         cluster.crash(1).await;
         cluster.board.heal();
         let winner = cluster.confirmed(&[2, 3]).await;
-        let done = format!("new primary after LSN 2 reached only node {ahead}, and node 1 crashed");
-        let rule = "the node that has LSN 2. That record was acknowledged, so only a node that holds it may be \
-                    elected. (1.7, 1.8)";
-        check(winner == ahead, &done, &winner, rule);
+        let action =
+            format!("new primary after LSN 2 reached only node {ahead}, and node 1 crashed");
+        let rule = "the node that has LSN 2. That record was acknowledged, so only a node that \
+                    holds it may be elected. (1.7, 1.8)";
+        check(winner == ahead, &action, &winner, rule);
+
         cluster.logs_read(&[2, 3], &["a", "b"]).await;
     }
 }
@@ -78,18 +92,21 @@ async fn failovers_in_a_row_lose_nothing_that_was_acknowledged() {
         cluster.write(primary, &text).await;
         expected.push(text);
         cluster.board.heal();
+
         cluster.board.part(&[primary], &others, Link::Cut);
-        // The old primary writes a record of its own where the new one writes next.
+
+        // The old primary writes at the LSN that its successor will use next.
         let node = cluster.node(primary);
         let next = node.current_lsn().await.0 + 1;
         let outcome = node.replicate_sync(record(next, "lost")).await;
-        let done = format!("replicate_sync(LSN {next}) on node {primary}, cut off");
+        let action = format!("replicate_sync(LSN {next}) on node {primary}, cut off");
         check(
             outcome.is_err(),
-            &done,
+            &action,
             &outcome,
             "an error: no replica has the record",
         );
+
         primary = cluster.confirmed(&others).await;
         watch.over(&cluster, Duration::from_millis(50)).await;
         cluster.board.heal();
@@ -104,25 +121,30 @@ async fn failovers_in_a_row_lose_nothing_that_was_acknowledged() {
 async fn a_node_takes_over_as_often_as_it_has_to() {
     let mock = Arc::new(MockReplicationClient::new());
     mock.set_response(NodeId(3), response(3, NodeRole::Replica, 0));
-    let config = config(2, &[100, 90, 80], ReplicationMode::SemiSync);
+    let config = config(2, &THREE_VOTERS, ReplicationMode::SemiSync);
     let node = ReplicationManager::with_client(config, mock).await;
     let node = node.must("with_client()");
+
     for time in 1..=3 {
         let outcome = node.auto_failover().await;
-        let came = (outcome, node.stats().await.failovers);
-        let done =
+        let actual = (outcome, node.stats().await.failovers);
+        let action =
             format!("(auto_failover(), stats().failovers) of node 2, failover number {time}");
         let rule = format!(
-            "(Ok(NodeId(2)), {time}), because there is no primary, and node 3 votes for node 2 (1.8)"
+            "(Ok(NodeId(2)), {time}), because there is no primary, and node 3 votes for node 2 \
+             (1.8)"
         );
-        let expected = matches!(came, (Ok(NodeId(2)), count) if count == time);
-        check(expected, &done, &came, &rule);
+        let expected = matches!(actual, (Ok(NodeId(2)), count) if count == time);
+        check(expected, &action, &actual, &rule);
+
         node.demote().await.must("demote() on node 2");
         let question = heartbeat_from(3, NodeRole::Replica, 0);
         let primary = node.on_heartbeat(question).await.primary;
-        let done = "`primary` in node 2's answer to a heartbeat, after its demote()";
-        let rule = "None, because the node is no longer the primary and has not heard from another primary (1.4)";
-        check(primary.is_none(), done, &primary, rule);
+        let action = "`primary` in node 2's answer to a heartbeat, after its demote()";
+        let rule = "None, because the node is no longer the primary and has not heard from \
+                    another primary (1.4)";
+        check(primary.is_none(), action, &primary, rule);
+
         tokio::time::sleep(ELECTION).await;
     }
 }
@@ -135,51 +157,67 @@ async fn a_demoted_primary_makes_room() {
     let before = node.stats().await.elections;
     node.demote().await.must("demote() on node 1");
     tokio::time::sleep(ELECTION - HEARTBEAT).await;
-    let came = (node.role().await, node.stats().await.elections - before);
-    let done = "(role, new elections) of node 1, 400 ms after its demote()";
-    let rule = "(Replica, 0). A demoted primary must wait for an election timeout before it stands for election again. (1.4)";
-    check(came == (NodeRole::Replica, 0), done, &came, rule);
+    let actual = (node.role().await, node.stats().await.elections - before);
+    let action = "(role, new elections) of node 1, 400 ms after its demote()";
+    let rule = "(Replica, 0). A demoted primary must wait for an election timeout before it \
+                stands for election again. (1.4)";
+    check(actual == (NodeRole::Replica, 0), action, &actual, rule);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_low_priority_waits_longer_and_an_observer_never_takes_over() {
+    an_observer_never_takes_over().await;
+    the_lowest_priority_waits_longest().await;
+}
+
+/// A client that reaches the empty replicas 2 and 3.
+fn two_empty_replicas() -> Arc<MockReplicationClient> {
     let mock = Arc::new(MockReplicationClient::new());
     for id in [2, 3] {
         mock.set_response(NodeId(id), response(id, NodeRole::Replica, 0));
     }
+    mock
+}
+
+async fn an_observer_never_takes_over() {
     let observer = config(4, &[100, 90, 80, 0], ReplicationMode::SemiSync);
-    let observer = ReplicationManager::with_client(observer, Arc::clone(&mock) as _).await;
+    let observer = ReplicationManager::with_client(observer, two_empty_replicas()).await;
     let observer = observer.must("with_client()");
     observer.apply(record(1, "a")).await.must("apply(LSN 1)");
+
     let _ = observer.auto_failover().await;
-    let done = "role() of an observer with the longest log, after auto_failover()";
+    let action = "role() of an observer with the longest log, after auto_failover()";
     testbed::check_eq(
-        done,
+        action,
         observer.role().await,
         NodeRole::Observer,
         "An observer must never become the primary, even if it has the longest log. (1.13)",
     );
+}
 
-    let config = config(5, &[100, 90, 80, 70, 60], ReplicationMode::SemiSync);
+async fn the_lowest_priority_waits_longest() {
+    let mock = two_empty_replicas();
+    let config = config(5, &FIVE_VOTERS, ReplicationMode::SemiSync);
     let last = ReplicationManager::with_client(config, mock)
         .await
         .must("with_client()");
     last.apply(record(1, "a")).await.must("apply(LSN 1)");
     last.start().await.must("start()");
+
     tokio::time::sleep(ELECTION + HEARTBEAT * 3).await;
     let elections = last.stats().await.elections;
     check(
         elections == 0,
         "stats().elections of the last of five voters, after 800 ms without a primary",
         &elections,
-        "0. A voter waits for the election timeout before it starts a failover. It waits one more heartbeat \
-         interval for each voter that has a higher priority. (1.8)",
+        "0. A voter waits for the election timeout before it starts a failover. It waits one more \
+         heartbeat interval for each voter that has a higher priority. (1.8)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_node_that_is_behind_asks_the_better_one_to_stand() {
-    let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
     cluster.board.part(&[1], &[2, 3], Link::Cut);
     cluster.follow_once(2).await;
     let entries = vec![log_entry(1, 1, "a")];
@@ -188,13 +226,19 @@ async fn a_node_that_is_behind_asks_the_better_one_to_stand() {
         .on_append(append((1, 1), (0, 0), entries))
         .await;
     tokio::time::sleep(ELECTION + HEARTBEAT).await;
+
     let winner = cluster.node(2).auto_failover().await;
-    let came = (winner, cluster.node(3).is_confirmed().await);
-    let done =
+    let actual = (winner, cluster.node(3).is_confirmed().await);
+    let action =
         "auto_failover() on node 2, which lacks a record of node 3, and is_confirmed() on node 3";
-    let rule = "(Ok(NodeId(3)), true). A node whose log is behind must nominate the voter with the best log, \
-                which then stands for election. (1.8)";
-    check(matches!(came, (Ok(NodeId(3)), true)), done, &came, rule);
+    let rule = "(Ok(NodeId(3)), true). A node whose log is behind must nominate the voter with \
+                the best log, which then stands for election. (1.8)";
+    check(
+        matches!(actual, (Ok(NodeId(3)), true)),
+        action,
+        &actual,
+        rule,
+    );
 }
 
 #[test]

@@ -1,8 +1,9 @@
-//! The network in memory, and the client that each node has on it.
+//! An in-memory network with faulty links, and the client through which a node uses it.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use testbed::lock;
 use tokio::time::sleep;
 
 use super::journal::{Event, Journal};
@@ -13,27 +14,27 @@ use crate::{
     ReplicationManager, WalRecord,
 };
 
-/// What a link does with a call.
+/// A fault of the link from a caller to a receiver.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Link {
     /// The call fails.
     Cut,
     /// The call never ends.
     Silent,
-    /// The call arrives, its answer does not.
+    /// The request arrives, but the call fails.
     LosesAnswers,
-    /// The call arrives, its answer comes `LATE`.
+    /// The request arrives, and its answer is delayed by `LATE`.
     AnswersLate,
 }
 
-/// The network.
+/// The network, which connects the nodes' calls like a switchboard.
 #[derive(Default)]
 pub(crate) struct Board {
     pub(super) nodes: Mutex<BTreeMap<u64, Arc<ReplicationManager>>>,
     pub(super) links: Mutex<HashMap<(u64, u64), Link>>,
     /// The LSN of every record that was carried, by sender and receiver.
-    carried: Mutex<Vec<(u64, u64, u64)>>,
-    /// In bytes of data.
+    carried: Mutex<HashMap<(u64, u64), Vec<u64>>>,
+    /// The most record data, in bytes, that one append has carried.
     largest_append: Mutex<usize>,
     pub(super) journal: Journal,
 }
@@ -47,17 +48,15 @@ impl Board {
     }
 
     pub(super) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-        mutex
-            .lock()
-            .unwrap_or_else(std::sync::PoisonError::into_inner)
+        lock(mutex)
     }
 
     /// Sets the link from `from` to `to`, one way.
     pub(crate) fn set(&self, from: u64, to: u64, link: Link) {
-        Self::locked(&self.links).insert((from, to), link);
+        lock(&self.links).insert((from, to), link);
     }
 
-    /// Cuts every link between the two groups, both ways.
+    /// Gives every link between the two groups this fault, in both directions.
     pub(crate) fn part(&self, left: &[u64], right: &[u64], link: Link) {
         for &l in left {
             for &r in right {
@@ -69,37 +68,36 @@ impl Board {
 
     /// Restores every link.
     pub(crate) fn heal(&self) {
-        Self::locked(&self.links).clear();
+        lock(&self.links).clear();
     }
 
     /// The LSNs of the records carried from `from` to `to` since the last `forget_traffic`.
     pub(crate) fn carried(&self, from: u64, to: u64) -> Vec<u64> {
-        let carried = Self::locked(&self.carried);
-        carried
-            .iter()
-            .filter(|c| (c.0, c.1) == (from, to))
-            .map(|c| c.2)
-            .collect()
+        let carried = lock(&self.carried);
+        carried.get(&(from, to)).cloned().unwrap_or_default()
     }
 
     pub(crate) fn forget_traffic(&self) {
-        Self::locked(&self.carried).clear();
+        lock(&self.carried).clear();
     }
 
     pub(crate) fn largest_append(&self) -> usize {
-        *Self::locked(&self.largest_append)
+        *lock(&self.largest_append)
     }
 
-    fn note(&self, from: u64, to: u64, entries: &[LogEntry]) {
+    fn record_traffic(&self, from: u64, to: u64, entries: &[LogEntry]) {
         let bytes = entries.iter().map(|entry| entry.record.data.len()).sum();
         let largest = self.largest_append().max(bytes);
-        *Self::locked(&self.largest_append) = largest;
-        let lsns = entries.iter().map(|entry| (from, to, entry.record.lsn.0));
-        Self::locked(&self.carried).extend(lsns);
+        *lock(&self.largest_append) = largest;
+        let lsns = entries.iter().map(|entry| entry.record.lsn.0);
+        lock(&self.carried)
+            .entry((from, to))
+            .or_default()
+            .extend(lsns);
     }
 
     fn link(&self, from: u64, to: u64) -> Option<Link> {
-        Self::locked(&self.links).get(&(from, to)).copied()
+        lock(&self.links).get(&(from, to)).copied()
     }
 
     /// The node at the other end, after the latency, if the link lets the call through.
@@ -110,12 +108,17 @@ impl Board {
             Some(Link::Silent) => std::future::pending::<()>().await,
             Some(Link::LosesAnswers | Link::AnswersLate) | None => {}
         }
-        let node = Self::locked(&self.nodes).get(&to).cloned();
+        let node = lock(&self.nodes).get(&to).cloned();
         node.ok_or(ReplicationError::NodeUnreachable(NodeId(to)))
     }
 
-    /// Lets an answer back, now or late, or loses it.
-    async fn back<T>(&self, from: u64, to: u64, answer: T) -> Result<T, ReplicationError> {
+    /// Returns the answer to a call from `from`, unless the link loses it.
+    async fn deliver_answer<T>(
+        &self,
+        from: u64,
+        to: u64,
+        answer: T,
+    ) -> Result<T, ReplicationError> {
         match self.link(from, to) {
             None => Ok(answer),
             Some(Link::AnswersLate) => {
@@ -138,14 +141,14 @@ impl ReplicationClient for Line {
     async fn send_record(&self, node: NodeId, record: &WalRecord) -> Result<(), ReplicationError> {
         let other = self.board.reach(self.from, node.0).await?;
         let answer = other.apply(record.clone()).await;
-        self.board.back(self.from, node.0, answer).await?
+        self.board.deliver_answer(self.from, node.0, answer).await?
     }
 
     async fn send_heartbeat(&self, node: NodeId) -> Result<HeartbeatResponse, ReplicationError> {
         let other = self.board.reach(self.from, node.0).await?;
         let request = heartbeat_from(self.from, NodeRole::Replica, 0);
         let answer = other.on_heartbeat(request).await.response;
-        self.board.back(self.from, node.0, answer).await
+        self.board.deliver_answer(self.from, node.0, answer).await
     }
 
     async fn request_vote(
@@ -156,7 +159,7 @@ impl ReplicationClient for Line {
     ) -> Result<bool, ReplicationError> {
         let other = self.board.reach(self.from, node.0).await?;
         let answer = other.vote(candidate, lsn).await;
-        self.board.back(self.from, node.0, answer).await
+        self.board.deliver_answer(self.from, node.0, answer).await
     }
 
     async fn append(
@@ -165,8 +168,11 @@ impl ReplicationClient for Line {
         request: AppendRequest,
     ) -> Result<AppendReply, ReplicationError> {
         let other = self.board.reach(self.from, node.0).await?;
-        self.board.note(self.from, node.0, &request.entries);
-        let (from, to, epoch) = (self.from, node.0, request.epoch.0);
+        self.board
+            .record_traffic(self.from, node.0, &request.entries);
+
+        let (from, to) = (self.from, node.0);
+        let epoch = request.epoch.0;
         let journal = &self.board.journal;
         let writes = journal.writes(&request.entries);
         let answer = other.on_append(request).await;
@@ -178,7 +184,7 @@ impl ReplicationClient for Line {
             writes,
             accepted,
         });
-        self.board.back(self.from, node.0, answer).await
+        self.board.deliver_answer(self.from, node.0, answer).await
     }
 
     async fn heartbeat(
@@ -188,7 +194,7 @@ impl ReplicationClient for Line {
     ) -> Result<HeartbeatReply, ReplicationError> {
         let other = self.board.reach(self.from, node.0).await?;
         let answer = other.on_heartbeat(request).await;
-        self.board.back(self.from, node.0, answer).await
+        self.board.deliver_answer(self.from, node.0, answer).await
     }
 
     async fn ballot(
@@ -197,9 +203,13 @@ impl ReplicationClient for Line {
         request: BallotRequest,
     ) -> Result<BallotReply, ReplicationError> {
         let other = self.board.reach(self.from, node.0).await?;
-        let (from, to, epoch, last_lsn) = (self.from, node.0, request.epoch.0, request.last_lsn.0);
+        let (from, to) = (self.from, node.0);
+        let epoch = request.epoch.0;
+        let last_lsn = request.last_lsn.0;
+        let journal = &self.board.journal;
+
         let answer = other.on_ballot(request).await;
-        let (journal, granted) = (&self.board.journal, answer.granted);
+        let granted = answer.granted;
         journal.add(|| Event::Ballot {
             from,
             to,
@@ -207,7 +217,8 @@ impl ReplicationClient for Line {
             last_lsn,
             granted,
         });
-        let answer = self.board.back(from, to, answer).await?;
+
+        let answer = self.board.deliver_answer(from, to, answer).await?;
         if granted {
             journal.add(|| Event::Vote {
                 from: to,
@@ -221,6 +232,6 @@ impl ReplicationClient for Line {
     async fn nominate(&self, node: NodeId) -> Result<Option<NodeId>, ReplicationError> {
         let other = self.board.reach(self.from, node.0).await?;
         let answer = other.on_nominate().await;
-        self.board.back(self.from, node.0, answer).await
+        self.board.deliver_answer(self.from, node.0, answer).await
     }
 }

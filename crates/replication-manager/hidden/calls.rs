@@ -1,6 +1,7 @@
-//! The calls and messages that a comparison draws for a node that is not started.
+//! Random inputs for the comparison of nodes that are not started.
 
 use std::fmt::{self, Debug};
+use std::ops::Range;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence, vec};
 use tokio::time::Duration;
@@ -37,17 +38,20 @@ pub(super) enum Topic {
     Heartbeats,
 }
 
-/// Primaries are counted from the latest.
+/// An abstract input, which `Script` turns into messages. The fields `primary` and `log_of` select
+/// a primary by counting back from the latest one, which is 0.
 #[derive(Debug, Clone)]
 pub(super) enum Call {
-    /// A node is elected. Its log is that of an earlier primary without the last records, and new ones.
+    /// Node `id` is elected. It has the log of the primary `log_of`, less the last `without`
+    /// records, and then adds `writes` records.
     NewPrimary {
         id: u64,
         log_of: usize,
         without: usize,
         writes: usize,
     },
-    /// A primary writes, and sends so many of its last entries to these nodes. `gap` leaves one out.
+    /// A primary adds `writes` records. It then sends up to `count` entries, starting `last`
+    /// entries before the end of its log. If `gap` is set, one of them is left out.
     Append {
         primary: usize,
         writes: usize,
@@ -61,14 +65,14 @@ pub(super) enum Call {
         primary: usize,
         to: Vec<u64>,
     },
-    /// A heartbeat of a replica that is so many epochs ahead of the node.
+    /// A heartbeat of a replica whose epoch is the node's plus `ahead`.
     ReplicaHeartbeat {
         id: u64,
         ahead: u64,
         applied: u64,
     },
-    /// A ballot in the epoch of the node plus `ahead` minus 1. The candidate has the log of a primary without the last
-    /// records, and without those of the ballot's epoch or later.
+    /// A ballot for the node's epoch plus `ahead` minus 1. The candidate has the log of the primary
+    /// `log_of`, less the last `without` records and any from the ballot's epoch on.
     Ballot {
         candidate: u64,
         ahead: u64,
@@ -90,7 +94,8 @@ pub(super) enum Call {
     Wait(Duration),
 }
 
-/// The calls of one run. What a call comes to depends on the calls before it, so a failure lists them itself.
+/// The calls of one run. Its `Debug` text omits them, because a failure lists the messages that
+/// they became.
 #[derive(Clone)]
 pub(super) struct Calls(pub(super) Vec<Call>);
 
@@ -100,94 +105,153 @@ impl Debug for Calls {
     }
 }
 
-pub(super) fn calls(topic: Topic) -> BoxedStrategy<Vec<Calls>> {
-    let primary = || 0..3_usize;
-    let some = |ids: &[u64]| {
-        let count = ids.len();
-        subsequence(ids.to_vec(), 0..=count)
-    };
-    let new_primary = (select(&PRIMARIES[..]), primary(), 0..3_usize, 0..4_usize).prop_map(
-        |(id, log_of, without, writes)| Call::NewPrimary {
-            id,
-            log_of,
-            without,
-            writes,
-        },
-    );
-    let to = match topic {
-        Topic::Elections | Topic::Failover => some(&[NODE, 1, 64, 7, 9]).boxed(),
-        Topic::Primaries => prop_oneof![3 => Just(vec![NODE]), 1 => some(&PEERS)].boxed(),
+fn recent_primary() -> Range<usize> {
+    0..3
+}
+
+fn subset_of(ids: &[u64]) -> BoxedStrategy<Vec<u64>> {
+    subsequence(ids.to_vec(), 0..=ids.len()).boxed()
+}
+
+/// The nodes that get a primary's message.
+fn receivers(topic: Topic) -> BoxedStrategy<Vec<u64>> {
+    match topic {
+        Topic::Elections | Topic::Failover => subset_of(&[&[NODE][..], &PEERS].concat()),
+        Topic::Primaries => prop_oneof![3 => Just(vec![NODE]), 1 => subset_of(&PEERS)].boxed(),
         _ => Just(vec![NODE]).boxed(),
-    };
-    let append = (
-        primary(),
+    }
+}
+
+fn new_primary() -> BoxedStrategy<Call> {
+    let fields = (
+        select(&PRIMARIES[..]),
+        recent_primary(),
+        0..3_usize,
+        0..4_usize,
+    );
+    fields.prop_map(|(id, log_of, without, writes)| Call::NewPrimary {
+        id,
+        log_of,
+        without,
+        writes,
+    })
+}
+
+fn append(topic: Topic) -> BoxedStrategy<Call> {
+    let fields = (
+        recent_primary(),
         0..4_usize,
         0..9_usize,
         0..6_usize,
         any::<u8>(),
-        to.clone(),
-    )
-        .prop_map(|(primary, writes, last, count, gap, to)| Call::Append {
-            primary,
-            writes,
-            last,
-            count,
-            gap: gap % 8 == 0,
-            to,
-        });
-    let beat = (primary(), to).prop_map(|(primary, to)| Call::Heartbeat { primary, to });
-    let replica = (select(&PEERS[..]), 0..3_u64, 0..9_u64)
-        .prop_map(|(id, ahead, applied)| Call::ReplicaHeartbeat { id, ahead, applied });
-    let ahead = select(&[0, 0, 1, 1, 1, 2, 2, 3_u64][..]);
-    let ballot = (select(&PEERS[..]), ahead, primary(), 0..4_usize).prop_map(
-        |(candidate, ahead, log_of, without)| Call::Ballot {
-            candidate,
-            ahead,
-            log_of,
-            without,
-        },
+        receivers(topic),
     );
-    let vote = (select(&PEERS[..]), 0..3_u64)
-        .prop_map(|(candidate, ahead)| Call::Vote { candidate, ahead });
-    // A node that leads may send heartbeats all the while.
-    let longest = match topic {
-        Topic::Primaries => ELECTION * 4,
-        _ => LONGEST_WAIT,
-    };
-    let wait = select(&[20, 460, 500, 700, u64::MAX][..])
-        .prop_map(move |ms| Call::Wait(Duration::from_millis(ms).min(longest)));
+    fields.prop_map(|(primary, writes, last, count, gap, to)| Call::Append {
+        primary,
+        writes,
+        last,
+        count,
+        gap: gap % 8 == 0,
+        to,
+    })
+}
+
+fn primary_heartbeat(topic: Topic) -> BoxedStrategy<Call> {
+    (recent_primary(), receivers(topic)).prop_map(|(primary, to)| Call::Heartbeat { primary, to })
+}
+
+fn replica_heartbeat() -> BoxedStrategy<Call> {
+    let fields = (select(&PEERS[..]), 0..3_u64, 0..9_u64);
+    fields.prop_map(|(id, ahead, applied)| Call::ReplicaHeartbeat { id, ahead, applied })
+}
+
+fn ballot() -> BoxedStrategy<Call> {
+    let ahead = select(&[0, 0, 1, 1, 1, 2, 2, 3_u64][..]);
+    let fields = (select(&PEERS[..]), ahead, recent_primary(), 0..4_usize);
+    fields.prop_map(|(candidate, ahead, log_of, without)| Call::Ballot {
+        candidate,
+        ahead,
+        log_of,
+        without,
+    })
+}
+
+fn vote() -> BoxedStrategy<Call> {
+    (select(&PEERS[..]), 0..3_u64).prop_map(|(candidate, ahead)| Call::Vote { candidate, ahead })
+}
+
+/// Waits on both sides of the election timeout, and one of `max`.
+fn wait(max: Duration) -> BoxedStrategy<Call> {
+    select(&[20, 460, 500, 700, u64::MAX][..])
+        .prop_map(move |ms| Call::Wait(Duration::from_millis(ms).min(max)))
+}
+
+fn call(topic: Topic) -> BoxedStrategy<Call> {
     let silence = Just(Call::Wait(ELECTION));
-    let cut = some(&PEERS).prop_map(Call::Cut);
-    let call = match topic {
-        Topic::Log | Topic::Answers => prop_oneof![1 => new_primary, 4 => append].boxed(),
+    let cut = subset_of(&PEERS).prop_map(Call::Cut);
+    match topic {
+        Topic::Log | Topic::Answers => prop_oneof![1 => new_primary(), 4 => append(topic)].boxed(),
         Topic::Votes | Topic::ForbiddenVotes => prop_oneof![
-            1 => new_primary, 2 => append, 2 => beat, 1 => replica, 6 => ballot,
-            u32::from(topic == Topic::Votes) => vote, 2 => wait,
+            1 => new_primary(),
+            2 => append(topic),
+            2 => primary_heartbeat(topic),
+            1 => replica_heartbeat(),
+            6 => ballot(),
+            u32::from(topic == Topic::Votes) => vote(),
+            2 => wait(LONGEST_WAIT),
             2 * u32::from(topic == Topic::Votes) => silence,
         ]
         .boxed(),
         Topic::Elections => prop_oneof![
-            1 => new_primary, 2 => append, 1 => beat, 1 => replica, 1 => ballot, 2 => silence, 2 => cut,
-            4 => Just(Call::StartElection), 1 => Just(Call::Demote),
+            1 => new_primary(),
+            2 => append(topic),
+            1 => primary_heartbeat(topic),
+            1 => replica_heartbeat(),
+            1 => ballot(),
+            2 => silence,
+            2 => cut,
+            4 => Just(Call::StartElection),
+            1 => Just(Call::Demote),
         ]
         .boxed(),
         Topic::Failover => prop_oneof![
-            1 => new_primary, 4 => append, 2 => silence, 1 => cut, 2 => Just(Call::AutoFailover),
+            1 => new_primary(),
+            4 => append(topic),
+            2 => silence,
+            1 => cut,
+            2 => Just(Call::AutoFailover),
             1 => Just(Call::Demote),
         ]
         .boxed(),
         Topic::Primaries => prop_oneof![
-            2 => new_primary, 1 => append, 3 => beat, 2 => replica, 1 => ballot, 2 => wait, 1 => cut,
-            3 => Just(Call::Promote), 1 => Just(Call::StartElection), 1 => Just(Call::Demote),
+            2 => new_primary(),
+            1 => append(topic),
+            3 => primary_heartbeat(topic),
+            2 => replica_heartbeat(),
+            1 => ballot(),
+            // A primary may keep sending heartbeats, which would make a long wait slow.
+            2 => wait(ELECTION * 4),
+            1 => cut,
+            3 => Just(Call::Promote),
+            1 => Just(Call::StartElection),
+            1 => Just(Call::Demote),
             2 => Just(Call::Replicate),
         ]
         .boxed(),
-        Topic::Heartbeats => {
-            prop_oneof![1 => new_primary, 1 => append, 3 => beat, 3 => replica, 2 => wait].boxed()
-        }
-    };
-    // A node that has not followed a primary yet need not vote (1.7).
-    let opening = [
+        Topic::Heartbeats => prop_oneof![
+            1 => new_primary(),
+            1 => append(topic),
+            3 => primary_heartbeat(topic),
+            3 => replica_heartbeat(),
+            2 => wait(LONGEST_WAIT),
+        ]
+        .boxed(),
+    }
+}
+
+/// Lets the node follow a primary and then lose it. Until then, it need not vote (1.7).
+fn follow_once() -> Vec<Call> {
+    vec![
         Call::Append {
             primary: 0,
             writes: 0,
@@ -201,8 +265,14 @@ pub(super) fn calls(topic: Topic) -> BoxedStrategy<Vec<Calls>> {
             to: vec![NODE],
         },
         Call::Wait(ELECTION),
-    ];
-    let opening = opening.into_iter().filter(|_| topic == Topic::Votes);
-    let opening = Vec::from_iter(opening);
-    vec(call, 1..12).prop_map(move |calls| vec![Calls([opening.clone(), calls].concat())])
+    ]
+}
+
+/// Draws one run. The comparison sees it as a single step.
+pub(super) fn calls(topic: Topic) -> BoxedStrategy<Vec<Calls>> {
+    let opening = match topic {
+        Topic::Votes => follow_once(),
+        _ => Vec::new(),
+    };
+    vec(call(topic), 1..12).prop_map(move |calls| vec![Calls([opening.clone(), calls].concat())])
 }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use tokio::time::sleep;
 
 use super::{
-    Cluster, LATENCY, Link, Must, append, ballot, check, config, heartbeat_from, log_entry, record,
-    response, texts,
+    Cluster, LATENCY, Link, Must, THREE_VOTERS, append, ballot, check, config, heartbeat_from,
+    log_entry, record, response, texts, wait_briefly_for,
 };
 use crate::{
     BallotReply, BallotRequest, Epoch, HeartbeatResponse, Lsn, NodeId, NodeRole, ReplicationClient,
@@ -48,7 +48,7 @@ impl ReplicationClient for Refusing {
 
 /// Node 2 of three, which gets no vote.
 async fn loser(ahead: u64) -> ReplicationManager {
-    let config = config(2, &[100, 90, 80], ReplicationMode::SemiSync);
+    let config = config(2, &THREE_VOTERS, ReplicationMode::SemiSync);
     let manager = ReplicationManager::with_client(config, Arc::new(Refusing { ahead })).await;
     manager.must("with_client()")
 }
@@ -57,18 +57,13 @@ async fn loser(ahead: u64) -> ReplicationManager {
 async fn a_node_is_a_candidate_while_it_waits_for_votes() {
     let node = loser(0).await;
     let meanwhile = async {
-        for _ in 0..1000 {
-            if node.role().await != NodeRole::Replica {
-                break;
-            }
-            sleep(LATENCY).await;
-        }
+        wait_briefly_for(async || node.role().await != NodeRole::Replica).await;
         node.role().await
     };
     let (_, role) = tokio::join!(node.start_election(), meanwhile);
-    let done = "role() of a node that is waiting for the answers to its ballots";
+    let action = "role() of a node that is waiting for the answers to its ballots";
     let rule = "Candidate, because the node is standing for election (1.7)";
-    check(role == NodeRole::Candidate, done, &role, rule);
+    check(role == NodeRole::Candidate, action, &role, rule);
 }
 
 #[tokio::test(start_paused = true)]
@@ -77,9 +72,11 @@ async fn a_node_that_has_stood_gives_no_vote_in_that_epoch() {
     let _ = node.start_election().await;
     let epoch = node.epoch().await.0;
     let reply = node.on_ballot(ballot(3, epoch, (0, 0))).await;
-    let done = format!("on_ballot() of node 3 for epoch {epoch}, after start_election() has lost");
-    let rule = "a refusal. A node that has stood for election in an epoch has already voted for itself in that epoch. (1.7)";
-    check(epoch == 0 || !reply.granted, &done, &reply, rule);
+    let action =
+        format!("on_ballot() of node 3 for epoch {epoch}, after start_election() has lost");
+    let rule = "a refusal. A node that has stood for election in an epoch has already voted for \
+                itself in that epoch. (1.7)";
+    check(epoch == 0 || !reply.granted, &action, &reply, rule);
 }
 
 #[tokio::test(start_paused = true)]
@@ -87,35 +84,37 @@ async fn a_candidate_adopts_the_newer_epoch_of_a_refusal() {
     let node = loser(8).await;
     let _ = node.start_election().await;
     let epoch = node.epoch().await;
-    let done = "epoch() after its ballots for epoch 1 were refused in epoch 9";
+    let action = "epoch() after its ballots for epoch 1 were refused in epoch 9";
     let rule = "Epoch(9): a node adopts a newer epoch from any answer (1.4)";
-    check(epoch == Epoch(9), done, &epoch, rule);
+    check(epoch == Epoch(9), action, &epoch, rule);
 }
 
 #[tokio::test(start_paused = true)]
 async fn records_from_before_the_election_belong_to_the_new_epoch() {
-    let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::Asynchronous).await;
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::Asynchronous).await;
     cluster.board.part(&[1], &[2, 3], Link::Cut);
     let node = cluster.node(1);
     for (lsn, text) in [(1, "a"), (2, "b")] {
         let outcome = node.replicate(record(lsn, text)).await;
         outcome.must("replicate() on the first primary, before its election");
     }
+
     cluster.board.heal();
     cluster.start().await;
     cluster.confirmed(&[1]).await;
     let reply = node
         .on_heartbeat(heartbeat_from(2, NodeRole::Replica, 0))
         .await;
-    let done = "the first primary's answer to a heartbeat, after it has accepted two writes and then been elected";
-    let rule = "`last_epoch` equal to `epoch`. Records that a primary accepted before its election belong to the \
-                epoch in which it is elected. (1.4)";
-    check(reply.last_epoch == reply.epoch, done, &reply, rule);
+    let action = "the first primary's answer to a heartbeat, after it has accepted two writes and \
+                  then been elected";
+    let rule = "`last_epoch` equal to `epoch`. Records that a primary accepted before its \
+                election belong to the epoch in which it is elected. (1.4)";
+    check(reply.last_epoch == reply.epoch, action, &reply, rule);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_node_that_votes_during_its_pre_vote_does_not_lead_that_epoch() {
-    let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
     cluster.board.part(&[2], &[1, 3], Link::AnswersLate);
     let node = cluster.node(2);
     let meanwhile = async {
@@ -123,33 +122,37 @@ async fn a_node_that_votes_during_its_pre_vote_does_not_lead_that_epoch() {
         node.on_ballot(ballot(3, 1, (0, 0))).await.granted
     };
     let (_, granted) = tokio::join!(node.start_election(), meanwhile);
-    let came = (granted, node.is_confirmed().await, node.epoch().await.0);
-    let done = "(granted, is_confirmed(), epoch()) after a ballot for epoch 1 arrived while start_election() was \
-                waiting for the answers to its heartbeats";
-    let rule = "anything but (true, true, 1). A node that has voted for another candidate in an epoch cannot also vote \
-         for itself in that epoch. (1.7)";
-    check(came != (true, true, 1), done, &came, rule);
+
+    let actual = (granted, node.is_confirmed().await, node.epoch().await.0);
+    let action = "(granted, is_confirmed(), epoch()) after a ballot for epoch 1 arrived while \
+                  start_election() was waiting for the answers to its heartbeats";
+    let rule = "anything but (true, true, 1). A node that has voted for another candidate in an \
+                epoch cannot also vote for itself in that epoch. (1.7)";
+    check(actual != (true, true, 1), action, &actual, rule);
 }
 
 #[tokio::test(start_paused = true)]
 async fn an_unelected_primary_yields_to_the_primary_of_its_own_epoch() {
-    let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::Asynchronous).await;
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::Asynchronous).await;
     cluster.board.part(&[2], &[1, 3], Link::Cut);
     let node = cluster.node(2);
     node.on_heartbeat(heartbeat_from(3, NodeRole::Replica, 4))
         .await;
     let _ = node.promote().await;
     let epoch = node.epoch().await.0;
+
     for (prev_epoch, lsn) in [(0, 1), (epoch, 2)] {
         let _ = node.replicate(record(lsn, "own")).await;
         let entries = vec![log_entry(epoch, lsn, "sent")];
         node.on_append(append((1, epoch), (prev_epoch, lsn - 1), entries))
             .await;
     }
+
     let log = texts(&node).await;
-    let done = "log of a node that was promoted without a majority. For LSN 1 and then LSN 2, a client wrote \
-                \"own\" to it, and another primary of its epoch appended \"sent\"";
-    let rule = "[\"sent\", \"sent\"]. A primary that was never elected becomes a replica when another node \
-                leads. It then drops the records that it had accepted as primary. (1.4)";
-    check(log == ["sent", "sent"], done, &log, rule);
+    let action = "log of a node that was promoted without a majority. For LSN 1 and then LSN 2, a \
+                  client wrote \"own\" to it, and another primary of its epoch appended \"sent\"";
+    let rule = "[\"sent\", \"sent\"]. A primary that was never elected becomes a replica when \
+                another node leads. It then drops the records that it had accepted as primary. \
+                (1.4)";
+    check(log == ["sent", "sent"], action, &log, rule);
 }

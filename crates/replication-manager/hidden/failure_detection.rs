@@ -1,13 +1,22 @@
-use std::fmt;
+//! Criterion "failure_detection": which silent nodes count as failed (1.10).
 
-use testbed::Step;
+use std::collections::BTreeMap;
+use std::fmt;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
+use testbed::{Step, View};
 use tokio::time::{Duration, Instant};
 
 use super::Run as _;
 use super::leading::{self, Scope};
+use super::nodes::ASYNCHRONOUS;
 use super::{ELECTION, Must, config, heartbeat_from};
 use crate::{MockReplicationClient, NodeHealth, NodeRole, ReplicationManager, ReplicationMode};
+
+const PEERS: RangeInclusive<u64> = 2..=5;
+const OBSERVER: u64 = 5;
 
 #[derive(Clone)]
 enum Call {
@@ -30,68 +39,84 @@ impl fmt::Debug for Call {
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let wait = select(&[1, 100, 300, 499, 500, 1700, 3_600_000][..]);
     let call = prop_oneof![
-        3 => (2..=5_u64).prop_map(Call::Heartbeat),
+        3 => PEERS.prop_map(Call::Heartbeat),
         3 => wait.prop_map(|ms| Call::Wait(Duration::from_millis(ms))),
         2 => Just(Call::FailureDetection),
     ];
     vec(call, 1..16)
 }
 
+/// The submission's node, and when it last got a heartbeat from each peer.
+struct Detector {
+    node: ReplicationManager,
+    last_heard: BTreeMap<u64, Instant>,
+}
+
+impl Detector {
+    async fn new() -> Self {
+        let config = config(1, &[100, 90, 80, 70, 0], ReplicationMode::SemiSync);
+        let client = Arc::new(MockReplicationClient::new());
+        let node = ReplicationManager::with_client(config, client).await;
+        Self {
+            node: node.must("with_client()"),
+            last_heard: PEERS.map(|id| (id, Instant::now())).collect(),
+        }
+    }
+
+    async fn marked_as_failed(&self) -> Vec<u64> {
+        let states = self.node.replica_states().await.into_iter();
+        states
+            .filter(|state| state.health == NodeHealth::Failed)
+            .map(|state| state.node_id.0)
+            .collect()
+    }
+
+    async fn hear(&mut self, id: u64, expected: &mut View, actual: &mut View) {
+        self.last_heard.insert(id, Instant::now());
+        let role = match id {
+            OBSERVER => NodeRole::Observer,
+            _ => NodeRole::Replica,
+        };
+        self.node.on_heartbeat(heartbeat_from(id, role, 0)).await;
+
+        let name = "whether the sender of the heartbeat is marked as Failed";
+        let rule = "A heartbeat from a node that was marked as `Failed` makes that node `Healthy` \
+                    again. (1.10)";
+        expected.equal(name, false, rule);
+        actual.equal(name, self.marked_as_failed().await.contains(&id), rule);
+    }
+
+    async fn detect(&self, expected: &mut View, actual: &mut View) {
+        let now = Instant::now();
+        let silence = |id: u64| now - self.last_heard[&id];
+        let failed: Vec<u64> = PEERS.filter(|&id| silence(id) >= ELECTION).collect();
+        let returned = self.node.failure_detection().await;
+
+        // Compare the silences and not the ids, since the handout leaves ties open.
+        let name = "how long the node that failure_detection() returns has been silent";
+        let rule = "`failure_detection()` returns the failed node that has been silent longest, \
+                    or `None` if no node has failed. (1.10)";
+        expected.equal(name, failed.iter().copied().map(silence).max(), rule);
+        actual.equal(name, returned.map(|id| silence(id.0)), rule);
+
+        let rule = "`failure_detection()` marks every node as `Failed` that has been silent for \
+                    at least `election_timeout`, which is 500 ms here. (1.10)";
+        expected.equal("the failed nodes", failed, rule);
+        actual.equal("the failed nodes", self.marked_as_failed().await, rule);
+    }
+}
+
 #[test]
 fn silent_nodes_are_found_after_any_history() {
     testbed::compare("silent nodes", 200, calls, |calls| {
         let runtime = testbed::paused_runtime!();
-        let node = runtime.run(async {
-            let config = config(1, &[100, 90, 80, 70, 0], ReplicationMode::SemiSync);
-            let client = std::sync::Arc::new(MockReplicationClient::new());
-            let node = ReplicationManager::with_client(config, client).await;
-            node.must("with_client()")
-        });
-        let mut heard = [runtime.run(async { Instant::now() }); 4];
-        testbed::lockstep_with(calls, |call, right, found| {
+        let mut detector = runtime.run(Detector::new());
+        testbed::lockstep_with(calls, |call, expected, actual| {
             runtime.run(async {
-                match call {
-                    Call::Heartbeat(id) => {
-                        heard[*id as usize - 2] = Instant::now();
-                        let role = if *id == 5 {
-                            NodeRole::Observer
-                        } else {
-                            NodeRole::Replica
-                        };
-                        node.on_heartbeat(heartbeat_from(*id, role, 0)).await;
-                        let states = node.replica_states().await;
-                        let mut states = states.iter().filter(|state| state.node_id.0 == *id);
-                        let has_failed = states.any(|state| state.health == NodeHealth::Failed);
-                        let rule = "A heartbeat from a node that was marked as `Failed` makes that node `Healthy` again. (1.10)";
-                        right.equal("whether the sender of the heartbeat is marked as Failed", false, rule);
-                        found.equal("whether the sender of the heartbeat is marked as Failed", has_failed, rule);
-                    }
-                    Call::Wait(time) => tokio::time::sleep(*time).await,
-                    Call::FailureDetection => {
-                        let silences = heard.map(|heard| heard.elapsed());
-                        let failed = (2..)
-                            .zip(silences)
-                            .filter(|(_, silence)| *silence >= ELECTION);
-                        let failed: Vec<(u64, Duration)> = failed.collect();
-                        let longest = failed.iter().map(|(_, silence)| *silence).max();
-                        let returned = node.failure_detection().await;
-                        let returned = returned.map(|id| silences[id.0 as usize - 2]);
-                        // Several nodes may have been silent equally long.
-                        let name = "how long the node that failure_detection() returns has been silent";
-                        let rule = "`failure_detection()` returns the failed node that has been silent longest, \
-                                    or `None` if no node has failed. (1.10)";
-                        right.equal(name, longest, rule);
-                        found.equal(name, returned, rule);
-                        let states = node.replica_states().await.into_iter();
-                        let marked = states.filter(|state| state.health == NodeHealth::Failed);
-                        let marked: Vec<u64> = marked.map(|state| state.node_id.0).collect();
-                        let failed: Vec<u64> = failed.into_iter().map(|(id, _)| id).collect();
-                        let rule =
-                            "`failure_detection()` marks every node as `Failed` that has been silent for at \
-                             least `election_timeout`, which is 500 ms here. (1.10)";
-                        right.equal("the failed nodes", failed, rule);
-                        found.equal("the failed nodes", marked, rule);
-                    }
+                match *call {
+                    Call::Heartbeat(id) => detector.hear(id, expected, actual).await,
+                    Call::Wait(time) => tokio::time::sleep(time).await,
+                    Call::FailureDetection => detector.detect(expected, actual).await,
                 }
             });
             Step::Compare
@@ -104,7 +129,7 @@ fn failures_agree_with_the_reference() {
     leading::agree(
         "failures",
         leading::Topic::Failures,
-        &[Some(0)],
+        &[ASYNCHRONOUS],
         Scope::Everything,
     );
 }

@@ -1,104 +1,142 @@
-//! Random sequences of faults, through which no acknowledged record may be lost.
+//! Criterion "split_brain": no random sequence of faults loses an acknowledged record (1.5).
 
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use testbed::Recording;
 use testbed::strategy::{Strategy, vec};
-use tokio::time::Duration;
+use tokio::time::{Duration, timeout};
 
 use super::Run as _;
 use super::journal::{Event, Journal, Write};
 use super::{Cluster, ELECTION, Link, Watch, record, texts};
 use crate::ReplicationMode;
 
-/// A fault of one node or link, and how long the cluster then runs on.
+/// How long a client waits for each write.
+const WRITE_TIMEOUT: Duration = Duration::from_millis(100);
+
 #[derive(Clone, Copy)]
-struct Fault(u8);
+enum FaultKind {
+    Isolate,
+    Silence,
+    CutOneLink,
+    LoseAnswers,
+    Promote,
+    Demote,
+    Heal,
+}
+
+/// A fault at one of three nodes.
+#[derive(Clone, Copy)]
+struct Fault {
+    kind: FaultKind,
+    node: u64,
+    /// How long the cluster runs before the next writes.
+    pause: Duration,
+}
 
 impl Fault {
-    fn node(self) -> u64 {
-        u64::from(self.0 % 3) + 1
-    }
-
-    fn kind(self) -> u8 {
-        self.0 / 3 % 8
-    }
-
-    fn time(self) -> Duration {
-        Duration::from_millis(u64::from(self.0) * 8)
+    /// Derives all fields from one random byte, so that a fault shrinks as a single number.
+    fn from_byte(byte: u8) -> Self {
+        let kind = match byte / 3 % 8 {
+            0 => FaultKind::Isolate,
+            1 => FaultKind::Silence,
+            2 => FaultKind::CutOneLink,
+            3 => FaultKind::LoseAnswers,
+            4 => FaultKind::Promote,
+            5 => FaultKind::Demote,
+            _ => FaultKind::Heal,
+        };
+        Self {
+            kind,
+            node: u64::from(byte % 3) + 1,
+            pause: Duration::from_millis(u64::from(byte) * 8),
+        }
     }
 
     fn others(self) -> Vec<u64> {
-        (1..=3).filter(|&other| other != self.node()).collect()
+        (1..=3).filter(|&other| other != self.node).collect()
+    }
+
+    async fn inject(self, cluster: &Cluster) {
+        let board = &cluster.board;
+        let node = cluster.node(self.node);
+        let others = self.others();
+        board.journal.add(|| Event::Fault(self.to_string()));
+        match self.kind {
+            FaultKind::Isolate => board.part(&[self.node], &others, Link::Cut),
+            FaultKind::Silence => board.part(&[self.node], &others, Link::Silent),
+            FaultKind::CutOneLink => board.part(&[self.node], &others[..1], Link::Cut),
+            FaultKind::LoseAnswers => board.part(&[self.node], &others, Link::LosesAnswers),
+            FaultKind::Promote => drop(timeout(ELECTION * 4, node.promote()).await),
+            FaultKind::Demote => drop(timeout(ELECTION * 4, node.demote()).await),
+            FaultKind::Heal => board.heal(),
+        }
     }
 }
 
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (node, others) = (self.node(), self.others());
-        match self.kind() {
-            0 => write!(f, "node {node} is cut off"),
-            1 => write!(f, "node {node} is cut off, calls never end"),
-            2 => write!(f, "the link {node}-{} is cut", others[0]),
-            3 => write!(f, "node {node} loses answers, both ways"),
-            4 => write!(f, "promote() on node {node}"),
-            5 => write!(f, "demote() on node {node}"),
-            _ => write!(f, "all links are restored"),
+        let node = self.node;
+        match self.kind {
+            FaultKind::Isolate => write!(f, "node {node} is cut off"),
+            FaultKind::Silence => write!(f, "node {node} is cut off, calls never end"),
+            FaultKind::CutOneLink => write!(f, "the link {node}-{} is cut", self.others()[0]),
+            FaultKind::LoseAnswers => write!(f, "node {node} loses answers, both ways"),
+            FaultKind::Promote => write!(f, "promote() on node {node}"),
+            FaultKind::Demote => write!(f, "demote() on node {node}"),
+            FaultKind::Heal => write!(f, "all links are restored"),
         }
     }
 }
 
 impl fmt::Debug for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{self}, then {:?} pass", self.time())
+        write!(f, "{self}, then {:?} pass", self.pause)
     }
 }
 
-/// Runs these faults, with a write on each node after each. Acknowledged records must stay, and an
-/// epoch must have at most one primary.
+/// Writes the next record on node `id`, and returns it if it is acknowledged.
+async fn try_write(cluster: &Cluster, id: u64, text: String) -> Option<Write> {
+    let journal = &cluster.board.journal;
+    let node = cluster.node(id);
+    let lsn = node.current_lsn().await.0 + 1;
+    let write = Write { lsn, text };
+    journal.add(|| Event::Write {
+        node: id,
+        write: write.clone(),
+    });
+
+    let call = node.replicate_sync(record(lsn, &write.text));
+    let Ok(Ok(())) = timeout(WRITE_TIMEOUT, call).await else {
+        return None;
+    };
+    journal.add(|| Event::Acknowledged {
+        node: id,
+        write: write.clone(),
+    });
+    Some(write)
+}
+
+/// Injects the faults, and tries a write on every node after each. Checks that acknowledged records
+/// survive, and that no epoch has two primaries.
 async fn survive(faults: &[Fault], journal: &Journal) -> Result<(), String> {
     let cluster = Cluster::three_with_journal(ReplicationMode::SemiSync, journal.clone()).await;
     let mut watch = Watch::default();
     let mut acknowledged = Vec::new();
     for (step, &fault) in (1..).zip(faults) {
-        let (id, others) = (fault.node(), fault.others());
-        let node = cluster.node(id);
-        journal.add(|| Event::Fault(fault.to_string()));
-        match fault.kind() {
-            0 => cluster.board.part(&[id], &others, Link::Cut),
-            1 => cluster.board.part(&[id], &others, Link::Silent),
-            2 => cluster.board.part(&[id], &others[..1], Link::Cut),
-            3 => cluster.board.part(&[id], &others, Link::LosesAnswers),
-            4 => drop(tokio::time::timeout(ELECTION * 4, node.promote()).await),
-            5 => drop(tokio::time::timeout(ELECTION * 4, node.demote()).await),
-            _ => cluster.board.heal(),
-        }
-        watch.over(&cluster, fault.time()).await;
+        fault.inject(&cluster).await;
+        watch.over(&cluster, fault.pause).await;
         for id in 1..=3 {
-            let node = cluster.node(id);
-            let text = format!("{step} on node {id}");
-            let lsn = node.current_lsn().await.0 + 1;
-            let write = Write { lsn, text };
-            journal.add(|| Event::Write {
-                node: id,
-                write: write.clone(),
-            });
-            let outcome = node.replicate_sync(record(lsn, &write.text));
-            let outcome = tokio::time::timeout(Duration::from_millis(100), outcome).await;
-            if matches!(outcome, Ok(Ok(()))) {
-                journal.add(|| Event::Acknowledged {
-                    node: id,
-                    write: write.clone(),
-                });
-                acknowledged.push(write);
-            }
+            acknowledged.extend(try_write(&cluster, id, format!("{step} on node {id}")).await);
         }
     }
+
     journal.add(|| Event::Fault("all links are restored".to_owned()));
     cluster.board.heal();
     watch.over(&cluster, ELECTION * 4).await;
     let primary = cluster.confirmed(&[1, 2, 3]).await;
+
     let log = texts(&cluster.node(primary)).await;
     for write in acknowledged {
         let Write { lsn, text } = &write;
@@ -111,8 +149,8 @@ async fn survive(faults: &[Fault], journal: &Journal) -> Result<(), String> {
             });
             return Err(format!(
                 "LSN {lsn} in the log of the last primary, node {primary}: got {held:?}, expected \
-                 Some({text:?}). The record was acknowledged, so it must survive every failover (1.5). After the \
-                 n-th fault, a client writes \"n on node k\" to each node k."
+                 Some({text:?}). The record was acknowledged, so it must survive every failover \
+                 (1.5). After the n-th fault, a client writes \"n on node k\" to each node k."
             ));
         }
     }
@@ -144,11 +182,12 @@ fn record_failure(faults: &[Fault]) -> Option<(String, Recording)> {
 fn record_shortest_failure(faults: &[Fault]) -> Option<(String, Recording)> {
     let mut failure = record_failure(faults)?;
     let mut needed = faults.to_vec();
-    for place in (0..faults.len()).rev() {
+    for index in (0..faults.len()).rev() {
         let mut fewer = needed.clone();
-        fewer.remove(place);
+        fewer.remove(index);
         if let Some(shorter) = record_failure(&fewer) {
-            (needed, failure) = (fewer, shorter);
+            needed = fewer;
+            failure = shorter;
         }
     }
     Some(failure)
@@ -157,7 +196,7 @@ fn record_shortest_failure(faults: &[Fault]) -> Option<(String, Recording)> {
 #[test]
 fn no_sequence_of_faults_loses_an_acknowledged_record() {
     let name = "no_sequence_of_faults_loses_an_acknowledged_record";
-    let faults = vec((0u8..=u8::MAX).prop_map(Fault), 8..24);
+    let faults = vec((0u8..=u8::MAX).prop_map(Fault::from_byte), 8..24);
     testbed::property_with_picture(
         name,
         24,

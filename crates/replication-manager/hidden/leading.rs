@@ -1,155 +1,38 @@
-//! A node that is started and leads whenever a majority answers: its peers never stand for election.
+//! Compares started nodes under faults. Their peers never stand for election, so a node should lead
+//! whenever a majority answers it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::{self, Debug};
 
-use testbed::strategy::{BoxedStrategy, Just, Strategy, option::weighted, prop_oneof, select, vec};
 use testbed::{Difference, View};
 use tokio::time::{Duration, Instant, sleep, timeout};
 
 use super::nodes::{
-    Known, ReferenceNode, Settings, Subject, SubmittedNode, Way, World, entry, result_text,
+    Known, Mode, ReferenceNode, SYNCHRONOUS, Settings, Subject, SubmittedNode, Way, World, entry,
+    result_text,
 };
 use super::reference::Lsn;
+pub(super) use super::rounds::{Act, Call, Topic};
+use super::rounds::{OBSERVER, PEERS, VOTERS, calls};
 
 /// The node that is compared.
 const NODE: u64 = 5;
-const VOTERS: [u64; 3] = [0, u64::MAX, 64];
-const OBSERVER: u64 = 3;
-const PEERS: [u64; 4] = [VOTERS[0], VOTERS[1], VOTERS[2], OBSERVER];
 
 const HEARTBEAT: Duration = Duration::from_millis(200);
 const ELECTION: Duration = Duration::from_millis(600);
 const SYNC: Duration = Duration::from_secs(3);
 /// The handout asks for a primary within ten election timeouts.
 const RECOVERY: Duration = Duration::from_secs(6);
-/// When a node that is cut off has failed, and a primary without a majority has stepped down.
-const LOSS: Duration = Duration::from_millis(1100);
+/// The time within which a node must notice a failed peer, or the loss of its majority.
+const DETECTION: Duration = Duration::from_millis(1100);
 /// `max_lag_bytes` in the comparison of lags.
 const MAX_LAG: u64 = 6;
 /// The longest time that counts as "at once".
 const AT_ONCE: Duration = Duration::from_millis(10);
 
-/// What a comparison is about.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Topic {
-    /// Which nodes get which records (1.6).
-    Logs,
-    /// Which writes succeed (1.5).
-    Writes,
-    /// Lags in bytes (1.11).
-    Lags,
-    /// Lags in seconds (1.11).
-    LagTimes,
-    /// Writes that are refused because the replicas lag (1.11).
-    LagLimit,
-    /// Which nodes count as failed (1.10).
-    Failures,
-    /// When the node leads (1.9).
-    Quorum,
-}
+/// The pause after each write.
+const WRITE_INTERVAL: Duration = Duration::from_millis(20);
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Act {
-    /// `replicate` for so many records of this length, 20 ms after each other.
-    Replicate {
-        count: usize,
-        bytes: usize,
-    },
-    ReplicateSync {
-        bytes: usize,
-    },
-    /// `wait_for_sync` of the last LSN.
-    WaitForSync,
-    /// `replicate` for the last LSN again, or for one that leaves a gap.
-    Misplaced {
-        ahead: u64,
-    },
-    Nothing,
-}
-
-/// First, the links that open again do so, and a peer may restart. The cluster recovers. Then the other links close, and
-/// at once something is written.
-#[derive(Clone)]
-pub(super) struct Call {
-    /// The links to the nodes 0, 18446744073709551615, 64 and 3, the observer.
-    links: Vec<Way>,
-    /// The peer that forgets everything.
-    restarted: Option<usize>,
-    act: Act,
-}
-
-impl Debug for Call {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(peer) = self.restarted {
-            write!(f, "node {} restarts; ", PEERS[peer])?;
-        }
-        for (peer, way) in PEERS.iter().zip(&self.links) {
-            match way {
-                Way::Open => {}
-                Way::Cut => write!(f, "calls to node {peer} fail; ")?,
-                Way::Silent => write!(f, "calls to node {peer} never end; ")?,
-                Way::LosesAnswers => write!(f, "the answers of node {peer} are lost; ")?,
-            }
-        }
-        if self.links.iter().all(|&way| way == Way::Open) {
-            f.write_str("all nodes answer; ")?;
-        }
-        match self.act {
-            Act::Replicate { count, bytes } => write!(f, "{count} x replicate() of {bytes} B"),
-            Act::ReplicateSync { bytes } => write!(f, "replicate_sync() of {bytes} B"),
-            Act::WaitForSync => f.write_str("wait_for_sync() of the last LSN"),
-            Act::Misplaced { ahead } => write!(f, "replicate() of the last LSN + {ahead}"),
-            Act::Nothing => f.write_str("no write"),
-        }
-    }
-}
-
-fn calls(topic: Topic) -> BoxedStrategy<Vec<Call>> {
-    let open = match topic {
-        // The limit counts only if all voters lag.
-        Topic::LagLimit => 1,
-        // The majority is often lost, also twice in a row.
-        Topic::Quorum => 2,
-        _ => 5,
-    };
-    let link = prop_oneof![
-        open => Just(Way::Open),
-        2 => Just(Way::Cut),
-        1 => Just(Way::Silent),
-        1 => Just(Way::LosesAnswers),
-    ];
-    let most: usize = if topic == Topic::LagLimit { 8 } else { 4 };
-    let write = (1..=most, 1..5_usize).prop_map(|(count, bytes)| Act::Replicate { count, bytes });
-    let sync = (1..9_usize).prop_map(|bytes| Act::ReplicateSync { bytes });
-    let misplaced = select(&[0, 2][..]).prop_map(|ahead| Act::Misplaced { ahead });
-    let syncs = if topic == Topic::Writes { 3 } else { 0 };
-    let act = prop_oneof![
-        4 => write,
-        syncs => sync,
-        syncs => Just(Act::WaitForSync),
-        u32::from(topic == Topic::Logs) => misplaced,
-        1 => Just(Act::Nothing),
-    ];
-    let restarted = weighted(0.2, 0..PEERS.len());
-    let call =
-        (vec(link, PEERS.len()), restarted, act).prop_map(move |(mut links, restarted, act)| {
-            if topic == Topic::LagLimit {
-                // The observer keeps up, and does not count.
-                links[VOTERS.len()] = Way::Open;
-            }
-            // The node cannot know that a peer which does not answer has lost what it acknowledged.
-            let is_noticed = |&peer: &usize| topic != Topic::Writes || links[peer] == Way::Open;
-            Call {
-                restarted: restarted.filter(is_noticed),
-                links,
-                act,
-            }
-        });
-    vec(call, 1..5)
-}
-
-/// What came of a write.
+/// The outcome of a write, and the state in which it was made.
 struct Written {
     outcome: Result<(), String>,
     took: Duration,
@@ -159,24 +42,33 @@ struct Written {
     holders: usize,
 }
 
-/// One side: the node with its peers.
+impl Written {
+    fn error(&self) -> Option<&str> {
+        self.outcome.as_ref().err().map(String::as_str)
+    }
+
+    fn text(&self) -> String {
+        result_text(self.outcome.clone().map(|()| "()".to_owned()))
+    }
+}
+
+/// One side of the comparison: a node, its peers, and the faults between them.
 struct Side<N> {
     world: World<N>,
     links: Vec<Way>,
-    /// How many voters a write waits for; `None` for all.
-    mode: Option<u32>,
+    mode: Mode,
     topic: Topic,
     /// The peers whose position the node has learned in its present lead.
     located: BTreeSet<u64>,
     /// When each peer that does not answer missed its first write.
     behind_since: BTreeMap<u64, Instant>,
-    written: usize,
+    write_count: usize,
 }
 
-const NOT_PRIMARY: &str = "A primary that loses contact with a majority steps down. Its new writes and its \
-                           waiting calls then return `NotPrimary`. (1.5, 1.9)";
+const NOT_PRIMARY: &str = "A primary that loses contact with a majority steps down. Its new \
+                           writes and its waiting calls then return `NotPrimary`. (1.5, 1.9)";
 
-fn settings(mode: Option<u32>, topic: Topic) -> Settings {
+fn settings(mode: Mode, topic: Topic) -> Settings {
     let voters = VOTERS.into_iter().zip([80, 80, 70]);
     Settings {
         id: NODE,
@@ -194,7 +86,7 @@ fn settings(mode: Option<u32>, topic: Topic) -> Settings {
 }
 
 impl<N: Subject> Side<N> {
-    fn new(mode: Option<u32>, topic: Topic) -> Self {
+    fn new(mode: Mode, topic: Topic) -> Self {
         let side = Self {
             world: World::new(&settings(mode, topic), &PEERS),
             links: vec![Way::Open; PEERS.len()],
@@ -202,10 +94,10 @@ impl<N: Subject> Side<N> {
             topic,
             located: BTreeSet::new(),
             behind_since: BTreeMap::new(),
-            written: 0,
+            write_count: 0,
         };
         side.world.run(async |world| {
-            // A failure shows with the first write.
+            // If this fails, the first write reports it.
             let _ = world.node.start_node().await;
         });
         side
@@ -225,7 +117,7 @@ impl<N: Subject> Side<N> {
         links.any(|(&peer, way)| peer == id && *way == Way::Open)
     }
 
-    /// Waits until the node and its peers are as the links allow, for `limit` at most.
+    /// Waits up to `limit` for the node to react to the state of its links.
     fn settle(&self, limit: Duration) {
         self.world.run(async |world| {
             let start = Instant::now();
@@ -236,6 +128,7 @@ impl<N: Subject> Side<N> {
         });
     }
 
+    /// Whether the node's role, its view of the peers, and their logs all match the links.
     async fn is_settled(&self, World { node, peers, .. }: &World<N>) -> bool {
         let shown = node.shows().await;
         if shown.is_elected != self.has_majority() {
@@ -262,14 +155,15 @@ impl<N: Subject> Side<N> {
         true
     }
 
-    fn link(&mut self, links: &[Way]) {
+    fn set_links(&mut self, links: &[Way]) {
         self.links = links.to_vec();
         for (&peer, &way) in PEERS.iter().zip(links) {
             self.world.peers.set(peer, way);
         }
     }
 
-    fn make(&mut self, call: &Call, view: &mut View) {
+    fn play_round(&mut self, call: &Call, view: &mut View) {
+        // Repair links and restart a peer, and let the cluster recover.
         let opened = self
             .links
             .iter()
@@ -278,26 +172,28 @@ impl<N: Subject> Side<N> {
                 Way::Open => Way::Open,
                 _ => *before,
             });
-        self.link(&opened.collect::<Vec<_>>());
+        self.set_links(&opened.collect::<Vec<_>>());
         if let Some(peer) = call.restarted {
             self.world
                 .run(async |world| world.peers.restart(PEERS[peer]).await);
         }
-        let before = self.world.run(async |world| world.node.shows().await.epoch);
+        let old_epoch = self.world.run(async |world| world.node.shows().await.epoch);
         self.settle(RECOVERY);
-        self.locate();
+        self.update_located();
         let had_majority = self.has_majority();
-        self.look(had_majority, before, view);
-        self.link(&call.links);
+        self.observe(had_majority, old_epoch, view);
+
+        // Break links, and write before the node can notice.
+        self.set_links(&call.links);
         self.write(call.act, view);
-        let before = self.world.run(async |world| world.node.shows().await.epoch);
-        self.settle(LOSS);
-        self.locate();
-        self.look(had_majority, before, view);
+        let old_epoch = self.world.run(async |world| world.node.shows().await.epoch);
+        self.settle(DETECTION);
+        self.update_located();
+        self.observe(had_majority, old_epoch, view);
     }
 
-    /// Takes note of the peers whose position the node must know.
-    fn locate(&mut self) {
+    /// Records the peers whose position the node must have learned by now.
+    fn update_located(&mut self) {
         if !self.has_majority() {
             self.located.clear();
             return;
@@ -316,60 +212,31 @@ impl<N: Subject> Side<N> {
             Act::Nothing => return,
         };
         for _ in 0..count {
-            self.written += 1;
-            let text = format!("{:0bytes$}", self.written);
+            self.write_count += 1;
+            let text = format!("{:0bytes$}", self.write_count);
             let now = self.world.run(async |_| Instant::now());
-            for (&peer, _) in PEERS
-                .iter()
-                .zip(&self.links)
-                .filter(|(_, way)| **way != Way::Open)
-            {
-                self.behind_since.entry(peer).or_insert(now);
+            for peer in PEERS {
+                if !self.is_open(peer) {
+                    self.behind_since.entry(peer).or_insert(now);
+                }
             }
+
             let may_be_refused = self.topic == Topic::LagLimit && self.sends_late();
             let written = self.try_write(act, &text);
-            let name = format!("the result of write {}", self.written);
-            let outcome = result_text(written.outcome.clone().map(|()| "()".to_owned()));
+            let name = format!("the result of write {}", self.write_count);
             match self.topic {
-                Topic::Writes => self.judge(act, &written, (name, outcome), view),
-                Topic::Lags | Topic::LagTimes => self.look_at_lags(false, view),
+                Topic::Writes => self.observe_waiting_write(act, &written, name, view),
+                Topic::Lags | Topic::LagTimes => self.observe_lags(false, view),
                 Topic::LagLimit if may_be_refused => view.open(name),
-                Topic::LagLimit => {
-                    let rule = match written.outcome.as_ref().map_err(String::as_str) {
-                        Err("NotPrimary") => NOT_PRIMARY,
-                        Err("LagTooHigh") => {
-                            "An asynchronous write returns `LagTooHigh` if every voting replica lags by more \
-                             than `max_lag_bytes`, which is 6 here. (1.11)"
-                        }
-                        _ => {
-                            "A primary accepts an asynchronous write if at least one voting replica lags by no \
-                             more than `max_lag_bytes`, which is 6 here. (1.11)"
-                        }
-                    };
-                    view.text(name, outcome, rule);
-                }
-                Topic::Logs => {
-                    let rule = match written.outcome.as_ref().map_err(String::as_str) {
-                        Err("NotPrimary") => NOT_PRIMARY,
-                        _ => {
-                            "A primary accepts a record whose LSN is the next one in its log. Any other LSN \
-                             gets a `Wal` error. (1.6)"
-                        }
-                    };
-                    view.text(name, outcome, rule);
-                    let rule = "An asynchronous write returns at once, without waiting for any replica. (1.6)";
-                    view.holds(
-                        "the write returns within 10 ms",
-                        written.took <= AT_ONCE,
-                        rule,
-                    );
-                }
+                Topic::LagLimit => observe_lag_limit(&written, name, view),
+                Topic::Logs => observe_async_write(&written, name, view),
                 Topic::Failures | Topic::Quorum => {}
             }
         }
     }
 
-    /// Whether voters answer, but the node has not yet sent them enough to keep their lag within the limit.
+    /// Whether voters answer, but the node has not yet sent them enough to keep their lag within
+    /// the limit.
     fn sends_late(&self) -> bool {
         let known = self.known();
         let mut answering = known
@@ -378,7 +245,7 @@ impl<N: Subject> Side<N> {
         self.open_voters() > 0 && answering.all(|known| known.lag_bytes > MAX_LAG)
     }
 
-    /// Writes, and looks 20 ms later how many voters hold the record.
+    /// Makes one call, and counts the voters that hold its record when it returns.
     fn try_write(&self, act: Act, text: &str) -> Written {
         self.world.run(async |World { node, peers, .. }| {
             let shown = node.shows().await;
@@ -398,6 +265,7 @@ impl<N: Subject> Side<N> {
                 .await
                 .unwrap_or(Err("no result within twice the sync_timeout".to_owned()));
             let took = start.elapsed();
+
             let mut holders = 0;
             for peer in VOTERS.iter().filter_map(|&id| peers.get(id)) {
                 let records = peer.records_from(Lsn(last)).await;
@@ -407,7 +275,7 @@ impl<N: Subject> Side<N> {
                 };
                 holders += usize::from(is_held);
             }
-            sleep(Duration::from_millis(20)).await;
+            sleep(WRITE_INTERVAL).await;
             Written {
                 outcome,
                 took,
@@ -418,68 +286,73 @@ impl<N: Subject> Side<N> {
         })
     }
 
-    /// Adds what is expected of a write that waits. What breaks an essential rule is a bound.
-    fn judge(
-        &self,
-        act: Act,
-        written: &Written,
-        (name, outcome): (String, String),
-        view: &mut View,
-    ) {
+    /// Records a waiting write. The essential rules use `View::holds`, which `Scope::Bounds`
+    /// checks.
+    fn observe_waiting_write(&self, act: Act, written: &Written, name: String, view: &mut View) {
         let needed = match (act, self.mode) {
-            (Act::WaitForSync, _) | (_, None) => VOTERS.len(),
+            (Act::WaitForSync, _) | (_, SYNCHRONOUS) => VOTERS.len(),
             (Act::ReplicateSync { .. }, _) => 1,
-            (_, Some(least)) => least as usize,
+            (_, Some(count)) => count as usize,
         };
         let is_ok = written.outcome.is_ok();
         // The handout does not say what `wait_for_sync` does on a replica, or for the empty log.
-        let is_open = act == Act::WaitForSync && (!written.was_elected || written.was_empty);
+        let is_unspecified = act == Act::WaitForSync && (!written.was_elected || written.was_empty);
+
+        // The call must not succeed too early.
         let rule = match act {
             Act::WaitForSync => {
-                "`wait_for_sync` may return `Ok` only when all voting replicas hold the log up to that LSN. (1.5)"
+                "`wait_for_sync` may return `Ok` only when all voting replicas hold the log up to \
+                 that LSN. (1.5)"
             }
             _ if needed == VOTERS.len() => {
-                "A `Synchronous` write may return `Ok` only when all voting replicas hold the record, \
-                 including those that are down. (1.5)"
+                "A `Synchronous` write may return `Ok` only when all voting replicas hold the \
+                 record, including those that are down. (1.5)"
             }
             _ => {
-                "A `SemiSync` write or a call of `replicate_sync` may return `Ok` only when a voting replica \
-                 holds the record. An observer does not count. (1.5)"
+                "A `SemiSync` write or a call of `replicate_sync` may return `Ok` only when a \
+                 voting replica holds the record. An observer does not count. (1.5)"
             }
         };
-        let is_held = is_open || !is_ok || written.holders >= needed;
+        let is_held = is_unspecified || !is_ok || written.holders >= needed;
         let statement =
             format!("if the call returns Ok, {needed} of the voting replicas hold the record");
         view.holds(statement, is_held, rule);
+
+        // It must succeed if enough replicas answer.
         let can_succeed = act != Act::WaitForSync && self.open_voters() >= needed;
         // Without a majority, the lead may end before the node has sent the record.
         let is_race = can_succeed && needed > 0 && !self.has_majority();
         if can_succeed && !is_race {
             let statement = format!(
-                "the write returns Ok, since it needs {needed} of the voting replicas, and that many answer"
+                "the write returns Ok, since it needs {needed} of the voting replicas, and that \
+                 many answer"
             );
-            let rule = "A write must succeed as soon as the replicas that its mode requires have acknowledged \
-                        it. It must not wait for any others. (1.5)";
+            let rule = "A write must succeed as soon as the replicas that its mode requires have \
+                        acknowledged it. It must not wait for any others. (1.5)";
             view.holds(statement, is_ok || !written.was_elected, rule);
         }
-        let rule = "A call that waits must return `SyncTimeout` after `sync_timeout`, even if its calls to the \
-                    replicas never end. (1.5)";
+
+        let rule = "A call that waits must return `SyncTimeout` after `sync_timeout`, even if its \
+                    calls to the replicas never end. (1.5)";
         let is_in_time = written.took <= SYNC + HEARTBEAT;
         view.holds("the call returns within sync_timeout", is_in_time, rule);
-        if is_open || is_race {
+
+        if is_unspecified || is_race {
             view.open(name);
         } else {
-            let rule = match written.outcome.as_ref().map_err(String::as_str) {
-                Err("NotPrimary") => NOT_PRIMARY,
-                Err("SyncTimeout") => {
-                    "A call that waits returns `SyncTimeout` if too few voting replicas acknowledge the record \
-                     in time. Acknowledgements from before this primary's election do not count. (1.5)"
+            let rule = match written.error() {
+                Some("NotPrimary") => NOT_PRIMARY,
+                Some("SyncTimeout") => {
+                    "A call that waits returns `SyncTimeout` if too few voting replicas \
+                     acknowledge the record in time. Acknowledgements from before this primary's \
+                     election do not count. (1.5)"
                 }
                 _ => {
-                    "A call returns `Ok` as soon as the replicas that it waits for have acknowledged the record. (1.5)"
+                    "A call returns `Ok` as soon as the replicas that it waits for have \
+                     acknowledged the record. (1.5)"
                 }
             };
-            view.text(name, outcome, rule);
+            view.text(name, written.text(), rule);
         }
     }
 
@@ -487,42 +360,50 @@ impl<N: Subject> Side<N> {
         self.world.run(async |world| world.node.knows().await)
     }
 
-    /// When a peer that answers gets a record is open, so its lag counts only once the cluster `is_settled`.
-    fn look_at_lags(&self, is_settled: bool, view: &mut View) {
+    /// Records the lags. A primary may send records at any time, so the lag of a reachable peer is
+    /// compared only once the cluster has settled.
+    fn observe_lags(&self, is_settled: bool, view: &mut View) {
         let is_known = |id: &u64| self.located.contains(id) && (is_settled || !self.is_open(*id));
         let now = self.world.run(async |_| Instant::now());
         for known in self.known().into_iter().filter(|known| is_known(&known.id)) {
             let id = known.id;
             if self.topic == Topic::Lags {
-                let rule = "A replica's `lag_bytes` is the number of data bytes in the primary's log after that \
-                            replica's `applied_lsn`. The primary must send every reachable replica the whole \
-                            log, which brings the lag to 0. (1.6, 1.11)";
+                let rule = "A replica's `lag_bytes` is the number of data bytes in the primary's \
+                            log after that replica's `applied_lsn`. The primary must send every \
+                            reachable replica the whole log, which brings the lag to 0. (1.6, \
+                            1.11)";
                 view.equal(format!("lag_bytes of node {id}"), known.lag_bytes, rule);
             } else if let Some(&since) = self.behind_since.get(&id) {
                 let name = format!(
-                    "lag_time of node {id} minus the time since the first write that it missed, in s,"
+                    "lag_time of node {id} minus the time since the first write that it missed, \
+                     in s,"
                 );
                 let error =
                     (known.lag_time.as_millis() as f64 - (now - since).as_millis() as f64) / 1000.0;
-                let rule = "`lag_time` is how long a node has been behind, measured from the first write that it missed. (1.11)";
+                let rule = "`lag_time` is how long a node has been behind, measured from the \
+                            first write that it missed. (1.11)";
                 view.near(name, error, HEARTBEAT.as_secs_f64(), rule);
             } else {
-                let rule = "A node that answers gets the whole log, and its `lag_time` is zero once it has caught up. (1.6, 1.11)";
+                let rule = "A node that answers gets the whole log, and its `lag_time` is zero \
+                            once it has caught up. (1.6, 1.11)";
                 view.equal(format!("lag_time of node {id}"), known.lag_time, rule);
             }
         }
+
         // A peer that does not answer lags at least as much as one that does.
         if self.topic == Topic::Lags
             && self.located.len() == PEERS.len()
             && PEERS.iter().any(is_known)
         {
             let highest = self.world.run(async |world| world.node.highest_lag().await);
-            let rule = "`max_lag()` returns the highest `lag_bytes` of all other nodes, including observers. (1.11)";
+            let rule = "`max_lag()` returns the highest `lag_bytes` of all other nodes, including \
+                        observers. (1.11)";
             view.equal("max_lag()", highest, rule);
         }
     }
 
-    /// Whether the node shows the peer as `Failed`. A call that fails may change that until the next failure detection.
+    /// Whether the node shows the peer as `Failed`. A call that fails may change that until the
+    /// next failure detection.
     fn has_failed(&self, id: u64) -> bool {
         let has_failed = || {
             self.known()
@@ -540,71 +421,114 @@ impl<N: Subject> Side<N> {
         })
     }
 
-    /// Adds what the topic is about, once the cluster has settled.
-    fn look(&self, had_majority: bool, before: u64, view: &mut View) {
-        let shown = self.world.run(async |world| world.node.shows().await);
+    /// Records the state that belongs to the topic, once the cluster has settled.
+    fn observe(&self, had_majority: bool, old_epoch: u64, view: &mut View) {
         match self.topic {
-            Topic::Quorum => {
-                let rule = match self.has_majority() {
-                    true => {
-                        "While a majority of the voters answers, this node must be the elected primary. If it \
-                         has stepped down, it must stand for election again. (1.8)"
-                    }
-                    false => {
-                        "A primary must step down when it has not heard from a majority of the voters for \
-                         `election_timeout`. (1.9)"
-                    }
-                };
-                let role = format!("({}, {})", shown.role, shown.is_elected);
-                view.text("(role(), is_confirmed())", role, rule);
-                if !had_majority && !self.has_majority() {
-                    let rule = "A node must not start a new epoch unless a majority answers its heartbeats. \
-                                Otherwise the newer epoch would later depose a healthy primary. (1.7)";
-                    view.equal("whether epoch() is unchanged", before == shown.epoch, rule);
-                }
-            }
-            Topic::Failures => {
-                let rule = "A running manager marks a node as `Failed` after `election_timeout` of silence, and \
-                            as `Healthy` when it answers again. (1.10)";
-                for id in PEERS {
-                    let name = format!("whether node {id} is Failed in replica_states()");
-                    view.equal(name, self.has_failed(id), rule);
-                }
-            }
-            Topic::Logs if self.has_majority() => {
-                for id in PEERS.into_iter().filter(|&id| self.is_open(id)) {
-                    let peer = self.world.peers.get(id).expect("the peer was made");
-                    let log = self.world.run(async |_| peer.records_from(Lsn(1)).await);
-                    let log = log
-                        .into_iter()
-                        .map(|it| String::from_utf8_lossy(&it.data).into_owned());
-                    let log: Vec<_> = log.collect();
-                    let rule = "The primary must send its whole log to every node that it can reach, including observers. (1.6)";
-                    view.equal(format!("the log of node {id}"), log, rule);
-                }
-            }
-            Topic::Lags | Topic::LagTimes => self.look_at_lags(true, view),
+            Topic::Quorum => self.observe_role(had_majority, old_epoch, view),
+            Topic::Failures => self.observe_failures(view),
+            Topic::Logs if self.has_majority() => self.observe_logs(view),
+            Topic::Lags | Topic::LagTimes => self.observe_lags(true, view),
             Topic::Logs | Topic::Writes | Topic::LagLimit => {}
+        }
+    }
+
+    fn observe_role(&self, had_majority: bool, old_epoch: u64, view: &mut View) {
+        let shown = self.world.run(async |world| world.node.shows().await);
+
+        let rule = if self.has_majority() {
+            "While a majority of the voters answers, this node must be the elected primary. If it \
+             has stepped down, it must stand for election again. (1.8)"
+        } else {
+            "A primary must step down when it has not heard from a majority of the voters for \
+             `election_timeout`. (1.9)"
+        };
+        let role = format!("({}, {})", shown.role, shown.is_elected);
+        view.text("(role(), is_confirmed())", role, rule);
+        if !had_majority && !self.has_majority() {
+            let rule = "A node must not start a new epoch unless a majority answers its \
+                        heartbeats. Otherwise the newer epoch would later depose a healthy \
+                        primary. (1.7)";
+            view.equal(
+                "whether epoch() is unchanged",
+                old_epoch == shown.epoch,
+                rule,
+            );
+        }
+    }
+
+    fn observe_failures(&self, view: &mut View) {
+        let rule = "A running manager marks a node as `Failed` after `election_timeout` of \
+                    silence, and as `Healthy` when it answers again. (1.10)";
+        for id in PEERS {
+            let name = format!("whether node {id} is Failed in replica_states()");
+            view.equal(name, self.has_failed(id), rule);
+        }
+    }
+
+    fn observe_logs(&self, view: &mut View) {
+        for id in PEERS.into_iter().filter(|&id| self.is_open(id)) {
+            let peer = self.world.peers.get(id).expect("the peer was made");
+            let log = self.world.run(async |_| peer.records_from(Lsn(1)).await);
+            let log = log
+                .into_iter()
+                .map(|record| String::from_utf8_lossy(&record.data).into_owned());
+            let log: Vec<_> = log.collect();
+            let rule = "The primary must send its whole log to every node that it can reach, \
+                        including observers. (1.6)";
+            view.equal(format!("the log of node {id}"), log, rule);
         }
     }
 }
 
+fn observe_lag_limit(written: &Written, name: String, view: &mut View) {
+    let rule = match written.error() {
+        Some("NotPrimary") => NOT_PRIMARY,
+        Some("LagTooHigh") => {
+            "An asynchronous write returns `LagTooHigh` if every voting replica lags by more than \
+             `max_lag_bytes`, which is 6 here. (1.11)"
+        }
+        _ => {
+            "A primary accepts an asynchronous write if at least one voting replica lags by no \
+             more than `max_lag_bytes`, which is 6 here. (1.11)"
+        }
+    };
+    view.text(name, written.text(), rule);
+}
+
+fn observe_async_write(written: &Written, name: String, view: &mut View) {
+    let rule = match written.error() {
+        Some("NotPrimary") => NOT_PRIMARY,
+        _ => {
+            "A primary accepts a record whose LSN is the next one in its log. Any other LSN gets \
+             a `Wal` error. (1.6)"
+        }
+    };
+    view.text(name, written.text(), rule);
+    let rule = "An asynchronous write returns at once, without waiting for any replica. (1.6)";
+    view.holds(
+        "the write returns within 10 ms",
+        written.took <= AT_ONCE,
+        rule,
+    );
+}
+
 impl<N: Subject> testbed::Side<Call> for Side<N> {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        self.make(call, view);
+        self.play_round(call, view);
     }
 }
 
-/// Whether a difference counts only if it breaks a bound.
+/// Which differences fail a comparison.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Scope {
     Everything,
+    /// Only violations of `View::holds`.
     Bounds,
 }
 
-/// Compares what `topic` is about. `modes` are the numbers of voters that a write waits for, `None` for all.
+/// Checks that the submission agrees with the reference on `topic`, in each of the `modes`.
 #[track_caller]
-pub(super) fn agree(name: &str, topic: Topic, modes: &[Option<u32>], scope: Scope) {
+pub(super) fn agree(name: &str, topic: Topic, modes: &[Mode], scope: Scope) {
     let sequences = match topic {
         Topic::Writes => 6,
         _ => 40,
@@ -620,10 +544,10 @@ pub(super) fn agree(name: &str, topic: Topic, modes: &[Option<u32>], scope: Scop
             compared.map_err(|Difference { after, message }| Difference {
                 after,
                 message: format!(
-                    "{message}\n  {} Only node {NODE} is started, and the other nodes just answer it. At the \
-                     start of each step, all links that the step does not name work again, and the cluster has \
-                     time to recover. Then the step's faults begin, node {NODE} gets the calls, and more time \
-                     passes.",
+                    "{message}\n  {} Only node {NODE} is started, and the other nodes just answer \
+                     it. At the start of each step, all links that the step does not name work \
+                     again, and the cluster has time to recover. Then the step's faults begin, \
+                     node {NODE} gets the calls, and more time passes.",
                     settings(mode, topic)
                 ),
             })

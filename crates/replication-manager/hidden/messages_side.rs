@@ -1,4 +1,5 @@
-// Included once for each direction: makes the messages of the crate `to` from those of the crate `from`.
+// Converts messages from the crate `from` to the crate `to`. `node_side.rs` includes this file once
+// for each direction.
 
 pub(super) fn role(role: from::NodeRole) -> to::NodeRole {
     match role {

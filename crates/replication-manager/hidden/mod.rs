@@ -1,15 +1,25 @@
-//! The hidden tests, and the network that they run on: in memory, on paused time.
+//! The hidden tests. All but the few that need TCP run in memory, on paused time.
 //!
-//! Managers reach each other through `Line`, their client, which passes every call to the entry
-//! points of the manager at the other end. A link can be cut, fall silent, or lose its answers.
+//! These files hold the tests of the criteria: `create`, `replicate_async`, `replicate_sync`,
+//! `lag`, `heartbeat`, `failure_detection`, `election` with `candidacy`, `auto_failover`, `quorum`,
+//! and `split_brain` with `faults`. The other files support two kinds of test:
+//!
+//! - **Scenarios** run a `cluster` of the submission's nodes on a faulty network, the `board`. If a
+//!   random run fails, its `journal` becomes a `diagram`.
+//! - **Comparisons** give one submitted node and one reference node the same inputs, among passive
+//!   peers (`nodes`). `leading` compares started primaries on random `rounds` of faults and writes.
+//!   `messages` compares nodes that are not started: it draws `calls`, lets a `script` turn them
+//!   into `acts`, and records their `outcomes`.
 
 // generated: modules
+mod acts;
 mod auto_failover;
 mod board;
 mod calls;
 mod candidacy;
 mod cluster;
 mod create;
+mod diagram;
 mod election;
 mod failure_detection;
 mod faults;
@@ -19,9 +29,11 @@ mod lag;
 mod leading;
 mod messages;
 mod nodes;
+mod outcomes;
 mod quorum;
 mod replicate_async;
 mod replicate_sync;
+mod rounds;
 mod script;
 mod split_brain;
 // end generated
@@ -47,10 +59,14 @@ pub(crate) const SYNC: Duration = Duration::from_secs(5);
 pub(crate) const LATENCY: Duration = Duration::from_millis(1);
 /// How long a late answer takes.
 pub(crate) const LATE: Duration = Duration::from_millis(50);
-/// The handout asks for a primary within ten election timeouts; twice that is allowed.
+/// How long a test waits for an effect: twice the ten election timeouts that a failover may take.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(10);
 
-/// Nodes with ids from 1 and these priorities; node `id` is the one it is for.
+/// The priorities of the usual clusters, in which node 1 is the first primary.
+const THREE_VOTERS: [u32; 3] = [100, 90, 80];
+const FIVE_VOTERS: [u32; 5] = [100, 90, 80, 70, 60];
+
+/// The configuration of node `id`, among the nodes 1, 2, … with these priorities.
 pub(crate) fn config(id: u64, priorities: &[u32], mode: ReplicationMode) -> ReplicationConfig {
     let nodes = (1u64..).zip(priorities).map(|(id, &priority)| NodeConfig {
         id: NodeId(id),
@@ -68,8 +84,8 @@ pub(crate) fn config(id: u64, priorities: &[u32], mode: ReplicationMode) -> Repl
     }
 }
 
-/// An address of this process alone, 127.x.y.z from the process id. Tests of one process differ in
-/// their ports.
+/// A loopback address that is derived from the process id, so that graders can run in parallel.
+/// Tests within one process must use different ports.
 pub(crate) fn own_address(port: u16) -> String {
     if cfg!(target_os = "macos") {
         // Its loopback interface has no other address.
@@ -81,7 +97,29 @@ pub(crate) fn own_address(port: u16) -> String {
     format!("{ip}:{port}")
 }
 
-/// A record whose data say which one it is.
+/// Creates node `id` of two synchronous voters, which use TCP on `first_port` and the next port.
+async fn tcp_node(id: u64, first_port: u16) -> ReplicationManager {
+    let mut config = config(id, &[100, 90], ReplicationMode::Synchronous);
+    config.nodes[0].address = own_address(first_port);
+    config.nodes[1].address = own_address(first_port + 1);
+    // These tests run in real time, and a busy machine must not look like a failure.
+    config.election_timeout = Duration::from_secs(60);
+    config.sync_timeout = Duration::from_secs(8);
+    let node = ReplicationManager::new(config).await;
+    node.must(&format!("new() of node {id}"))
+}
+
+/// Waits up to a second for `condition`. The caller checks the resulting state.
+async fn wait_briefly_for(condition: impl AsyncFn() -> bool) {
+    for _ in 0..1000 {
+        if condition().await {
+            return;
+        }
+        tokio::time::sleep(LATENCY).await;
+    }
+}
+
+/// A record with `text` as its data.
 pub(crate) fn record(lsn: u64, text: &str) -> WalRecord {
     WalRecord {
         lsn: Lsn(lsn),
@@ -112,7 +150,8 @@ pub(crate) fn append(
     }
 }
 
-/// A request for a vote in `epoch` by node `candidate`, whose log ends at (`last_epoch`, `last_lsn`).
+/// A request for a vote in `epoch` by node `candidate`, whose log ends at (`last_epoch`,
+/// `last_lsn`).
 pub(crate) fn ballot(
     candidate: u64,
     epoch: u64,
@@ -145,16 +184,16 @@ pub(crate) fn response(node: u64, role: NodeRole, applied: u64) -> HeartbeatResp
     }
 }
 
-/// For calls whose success a test needs: the panic says what was done, and how it failed.
+/// Unwraps the result of a call that must succeed, and names the call if it does not.
 pub(crate) trait Must<T> {
-    fn must(self, done: &str) -> T;
+    fn must(self, action: &str) -> T;
 }
 
 impl<T> Must<T> for Result<T, ReplicationError> {
-    fn must(self, done: &str) -> T {
+    fn must(self, action: &str) -> T {
         match self {
             Ok(value) => value,
-            Err(error) => panic!("{done}: got Err({error:?}), expected Ok"),
+            Err(error) => panic!("{action}: got Err({error:?}), expected Ok"),
         }
     }
 }

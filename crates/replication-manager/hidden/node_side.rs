@@ -1,12 +1,12 @@
-// Included once for each side of the comparison, which is `api` there. Tests and peers use the
-// reference's messages.
+// Adapts the manager of the crate `api` to `Subject`, which uses the reference's message types.
+// `nodes.rs` includes this file once for the submission and once for the reference.
 
 use std::sync::Arc;
 
 use tokio::time::Instant;
 
 use super::super::reference::{self, LogEntry};
-use super::{Known, Peers, Settings, Shown, Subject};
+use super::{ASYNCHRONOUS, Known, Peers, SYNCHRONOUS, Settings, Shown, Subject};
 
 mod outgoing {
     use super::super::super::reference as to;
@@ -32,10 +32,11 @@ impl Client {
         peer.ok_or(api::ReplicationError::NodeUnreachable(node))
     }
 
-    fn back<T>(&self, node: api::NodeId, answer: T) -> Result<T, api::ReplicationError> {
-        match self.0.is_heard(node.0) {
-            true => Ok(answer),
-            false => Err(api::ReplicationError::NodeUnreachable(node)),
+    fn deliver_answer<T>(&self, node: api::NodeId, answer: T) -> Result<T, api::ReplicationError> {
+        if self.0.is_heard(node.0) {
+            Ok(answer)
+        } else {
+            Err(api::ReplicationError::NodeUnreachable(node))
         }
     }
 }
@@ -47,11 +48,11 @@ impl api::ReplicationClient for Client {
         node: api::NodeId,
         record: &api::WalRecord,
     ) -> Result<(), api::ReplicationError> {
-        self.0.let_records_pass().await;
+        self.0.block_if_records_are_held().await;
         let peer = self.reach(node).await?;
         let applied = peer.apply(outgoing::record(record.clone())).await;
         let applied = applied.map_err(|error| api::ReplicationError::Wal(error.to_string()));
-        self.back(node, applied)?
+        self.deliver_answer(node, applied)?
     }
 
     async fn send_heartbeat(
@@ -60,7 +61,7 @@ impl api::ReplicationClient for Client {
     ) -> Result<api::HeartbeatResponse, api::ReplicationError> {
         let peer = self.reach(node).await?;
         let reply = peer.on_heartbeat(self.0.plain_heartbeat()).await;
-        self.back(node, incoming::heartbeat_reply(reply).response)
+        self.deliver_answer(node, incoming::heartbeat_reply(reply).response)
     }
 
     async fn request_vote(
@@ -72,7 +73,7 @@ impl api::ReplicationClient for Client {
         let peer = self.reach(node).await?;
         let candidate = reference::NodeId(candidate.0);
         let granted = peer.vote(candidate, reference::Lsn(lsn.0)).await;
-        self.back(node, granted)
+        self.deliver_answer(node, granted)
     }
 
     async fn append(
@@ -80,10 +81,10 @@ impl api::ReplicationClient for Client {
         node: api::NodeId,
         request: api::AppendRequest,
     ) -> Result<api::AppendReply, api::ReplicationError> {
-        self.0.let_records_pass().await;
+        self.0.block_if_records_are_held().await;
         let peer = self.reach(node).await?;
         let reply = peer.on_append(outgoing::append(request)).await;
-        self.back(node, incoming::append_reply(reply))
+        self.deliver_answer(node, incoming::append_reply(reply))
     }
 
     async fn heartbeat(
@@ -93,7 +94,7 @@ impl api::ReplicationClient for Client {
     ) -> Result<api::HeartbeatReply, api::ReplicationError> {
         let peer = self.reach(node).await?;
         let reply = peer.on_heartbeat(outgoing::heartbeat(request)).await;
-        self.back(node, incoming::heartbeat_reply(reply))
+        self.deliver_answer(node, incoming::heartbeat_reply(reply))
     }
 
     async fn ballot(
@@ -103,7 +104,7 @@ impl api::ReplicationClient for Client {
     ) -> Result<api::BallotReply, api::ReplicationError> {
         let peer = self.reach(node).await?;
         let reply = peer.on_ballot(outgoing::ballot(request)).await;
-        self.back(node, incoming::ballot_reply(reply))
+        self.deliver_answer(node, incoming::ballot_reply(reply))
     }
 
     async fn nominate(
@@ -112,12 +113,12 @@ impl api::ReplicationClient for Client {
     ) -> Result<Option<api::NodeId>, api::ReplicationError> {
         self.reach(node).await?;
         self.0.note_nomination(node.0);
-        self.back(node, Some(node))
+        self.deliver_answer(node, Some(node))
     }
 }
 
 /// The name of the error, without its text.
-fn kind(error: api::ReplicationError) -> String {
+fn variant_name(error: api::ReplicationError) -> String {
     let text = format!("{error:?}");
     let name = text.split('(').next().unwrap_or_default();
     name.to_owned()
@@ -136,8 +137,8 @@ impl Subject for Node {
             node_id: api::NodeId(settings.id),
             nodes: settings.nodes.iter().map(node).collect(),
             mode: match settings.voters_to_wait_for {
-                None => api::ReplicationMode::Synchronous,
-                Some(0) => api::ReplicationMode::Asynchronous,
+                SYNCHRONOUS => api::ReplicationMode::Synchronous,
+                ASYNCHRONOUS => api::ReplicationMode::Asynchronous,
                 Some(_) => api::ReplicationMode::SemiSync,
             },
             heartbeat_interval: settings.heartbeat,
@@ -145,12 +146,12 @@ impl Subject for Node {
             max_lag_bytes: settings.max_lag_bytes,
             sync_timeout: settings.sync,
         };
-        let made = api::ReplicationManager::with_client(config, Arc::new(Client(peers))).await;
-        made.map_err(kind)
+        let node = api::ReplicationManager::with_client(config, Arc::new(Client(peers))).await;
+        node.map_err(variant_name)
     }
 
     async fn start_node(&self) -> Result<(), String> {
-        self.start().await.map_err(kind)
+        self.start().await.map_err(variant_name)
     }
 
     async fn append(&self, request: reference::AppendRequest) -> reference::AppendReply {
@@ -171,31 +172,40 @@ impl Subject for Node {
 
     async fn write(&self, entry: LogEntry, waits: bool) -> Result<(), String> {
         let record = incoming::record(entry.record);
-        let written = match waits {
-            true => self.replicate_sync(record).await,
-            false => self.replicate(record).await,
+        let written = if waits {
+            self.replicate_sync(record).await
+        } else {
+            self.replicate(record).await
         };
-        written.map_err(kind)
+        written.map_err(variant_name)
     }
 
     async fn wait_for(&self, lsn: u64) -> Result<(), String> {
-        self.wait_for_sync(api::Lsn(lsn)).await.map_err(kind)
+        self.wait_for_sync(api::Lsn(lsn))
+            .await
+            .map_err(variant_name)
     }
 
     async fn elect(&self) -> Result<u64, String> {
-        self.start_election().await.map(|id| id.0).map_err(kind)
+        self.start_election()
+            .await
+            .map(|id| id.0)
+            .map_err(variant_name)
     }
 
     async fn fail_over(&self) -> Result<u64, String> {
-        self.auto_failover().await.map(|id| id.0).map_err(kind)
+        self.auto_failover()
+            .await
+            .map(|id| id.0)
+            .map_err(variant_name)
     }
 
     async fn make_primary(&self) -> Result<(), String> {
-        self.promote().await.map_err(kind)
+        self.promote().await.map_err(variant_name)
     }
 
     async fn make_replica(&self) -> Result<(), String> {
-        self.demote().await.map_err(kind)
+        self.demote().await.map_err(variant_name)
     }
 
     async fn shows(&self) -> Shown {

@@ -1,4 +1,4 @@
-//! A node of the reference or of the submission among peers that answer it, and never act themselves.
+//! The setup of a comparison: one node of the submission or the reference, among passive peers.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -21,14 +21,19 @@ testbed::sides!("node_side.rs");
 pub(super) use reference_side::Node as ReferenceNode;
 pub(super) use submission_side::Node as SubmittedNode;
 
+/// A replication mode of either side, as the number of voters that `replicate` waits for.
+pub(super) type Mode = Option<u32>;
+pub(super) const SYNCHRONOUS: Mode = None;
+pub(super) const SEMI_SYNC: Mode = Some(1);
+pub(super) const ASYNCHRONOUS: Mode = Some(0);
+
 /// The configuration of the node that is compared.
 #[derive(Debug, Clone)]
 pub(super) struct Settings {
     pub(super) id: u64,
     /// Id and priority of each node.
     pub(super) nodes: Vec<(u64, u32)>,
-    /// `None` for all.
-    pub(super) voters_to_wait_for: Option<u32>,
+    pub(super) voters_to_wait_for: Mode,
     pub(super) heartbeat: Duration,
     pub(super) election: Duration,
     pub(super) sync: Duration,
@@ -38,14 +43,14 @@ pub(super) struct Settings {
 impl fmt::Display for Settings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mode = match self.voters_to_wait_for {
-            None => "Synchronous",
-            Some(0) => "Asynchronous",
+            SYNCHRONOUS => "Synchronous",
+            ASYNCHRONOUS => "Asynchronous",
             Some(_) => "SemiSync",
         };
         write!(
             f,
-            "The nodes as (id, priority): {:?}; {mode}, heartbeat_interval {:?}, election_timeout {:?}, \
-             sync_timeout {:?}.",
+            "The nodes as (id, priority): {:?}; {mode}, heartbeat_interval {:?}, election_timeout \
+             {:?}, sync_timeout {:?}.",
             self.nodes, self.heartbeat, self.election, self.sync
         )
     }
@@ -59,7 +64,7 @@ pub(super) fn result_text(result: Result<String, String>) -> String {
     }
 }
 
-/// What the node shows of itself.
+/// A snapshot of a node's own state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Shown {
     pub(super) role: String,
@@ -69,7 +74,14 @@ pub(super) struct Shown {
     pub(super) elections: u64,
 }
 
-/// What the node knows of another one.
+impl Shown {
+    /// Whether the node has the role `Primary`, elected or not.
+    pub(super) fn is_primary(&self) -> bool {
+        self.role == "Primary"
+    }
+}
+
+/// An entry of `replica_states()`.
 #[derive(Debug, Clone)]
 pub(super) struct Known {
     pub(super) id: u64,
@@ -79,10 +91,11 @@ pub(super) struct Known {
     pub(super) applied: u64,
     pub(super) lag_bytes: u64,
     pub(super) lag_time: Duration,
+    /// The time since `last_heartbeat`.
     pub(super) silence: Duration,
 }
 
-/// A node of either side. Errors are the names of their variants.
+/// The common interface of both sides' managers. An error is the name of its variant.
 pub(super) trait Subject: Sized {
     async fn open(settings: &Settings, peers: Arc<Peers>) -> Result<Self, String>;
     async fn start_node(&self) -> Result<(), String>;
@@ -102,7 +115,7 @@ pub(super) trait Subject: Sized {
     async fn highest_lag(&self) -> u64;
 }
 
-/// What a call to a peer comes to.
+/// The state of the link to a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Way {
     Open,
@@ -110,7 +123,7 @@ pub(super) enum Way {
     Cut,
     /// The call never ends.
     Silent,
-    /// The call arrives, its answer does not.
+    /// The request arrives, but the call fails.
     LosesAnswers,
 }
 
@@ -124,7 +137,7 @@ pub(super) struct Peers {
 }
 
 impl Peers {
-    /// The nodes that are not `answering` cannot be reached.
+    /// Creates the `answering` peers. Calls to any other node fail.
     pub(super) async fn new(settings: &Settings, answering: &[u64]) -> Self {
         let peers = Self {
             nodes: Mutex::default(),
@@ -139,7 +152,7 @@ impl Peers {
         peers
     }
 
-    /// The peer has forgotten everything.
+    /// Replaces a peer with an empty one.
     pub(super) async fn restart(&self, id: u64) {
         let node = |&(id, priority): &(u64, u32)| NodeConfig {
             id: NodeId(id),
@@ -155,8 +168,8 @@ impl Peers {
             max_lag_bytes: u64::MAX,
             sync_timeout: self.settings.sync,
         };
-        let nowhere = Arc::new(MockReplicationClient::new());
-        let peer = ReplicationManager::with_client(config, nowhere).await;
+        let client = Arc::new(MockReplicationClient::new());
+        let peer = ReplicationManager::with_client(config, client).await;
         let peer = peer.expect("the configuration of the peers is valid");
         lock(&self.nodes).insert(id, Arc::new(peer));
     }
@@ -184,7 +197,7 @@ impl Peers {
         self.holds_records.store(true, Ordering::Relaxed);
     }
 
-    async fn let_records_pass(&self) {
+    async fn block_if_records_are_held(&self) {
         if self.holds_records.load(Ordering::Relaxed) {
             std::future::pending::<()>().await;
         }
@@ -208,25 +221,25 @@ impl Peers {
         std::mem::take(&mut *lock(&self.nominated))
     }
 
-    /// For clients that send heartbeats without epochs.
+    /// The request that stands in for `send_heartbeat`, which carries no epoch.
     fn plain_heartbeat(&self) -> HeartbeatRequest {
         heartbeat(self.settings.id, NodeRole::Replica, 0, (0, 0))
     }
 }
 
-/// A heartbeat of a node whose log ends at `last`, an epoch and an LSN.
+/// A heartbeat of a node whose log ends at the given epoch and LSN.
 pub(super) fn heartbeat(
     node: u64,
     role: NodeRole,
     epoch: u64,
-    last: (u64, u64),
+    (last_epoch, last_lsn): (u64, u64),
 ) -> HeartbeatRequest {
     HeartbeatRequest {
         node_id: NodeId(node),
         role,
         epoch: Epoch(epoch),
-        last_epoch: Epoch(last.0),
-        applied_lsn: Lsn(last.1),
+        last_epoch: Epoch(last_epoch),
+        applied_lsn: Lsn(last_lsn),
     }
 }
 

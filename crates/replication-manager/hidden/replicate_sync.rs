@@ -1,45 +1,54 @@
+//! Criterion "replicate_sync": a write succeeds only when enough replicas hold its record (1.5).
+
+use tokio::task::JoinHandle;
 use tokio::time::Duration;
+use tokio::time::error::Elapsed;
 
 use super::calls::Topic;
 use super::leading::{self, Scope};
 use super::messages::agree;
+use super::nodes::{ASYNCHRONOUS, SEMI_SYNC, SYNCHRONOUS};
 use super::{
-    Cluster, ELECTION, HEARTBEAT, LATE, LATENCY, Link, Must, Run as _, SYNC, append, check, config,
-    heartbeat_from, log_entry, record, texts,
+    Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, Run as _, SYNC,
+    THREE_VOTERS, append, check, config, heartbeat_from, log_entry, record, texts,
 };
-use crate::{Lsn, NodeRole, ReplicationMode};
+use crate::{Lsn, NodeRole, ReplicationError, ReplicationMode};
 
 #[tokio::test(start_paused = true)]
 async fn a_replica_counts_once_however_often_it_acknowledges() {
     let cluster = Cluster::three(ReplicationMode::Synchronous).await;
     cluster.board.part(&[3], &[1, 2], Link::Cut);
     cluster.board.set(1, 2, Link::LosesAnswers);
-    let (first, second) = (cluster.node(1), cluster.node(1));
-    let first = tokio::spawn(async move { first.replicate(record(1, "a")).await });
+    let primary = cluster.node(1);
+    let first = tokio::spawn(async move { primary.replicate(record(1, "a")).await });
     tokio::time::sleep(ELECTION / 2).await;
     cluster.board.heal();
     cluster.board.part(&[3], &[1, 2], Link::Cut);
     tokio::time::sleep(ELECTION / 2).await;
+
     // Node 2 acknowledges LSN 1, and then LSN 2: two answers that cover LSN 1.
-    let second = tokio::spawn(async move { second.replicate(record(2, "b")).await });
+    let primary = cluster.node(1);
+    let second = tokio::spawn(async move { primary.replicate(record(2, "b")).await });
     for (lsn, write) in [(1, first), (2, second)] {
         let outcome = write.await.unwrap();
-        let done = format!("replicate(LSN {lsn}) while node 3 is cut off");
+        let action = format!("replicate(LSN {lsn}) while node 3 is cut off");
         let rule = "an error: node 2 acknowledged twice, but is only one of two replicas";
-        check(outcome.is_err(), &done, &outcome, rule);
+        check(outcome.is_err(), &action, &outcome, rule);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_write_does_not_succeed_in_a_later_lead() {
     let patient = |id| {
-        let mut config = config(id, &[100, 90, 80], ReplicationMode::SemiSync);
+        let mut config = config(id, &THREE_VOTERS, ReplicationMode::SemiSync);
         config.sync_timeout = Duration::from_secs(600);
         config
     };
-    let cluster = Cluster::with(&[100, 90, 80], patient).await;
+    let cluster = Cluster::with(&THREE_VOTERS, patient).await;
     cluster.start().await;
     cluster.confirmed(&[1]).await;
+
+    // Node 1's write still waits while another primary replaces its record.
     cluster.board.part(&[1], &[2, 3], Link::Cut);
     let old = cluster.node(1);
     let write = tokio::spawn(async move { old.replicate_sync(record(1, "lost")).await });
@@ -47,63 +56,84 @@ async fn a_write_does_not_succeed_in_a_later_lead() {
     cluster.write(second, "kept").await;
     cluster.board.heal();
     cluster.logs_read(&[1, 2, 3], &["kept"]).await;
+
     // Node 1 leads again. The others hold LSN 1, but not the record that node 1 first wrote there.
     cluster.hand_over_to(1).await;
     cluster.write(1, "more").await;
     let outcome = write.await.unwrap();
-    let done = "replicate_sync(LSN 1) of a record that was replaced after a failover";
-    let rule = "an error. After the failover, another record has LSN 1, so acknowledgements of that LSN do not \
-                count for this write. (1.5)";
-    check(outcome.is_err(), done, &outcome, rule);
+    let action = "replicate_sync(LSN 1) of a record that was replaced after a failover";
+    let rule = "an error. After the failover, another record has LSN 1, so acknowledgements of \
+                that LSN do not count for this write. (1.5)";
+    check(outcome.is_err(), action, &outcome, rule);
 }
 
 #[tokio::test(start_paused = true)]
 async fn an_acknowledgement_counts_only_in_the_lead_in_which_it_was_given() {
-    for (stale, third, late) in [(2, 3, false), (2, 3, true), (3, 2, false)] {
-        let rule = format!(
-            "an error or no result. Node {stale} acknowledged LSN 1 before node 1 was elected again, and now has \
-             a different record there. A new primary must discard all earlier acknowledgements. (1.5)"
-        );
-        let cluster = Cluster::three(ReplicationMode::Asynchronous).await;
-        let (primary, replica) = (cluster.node(1), cluster.node(stale));
-        tokio::time::sleep(HEARTBEAT).await;
-        if late {
-            cluster.board.part(&[1], &[third], Link::Cut);
-            cluster.board.set(1, stale, Link::AnswersLate);
-        }
-        cluster.write(1, "a").await;
-        if late {
-            // The replica has the record, and its answer is in flight.
-            tokio::time::sleep(LATENCY * 5).await;
-            cluster.board.heal();
-        } else {
-            let outcome = primary.wait_for_sync(Lsn(1)).await;
-            outcome.must("wait_for_sync(LSN 1) on node 1");
-        }
-        // The replica follows another primary for a moment, and node 1 is elected again.
-        cluster.board.part(&[stale], &[1, third], Link::Cut);
-        let epoch = primary.epoch().await.0 + 1;
-        let other = append((third, epoch), (0, 0), vec![log_entry(epoch, 1, "other")]);
-        let reply = replica.on_append(other).await;
-        let done = "on_append() of a newer epoch on a replica";
-        check(
-            reply.accepted,
-            done,
-            &reply,
-            "accepted = true: the sender leads a newer epoch",
-        );
-        primary.demote().await.must("demote() on node 1");
-        cluster.hand_over_to(1).await;
-        let outcome = tokio::time::timeout(LATE * 4, primary.wait_for_sync(Lsn(1))).await;
-        let when = if late {
-            ", and then got a late answer"
-        } else {
-            ""
-        };
-        let done = format!("wait_for_sync(LSN 1) after node 1 was elected again{when}");
-        if let Ok(outcome) = outcome {
-            check(outcome.is_err(), &done, &outcome, &rule);
-        }
+    an_old_acknowledgement_is_discarded(2, Arrival::BeforeElection).await;
+    an_old_acknowledgement_is_discarded(2, Arrival::AfterElection).await;
+    an_old_acknowledgement_is_discarded(3, Arrival::BeforeElection).await;
+}
+
+/// When an acknowledgement reaches a primary that is elected a second time.
+#[derive(PartialEq)]
+enum Arrival {
+    BeforeElection,
+    AfterElection,
+}
+
+/// Node `stale` acknowledges a record, and then replaces it with another primary's.
+async fn an_old_acknowledgement_is_discarded(stale: u64, arrival: Arrival) {
+    let third = if stale == 2 { 3 } else { 2 };
+    let is_late = arrival == Arrival::AfterElection;
+    let cluster = Cluster::three(ReplicationMode::Asynchronous).await;
+    let primary = cluster.node(1);
+    let replica = cluster.node(stale);
+    tokio::time::sleep(HEARTBEAT).await;
+
+    if is_late {
+        cluster.board.part(&[1], &[third], Link::Cut);
+        cluster.board.set(1, stale, Link::AnswersLate);
+    }
+    cluster.write(1, "a").await;
+    if is_late {
+        // The replica has the record, and its answer is in flight.
+        tokio::time::sleep(LATENCY * 5).await;
+        cluster.board.heal();
+    } else {
+        let outcome = primary.wait_for_sync(Lsn(1)).await;
+        outcome.must("wait_for_sync(LSN 1) on node 1");
+    }
+
+    // The replica follows another primary for a moment, and node 1 is elected again.
+    cluster.board.part(&[stale], &[1, third], Link::Cut);
+    let epoch = primary.epoch().await.0 + 1;
+    let other = append((third, epoch), (0, 0), vec![log_entry(epoch, 1, "other")]);
+    let reply = replica.on_append(other).await;
+    let action = "on_append() of a newer epoch on a replica";
+    check(
+        reply.accepted,
+        action,
+        &reply,
+        "accepted = true: the sender leads a newer epoch",
+    );
+
+    primary.demote().await.must("demote() on node 1");
+    cluster.hand_over_to(1).await;
+    let outcome = tokio::time::timeout(LATE * 4, primary.wait_for_sync(Lsn(1))).await;
+    let when = if is_late {
+        ", and then got a late answer"
+    } else {
+        ""
+    };
+    let action = format!("wait_for_sync(LSN 1) after node 1 was elected again{when}");
+
+    let rule = format!(
+        "an error or no result. Node {stale} acknowledged LSN 1 before node 1 was elected again, \
+         and now has a different record there. A new primary must discard all earlier \
+         acknowledgements. (1.5)"
+    );
+    if let Ok(outcome) = outcome {
+        check(outcome.is_err(), &action, &outcome, &rule);
     }
 }
 
@@ -115,49 +145,56 @@ async fn an_acknowledgement_covers_every_record_before_it() {
         primary.replicate_sync(record(1, "a")),
         primary.replicate_sync(record(2, "b")),
     );
-    let done = "replicate_sync() of LSN 1 and LSN 2 at the same time";
+    let action = "replicate_sync() of LSN 1 and LSN 2 at the same time";
     let rule = "(Ok(()), Ok(())): an acknowledgement covers all records before it";
-    check(both.0.is_ok() && both.1.is_ok(), done, &both, rule);
+    check(matches!(both, (Ok(()), Ok(()))), action, &both, rule);
 }
 
 #[tokio::test(start_paused = true)]
 async fn an_acknowledgement_covers_no_more_than_what_was_sent() {
-    let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
     let replica = cluster.node(2);
     let old = ["a", "b", "never acknowledged"];
     let old = (1..).zip(old).map(|(lsn, text)| log_entry(1, lsn, text));
     let old = append((1, 1), (0, 0), old.collect());
     replica.on_append(old).await;
+
     for (sent, entries) in [(1, vec![]), (2, vec![log_entry(1, 2, "b")])] {
         let reply = replica.on_append(append((3, 2), (1, 1), entries)).await;
-        let came = (reply.accepted, reply.lsn.0);
-        let done = format!("(accepted, lsn) of a new primary's append that ends at LSN {sent}");
+        let actual = (reply.accepted, reply.lsn.0);
+        let action = format!("(accepted, lsn) of a new primary's append that ends at LSN {sent}");
         let rule = format!(
-            "(true, {sent}). A replica acknowledges only up to the end of the append, because its later entries \
-             may differ from the new primary's. (1.5)"
+            "(true, {sent}). A replica acknowledges only up to the end of the append, because its \
+             later entries may differ from the new primary's. (1.5)"
         );
-        check(came == (true, sent), &done, &came, &rule);
+        check(actual == (true, sent), &action, &actual, &rule);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_primary_that_nobody_elected_acknowledges_nothing() {
-    let cluster = Cluster::of(&[100, 90, 80, 70, 60], ReplicationMode::SemiSync).await;
+    let cluster = Cluster::of(&FIVE_VOTERS, ReplicationMode::SemiSync).await;
     cluster.board.part(&[1, 2], &[3, 4, 5], Link::Cut);
     cluster.node(1).start().await.must("start() on node 1");
     cluster.node(2).start().await.must("start() on node 2");
     let outcome = cluster.node(1).replicate_sync(record(1, "a")).await;
-    let done = "replicate_sync(LSN 1) on the first primary, which reaches one of four others";
+    let action = "replicate_sync(LSN 1) on the first primary, which reaches one of four others";
     let rule = "an error: no majority has elected it, and the others may elect another primary";
-    check(outcome.is_err(), done, &outcome, rule);
+    check(outcome.is_err(), action, &outcome, rule);
+
     cluster.board.heal();
     cluster.node(3).start().await.must("start() on node 3");
     let primary = cluster.confirmed(&[1, 2, 3]).await;
     cluster.write(primary, "b").await;
     let log = texts(&cluster.node(primary)).await;
     let rule = "a log that ends with \"b\": a majority has elected this primary";
-    let done = "log of the primary after a write of \"b\"";
-    check(log.last().is_some_and(|last| last == "b"), done, &log, rule);
+    let action = "log of the primary after a write of \"b\"";
+    check(
+        log.last().is_some_and(|last| last == "b"),
+        action,
+        &log,
+        rule,
+    );
 }
 
 #[test]
@@ -167,13 +204,13 @@ fn answers_to_appends_agree_with_the_reference() {
 
 #[test]
 fn writes_agree_with_the_reference() {
-    let modes = [None, Some(1), Some(0)];
+    let modes = [SYNCHRONOUS, SEMI_SYNC, ASYNCHRONOUS];
     leading::agree("writes", leading::Topic::Writes, &modes, Scope::Everything);
 }
 
 #[test]
 fn a_write_succeeds_only_if_enough_replicas_hold_it() {
-    let modes = [None, Some(1), Some(0)];
+    let modes = [SYNCHRONOUS, SEMI_SYNC, ASYNCHRONOUS];
     leading::agree(
         "acknowledged writes",
         leading::Topic::Writes,
@@ -184,56 +221,63 @@ fn a_write_succeeds_only_if_enough_replicas_hold_it() {
     testbed::paused_runtime!().run(many_writes_wait_and_fail());
 }
 
-/// Writes time out, are dropped, and succeed, each by the dozen.
+/// The result of a write, or `Elapsed` if its caller has cancelled it.
+type TimedWrite = Result<Result<(), ReplicationError>, Elapsed>;
+
+/// Begins 35 overlapping writes on node 1, and cancels each after `limit`.
+async fn begin_many_writes(cluster: &Cluster, limit: Duration) -> Vec<JoinHandle<TimedWrite>> {
+    let mut writes = Vec::new();
+    for _ in 0..35 {
+        let node = cluster.node(1);
+        let lsn = node.current_lsn().await.0 + 1;
+        writes.push(tokio::spawn(async move {
+            tokio::time::timeout(limit, node.replicate(record(lsn, ""))).await
+        }));
+        tokio::time::sleep(LATENCY).await;
+    }
+    writes
+}
+
+/// Dozens of writes are cancelled and dozens time out, which must not keep later ones from
+/// succeeding.
 async fn many_writes_wait_and_fail() {
     let cluster = Cluster::three(ReplicationMode::Synchronous).await;
     let node = cluster.node(1);
     let epoch = node.epoch().await;
-    for (is_cut, limit) in [(true, LATE), (true, SYNC * 2), (false, SYNC * 2)] {
-        cluster.board.heal();
-        if is_cut {
-            cluster.board.part(&[3], &[1, 2], Link::Cut);
-        } else {
-            // The pauses between retries may have grown.
-            let _ = node.wait_for_sync(node.current_lsn().await).await;
-        }
-        let mut writes = Vec::new();
-        for _ in 0..35 {
-            let (node, lsn) = (cluster.node(1), node.current_lsn().await.0 + 1);
-            writes.push(tokio::spawn(async move {
-                tokio::time::timeout(limit, node.replicate(record(lsn, ""))).await
-            }));
-            tokio::time::sleep(LATENCY).await;
-        }
-        if is_cut {
-            // A log of this length may hold other records.
-            let mut news = heartbeat_from(3, NodeRole::Replica, node.epoch().await.0);
-            news.applied_lsn = node.current_lsn().await;
-            node.on_heartbeat(news).await;
-        }
+    // Whether the primary keeps its lead through this is another rule.
+    let has_lost_lead = async || !node.is_confirmed().await || node.epoch().await != epoch;
+
+    cluster.board.part(&[3], &[1, 2], Link::Cut);
+    for limit in [LATE, SYNC * 2] {
+        let writes = begin_many_writes(&cluster, limit).await;
+        let mut long_log = heartbeat_from(3, NodeRole::Replica, node.epoch().await.0);
+        long_log.applied_lsn = node.current_lsn().await;
+        node.on_heartbeat(long_log).await;
+
         for write in writes {
             let outcome = write.await.expect("replicate() must not panic");
-            // Whether the primary keeps its lead when node 3 returns is another rule.
-            if !node.is_confirmed().await || node.epoch().await != epoch {
+            if has_lost_lead().await {
                 return;
             }
-            let (done, rule) = match is_cut {
-                true => (
-                    "while node 3 gets no append, but reports a long log of epoch 0",
-                    "an error or no result, because node 3 has not acknowledged the record. A heartbeat that \
-                     reports a long log is not an acknowledgement. (1.5)",
-                ),
-                false => (
-                    "after 70 earlier writes have failed or were cancelled",
-                    "Ok, because all replicas answer again (1.5)",
-                ),
-            };
-            check(
-                matches!(outcome, Ok(Ok(()))) != is_cut,
-                &format!("one of 35 synchronous writes {done}"),
-                &outcome,
-                rule,
-            );
+            let action = "one of 35 synchronous writes while node 3 gets no append, but reports a \
+                          long log of epoch 0";
+            let rule = "an error or no result, because node 3 has not acknowledged the record. A \
+                        heartbeat that reports a long log is not an acknowledgement. (1.5)";
+            check(!matches!(outcome, Ok(Ok(()))), action, &outcome, rule);
         }
+    }
+
+    // Let node 3 catch up first, since the pauses between retries may have grown.
+    cluster.board.heal();
+    let _ = node.wait_for_sync(node.current_lsn().await).await;
+    for write in begin_many_writes(&cluster, SYNC * 2).await {
+        let outcome = write.await.expect("replicate() must not panic");
+        if has_lost_lead().await {
+            return;
+        }
+        let action =
+            "one of 35 synchronous writes after 70 earlier writes have failed or were cancelled";
+        let rule = "Ok, because all replicas answer again (1.5)";
+        check(matches!(outcome, Ok(Ok(()))), action, &outcome, rule);
     }
 }

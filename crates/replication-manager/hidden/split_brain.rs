@@ -1,3 +1,5 @@
+//! Criterion "split_brain": of two nodes that could both lead, one must give way (1.4).
+
 use std::sync::Arc;
 
 use tokio::time::sleep;
@@ -5,8 +7,8 @@ use tokio::time::sleep;
 use super::calls::Topic;
 use super::messages::agree;
 use super::{
-    Cluster, ELECTION, HEARTBEAT, LATE, LATENCY, Link, Must, Watch, append, check, config,
-    heartbeat_from, log_entry, record, response,
+    Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, THREE_VOTERS, Watch,
+    append, check, config, heartbeat_from, log_entry, record, response, wait_briefly_for,
 };
 use crate::{
     AppendReply, AppendRequest, Epoch, HeartbeatResponse, Lsn, MockReplicationClient, NodeId,
@@ -22,14 +24,16 @@ async fn neither_half_of_an_even_cluster_takes_writes() {
         cluster.board.part(left, right, Link::Cut);
         let mut watch = Watch::default();
         watch.over(&cluster, ELECTION * 10).await;
+
         for &id in &ids {
             let outcome = cluster.node(id).replicate_sync(record(1, "mine")).await;
-            let done =
+            let action =
                 format!("replicate_sync(LSN 1) on node {id}, {left:?} cut off from {right:?}");
-            let rule = "an error, because half of the voters are not a majority. If both halves accepted writes, one of \
-                 the two logs would be lost. (1.9)";
-            check(outcome.is_err(), &done, &outcome, rule);
+            let rule = "an error, because half of the voters are not a majority. If both halves \
+                        accepted writes, one of the two logs would be lost. (1.9)";
+            check(outcome.is_err(), &action, &outcome, rule);
         }
+
         cluster.board.heal();
         let primary = cluster.confirmed(&ids).await;
         cluster.write(primary, "a").await;
@@ -39,7 +43,7 @@ async fn neither_half_of_an_even_cluster_takes_writes() {
 
 #[tokio::test(start_paused = true)]
 async fn an_older_epoch_is_refused() {
-    let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
     let replica = cluster.node(2);
     for (old, new, epoch) in [(1, 3, 5), (3, 1, 9)] {
         let heartbeat = heartbeat_from(new, NodeRole::Primary, epoch);
@@ -48,19 +52,20 @@ async fn an_older_epoch_is_refused() {
         let reply = replica
             .on_append(append((old, epoch - 1), (0, 0), log))
             .await;
-        let came = (reply.accepted, reply.epoch.0);
-        let done = format!("(accepted, epoch) of an append of epoch {}", epoch - 1);
+        let actual = (reply.accepted, reply.epoch.0);
+        let action = format!("(accepted, epoch) of an append of epoch {}", epoch - 1);
         let rule =
             format!("(false, {epoch}): the replica is in epoch {epoch}, and refuses older ones");
-        check(came == (false, epoch), &done, &came, &rule);
+        check(actual == (false, epoch), &action, &actual, &rule);
+
         let heartbeat = heartbeat_from(old, NodeRole::Primary, epoch - 1);
         let reply = replica.on_heartbeat(heartbeat).await;
-        let done =
+        let action =
             format!("primary that node 2 reports after node {old}'s heartbeat of an older epoch");
         let rule =
             format!("Some(NodeId({new})): a heartbeat of an older epoch makes no node the primary");
         let follows = reply.primary == Some(NodeId(new));
-        check(follows, &done, &reply.primary, &rule);
+        check(follows, &action, &reply.primary, &rule);
     }
 }
 
@@ -68,25 +73,27 @@ async fn an_older_epoch_is_refused() {
 async fn a_primary_that_meets_another_one_steps_down() {
     let mock = Arc::new(MockReplicationClient::new());
     mock.set_response(NodeId(2), response(2, NodeRole::Replica, 0));
-    let config = config(1, &[100, 90, 80], ReplicationMode::SemiSync);
+    let config = config(1, &THREE_VOTERS, ReplicationMode::SemiSync);
     let node = ReplicationManager::with_client(config, Arc::clone(&mock) as _).await;
     let node = node.must("with_client()");
     let outcome = node.start_election().await;
     outcome.must("start_election() on node 1, for which node 2 votes");
+
     mock.set_response(NodeId(3), response(3, NodeRole::Primary, 0));
     let _ = node.send_heartbeat().await;
     let role = node.role().await;
-    let done = "role of an elected primary after node 3 answered as Primary";
-    let rule = "Replica. The node has met another primary through a `ReplicationClient` that sends no epochs. It \
-                cannot tell which primary is newer, so it must step down. (1.4)";
-    check(role == NodeRole::Replica, done, &role, rule);
+    let action = "role of an elected primary after node 3 answered as Primary";
+    let rule = "Replica. The node has met another primary through a `ReplicationClient` that \
+                sends no epochs. It cannot tell which primary is newer, so it must step down. \
+                (1.4)";
+    check(role == NodeRole::Replica, action, &role, rule);
 }
 
 /// A client whose nodes are alive, and answer appends in epoch 9.
-struct NewsInAppends;
+struct NewerEpochInAppendReplies;
 
 #[async_trait::async_trait]
-impl ReplicationClient for NewsInAppends {
+impl ReplicationClient for NewerEpochInAppendReplies {
     async fn send_record(&self, _: NodeId, _: &WalRecord) -> Result<(), ReplicationError> {
         Ok(())
     }
@@ -110,40 +117,52 @@ impl ReplicationClient for NewsInAppends {
 
 #[tokio::test(start_paused = true)]
 async fn a_newer_epoch_ends_the_lead() {
+    a_heartbeat_deposes_the_primary().await;
+    a_heartbeat_reply_deposes_the_primary().await;
+    an_append_reply_deposes_the_primary().await;
+}
+
+/// Elects node 1 without starting any node, so that it receives only what the test sends.
+async fn idle_cluster_with_primary() -> Cluster {
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
+    let outcome = cluster.node(1).start_election().await;
+    outcome.must("start_election() on node 1");
+    cluster
+}
+
+async fn check_is_deposed(primary: &ReplicationManager, message: &str) {
+    let actual = (primary.role().await, primary.epoch().await.0);
+    let action = format!("(role, epoch) of a primary after {message} of epoch 9");
     let rule = "(Replica, 9): a node adopts a newer epoch and stops leading";
-    for (is_request, news) in [(true, "a heartbeat"), (false, "the answer to a heartbeat")] {
-        let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
-        let primary = cluster.node(1);
-        let outcome = primary.start_election().await;
-        outcome.must("start_election() on node 1");
-        // No node is started: node 1 receives only what this test sends.
-        let heartbeat = heartbeat_from(2, NodeRole::Replica, 9);
-        if is_request {
-            primary.on_heartbeat(heartbeat).await;
-        } else {
-            cluster.node(3).on_heartbeat(heartbeat).await;
-            let _ = primary.send_heartbeat().await;
-        }
-        let came = (primary.role().await, primary.epoch().await.0);
-        let done = format!("(role, epoch) of a primary after {news} of epoch 9");
-        check(came == (NodeRole::Replica, 9), &done, &came, rule);
-    }
-    let config = config(1, &[100, 90, 80], ReplicationMode::Asynchronous);
-    let node = ReplicationManager::with_client(config, Arc::new(NewsInAppends)).await;
+    check(actual == (NodeRole::Replica, 9), &action, &actual, rule);
+}
+
+async fn a_heartbeat_deposes_the_primary() {
+    let primary = idle_cluster_with_primary().await.node(1);
+    let heartbeat = heartbeat_from(2, NodeRole::Replica, 9);
+    primary.on_heartbeat(heartbeat).await;
+    check_is_deposed(&primary, "a heartbeat").await;
+}
+
+async fn a_heartbeat_reply_deposes_the_primary() {
+    let cluster = idle_cluster_with_primary().await;
+    let heartbeat = heartbeat_from(2, NodeRole::Replica, 9);
+    cluster.node(3).on_heartbeat(heartbeat).await;
+    let _ = cluster.node(1).send_heartbeat().await;
+    check_is_deposed(&cluster.node(1), "the answer to a heartbeat").await;
+}
+
+async fn an_append_reply_deposes_the_primary() {
+    let config = config(1, &THREE_VOTERS, ReplicationMode::Asynchronous);
+    let node = ReplicationManager::with_client(config, Arc::new(NewerEpochInAppendReplies)).await;
     let node = node.must("with_client()");
     node.start().await.must("start() on the first primary");
-    // A record to send.
+
+    // Give the primary a reason to send an append.
     let write = node.replicate(record(1, "a"));
     let _ = tokio::time::timeout(ELECTION, write).await;
-    for _ in 0..1000 {
-        if node.epoch().await >= Epoch(9) {
-            break;
-        }
-        sleep(LATENCY).await;
-    }
-    let came = (node.role().await, node.epoch().await.0);
-    let done = "(role, epoch) of a primary after the answer to an append of epoch 9";
-    check(came == (NodeRole::Replica, 9), done, &came, rule);
+    wait_briefly_for(async || node.epoch().await >= Epoch(9)).await;
+    check_is_deposed(&node, "the answer to an append").await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -156,14 +175,15 @@ async fn a_primary_that_restarts_does_not_lead_its_old_epoch_again() {
         let last = cluster.node(primary).current_lsn().await;
         let outcome = cluster.node(primary).wait_for_sync(last).await;
         outcome.must("wait_for_sync() on the primary");
+
         cluster.crash(primary).await;
         cluster.restart(primary).await;
         let next = cluster.confirmed(&[1, 2, 3]).await;
         let later = cluster.node(next).epoch().await;
-        let done = format!("(old epoch, next epoch) after node {primary} restarted");
-        let rule = "a higher epoch. The restarted node has forgotten that it led the old epoch, so it must not \
-                    be elected in that epoch again. (1.7)";
-        check(later > epoch, &done, &(epoch, later), rule);
+        let action = format!("(old epoch, next epoch) after node {primary} restarted");
+        let rule = "a higher epoch. The restarted node has forgotten that it led the old epoch, \
+                    so it must not be elected in that epoch again. (1.7)";
+        check(later > epoch, &action, &(epoch, later), rule);
     }
     cluster.logs_read(&[1, 2, 3], &["a", "b"]).await;
 }
@@ -179,11 +199,11 @@ async fn a_demotion_is_known_at_once() {
         // Its heartbeats arrive.
         sleep(LATENCY * 10).await;
         let outcome = cluster.node(new).promote().await;
-        let came = (outcome, cluster.node(new).is_confirmed().await);
-        let done =
+        let actual = (outcome, cluster.node(new).is_confirmed().await);
+        let action =
             format!("(promote(), is_confirmed()) of node {new} 10 ms after node {old}'s demote()");
         let rule = "(Ok(()), true): demote() tells the other nodes, which may vote at once";
-        check(matches!(came, (Ok(()), true)), &done, &came, rule);
+        check(matches!(actual, (Ok(()), true)), &action, &actual, rule);
     }
 }
 
@@ -193,24 +213,27 @@ async fn what_a_primary_wrote_before_its_election_wins_no_vote() {
     cluster.board.part(&[3], &[1, 2], Link::Cut);
     cluster.write(1, "acknowledged").await;
     sleep(ELECTION * 2).await;
-    let lone = cluster.node(3);
-    let _ = lone.promote().await;
+
+    let isolated = cluster.node(3);
+    let _ = isolated.promote().await;
     for lsn in [1, 2] {
-        let write = lone.replicate_sync(record(lsn, "never elected"));
+        let write = isolated.replicate_sync(record(lsn, "never elected"));
         let outcome = tokio::time::timeout(HEARTBEAT, write).await;
-        let done = format!("replicate_sync(LSN {lsn}) on node 3, cut off");
+        let action = format!("replicate_sync(LSN {lsn}) on node 3, cut off");
         let succeeded = matches!(outcome, Ok(Ok(())));
         let rule = "no success: no majority has elected node 3";
-        check(!succeeded, &done, &outcome, rule);
+        check(!succeeded, &action, &outcome, rule);
     }
+
     cluster.crash(1).await;
     sleep(ELECTION).await;
     cluster.board.heal();
     let winner = cluster.confirmed(&[2, 3]).await;
-    let done = "new primary after node 1 crashed";
-    let rule = "node 2, which has the acknowledged record. Node 3 wrote its records without being elected, so \
-                they must not count when logs are compared. (1.4)";
-    check(winner == 2, done, &winner, rule);
+    let action = "new primary after node 1 crashed";
+    let rule = "node 2, which has the acknowledged record. Node 3 wrote its records without being \
+                elected, so they must not count when logs are compared. (1.4)";
+    check(winner == 2, action, &winner, rule);
+
     cluster.logs_read(&[2, 3], &["acknowledged"]).await;
 }
 
@@ -219,40 +242,40 @@ async fn what_it_wrote_by_itself_makes_no_log_longer() {
     let cluster = Cluster::three(ReplicationMode::SemiSync).await;
     cluster.write(1, "all have it").await;
     sleep(ELECTION).await;
+
     // Node 2 misses the second record, and writes one of its own in its place.
     cluster.board.part(&[2], &[1, 3], Link::Cut);
     cluster.write(1, "acknowledged").await;
     sleep(ELECTION * 2).await;
-    let lone = cluster.node(2);
-    let _ = lone.promote().await;
-    let _ = lone.replicate(record(2, "never elected")).await;
+    let isolated = cluster.node(2);
+    let _ = isolated.promote().await;
+    let _ = isolated.replicate(record(2, "never elected")).await;
+
     cluster.crash(1).await;
     sleep(ELECTION).await;
     cluster.board.heal();
     let winner = cluster.confirmed(&[2, 3]).await;
-    let done = "new primary after node 1 crashed";
-    let rule = "node 3. Both logs have two records, but node 2 wrote its second one without being elected, so \
-                that record does not count. (1.4)";
-    check(winner == 3, done, &winner, rule);
+    let action = "new primary after node 1 crashed";
+    let rule = "node 3. Both logs have two records, but node 2 wrote its second one without being \
+                elected, so that record does not count. (1.4)";
+    check(winner == 3, action, &winner, rule);
+
     let log = ["all have it", "acknowledged"];
     cluster.logs_read(&[2, 3], &log).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn votes_that_come_after_a_demotion_do_not_count() {
-    let cluster = Cluster::of(&[100, 90, 80, 70, 60], ReplicationMode::SemiSync).await;
+    let cluster = Cluster::of(&FIVE_VOTERS, ReplicationMode::SemiSync).await;
     cluster.crash(1).await;
     for voter in [3, 4, 5] {
         cluster.board.set(2, voter, Link::AnswersLate);
     }
-    let (node, promoted) = (cluster.node(2), cluster.node(2));
+    let node = cluster.node(2);
+    let promoted = Arc::clone(&node);
     let promotion = tokio::spawn(async move { promoted.promote().await });
-    for _ in 0..1000 {
-        if node.role().await != NodeRole::Replica {
-            break;
-        }
-        sleep(LATENCY).await;
-    }
+    wait_briefly_for(async || node.role().await != NodeRole::Replica).await;
+
     // The ballots are in flight, and the votes arrive late.
     sleep(LATENCY * 10).await;
     let meanwhile = async {
@@ -262,12 +285,15 @@ async fn votes_that_come_after_a_demotion_do_not_count() {
     let (_, role) = tokio::join!(node.demote(), meanwhile);
     let _ = promotion.await;
     sleep(LATE * 2).await;
-    let came = (role, node.role().await);
-    let done = "role() of a candidate right after demote(), and again after its votes have arrived";
-    let rule = "anything but (Replica, Primary). A vote counts only while the node is still a candidate. (1.7)";
+
+    let actual = (role, node.role().await);
+    let action =
+        "role() of a candidate right after demote(), and again after its votes have arrived";
+    let rule = "anything but (Replica, Primary). A vote counts only while the node is still a \
+                candidate. (1.7)";
     // The handout does not say whether `demote` ends a candidacy.
-    let is_right = came != (NodeRole::Replica, NodeRole::Primary);
-    check(is_right, done, &came, rule);
+    let is_right = actual != (NodeRole::Replica, NodeRole::Primary);
+    check(is_right, action, &actual, rule);
 }
 
 #[test]

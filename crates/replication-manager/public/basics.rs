@@ -150,8 +150,8 @@ async fn a_replica_takes_over_when_the_primary_is_dead() {
     let outcome = replica.auto_failover().await;
     assert!(
         matches!(outcome, Ok(NodeId(2))),
-        "auto_failover() on node 2: got {outcome:?}, expected Ok(NodeId(2)): node 1 is dead, and node 3 \
-         votes for node 2"
+        "auto_failover() on node 2: got {outcome:?}, expected Ok(NodeId(2)): node 1 is dead, and \
+         node 3 votes for node 2"
     );
 }
 

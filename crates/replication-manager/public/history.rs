@@ -36,7 +36,8 @@ impl History {
         for vote in &self.votes {
             if let Some(rival) = choices.insert((vote.epoch, vote.voter), vote.candidate) {
                 panic!(
-                    "node {} should vote once in {:?}, but voted for nodes {rival} and {} (1.7){run}",
+                    "node {} should vote once in {:?}, but voted for nodes {rival} and {} \
+                     (1.7){run}",
                     vote.voter, vote.epoch, vote.candidate
                 );
             }

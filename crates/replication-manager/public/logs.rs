@@ -8,7 +8,8 @@ use crate::{
     WalRecord,
 };
 
-/// Records that follow the entry `prev`, given as (epoch, LSN). Node 1 leads epoch 1, and node 3 the later ones.
+/// Records that follow the entry `prev`, given as (epoch, LSN). Node 1 leads epoch 1, and node 3
+/// the later ones.
 pub(super) fn append(epoch: u64, prev: (u64, u64), letters: &str) -> AppendRequest {
     let entry = |(lsn, letter)| LogEntry {
         epoch: Epoch(epoch),
@@ -62,8 +63,8 @@ async fn a_long_enough_log_may_still_not_match() {
         let reply = replica().await.on_append(append(2, (2, 3), entries)).await;
         assert!(
             !reply.accepted,
-            "the append of {entries:?} should be refused: it expects epoch 2 at LSN 3, where the log \
-             has epoch 1"
+            "the append of {entries:?} should be refused: it expects epoch 2 at LSN 3, where the \
+             log has epoch 1"
         );
     }
 }

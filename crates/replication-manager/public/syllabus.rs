@@ -10,7 +10,8 @@ use crate::{
     ReplicationManager, ReplicationMode, WalRecord,
 };
 
-/// Node `id` of three. Their addresses are those of the sockets, which never listen: no node answers.
+/// Node `id` of three. Their addresses are those of the sockets, which never listen: no node
+/// answers.
 async fn manager(id: u64, mode: ReplicationMode) -> (ReplicationManager, [TcpSocket; 3]) {
     let sockets = [(); 3].map(|()| TcpSocket::new_v4().expect("a socket"));
     let mut nodes = Vec::new();

@@ -10,7 +10,8 @@ use crate::{
     ReplicationManager, ReplicationMode,
 };
 
-/// Whether the voter grants a ballot of a candidate whose log ends at `last`, given as (epoch, LSN).
+/// Whether the voter grants a ballot of a candidate whose log ends at `last`, given as (epoch,
+/// LSN).
 async fn grants(voter: &ReplicationManager, candidate: u64, epoch: u64, last: (u64, u64)) -> bool {
     let request = BallotRequest {
         candidate: NodeId(candidate),

@@ -1,4 +1,5 @@
-//! A cluster under the faults of the handout, in virtual time. Clients write at every primary, and an operator moves the lead.
+//! Runs the reference under all faults that the handout allows, in virtual time. Clients write to
+//! every primary, and an operator moves the lead.
 
 mod network;
 
@@ -13,7 +14,7 @@ use testbed::campaign::{Campaign, Injector};
 use testbed::{Random, lock, ms, paused_runtime};
 use tokio::time::{Instant, sleep};
 
-/// What a node shows of itself.
+/// A snapshot of a node's state.
 #[derive(Debug)]
 struct View {
     role: NodeRole,
@@ -30,6 +31,19 @@ struct Acknowledged {
     epoch: Epoch,
 }
 
+#[derive(Clone, Copy, PartialEq)]
+enum WriteCall {
+    ReplicateSync,
+    Replicate,
+    ReplicateAndWait,
+}
+
+const WRITE_CALLS: [WriteCall; 3] = [
+    WriteCall::ReplicateSync,
+    WriteCall::Replicate,
+    WriteCall::ReplicateAndWait,
+];
+
 struct Cluster {
     network: Arc<Network>,
     acknowledged: Mutex<Vec<Acknowledged>>,
@@ -37,7 +51,7 @@ struct Cluster {
 
 fn draw_config(random: &mut Random) -> ReplicationConfig {
     let voters = [3, 3, 2 + random.below(6)][random.below(3)];
-    let mut priorities = Vec::from_iter((0..voters).map(|_| 1 + random.below(5) as u32));
+    let mut priorities: Vec<_> = (0..voters).map(|_| 1 + random.below(5) as u32).collect();
     if random.below(4) == 0 {
         // An observer.
         priorities.insert(random.below(voters), 0);
@@ -47,6 +61,7 @@ fn draw_config(random: &mut Random) -> ReplicationConfig {
         address: String::new(),
         priority,
     });
+
     let heartbeat = 70 + random.below(100);
     let modes = [
         ReplicationMode::SemiSync,
@@ -64,6 +79,7 @@ fn draw_config(random: &mut Random) -> ReplicationConfig {
     }
 }
 
+/// The elected primary with the newest epoch.
 fn elected(views: &BTreeMap<NodeId, View>) -> Option<(&NodeId, &View)> {
     let elected = views.iter().filter(|(_, view)| view.is_elected);
     elected.max_by_key(|(_, view)| view.epoch)
@@ -74,8 +90,8 @@ impl Cluster {
         self.network.state().running.clone()
     }
 
-    /// Looks at the running nodes, and checks the rules that always hold.
-    async fn look(&self) -> Result<BTreeMap<NodeId, View>, String> {
+    /// Takes a snapshot of each running node, and checks the safety rules.
+    async fn snapshot(&self) -> Result<BTreeMap<NodeId, View>, String> {
         let mut views = BTreeMap::new();
         for (id, node) in self.running() {
             let records = node.records_from(Lsn(1)).await.into_iter();
@@ -84,16 +100,17 @@ impl Cluster {
                 is_elected: node.is_confirmed().await,
                 epoch: node.epoch().await,
                 log: records
-                    .map(|it| String::from_utf8_lossy(&it.data).into_owned())
+                    .map(|record| String::from_utf8_lossy(&record.data).into_owned())
                     .collect(),
             };
             views.insert(id, view);
         }
+
         let mut state = self.network.state();
         for (id, view) in views.iter().filter(|(_, view)| view.is_elected) {
             state.primaries.entry(view.epoch).or_default().insert(*id);
-            let is_lost = |it: &&Acknowledged| {
-                it.epoch <= view.epoch && view.log.get(it.lsn - 1) != Some(&it.text)
+            let is_lost = |record: &&Acknowledged| {
+                record.epoch <= view.epoch && view.log.get(record.lsn - 1) != Some(&record.text)
             };
             if let Some(lost) = lock(&self.acknowledged).iter().find(is_lost) {
                 return Err(format!(
@@ -102,6 +119,7 @@ impl Cluster {
                 ));
             }
         }
+
         match state.primaries.iter().find(|(_, nodes)| nodes.len() > 1) {
             Some((epoch, nodes)) => Err(format!(
                 "{epoch:?} has the primaries {nodes:?}, expected one at most (1.4)"
@@ -110,7 +128,8 @@ impl Cluster {
         }
     }
 
-    /// Restarts the nodes whose time has come, as far as the handout allows it. Returns whether none is down.
+    /// Restarts the nodes whose time has come, as far as the handout allows it. Returns whether
+    /// none is down.
     async fn restart(
         &self,
         views: &BTreeMap<NodeId, View>,
@@ -131,6 +150,7 @@ impl Cluster {
                 .retain(|id| !views.get(id).is_some_and(has_caught_up));
             state.down.clone()
         };
+
         let is_settled = voters
             .iter()
             .filter_map(|id| views.get(id))
@@ -143,32 +163,37 @@ impl Cluster {
         self.network.state().down.is_empty()
     }
 
-    /// Writes the next record in one of three ways, and notes it if the result promises that it stays.
-    async fn write(self: Arc<Self>, id: NodeId, node: Node, text: String, way: usize) -> bool {
-        let (life, lsn) = (self.network.life(id), Lsn(node.current_lsn().await.0 + 1));
+    /// Writes the next record, and remembers it if the handout promises that it survives failovers.
+    /// Returns whether the write succeeded.
+    async fn write(self: Arc<Self>, id: NodeId, node: Node, text: String, call: WriteCall) -> bool {
+        let incarnation = self.network.incarnation(id);
+        let lsn = Lsn(node.current_lsn().await.0 + 1);
         let record = WalRecord {
             lsn,
             data: text.clone().into(),
             timestamp: 0,
         };
         let mode = self.network.config.mode;
-        let (mut result, mut waits) = match way {
-            0 => (node.replicate_sync(record).await, true),
-            _ => (
-                node.replicate(record).await,
-                mode != ReplicationMode::Asynchronous,
-            ),
+        let mut result = match call {
+            WriteCall::ReplicateSync => node.replicate_sync(record).await,
+            _ => node.replicate(record).await,
         };
-        waits &= mode == ReplicationMode::Synchronous || self.network.voters().len() <= 3;
-        if way == 2 && result.is_ok() && !waits {
-            (result, waits) = (node.wait_for_sync(lsn).await, true);
+
+        // One replica's acknowledgement is enough only with up to three voters (1.5).
+        let has_waited = call == WriteCall::ReplicateSync || mode != ReplicationMode::Asynchronous;
+        let mut is_durable = has_waited
+            && (mode == ReplicationMode::Synchronous || self.network.voters().len() <= 3);
+        if call == WriteCall::ReplicateAndWait && result.is_ok() && !is_durable {
+            result = node.wait_for_sync(lsn).await;
+            is_durable = true;
         }
+
         let epoch = node.epoch().await;
         self.network.note(format_args!(
             "node {} in {epoch:?} writes {text:?} at {lsn:?}: {result:?}",
             id.0
         ));
-        if waits && result.is_ok() && self.network.life(id) == life {
+        if is_durable && result.is_ok() && self.network.incarnation(id) == incarnation {
             let lsn = lsn.0 as usize;
             lock(&self.acknowledged).push(Acknowledged { lsn, text, epoch });
         }
@@ -184,7 +209,7 @@ impl Cluster {
         let limit = self.network.config.election_timeout * 10;
         let end = Instant::now() + limit;
         loop {
-            let views = self.look().await?;
+            let views = self.snapshot().await?;
             if condition(&views).await {
                 return Ok(views);
             }
@@ -206,24 +231,40 @@ async fn run(faults: &Injector) -> Result<(), String> {
         acknowledged: Mutex::default(),
     });
     network.note(format_args!("{:?}", network.config));
-    let ids = Vec::from_iter(network.config.nodes.iter().map(|it| it.id));
+    let ids: Vec<_> = network.config.nodes.iter().map(|node| node.id).collect();
     for &id in &ids {
         network.start(id).await;
     }
+
+    run_workload(&cluster, &ids, &mut random).await?;
+    check_recovery(&cluster, &ids).await
+}
+
+/// Makes random writes and operator's calls while faults are injected.
+async fn run_workload(
+    cluster: &Arc<Cluster>,
+    ids: &[NodeId],
+    random: &mut Random,
+) -> Result<(), String> {
+    let network = &cluster.network;
     let steps_per_write = [1, 3, 10][random.below(3)];
     for step in 0..30 {
-        network.disturb("time passes", &ids);
-        let views = cluster.look().await?;
+        network.disturb("time passes", ids);
+        let views = cluster.snapshot().await?;
         cluster
             .restart(&views, |earliest| earliest <= Instant::now())
             .await;
-        let (writes, way) = (random.below(steps_per_write) == 0, random.below(3));
-        let (command, target) = (random.below(25), ids[random.below(ids.len())]);
+
+        let writes = random.below(steps_per_write) == 0;
+        let call = WRITE_CALLS[random.below(WRITE_CALLS.len())];
+        // Each of the operator's three commands comes up once in 25 steps.
+        let command = random.below(25);
+        let target = ids[random.below(ids.len())];
         for (id, node) in cluster.running() {
             let is_primary = node.is_primary().await;
             if is_primary && writes {
                 let text = format!("{step} at {}", id.0);
-                tokio::spawn(cluster.clone().write(id, node.clone(), text, way));
+                tokio::spawn(cluster.clone().write(id, node.clone(), text, call));
             }
             match command {
                 0 if is_primary => drop(tokio::spawn(async move { node.demote().await })),
@@ -234,10 +275,16 @@ async fn run(faults: &Injector) -> Result<(), String> {
         }
         sleep(ms([2, 30, 100, 250][random.below(4)])).await;
     }
+    Ok(())
+}
 
-    network.calm();
-    // The majority must do without one more voter, if it can spare it. That is the primary, if there is one.
-    let absent = elected(&cluster.look().await?).map_or(ids[0], |(&id, _)| id);
+/// Ends the faults, and checks that the cluster elects a primary, converges and accepts a write.
+async fn check_recovery(cluster: &Arc<Cluster>, ids: &[NodeId]) -> Result<(), String> {
+    let network = &cluster.network;
+    network.end_faults();
+
+    // Force one more failover, if a majority remains without the primary.
+    let absent = elected(&cluster.snapshot().await?).map_or(ids[0], |(&id, _)| id);
     let is_cut_off = network.cut_off(absent);
     let has_primary = async |views: &BTreeMap<NodeId, View>| {
         elected(views).is_some_and(|(&id, _)| !is_cut_off || id != absent)
@@ -245,25 +292,34 @@ async fn run(faults: &Injector) -> Result<(), String> {
     cluster
         .until("a primary in the majority (1.8)", has_primary)
         .await?;
-    network.calm();
+
+    network.end_faults();
     let all_run = async |views: &BTreeMap<_, _>| cluster.restart(views, |_| true).await;
     cluster
         .until("the primary's log on each voter (1.6)", all_run)
         .await?;
+
     network.deliver_late_messages();
     // A primary that has just lost its majority has stepped down by then (1.9).
     sleep(network.config.election_timeout + network.config.heartbeat_interval * 2).await;
     let agree = async |views: &BTreeMap<NodeId, View>| {
-        elected(views)
-            .is_some_and(|(_, primary)| views.values().all(|it| it.log.starts_with(&primary.log)))
+        elected(views).is_some_and(|(_, primary)| {
+            views
+                .values()
+                .all(|view| view.log.starts_with(&primary.log))
+        })
     };
     let views = cluster
         .until("the primary's log on each node (1.6)", agree)
         .await?;
+
     let (&id, _) = elected(&views).expect("the nodes agree with a primary");
-    let write = cluster
-        .clone()
-        .write(id, cluster.running()[&id].clone(), "last".into(), 0);
+    let write = cluster.clone().write(
+        id,
+        cluster.running()[&id].clone(),
+        "last".into(),
+        WriteCall::ReplicateSync,
+    );
     if !write.await {
         return Err("a write without faults has failed, expected Ok (1.5)".into());
     }
