@@ -3,29 +3,29 @@
 
 use std::time::{Duration, Instant};
 
-/// The longest pause after the first failure: short, since the buffer fills up meanwhile.
-const FIRST: Duration = Duration::from_secs(1);
-/// The longest pause after any failure, if the receiver asks for none.
-const LONGEST: Duration = Duration::from_secs(30);
-/// The most that a receiver is granted; one that asks for a year has most probably a wrong clock.
-const GRANTED: Duration = Duration::from_secs(3600);
+/// The ceiling for the first pause. It is short, because the buffer fills up in the meantime.
+const FIRST_PAUSE: Duration = Duration::from_secs(1);
+/// The ceiling stops doubling here. Only `Retry-After` can make a pause longer.
+const MAX_PAUSE: Duration = Duration::from_secs(30);
+/// Caps `Retry-After`, so that a misconfigured receiver cannot stop all exports for a year.
+const MAX_RETRY_AFTER: Duration = Duration::from_secs(3600);
 
-/// The pause since the last failure; none if the receiver has answered for good since.
+/// The current pause. It is reset when a batch is accepted or permanently refused.
 #[derive(Default)]
 pub(crate) struct Backoff {
     /// How many failures there were in a row.
     failures: u32,
     /// When the pause is over.
     until: Option<Instant>,
-    /// When the part of it is over that the receiver has asked for.
+    /// When the receiver's `Retry-After` delay is over. Even a flush must not export before then.
     asked_until: Option<Instant>,
 }
 
 impl Backoff {
     /// Begins the next pause, which lasts at least as long as the receiver has asked for.
     pub(crate) fn fail(&mut self, asked: Duration) {
-        let asked = asked.min(GRANTED);
-        let half = longest(self.failures) / 2;
+        let asked = asked.min(MAX_RETRY_AFTER);
+        let half = ceiling(self.failures) / 2;
         let least = asked.max(half);
         // The jitter keeps the services that saw the same outage from retrying all at once.
         let jitter = rand::random_range(Duration::ZERO..half);
@@ -35,30 +35,31 @@ impl Backoff {
         self.asked_until = Some(now + asked);
     }
 
-    /// What is left of the pause, perhaps nothing; `None` if there was no failure.
+    /// The remaining time, which is zero once the pause is over, or `None` if no batch has failed.
     pub(crate) fn rest(&self) -> Option<Duration> {
         let until = self.until?;
         Some(until.saturating_duration_since(Instant::now()))
     }
 
-    /// Whether the receiver has asked to be left alone now.
+    /// Whether the receiver's `Retry-After` delay is still running.
     pub(crate) fn is_asked_for(&self) -> bool {
         self.asked_until.is_some_and(|until| Instant::now() < until)
     }
 }
 
-/// The longest pause after one more failure than these, if the receiver asks for none.
-fn longest(failures: u32) -> Duration {
-    FIRST.saturating_mul(1 << failures.min(8)).min(LONGEST)
+/// The upper bound for the next pause, which doubles with each of the earlier `failures`.
+fn ceiling(failures: u32) -> Duration {
+    let doubled = FIRST_PAUSE.saturating_mul(1 << failures.min(8));
+    doubled.min(MAX_PAUSE)
 }
 
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
 
-    use super::{Backoff, GRANTED, longest};
+    use super::{Backoff, MAX_RETRY_AFTER, ceiling};
 
-    /// What is left of the pause right after these failures in a row.
+    /// The length of the pause after this many consecutive failures.
     fn pause(failures: u32, asked: Duration) -> Duration {
         let mut backoff = Backoff::default();
         (0..failures).for_each(|_| backoff.fail(asked));
@@ -67,10 +68,10 @@ mod tests {
 
     #[test]
     fn pauses_double_up_to_a_bound() {
-        let seconds = [0, 1, 2, 4, 5, 40, u32::MAX].map(|failures| longest(failures).as_secs());
+        let seconds = [0, 1, 2, 4, 5, 40, u32::MAX].map(|failures| ceiling(failures).as_secs());
         assert_eq!(seconds, [1, 2, 4, 16, 30, 30, 30]);
         for failures in 1..6 {
-            assert!(pause(failures, Duration::ZERO) <= longest(failures - 1));
+            assert!(pause(failures, Duration::ZERO) <= ceiling(failures - 1));
         }
     }
 
@@ -88,9 +89,9 @@ mod tests {
     #[test]
     fn a_receiver_gets_the_pause_that_it_asks_for_within_reason() {
         let minute = Duration::from_secs(60);
-        // The clock has gone on since the failure.
+        // Some time has already passed since the failure.
         assert!(pause(1, minute) > minute - Duration::from_secs(1));
-        assert!(pause(1, Duration::MAX) <= GRANTED + longest(0));
+        assert!(pause(1, Duration::MAX) <= MAX_RETRY_AFTER + ceiling(0));
     }
 
     #[test]

@@ -1,11 +1,11 @@
-//! Baggage as text (W3C Baggage, section 3.3).
+//! Parses and formats the `baggage` header (W3C Baggage, section 3.3).
 
 use crate::header::trim_ows;
 use crate::id::parse_hex;
 
-/// The most bytes that are sent.
+/// The maximum length of an outgoing header.
 const BYTES_MAX: usize = 8192;
-/// The most entries that such a header can have: `a=,` is the shortest.
+/// The maximum number of entries in such a header, since the shortest entry is `a=,`.
 pub(crate) const ENTRIES_MAX: usize = BYTES_MAX / 3;
 
 /// A member of the list. All keys are tokens, and values are stored decoded.
@@ -22,7 +22,8 @@ pub(crate) fn is_token(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(is_tchar)
 }
 
-/// Whether a value may contain `byte` unencoded: printable ASCII except `"` `,` `;` `\` and the space.
+/// Whether a value may contain `byte` unencoded: printable ASCII except `"` `,` `;` `\` and the
+/// space.
 fn is_baggage_octet(byte: u8) -> bool {
     matches!(byte, b'!'..=b'~') && !b"\",;\\".contains(&byte)
 }

@@ -1,4 +1,4 @@
-//! The headers of a carrier: names in upper or lower case, perhaps repeated.
+//! The `Carrier` trait, and case-insensitive lookup of its headers.
 
 /// Something with headers, such as a request or a message.
 ///

@@ -1,5 +1,5 @@
-//! Spans as OTLP says them in JSON (OpenTelemetry Protocol 1.x, "JSON Protobuf Encoding"): ids in
-//! lower-case hexadecimal, 64-bit numbers as strings, enumerations as numbers.
+//! Encodes spans in the JSON form of OTLP (OpenTelemetry Protocol 1.x, "JSON Protobuf Encoding"):
+//! ids in lower-case hexadecimal, 64-bit numbers as strings, enumerations as numbers.
 
 use std::collections::HashMap;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -103,7 +103,7 @@ fn array(values: Vec<Value>) -> Value {
     json!({ "arrayValue": { "values": values } })
 }
 
-/// JSON has no word for these, so Protobuf gives them names.
+/// JSON numbers cannot be NaN or infinite, so Protobuf encodes those values as strings.
 fn double(number: f64) -> Value {
     match number {
         number if number.is_nan() => "NaN".into(),
@@ -113,7 +113,7 @@ fn double(number: f64) -> Value {
     }
 }
 
-/// A time before 1970 has no number in OTLP; it becomes 0.
+/// OTLP timestamps are unsigned, so a time before 1970 becomes 0.
 fn nanoseconds(time: SystemTime) -> String {
     let since = time.duration_since(UNIX_EPOCH).unwrap_or_default();
     since.as_nanos().to_string()
@@ -137,6 +137,7 @@ fn status(status: &SpanStatus) -> Value {
     }
 }
 
+/// The value of an event's `severity` attribute.
 fn word(severity: Severity) -> &'static str {
     match severity {
         Severity::Trace => "TRACE",
