@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice, with `api` as the reference and as the submission.
 
 use testbed::{Side, View};
 
@@ -6,15 +6,17 @@ use super::super::receiver::receiver;
 use super::Answer;
 use api::{JaegerExporter, SpanBuilder, SpanExporter};
 
+/// An exporter whose receiver gives the generated answers in turn.
 pub struct Exporter(JaegerExporter);
 
 impl Exporter {
     pub fn new(answers: &[Answer]) -> Self {
         let answers: Vec<_> = answers
             .iter()
-            .map(|Answer(status, body)| (*status, *body))
+            .map(|answer| (answer.status, answer.body))
             .collect();
-        Self(JaegerExporter::new(receiver(&answers).0))
+        let (endpoint, _) = receiver(&answers);
+        Self(JaegerExporter::new(endpoint))
     }
 }
 
@@ -23,10 +25,12 @@ impl Side<Answer> for Exporter {
         let outcome = self.0.export(vec![SpanBuilder::new("x").start().end()]);
         let rule = match outcome {
             Ok(()) => {
-                "`export` must return `Ok` if the receiver answers with a 2xx status, whatever the body is. (1.14)"
+                "`export` must return `Ok` if the receiver answers with a 2xx status, \
+                whatever the body is. (1.14)"
             }
             Err(_) => {
-                "`export` must return an error unless the receiver answers with a 2xx status. (1.14)"
+                "`export` must return an error unless the receiver answers with a 2xx \
+                status. (1.14)"
             }
         };
         view.equal(
@@ -34,8 +38,9 @@ impl Side<Answer> for Exporter {
             outcome.is_ok(),
             rule,
         );
-        let rule = "`rejected()` must return the sum of the `rejectedSpans` fields in all of the receiver's \
-                    `partialSuccess` answers so far. (1.14)";
+
+        let rule = "`rejected()` must return the sum of the `rejectedSpans` fields in all of the \
+            receiver's `partialSuccess` answers so far. (1.14)";
         view.equal("rejected()", self.0.rejected(), rule);
     }
 }

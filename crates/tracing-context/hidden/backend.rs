@@ -4,45 +4,49 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::thread::{self, ThreadId};
 use std::time::{Duration, Instant};
 
-use super::runs;
+use super::numbered_spans::describe_names;
 use crate::{ExportError, Span, SpanExporter};
 
-/// Why a test may wait for an export.
+// The rules that several tests of exports quote.
 pub(super) const FULL_BATCH: &str =
     "The tracer must export a full batch without waiting for a flush. (1.11)";
 pub(super) const FLUSH: &str =
     "A flush must export every sampled span that has ended before it. (1.12)";
+pub(super) const EXPORTED_OR_COUNTED: &str =
+    "Every sampled span that has ended must be either exported or counted in `dropped()`. (1.13)";
+pub(super) const NO_DUPLICATES: &str = "The tracer must never export a span twice. (1.12)";
 
-/// The length of a pause is not graded, but a shorter time than this is no pause.
+/// The length of a pause is not graded, but a retry within this time counts as immediate.
 pub(super) const SHORTEST_PAUSE: Duration = Duration::from_micros(500);
 
 pub(super) struct Backend {
     state: Mutex<State>,
     changed: Condvar,
-    test: ThreadId,
+    test_thread: ThreadId,
 }
 
 #[derive(Default)]
 pub(super) struct State {
     pub(super) is_down: bool,
     is_stuck: bool,
-    /// How often each export() yields: other threads may then call it too, unless the tracer prevents that.
+    /// How often each export yields its thread, to give races a chance.
     pub(super) yields: usize,
+    /// The number of exports that have begun.
     pub(super) calls: usize,
-    /// Calls that came without a pause after a failed one.
+    /// The number of exports that began within `SHORTEST_PAUSE` of a failure.
     pub(super) hasty_retries: usize,
     failed_at: Option<Instant>,
-    /// Calls that have not returned.
-    inside: usize,
+    running_exports: usize,
     /// Whether the test's own thread was in export() while the backend was stuck.
     pub(super) held_the_test: bool,
+    /// The batches that were accepted.
     pub(super) batches: Vec<Vec<Span>>,
     pub(super) shutdowns: usize,
-    /// Whether shutdown() came before the end of an export().
+    /// Whether shutdown() was called while an export was running.
     pub(super) was_cut_off: bool,
 }
 
-/// The backend answers again when this is dropped, also by a test that fails.
+/// Unblocks the backend when it is dropped, so that a failing test leaves no thread stuck.
 pub(super) struct Stuck<'a>(&'a Backend);
 
 impl Drop for Stuck<'_> {
@@ -57,7 +61,7 @@ impl Backend {
         Arc::new(Self {
             state: Mutex::default(),
             changed: Condvar::new(),
-            test: thread::current().id(),
+            test_thread: thread::current().id(),
         })
     }
 
@@ -75,18 +79,19 @@ impl Backend {
         Stuck(self)
     }
 
-    /// Waits until the exporter was called so often. `rule` says why it must be.
+    /// Waits until this many exports have begun, as `rule` demands.
     pub(super) fn await_calls(&self, calls: usize, rule: &str) {
         self.await_count("calls of export()", &|state| state.calls, calls, rule);
     }
 
-    /// Waits until so many spans were taken.
+    /// Waits until `count` spans have been accepted, as `rule` demands.
     pub(super) fn await_spans(&self, count: usize, rule: &str) {
         let spans = |state: &State| state.batches.iter().map(Vec::len).sum();
         self.await_count("exported spans", &spans, count, rule);
     }
 
-    /// If the count is never reached, the test ends at its deadline, and its output says what was missing.
+    /// If the count is never reached, the test ends at its deadline, and its output says what was
+    /// missing.
     fn await_count(&self, what: &str, count: &dyn Fn(&State) -> usize, least: usize, rule: &str) {
         let few = |state: &mut State| count(state) < least;
         let usual = Duration::from_millis(300);
@@ -111,22 +116,32 @@ impl Backend {
         self.spans().into_iter().map(|span| span.name).collect()
     }
 
-    /// What it took, as `runs` shows it.
+    pub(super) fn span_count(&self) -> usize {
+        self.state().batches.iter().map(Vec::len).sum()
+    }
+
+    pub(super) fn largest_batch(&self) -> usize {
+        self.state().batches.iter().map(Vec::len).max().unwrap_or(0)
+    }
+
+    /// Describes the accepted spans, as in "0 to 511, 700".
     pub(super) fn taken(&self) -> String {
-        runs(self.names())
+        describe_names(self.names())
     }
 }
 
 impl SpanExporter for Backend {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         let mut state = self.state();
+        // The outcome is decided now, even if the export then gets stuck.
         let is_down = state.is_down;
         state.calls += 1;
         let pause = state.failed_at.take().map(|failed_at| failed_at.elapsed());
         state.hasty_retries += usize::from(pause.is_some_and(|pause| pause < SHORTEST_PAUSE));
-        state.inside += 1;
+        state.running_exports += 1;
         self.changed.notify_all();
-        if thread::current().id() == self.test {
+
+        if thread::current().id() == self.test_thread {
             // The test's own thread must not block: it could not unblock itself.
             state.held_the_test |= state.is_stuck;
         } else {
@@ -138,8 +153,9 @@ impl SpanExporter for Backend {
         let yields = state.yields;
         drop(state);
         (0..yields).for_each(|_| thread::yield_now());
+
         let mut state = self.state();
-        state.inside -= 1;
+        state.running_exports -= 1;
         if is_down {
             state.failed_at = Some(Instant::now());
             return Err(ExportError::Failed("the backend is down".to_string()));
@@ -152,9 +168,9 @@ impl SpanExporter for Backend {
     fn shutdown(&self) {
         let mut state = self.state();
         state.shutdowns += 1;
-        state.was_cut_off |= state.inside > 0;
+        state.was_cut_off |= state.running_exports > 0;
         self.changed.notify_all();
-        if thread::current().id() != self.test {
+        if thread::current().id() != self.test_thread {
             drop(self.changed.wait_while(state, |state| state.is_stuck));
         }
     }

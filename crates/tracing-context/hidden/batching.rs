@@ -5,16 +5,26 @@ use std::thread;
 use testbed::{MANY, check, check_eq};
 
 use super::backend::{Backend, FLUSH, FULL_BATCH};
-use super::{begin, drop_in_a_panic, end_all, numbers, others_get_their_turn, tracer};
+use super::numbered_spans::{describe_range, end_all, tracer};
+use super::scheduling::{begin_call, drop_in_a_panic, let_other_threads_run};
+use crate::Tracer;
 
 #[test]
 fn ending_a_span_never_waits_for_the_exporter() {
+    spans_end_during_an_export();
+    spans_end_during_a_flush();
+    spans_end_during_a_shutdown();
+}
+
+fn spans_end_during_an_export() {
     let backend = Backend::new();
     let small_batches = tracer(backend.clone()).with_batching(2, 100);
     let stuck = backend.stick();
-    // The exporter does not return. If the end of a span waits for it, the test ends at its deadline.
+    // The exporter does not return. If the end of a span waits for it, the test ends at its
+    // deadline.
     println!(
-        "More spans than the buffer holds now end while the exporter is stuck. Ending them must not wait. (1.11)"
+        "More spans than the buffer holds now end while the exporter is stuck. Ending them \
+        must not wait. (1.11)"
     );
     end_all(&small_batches, 0..MANY);
     let mut failed = small_batches.span("failed").start();
@@ -27,9 +37,12 @@ fn ending_a_span_never_waits_for_the_exporter() {
         "whether the exporter was called on the thread that ends spans",
         held,
         false,
-        "Ending a span must never call the exporter or wait for it, because a slow backend must not slow down requests. (1.11)",
+        "Ending a span must never call the exporter or wait for it, because a slow backend must \
+         not slow down requests. (1.11)",
     );
-    // The same while another thread flushes.
+}
+
+fn spans_end_during_a_flush() {
     let backend = Backend::new();
     let tracer = tracer(backend.clone());
     thread::scope(|scope| {
@@ -38,21 +51,26 @@ fn ending_a_span_never_waits_for_the_exporter() {
         scope.spawn(|| tracer.flush());
         backend.await_calls(1, FLUSH);
         println!(
-            "Spans now end while another thread's flush waits for the exporter. Ending them must not wait. (1.11)"
+            "Spans now end while another thread's flush waits for the exporter. Ending them \
+            must not wait. (1.11)"
         );
         end_all(&tracer, 1..50);
         drop(stuck);
     });
-    // The same during a shutdown, which waits in export() if there is a span, and else in the exporter's shutdown().
+}
+
+fn spans_end_during_a_shutdown() {
+    // A shutdown waits in export() if there is a span, and else in the exporter's shutdown().
     for spans in [0, 1, 0, 1] {
         let backend = Backend::new();
-        let tracer = super::tracer(backend.clone());
+        let tracer = tracer(backend.clone());
         thread::scope(|scope| {
             let _stuck = backend.stick();
             end_all(&tracer, 0..spans);
-            begin(scope, || tracer.shutdown());
+            begin_call(scope, || tracer.shutdown());
             println!(
-                "Spans now end while a shutdown waits for the exporter. Ending them must not wait. (1.11)"
+                "Spans now end while a shutdown waits for the exporter. Ending them must not \
+                wait. (1.11)"
             );
             end_all(&tracer, 1..3);
         });
@@ -66,34 +84,40 @@ fn full_batches_are_exported_without_a_flush() {
     let stuck = backend.stick();
     end_all(&tracer, 0..4);
     backend.await_calls(1, FULL_BATCH);
-    end_all(&tracer, 4..17); // three batches and one span, while the exporter is busy
+
+    // Three batches and one more span pile up behind the first export.
+    end_all(&tracer, 4..17);
     drop(stuck);
-    let rule = "Full batches that pile up during a slow export must also be exported without a flush. (1.11)";
+    let rule = "Full batches that pile up during a slow export must also be exported without a \
+        flush. (1.11)";
     backend.await_spans(16, rule);
-    others_get_their_turn(16);
+    let_other_threads_run(16);
     check_eq(
         "the number of exported spans, when 17 have ended and a batch holds 4",
-        backend.names().len(),
+        backend.span_count(),
         16,
-        "Spans that do not fill a batch must wait in the buffer until the batch is full or the tracer is flushed. (1.11)",
+        "Spans that do not fill a batch must wait in the buffer until the batch is full or the \
+         tracer is flushed. (1.11)",
     );
-    let largest = backend.state().batches.iter().map(Vec::len).max();
     check_eq(
         "the number of spans in the largest batch",
-        largest,
-        Some(4),
+        backend.largest_batch(),
+        4,
         "A batch may hold at most `max_batch` spans, here 4. (1.11)",
     );
+
     tracer.flush();
     check_eq(
         "exported spans, after spans 0 to 16 have ended and a flush",
         backend.taken(),
-        numbers(0..17),
+        describe_range(0..17),
         FLUSH,
     );
+
     // The tracer's thread has been idle for a while, so the next full batch has to wake it.
     end_all(&tracer, 17..21);
-    let rule = "The tracer must export a full batch without a flush, even after its thread has been idle for a while. (1.11)";
+    let rule = "The tracer must export a full batch without a flush, even after its thread has \
+        been idle for a while. (1.11)";
     backend.await_spans(21, rule);
 }
 
@@ -104,23 +128,26 @@ fn a_batch_is_full_by_what_waits() {
         let tracer = tracer(backend.clone()).with_batching(4, 6);
         end_all(&tracer, 0..flushed);
         tracer.flush();
+
         end_all(&tracer, flushed..flushed + 3);
         // A thread that looks for full batches finds none, and waits: the next span has to wake it.
-        others_get_their_turn(8);
+        let_other_threads_run(8);
         end_all(&tracer, flushed + 3..flushed + 4);
         check_eq(
             &format!("dropped(), after a flush of {flushed} spans and 4 more, with room for 6"),
             tracer.dropped(),
             0,
-            "The tracer may drop a span only if the buffer is full. Spans that have been exported no longer take up room. (1.13)",
+            "The tracer may drop a span only if the buffer is full. Spans that have been exported \
+             no longer take up room. (1.13)",
         );
-        let rule = "After a flush of a partial batch, the next 4 spans form a full batch, which must be exported \
-                    without another flush. (1.11)";
+
+        let rule = "After a flush of a partial batch, the next 4 spans form a full batch, which \
+            must be exported without another flush. (1.11)";
         backend.await_spans(flushed + 4, rule);
         check_eq(
             &format!("exported spans, after a flush of {flushed} and a batch of 4"),
             backend.taken(),
-            numbers(0..flushed + 4),
+            describe_range(0..flushed + 4),
             FULL_BATCH,
         );
     }
@@ -135,23 +162,25 @@ fn full_batches_are_exported_again_after_every_outage() {
         let calls = backend.state().calls;
         end_all(&tracer, ended..ended + 6);
         backend.await_calls(calls + 1, FULL_BATCH);
+
         backend.set_down(false);
         tracer.flush();
         end_all(&tracer, ended + 6..ended + 8);
-        let rule = "The tracer must keep failed batches, and must export full batches automatically again once \
-                    the outage is over. (1.13)";
+        let rule = "The tracer must keep failed batches, and must export full batches \
+            automatically again once the outage is over. (1.13)";
         backend.await_spans(ended + 8, rule);
     }
-    let largest = backend.state().batches.iter().map(Vec::len).max();
+
     check_eq(
         "exported spans, after three outages",
         backend.taken(),
-        numbers(0..24),
-        "The tracer must keep and retry failed batches, and must not export any span twice. (1.12, 1.13)",
+        describe_range(0..24),
+        "The tracer must keep and retry failed batches, and must not export any span twice. \
+         (1.12, 1.13)",
     );
     check_eq(
         "the number of spans in the largest batch, after three outages",
-        largest.unwrap_or(0),
+        backend.largest_batch(),
         2,
         "A batch may hold at most `max_batch` spans, even if more have piled up. (1.11)",
     );
@@ -159,47 +188,57 @@ fn full_batches_are_exported_again_after_every_outage() {
 
 #[test]
 fn the_limits_are_the_given_ones_or_the_defaults() {
-    for limits in [None, Some((1, 1)), Some((1, 300)), Some((MANY, MANY))] {
+    let backend = Backend::new();
+    check_limits(&backend, tracer(backend.clone()), 512, 2048);
+
+    for (batch, buffer) in [(1, 1), (1, 300), (MANY, MANY)] {
         let backend = Backend::new();
-        let (batch, buffer) = limits.unwrap_or((512, 2048));
-        let mut tracer = tracer(backend.clone());
-        if limits.is_some() {
-            tracer = tracer.with_batching(7, 9).with_batching(batch, buffer);
-        }
-        let with = format!("with `max_batch` {batch} and `max_buffer` {buffer}");
-        let stuck = backend.stick();
-        end_all(&tracer, 0..buffer);
-        check_eq(
-            &format!("dropped() after {buffer} spans, {with}"),
-            tracer.dropped(),
-            0,
-            "The buffer holds `max_buffer` spans, so the tracer must not drop any of these. (1.13)",
-        );
-        backend.await_calls(1, FULL_BATCH);
-        end_all(&tracer, buffer..buffer + batch + 1);
-        let dropped = tracer.dropped() as usize;
-        check(
-            (1..=batch + 1).contains(&dropped),
-            &format!(
-                "dropped() after {} more spans than the buffer holds have ended while the exporter is stuck, {with}",
-                batch + 1
-            ),
-            &dropped,
-            "the number of spans that did not fit. The batch that is being exported may or may not count towards \
-             `max_buffer`. (1.13)",
-        );
-        drop(stuck);
-        backend.await_spans(buffer, FULL_BATCH);
-        let is_ok = tracer.shutdown().is_ok();
-        let largest = backend.state().batches.iter().map(Vec::len).max();
-        check_eq(
-            &format!(
-                "the size of the largest batch, the number of exported spans, and whether shutdown() is Ok, {with}"
-            ),
-            (largest, backend.names().len(), is_ok),
-            (Some(batch), buffer + batch + 1 - dropped, true),
-            "Every span that fit into the buffer must be exported, in batches of up to `max_batch`. `shutdown` \
-             returns `Ok`, since no export has failed. (1.11, 1.15)",
-        );
+        // The second call must replace the limits of the first.
+        let tracer = tracer(backend.clone())
+            .with_batching(7, 9)
+            .with_batching(batch, buffer);
+        check_limits(&backend, tracer, batch, buffer);
     }
+}
+
+/// Fills the buffer while the exporter is stuck, makes it overflow, and then lets it drain.
+fn check_limits(backend: &Backend, tracer: Tracer, batch: usize, buffer: usize) {
+    let with = format!("with `max_batch` {batch} and `max_buffer` {buffer}");
+    let stuck = backend.stick();
+    end_all(&tracer, 0..buffer);
+    check_eq(
+        &format!("dropped() after {buffer} spans, {with}"),
+        tracer.dropped(),
+        0,
+        "The buffer holds `max_buffer` spans, so the tracer must not drop any of these. (1.13)",
+    );
+
+    backend.await_calls(1, FULL_BATCH);
+    end_all(&tracer, buffer..buffer + batch + 1);
+    let dropped = tracer.dropped() as usize;
+    check(
+        (1..=batch + 1).contains(&dropped),
+        &format!(
+            "dropped() after {} more spans than the buffer holds have ended while the exporter is \
+             stuck, {with}",
+            batch + 1
+        ),
+        &dropped,
+        "the number of spans that did not fit. The batch that is being exported may or may not \
+         count towards `max_buffer`. (1.13)",
+    );
+
+    drop(stuck);
+    backend.await_spans(buffer, FULL_BATCH);
+    let is_ok = tracer.shutdown().is_ok();
+    check_eq(
+        &format!(
+            "the size of the largest batch, the number of exported spans, and whether \
+            shutdown() is Ok, {with}"
+        ),
+        (backend.largest_batch(), backend.span_count(), is_ok),
+        (batch, buffer + batch + 1 - dropped, true),
+        "Every span that fit into the buffer must be exported, in batches of up to `max_batch`. \
+         `shutdown` returns `Ok`, since no export has failed. (1.11, 1.15)",
+    );
 }

@@ -10,11 +10,12 @@ use std::time::Instant;
 use testbed::strategy::prop_oneof;
 use testbed::{MANY, check, check_eq};
 
-use super::backend::{Backend, FLUSH};
+use super::backend::{Backend, FLUSH, NO_DUPLICATES};
 use super::doubles::submission_side::Backend as ScriptedBackend;
 use super::exporting::{reference_side, submission_side, until_closed, with_outages};
+use super::numbered_spans::{describe_range, end_all, tracer};
 use super::receiver::receiver;
-use super::{ROUNDS, begin, drop_in_a_panic, end_all, numbers, others_get_their_turn, tracer};
+use super::scheduling::{ROUNDS, begin_call, drop_in_a_panic, let_other_threads_run};
 use crate::{JaegerExporter, SpanBuilder, SpanExporter};
 
 /// Something that makes a tracer export all spans that have ended.
@@ -30,6 +31,11 @@ enum Trigger {
 fn all_spans_are_exported_and_none_twice() {
     let calls = || prop_oneof![until_closed(), with_outages(false)];
     testbed::compare_bounds!("delivery", 45, calls, Service::default());
+    each_trigger_exports_what_has_ended();
+    a_flush_works_after_a_pause();
+}
+
+fn each_trigger_exports_what_has_ended() {
     for (trigger, how) in [
         (Trigger::Flush, "flush()"),
         (Trigger::Shutdown, "shutdown()"),
@@ -65,15 +71,19 @@ fn all_spans_are_exported_and_none_twice() {
             };
             check_eq(
                 &format!(
-                    "the number of exported spans after {how}, when {spans} spans have ended{before}, and one is still open"
+                    "the number of exported spans after {how}, when {spans} spans have \
+                    ended{before}, and one is still open"
                 ),
-                backend.names().len(),
+                backend.span_count(),
                 spans.saturating_sub(counted),
-                "Flushing, shutting down or dropping the tracer must export every span that has ended, as long \
-                 as the buffer had room and the exporter works. (1.12)",
+                "Flushing, shutting down or dropping the tracer must export every span that has \
+                 ended, as long as the buffer had room and the exporter works. (1.12)",
             );
         }
     }
+}
+
+fn a_flush_works_after_a_pause() {
     let backend = Backend::new();
     let tracer = tracer(backend.clone()).with_batching(2, 10);
     end_all(&tracer, 0..1);
@@ -89,8 +99,9 @@ fn all_spans_are_exported_and_none_twice() {
     end_all(&tracer, 1..2);
     tracer.flush();
     check_eq(
-        "exported spans plus dropped(), after 2 spans have ended with a failed flush, a pause and another flush",
-        backend.names().len() as u64 + tracer.dropped(),
+        "exported spans plus dropped(), after 2 spans have ended with a failed flush, a pause and \
+         another flush",
+        backend.span_count() as u64 + tracer.dropped(),
         2,
         FLUSH,
     );
@@ -98,25 +109,35 @@ fn all_spans_are_exported_and_none_twice() {
 
 #[test]
 fn a_span_that_is_lost_is_never_reported_as_exported() {
+    a_failed_shutdown_reports_its_losses();
+    jaeger_reports_failures();
+}
+
+fn a_failed_shutdown_reports_its_losses() {
     for (accepts, refuses) in [(0, usize::MAX), (1, usize::MAX), (2, usize::MAX), (1, 1)] {
         let backend = Arc::<ScriptedBackend>::default();
         let tracer = tracer(backend.clone()).with_batching(2, 100);
         backend.follow(0, usize::MAX);
         end_all(&tracer, 0..7);
         tracer.flush();
+
         backend.follow(accepts, refuses);
         let is_ok = tracer.shutdown().is_ok();
         let lost = 7_u64.saturating_sub(backend.state().taken.len() as u64);
         check(
             tracer.dropped() >= lost && (lost == 0 || !is_ok),
             &format!(
-                "dropped(), and whether shutdown() is Ok, if {lost} of 7 spans are not exported after an outage"
+                "dropped(), and whether shutdown() is Ok, if {lost} of 7 spans are not \
+                exported after an outage"
             ),
             &(tracer.dropped(), is_ok),
-            "at least that many dropped spans, and false. A shutdown that loses spans must count them and return \
-             `Err`. (1.13, 1.15)",
+            "at least that many dropped spans, and false. A shutdown that loses spans must count \
+             them and return `Err`. (1.13, 1.15)",
         );
     }
+}
+
+fn jaeger_reports_failures() {
     let partial = r#"{"partialSuccess":{"rejectedSpans":"1"}}"#;
     for (status, body, is_stored) in [
         ("200 OK", partial, true),
@@ -143,8 +164,8 @@ fn a_span_that_is_lost_is_never_reported_as_exported() {
             &format!("whether export() of `JaegerExporter` is Ok, if the receiver {answer}"),
             result.is_ok(),
             is_stored && arrivals.try_recv().is_ok(),
-            "`export` must return `Ok` if the receiver has answered 2xx, and `Err` otherwise. The tracer forgets \
-             the spans after `Ok`, and sends them again after `Err`. (1.14)",
+            "`export` must return `Ok` if the receiver has answered 2xx, and `Err` otherwise. The \
+             tracer forgets the spans after `Ok`, and sends them again after `Err`. (1.14)",
         );
     }
 }
@@ -165,12 +186,12 @@ fn a_shutdown_waits_for_the_batch_that_is_on_its_way() {
             end_all(&tracer, 0..2);
             scope.spawn(|| tracer.flush());
             backend.await_calls(1, FLUSH);
-            begin(scope, || tracer.shutdown());
+            begin_call(scope, || tracer.shutdown());
             drop(stuck);
         });
         let cut_off = backend.state().was_cut_off;
-        let rule = "`shutdown` must export all spans that have ended, and call the exporter's `shutdown` only \
-                    after the last export has returned. (1.12)";
+        let rule = "`shutdown` must export all spans that have ended, and call the exporter's \
+            `shutdown` only after the last export has returned. (1.12)";
         check_eq(
             "whether the exporter's shutdown() was called while its export() was running",
             cut_off,
@@ -180,7 +201,7 @@ fn a_shutdown_waits_for_the_batch_that_is_on_its_way() {
         check_eq(
             "exported spans, after a shutdown during the export of spans 0 and 1",
             backend.taken(),
-            numbers(0..2),
+            describe_range(0..2),
             rule,
         );
     }
@@ -214,10 +235,10 @@ fn a_flush_waits_for_spans_that_another_flush_exports() {
                     scope.spawn(|| tracer.flush());
                     backend.await_calls(1, FLUSH);
                 }
-                Rival::Shutdown => drop(begin(scope, || tracer.shutdown())),
-                Rival::Thread => others_get_their_turn(8),
+                Rival::Shutdown => drop(begin_call(scope, || tracer.shutdown())),
+                Rival::Thread => let_other_threads_run(8),
             }
-            let second = begin(scope, || {
+            let second = begin_call(scope, || {
                 tracer.flush();
                 backend.taken()
             });
@@ -226,12 +247,13 @@ fn a_flush_waits_for_spans_that_another_flush_exports() {
         });
         check_eq(
             &format!(
-                "the spans exported by the time a flush returned, when it began during an export by {other}"
+                "the spans exported by the time a flush returned, when it began during an \
+                export by {other}"
             ),
             exported,
-            numbers(0..3),
-            "When `flush` returns, every span that had ended must have been exported once, even if another \
-             thread was exporting it. (1.12)",
+            describe_range(0..3),
+            "When `flush` returns, every span that had ended must have been exported once, even \
+             if another thread was exporting it. (1.12)",
         );
     }
 }
@@ -250,27 +272,30 @@ fn concurrent_flushes_export_everything_once() {
                     let name = format!("{number}-{round}");
                     drop(tracer.span(name.as_str()).start());
                     tracer.flush();
-                    let is_out = backend.names().contains(&name);
-                    missing.fetch_add(usize::from(!is_out), Ordering::SeqCst);
+                    let is_exported = backend.names().contains(&name);
+                    missing.fetch_add(usize::from(!is_exported), Ordering::SeqCst);
                 }
             });
         }
     });
+
     let names = backend.names();
-    let different: HashSet<&String> = names.iter().collect();
+    let distinct: HashSet<&String> = names.iter().collect();
     let action = "after 8 threads have ended 25 spans each, with a flush after every span";
     check_eq(
         &format!("the number of repeated exports of a span, {action}"),
-        names.len() - different.len(),
+        names.len() - distinct.len(),
         0,
-        "The tracer must never export a span twice. (1.12)",
+        NO_DUPLICATES,
     );
     check_eq(
         &format!(
-            "the number of spans that had not been exported when their flush returned, {action}"
+            "the number of spans that had not been exported when their flush returned, \
+            {action}"
         ),
         missing.into_inner(),
         0,
-        "When `flush` returns, every span that had ended must have been exported, even if another thread was exporting it. (1.12)",
+        "When `flush` returns, every span that had ended must have been exported, even if another \
+         thread was exporting it. (1.12)",
     );
 }

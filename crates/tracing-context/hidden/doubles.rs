@@ -1,3 +1,3 @@
-//! What a tracer of the reference, or of the submission, is given by a comparison.
+//! The carrier, exporter, clock and sampler that comparisons use, in one version for each side.
 
 testbed::sides!(pub(super) "doubles_side.rs");

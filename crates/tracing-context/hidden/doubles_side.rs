@@ -1,4 +1,4 @@
-// Included once for each side of the comparisons, which is `api` there.
+// This file is compiled twice, with `api` as the reference and as the submission.
 
 use std::collections::HashSet;
 use std::sync::{Mutex, MutexGuard};
@@ -6,7 +6,7 @@ use std::time::SystemTime;
 
 use api::{Carrier, Clock, ExportError, Sampler, Span, SpanExporter, TraceContext, TraceId};
 
-impl Carrier for super::super::Headers {
+impl Carrier for super::super::header_inputs::Headers {
     fn get(&self, key: &str) -> Option<&str> {
         let field = self.0.iter().find(|(name, _)| name == key);
         field.map(|(_, value)| value.as_str())
@@ -14,7 +14,7 @@ impl Carrier for super::super::Headers {
 
     fn set(&mut self, key: &str, value: String) {
         match self.0.iter_mut().find(|(name, _)| name == key) {
-            Some(field) => field.1 = value,
+            Some((_, old)) => *old = value,
             None => self.0.push((key.to_string(), value)),
         }
     }
@@ -32,8 +32,11 @@ pub struct Backend {
 
 #[derive(Default)]
 pub struct BackendState {
+    /// How many more exports succeed before the outage.
     pub accepts: usize,
+    /// How many exports then fail.
     pub refuses: usize,
+    /// The spans that were accepted.
     pub taken: Vec<Span>,
     /// The names of the spans that it has ever refused.
     pub refused: HashSet<String>,
@@ -46,10 +49,11 @@ impl Backend {
         self.state.lock().unwrap()
     }
 
-    /// Accepts so many calls, then refuses so many.
+    /// Makes the next `accepts` exports succeed, and the `refuses` after them fail.
     pub fn follow(&self, accepts: usize, refuses: usize) {
         let mut state = self.state();
-        (state.accepts, state.refuses) = (accepts, refuses);
+        state.accepts = accepts;
+        state.refuses = refuses;
     }
 }
 
@@ -65,7 +69,8 @@ impl SpanExporter for Backend {
                 .extend(spans.into_iter().map(|span| span.name));
             return Err(ExportError::Failed("down".to_string()));
         }
-        // What arrives after the shutdown is lost.
+
+        // Spans that arrive after the shutdown are lost.
         if state.shutdowns == 0 {
             state.largest_batch = state.largest_batch.max(spans.len());
             state.taken.extend(spans);
@@ -78,7 +83,7 @@ impl SpanExporter for Backend {
     }
 }
 
-/// A clock that the test sets.
+/// A wall clock that the test sets.
 pub struct Wall(pub Mutex<SystemTime>);
 
 impl Clock for Wall {

@@ -1,28 +1,29 @@
-//! Tracers whose backend is sometimes down: the same calls on the submission and on the reference.
+//! Generates calls on a tracer whose backend is sometimes down, for `delivery` and `outage`.
 
 use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
-/// The names of all spans are numbers, in the order in which they end.
+/// One step of a comparison. Spans are numbered in the order in which they end.
 #[derive(Clone)]
 pub(super) enum Call {
+    /// Sets `max_batch` and `max_buffer`.
     WithBatching(usize, usize),
-    /// So many spans end.
+    /// Ends this many spans.
     EndSpans(usize),
     Flush,
-    /// The backend accepts some calls, then refuses some. Meanwhile so many spans end, and so many
-    /// flushes are made. Afterwards the backend is up, and the tracer is flushed once more.
+    /// The backend accepts some calls, then refuses some. Meanwhile, spans end and the tracer is
+    /// flushed. Afterwards the backend is up, and the tracer is flushed once more.
     Outage {
         first_accepts: usize,
         then_refuses: usize,
         spans: usize,
         flushes: usize,
-        /// The backend is down until the spans have ended, so that a flush finds several batches however fast the
-        /// tracer's thread is.
+        /// The backend is down until the spans have ended, so that a flush finds several batches
+        /// however fast the tracer's thread is.
         piles_up: bool,
     },
-    /// The backend is down until so many spans have ended that do not fit into the buffer.
+    /// The backend stays down until the buffer has overflowed by this many spans.
     OutageAndTooManySpans(usize),
     Shutdown,
     Drop,
@@ -42,7 +43,8 @@ impl fmt::Debug for Call {
                 piles_up,
             } => {
                 let backend = format!(
-                    "the backend accepts {first_accepts} batches and then refuses {then_refuses}"
+                    "the backend accepts {first_accepts} batches and then refuses \
+                        {then_refuses}"
                 );
                 match piles_up {
                     true => write!(
@@ -55,7 +57,8 @@ impl fmt::Debug for Call {
             }
             Self::OutageAndTooManySpans(spans) => write!(
                 f,
-                "the backend is down; max_buffer + {spans} spans end; flush(); the backend is up; flush()"
+                "the backend is down; max_buffer + {spans} spans end; flush(); the backend is up; \
+                 flush()"
             ),
             Self::Shutdown => write!(f, "shutdown()"),
             Self::Drop => write!(f, "the tracer is dropped"),
@@ -65,7 +68,8 @@ impl fmt::Debug for Call {
 
 testbed::sides!(pub(super) "exporting_side.rs", with doubles);
 
-fn limited(
+/// Starts each list of calls with one of these pairs of `max_batch` and `max_buffer`.
+fn with_limits(
     limits: Vec<(usize, usize)>,
     calls: impl Strategy<Value = Vec<Call>>,
 ) -> BoxedStrategy<Vec<Call>> {
@@ -75,9 +79,10 @@ fn limited(
     })
 }
 
-/// Calls without an outage. A shutdown may wait for the pause that follows an outage, so that the two
-/// do not come together.
+/// Generates calls that usually end with a shutdown or a drop. There are no outages, because a
+/// shutdown that waits out its pause would make the comparison too slow.
 pub(super) fn until_closed() -> BoxedStrategy<Vec<Call>> {
+    // The larger counts are around the default batch size of 512.
     let spans = prop_oneof![4 => 0..12_usize, 1 => 510..600_usize];
     let call = prop_oneof![2 => spans.prop_map(Call::EndSpans), 1 => Just(Call::Flush)];
     let closing = vec(
@@ -91,13 +96,13 @@ pub(super) fn until_closed() -> BoxedStrategy<Vec<Call>> {
         1..5,
     );
     let calls = (vec(call, 1..5), closing).prop_map(|(calls, closing)| [calls, closing].concat());
-    limited(
+    with_limits(
         vec![(1, 5_000), (3, 5_000), (4, 5_000), (512, 10_000)],
         calls,
     )
 }
 
-/// Calls with outages.
+/// Generates calls with outages. If `overflows` is set, some of them overflow the buffer.
 pub(super) fn with_outages(overflows: bool) -> BoxedStrategy<Vec<Call>> {
     let outage = (
         0..4_usize,
@@ -116,6 +121,7 @@ pub(super) fn with_outages(overflows: bool) -> BoxedStrategy<Vec<Call>> {
                 piles_up,
             },
         );
+
     let overflow = match overflows {
         true => (1..200_usize).prop_map(Call::OutageAndTooManySpans).boxed(),
         false => Just(Call::Flush).boxed(),
@@ -126,5 +132,5 @@ pub(super) fn with_outages(overflows: bool) -> BoxedStrategy<Vec<Call>> {
         6 => outage,
         1 => overflow,
     ];
-    limited(vec![(1, 40), (3, 40), (4, 50), (7, 60)], vec(call, 1..12))
+    with_limits(vec![(1, 40), (3, 40), (4, 50), (7, 60)], vec(call, 1..12))
 }

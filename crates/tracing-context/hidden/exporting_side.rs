@@ -1,4 +1,4 @@
-// Included once for each side of the comparisons, which is `api` there.
+// This file is compiled twice, with `api` as the reference and as the submission.
 
 use std::collections::HashSet;
 use std::mem;
@@ -6,17 +6,20 @@ use std::sync::Arc;
 
 use testbed::{Side, View};
 
-use super::super::runs;
+use super::super::backend::{EXPORTED_OR_COUNTED, NO_DUPLICATES};
+use super::super::numbered_spans::describe_names;
 use super::Call;
 use api::{AlwaysOnSampler, Tracer};
 use doubles::Backend;
 
 pub struct Service {
+    /// `None` once the tracer has been dropped.
     tracer: Option<Tracer>,
     backend: Arc<Backend>,
-    limits: (usize, usize),
+    max_batch: usize,
+    max_buffer: usize,
     ended: usize,
-    /// How many spans may be waiting, at most.
+    /// The number of spans that have ended since the last flush.
     waiting: usize,
     is_closed: bool,
     has_failed: bool,
@@ -33,7 +36,8 @@ impl Default for Service {
                 backend.clone(),
             )),
             backend,
-            limits: (512, 2048),
+            max_batch: 512,
+            max_buffer: 2048,
             ended: 0,
             waiting: 0,
             is_closed: false,
@@ -45,7 +49,7 @@ impl Default for Service {
 
 impl Drop for Service {
     fn drop(&mut self) {
-        // Its drop may wait for the pause after a failure.
+        // Leak the tracer, because dropping it might wait out the pause after a failure.
         if self.has_failed {
             mem::forget(self.tracer.take());
         }
@@ -53,9 +57,9 @@ impl Drop for Service {
 }
 
 impl Service {
-    /// Ends spans that fit into the buffer.
-    fn end(&mut self, spans: usize) {
-        if self.waiting + spans > self.limits.1 {
+    /// Ends spans, after a flush if they might not fit into the buffer otherwise.
+    fn end_without_overflow(&mut self, spans: usize) {
+        if self.waiting + spans > self.max_buffer {
             self.flush();
         }
         self.end_all(spans);
@@ -77,78 +81,94 @@ impl Service {
         }
     }
 
-    /// Spans end while the backend is in trouble. Afterwards it is up, and all that is left is flushed.
-    fn outage(
-        &mut self,
-        (accepts, refuses): (usize, usize),
-        spans: usize,
-        flushes: usize,
-        piles_up: bool,
-    ) {
+    /// Empties the buffer. Then `accepts` exports succeed, and `refuses` fail.
+    fn begin_outage(&mut self, accepts: usize, refuses: usize) {
         self.flush();
         self.has_failed = true;
-        if piles_up {
-            self.backend.follow(0, usize::MAX);
-            self.end_all(spans);
-            self.flush();
-        }
         self.backend.follow(accepts, refuses);
-        if !piles_up {
-            self.end_all(spans);
-        }
-        (0..flushes).for_each(|_| self.flush());
+    }
+
+    fn recover(&mut self) {
         self.backend.follow(0, 0);
         self.flush();
     }
 
-    /// What the backend has, after a flush or a shutdown.
-    fn show(&self, view: &mut View) {
+    /// Ends `excess` more spans than the buffer holds, while the backend is down.
+    fn overflow(&mut self, excess: usize, view: &mut View) {
+        self.flush();
+        let exported_before = self.backend.state().taken.len();
+        self.has_overflowed = true;
+        self.begin_outage(0, usize::MAX);
+        self.end_all(self.max_buffer + excess);
+        self.flush();
+        self.recover();
+
+        // All allowed counts have the same text, so that the two sides agree on them.
+        let kept = self.backend.state().taken.len() - exported_before;
+        let allowed = self.max_buffer - self.max_batch..=self.max_buffer + self.max_batch;
+        let text = if allowed.contains(&kept) {
+            format!("{} to {}", allowed.start(), allowed.end())
+        } else {
+            kept.to_string()
+        };
+        view.text(
+            "the number of these spans that are exported",
+            text,
+            "While exports fail, the tracer must keep `max_buffer` spans, give or take one batch, \
+             and drop the rest. (1.13)",
+        );
+    }
+
+    /// Checks the essential rule: no span is left behind or exported twice.
+    fn observe_delivery(&self, view: &mut View) {
         let state = self.backend.state();
-        let names: Vec<String> = state.taken.iter().map(|span| span.name.clone()).collect();
-        let known: HashSet<&String> = names.iter().chain(&state.refused).collect();
-        let is_missing = |number: &usize| !known.contains(&number.to_string());
+        let exported: HashSet<&String> = state.taken.iter().map(|span| &span.name).collect();
         if !self.has_overflowed && !self.is_closed {
-            // What becomes of a batch that was refused is another rule.
-            let missing = (0..self.ended).filter(is_missing).count();
-            let rule = "Every sampled span that has ended must be exported by the next flush, shutdown or drop \
-                        of the tracer. (1.12)";
-            let name =
-                "every span that has ended reached the exporter before the exporter's shutdown()";
-            view.holds(name, missing == 0, rule);
+            // Retrying a refused batch is a separate rule.
+            let was_offered = |name| exported.contains(&name) || state.refused.contains(&name);
+            view.holds(
+                "every span that has ended reached the exporter before the exporter's shutdown()",
+                (0..self.ended).all(|number| was_offered(number.to_string())),
+                "Every sampled span that has ended must be exported by the next flush, shutdown \
+                 or drop of the tracer. (1.12)",
+            );
         }
-        let different: HashSet<&String> = names.iter().collect();
-        let rule = "The tracer must never export a span twice. (1.12)";
         view.holds(
             "all exported spans are different",
-            different.len() == names.len(),
-            rule,
+            exported.len() == state.taken.len(),
+            NO_DUPLICATES,
         );
-        let rule = "A batch may hold at most `max_batch` spans. (1.11)";
+    }
+
+    /// Records the results that must equal the reference's.
+    fn observe_backend(&self, view: &mut View) {
+        let state = self.backend.state();
         view.equal(
             "whether all batches are small enough",
-            state.largest_batch <= self.limits.0,
-            rule,
+            state.largest_batch <= self.max_batch,
+            "A batch may hold at most `max_batch` spans. (1.11)",
         );
-        let rule = "The tracer must call the exporter's `shutdown` exactly once, when the tracer is first shut \
-                    down or dropped. (1.12)";
         view.equal(
             "the number of calls of the exporter's shutdown()",
             state.shutdowns,
-            rule,
+            "The tracer must call the exporter's `shutdown` exactly once, when the tracer is \
+             first shut down or dropped. (1.12)",
         );
+
         if !self.has_overflowed {
-            let rule = "A flush must export every span that has ended. If a batch fails, the tracer must keep it \
-                        and retry it. (1.12, 1.13)";
             view.text(
                 "the list of exported spans (numbered as they end)",
-                runs(names.clone()),
-                rule,
+                describe_names(state.taken.iter().map(|span| span.name.clone()).collect()),
+                "A flush must export every span that has ended. If a batch fails, the tracer must \
+                 keep it and retry it. (1.12, 1.13)",
             );
         }
         if let Some(tracer) = &self.tracer {
-            let rule = "Every sampled span that has ended must be either exported or counted in `dropped()`. (1.13)";
-            let sum = names.len() as u64 + tracer.dropped();
-            view.equal("the number of exported spans plus dropped()", sum, rule);
+            view.equal(
+                "the number of exported spans plus dropped()",
+                state.taken.len() as u64 + tracer.dropped(),
+                EXPORTED_OR_COUNTED,
+            );
         }
     }
 }
@@ -157,16 +177,16 @@ impl Side<Call> for Service {
     fn apply(&mut self, call: &Call, view: &mut View) {
         match *call {
             Call::WithBatching(batch, buffer) => {
-                self.limits = (batch, buffer);
-                self.tracer = self
-                    .tracer
-                    .take()
-                    .map(|tracer| tracer.with_batching(batch, buffer));
+                self.max_batch = batch;
+                self.max_buffer = buffer;
+                let tracer = self.tracer.take();
+                self.tracer = tracer.map(|tracer| tracer.with_batching(batch, buffer));
                 return;
             }
             Call::EndSpans(spans) => {
-                self.end(spans);
+                self.end_without_overflow(spans);
                 if !self.is_closed {
+                    // Until the next flush, the result depends on the tracer's thread.
                     return;
                 }
             }
@@ -177,33 +197,34 @@ impl Side<Call> for Service {
                 spans,
                 flushes,
                 piles_up,
-            } => self.outage((first_accepts, then_refuses), spans, flushes, piles_up),
-            Call::OutageAndTooManySpans(spans) => {
-                self.flush();
-                let before = self.backend.state().taken.len();
-                self.has_overflowed = true;
-                let (batch, buffer) = self.limits;
-                self.outage((0, usize::MAX), buffer + spans, 1, false);
-                let kept = self.backend.state().taken.len() - before;
-                let (least, most) = (buffer - batch, buffer + batch);
-
-                let rule = "While exports fail, the tracer must keep `max_buffer` spans, give or take one batch, \
-                            and drop the rest. (1.13)";
-                let shown = match (least..=most).contains(&kept) {
-                    true => format!("{least} to {most}"),
-                    false => kept.to_string(),
-                };
-                view.text("the number of these spans that are exported", shown, rule);
+            } => {
+                if piles_up {
+                    self.begin_outage(0, usize::MAX);
+                    self.end_all(spans);
+                    self.flush();
+                    self.backend.follow(first_accepts, then_refuses);
+                } else {
+                    self.begin_outage(first_accepts, then_refuses);
+                    self.end_all(spans);
+                }
+                (0..flushes).for_each(|_| self.flush());
+                self.recover();
             }
+            Call::OutageAndTooManySpans(excess) => self.overflow(excess, view),
             Call::Shutdown => {
                 let Some(tracer) = &self.tracer else { return };
-                let rule = "`shutdown` must return `Ok` if it has exported all remaining spans, or if the tracer was \
-                     already shut down. (1.15)";
-                view.equal("whether shutdown() is Ok", tracer.shutdown().is_ok(), rule);
+                view.equal(
+                    "whether shutdown() is Ok",
+                    tracer.shutdown().is_ok(),
+                    "`shutdown` must return `Ok` if it has exported all remaining spans, or if \
+                     the tracer was already shut down. (1.15)",
+                );
             }
             Call::Drop => drop(self.tracer.take()),
         }
-        self.show(view);
+
+        self.observe_delivery(view);
+        self.observe_backend(view);
         self.is_closed |= matches!(call, Call::Shutdown | Call::Drop);
     }
 }

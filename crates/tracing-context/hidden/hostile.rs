@@ -4,14 +4,14 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, from_proptest, prop_oneof
 
 use testbed::{MANY, check_eq};
 
-use super::{Headers, SPAN, TRACE, context, damaged, parent_header};
+use super::header_inputs::{Headers, SPAN, TRACE, context, damaged, parent_header};
 use crate::{
     Baggage, BaggagePropagator, Propagator, SpanId, TraceContext, TraceId, TraceState,
     W3CTraceContextPropagator,
 };
 
-/// Any text, text of relevant characters, and an example that is damaged at one place; sometimes many
-/// times.
+/// Any text, text of relevant characters, and an example that is damaged at one place; sometimes
+/// many times.
 fn texts(
     characters: &'static str,
     example: &'static str,
@@ -62,7 +62,8 @@ fn headers() -> BoxedStrategy<(String, String, String)> {
 
 type Values = (String, String, String);
 
-/// Tries random values, then each character that matters at each place of a short value, then long ones.
+/// Tries random values, then each character that matters at each place of a short value, then long
+/// ones.
 #[track_caller]
 fn for_all_headers(name: &str, holds: &dyn Fn(Values) -> Result<(), String>) {
     testbed::property(name, 200, headers(), holds);
@@ -144,8 +145,9 @@ fn no_header_makes_a_service_panic() {
             BaggagePropagator.inject(&read, &mut outgoing);
         });
         read.map_err(|_| {
-            "Reading these headers and passing on their contents caused a panic, so any client could stop the \
-             service with them (1.8). The input is (traceparent, tracestate, baggage)"
+            "Reading these headers and passing on their contents caused a panic, so any client \
+             could stop the service with them (1.8). The input is (traceparent, tracestate, \
+             baggage)"
                 .to_string()
         })
     });
@@ -177,9 +179,9 @@ fn nothing_is_sent_that_could_be_another_header() {
         for (name, value) in &outgoing.0 {
             if !value.bytes().all(|byte| (0x20..0x7f).contains(&byte)) {
                 return Err(format!(
-                    "The header {name} is sent with {value:?}. Only printable ASCII is allowed: \
-                     a line break would let an attacker add headers (1.8). \
-                     The input is (a baggage key, `trace_state`, a baggage value)"
+                    "The header {name} is sent with {value:?}. Only printable ASCII is allowed: a \
+                     line break would let an attacker add headers (1.8). The input is (a baggage \
+                     key, `trace_state`, a baggage value)"
                 ));
             }
         }

@@ -1,4 +1,4 @@
-//! Identifiers: random, and written in full.
+//! Generating, formatting and parsing trace ids and span ids.
 
 use std::collections::HashSet;
 use std::thread;
@@ -6,64 +6,67 @@ use std::thread;
 use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 use testbed::{MANY, check_eq, check_text};
 
-use super::{damaged, digits};
+use super::header_inputs::{damaged, digits};
 use crate::{SpanId, TraceContext, TraceId};
 
 #[test]
 fn ids_are_random_in_every_bit() {
-    let ids = || {
-        let ids = (0..100).map(|_| (TraceId::generate(), SpanId::generate()));
-        ids.collect::<Vec<_>>()
-    };
-    let mut all = ids();
-    all.extend(
-        thread::spawn(ids)
-            .join()
-            .expect("generate() should not panic"),
+    generated_ids_vary("TraceId", u128::MAX, || TraceId::generate().0);
+    generated_ids_vary("SpanId", u64::MAX.into(), || SpanId::generate().0.into());
+    contexts_never_reuse_random_bits();
+}
+
+/// Collects values from two threads, which exposes generators that have the same seed on each.
+fn on_two_threads<T: Send>(generate: impl Fn() -> Vec<T> + Sync) -> Vec<T> {
+    thread::scope(|scope| {
+        let threads = [scope.spawn(&generate), scope.spawn(&generate)];
+        threads
+            .into_iter()
+            .flat_map(|thread| thread.join().expect("generating ids should not panic"))
+            .collect()
+    })
+}
+
+fn generated_ids_vary(type_name: &str, all_bits: u128, generate: fn() -> u128) {
+    let ids = on_two_threads(|| (0..100).map(|_| generate()).collect());
+    let varying_bits = ids.iter().fold(0, |bits, id| bits | (id ^ ids[0]));
+    check_text(
+        &format!("the bits that are the same in all results of {type_name}::generate()"),
+        format!("{:#x}", all_bits & !varying_bits),
+        "0x0",
+        "Every bit of an id must be random, so among 200 ids each bit must be 1 in some and 0 in \
+         others. (1.3)",
     );
-    let (mut traces, mut spans) = ((0, u128::MAX), (0, u64::MAX));
-    for (trace, span) in &all {
-        traces = (traces.0 | trace.0, traces.1 & trace.0);
-        spans = (spans.0 | span.0, spans.1 & span.0);
-    }
-    let rule = "Every bit of an id must be random, so among 200 ids each bit must be 1 in some and 0 in others. (1.3)";
-    let constant = [
-        ("TraceId", !traces.0 | traces.1),
-        ("SpanId", u128::from(!spans.0 | spans.1)),
-    ];
-    for (id, bits) in constant {
-        let action = format!("the bits that are the same in all results of {id}::generate()");
-        check_text(&action, format!("{bits:#x}"), "0x0", rule);
-    }
-    let traces: HashSet<TraceId> = all.iter().map(|(trace, _)| *trace).collect();
-    let spans: HashSet<SpanId> = all.iter().map(|(_, span)| *span).collect();
+
+    let distinct: HashSet<&u128> = ids.iter().collect();
     check_eq(
-        "the numbers of distinct trace ids and distinct span ids, when two threads generate 200 of each",
-        (traces.len(), spans.len()),
-        (200, 200),
-        "Ids must be random, so no two may be equal, even if they come from different threads. (1.3)",
+        &format!("the number of distinct results of {type_name}::generate() on two threads"),
+        distinct.len(),
+        ids.len(),
+        "Ids must be random, so no two may be equal, even if they come from different threads. \
+         (1.3)",
     );
-    let parts = || {
-        Vec::from_iter((0..MANY).flat_map(|_| {
-            let root = TraceContext::new_root();
-            [
-                (root.trace_id.0 >> 64) as u64,
-                root.trace_id.0 as u64,
-                root.span_id.0,
-                root.child().span_id.0,
-            ]
-        }))
+}
+
+fn contexts_never_reuse_random_bits() {
+    let parts_of_new_ids = |_| {
+        let root = TraceContext::new_root();
+        [
+            (root.trace_id.0 >> 64) as u64,
+            root.trace_id.0 as u64,
+            root.span_id.0,
+            root.child().span_id.0,
+        ]
     };
-    let threads = [thread::spawn(parts), thread::spawn(parts)];
-    let parts: HashSet<u64> = threads
-        .into_iter()
-        .flat_map(|thread| thread.join().unwrap_or_default())
-        .collect();
+    let parts = on_two_threads(|| (0..MANY).flat_map(parts_of_new_ids).collect());
+    let distinct: HashSet<&u64> = parts.iter().collect();
     check_eq(
-        "the number of distinct span ids and halves of trace ids, among many roots and their children on two threads",
+        "the number of distinct span ids and halves of trace ids, among many roots and their \
+         children on two threads",
+        distinct.len(),
         parts.len(),
-        8 * MANY,
-        "Every byte of a new trace id or span id must be random, so no 64-bit value should occur twice. (1.3)",
+        "Every byte of a new trace id or span id must be random, so no 64-bit value should occur \
+         twice. (1.3)",
     );
 }
 
@@ -85,6 +88,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         let edges = select(vec![
             "0".repeat(count),
             "f".repeat(count),
+            // Only the highest bit is set, which overflows a signed integer.
             format!("{:0<count$}", 8),
         ]);
         damaged(prop_oneof![9 => digits(count), 3 => edges], insert)

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice, with `api` as the reference and as the submission.
 
 use std::collections::HashMap;
 use std::sync::mpsc::Receiver;
@@ -6,8 +6,9 @@ use std::time::{Duration, SystemTime};
 
 use testbed::{Side, View};
 
-use super::super::receiver::{Request, receiver};
-use super::{Attribute, Attributes, Sent, show};
+use super::super::otlp_json::observe_request;
+use super::super::receiver::{OK, Request, receiver};
+use super::{Attribute, Attributes, Ids, SpanData, Status};
 use api::{
     AttributeValue, JaegerExporter, Severity, Span, SpanEvent, SpanExporter, SpanId, SpanKind,
     SpanLink, SpanStatus, TraceContext, TraceFlags, TraceId,
@@ -20,7 +21,7 @@ pub struct Exporter {
 
 impl Exporter {
     pub fn new(requests: usize) -> Self {
-        let (endpoint, arrivals) = receiver(&vec![("200 OK", "{}"); requests]);
+        let (endpoint, arrivals) = receiver(&vec![OK; requests]);
         let jaeger = JaegerExporter::new(endpoint)
             .with_service_name("replaced")
             .with_service_name("shop \"é\"")
@@ -33,22 +34,22 @@ fn at(nanoseconds: u64) -> SystemTime {
     SystemTime::UNIX_EPOCH + Duration::from_nanos(nanoseconds)
 }
 
-fn context(trace_id: u128, span_id: u64, parent: Option<u64>) -> TraceContext {
+fn context(ids: &Ids) -> TraceContext {
     TraceContext {
-        trace_id: TraceId(trace_id),
-        span_id: SpanId(span_id),
-        parent_span_id: parent.map(SpanId),
+        trace_id: TraceId(ids.trace),
+        span_id: SpanId(ids.span),
+        parent_span_id: ids.parent.map(SpanId),
         flags: TraceFlags::with_sampled(true),
         trace_state: String::new(),
     }
 }
 
 fn attributes(attributes: &Attributes) -> HashMap<String, AttributeValue> {
-    let value = |value: &Attribute| match value {
+    let convert = |value: &Attribute| match value {
         Attribute::Text(text) => AttributeValue::String(text.to_string()),
         Attribute::Int(number) => AttributeValue::Int(*number),
         Attribute::Float(number) => AttributeValue::Float(*number),
-        Attribute::Bool(truth) => AttributeValue::Bool(*truth),
+        Attribute::Bool(flag) => AttributeValue::Bool(*flag),
         Attribute::Texts(texts) => {
             AttributeValue::StringArray(texts.iter().map(|text| text.to_string()).collect())
         }
@@ -56,38 +57,39 @@ fn attributes(attributes: &Attributes) -> HashMap<String, AttributeValue> {
     };
     attributes
         .iter()
-        .map(|(key, of)| (key.to_string(), value(of)))
+        .map(|(key, value)| (key.to_string(), convert(value)))
         .collect()
 }
 
-fn span(sent: &Sent) -> Span {
+fn span(data: &SpanData) -> Span {
     use Severity::{Debug, Error, Fatal, Info, Trace, Warn};
     use SpanKind::{Client, Consumer, Internal, Producer, Server};
-    let events = sent
-        .events
-        .iter()
-        .map(|(name, time, with, severity)| SpanEvent {
-            name: name.to_string(),
-            timestamp: at(*time),
-            attributes: attributes(with),
-            severity: severity.map(|severity| [Trace, Debug, Info, Warn, Error, Fatal][severity]),
-        });
-    let links = sent.links.iter().map(|(trace_id, span_id)| SpanLink {
-        context: context(*trace_id, *span_id, None),
+
+    let events = data.events.iter().map(|event| SpanEvent {
+        name: event.name.to_string(),
+        timestamp: at(event.time),
+        attributes: attributes(&event.attributes),
+        severity: event
+            .severity
+            .map(|index| [Trace, Debug, Info, Warn, Error, Fatal][index]),
+    });
+    let links = data.links.iter().map(|ids| SpanLink {
+        context: context(ids),
         attributes: HashMap::new(),
     });
+
     Span {
-        context: context(sent.trace_id, sent.span_id, sent.parent),
-        name: sent.name.to_string(),
-        kind: [Internal, Server, Client, Producer, Consumer][sent.kind],
-        start_time: at(sent.start),
-        end_time: Some(at(sent.start + sent.lasts)),
-        attributes: attributes(&sent.attributes),
+        context: context(&data.ids),
+        name: data.name.to_string(),
+        kind: [Internal, Server, Client, Producer, Consumer][data.kind],
+        start_time: at(data.start),
+        end_time: Some(at(data.start + data.duration)),
+        attributes: attributes(&data.attributes),
         events: events.collect(),
-        status: match sent.status {
-            (0, _) => SpanStatus::Unset,
-            (1, _) => SpanStatus::Ok,
-            (_, message) => SpanStatus::Error {
+        status: match data.status {
+            Status::Unset => SpanStatus::Unset,
+            Status::Ok => SpanStatus::Ok,
+            Status::Error(message) => SpanStatus::Error {
                 message: message.to_string(),
             },
         },
@@ -95,11 +97,12 @@ fn span(sent: &Sent) -> Span {
     }
 }
 
-impl Side<Vec<Sent>> for Exporter {
-    fn apply(&mut self, spans: &Vec<Sent>, view: &mut View) {
+impl Side<Vec<SpanData>> for Exporter {
+    fn apply(&mut self, spans: &Vec<SpanData>, view: &mut View) {
         let outcome = self.jaeger.export(spans.iter().map(span).collect());
         let rule = "`export` must return `Ok` when the receiver answers 200. (1.14)";
         view.equal("whether export() is Ok", outcome.is_ok(), rule);
+
         let request = self.arrivals.try_recv().ok();
         view.equal(
             "whether a request has arrived",
@@ -107,7 +110,7 @@ impl Side<Vec<Sent>> for Exporter {
             "`export` must send its request before it returns. (1.14)",
         );
         if let Some(request) = request {
-            show(&request, view);
+            observe_request(&request, view);
         }
     }
 }

@@ -1,11 +1,11 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice, with `api` as the reference and as the submission.
 
 use std::sync::Arc;
 
 use testbed::{Side, View};
 
-use super::super::Headers;
-use super::{Call, arrives, rule_for_extracting};
+use super::super::header_inputs::Headers;
+use super::{Call, read_by_reference, rule_for_extracting};
 use api::{
     Carrier, CompositePropagator, Propagator, SpanId, TraceContext, TraceFlags, TraceId,
     W3CTraceContextPropagator,
@@ -13,16 +13,19 @@ use api::{
 
 pub struct Service;
 
-/// Injects a header with its number, and extracts this span id.
-struct Part(usize, Option<u64>);
+/// One propagator of a composite. It injects a header with its number, and extracts a fixed span.
+struct Part {
+    number: usize,
+    span_id: Option<u64>,
+}
 
 impl Propagator for Part {
     fn inject(&self, _: &TraceContext, carrier: &mut dyn Carrier) {
-        carrier.set(&format!("part{}", self.0), "set".to_string());
+        carrier.set(&format!("part{}", self.number), "set".to_string());
     }
 
     fn extract(&self, _: &dyn Carrier) -> Option<TraceContext> {
-        self.1.map(|id| context(1, id, id as u8 % 2))
+        self.span_id.map(|id| context(1, id, id as u8 % 2))
     }
 }
 
@@ -38,7 +41,6 @@ fn context(trace_id: u128, span_id: u64, flags: u8) -> TraceContext {
 
 impl Side<Call> for Service {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let mut headers = Headers(Vec::new());
         match call {
             Call::Inject {
                 trace_id,
@@ -48,41 +50,59 @@ impl Side<Call> for Service {
             } => {
                 let mut sent = context(*trace_id, *span_id, *flags);
                 sent.trace_state = state.clone();
-                W3CTraceContextPropagator.inject(&sent, &mut headers);
-                let name = "what the next service reads, as (trace id, span id, flags, state),";
-                let rule = "The next service must read exactly the context that was injected. The only exception \
-                            is a malformed `trace_state`, which `inject` must not send. (1.6, 1.8)";
-                view.equal(name, arrives(&headers), rule);
+                inject(&sent, view);
             }
-            Call::Extract(fields) => {
-                headers.0.clone_from(fields);
-                let read = W3CTraceContextPropagator.extract(&headers);
-                let read = read.map(|read| {
-                    let ids = (
-                        format!("{:032x}", read.trace_id.0),
-                        format!("{:016x}", read.span_id.0),
-                    );
-                    // A space may follow the comma that joins two headers.
-                    let state = read.trace_state.replace(", ", ",");
-                    (ids, read.flags.bits(), state)
-                });
-                let name = "extract(), as ((trace id, span id), flags, state),";
-                view.equal(name, read, rule_for_extracting(&headers));
-            }
-            Call::Compose(parts) => {
-                let parts = parts.iter().enumerate();
-                let parts = parts
-                    .map(|(number, found)| Arc::new(Part(number, *found)) as Arc<dyn Propagator>);
-                let all = CompositePropagator::new(parts.collect());
-                all.inject(&context(1, 2, 0), &mut headers);
-                let rule =
-                    "`CompositePropagator` must inject with every one of its propagators. (1.6)";
-                headers.0.sort_unstable();
-                view.equal("headers after inject()", &headers.0, rule);
-                let found = all.extract(&headers).map(|found| found.span_id.0);
-                let rule = "`CompositePropagator` must extract with the first of its propagators that finds a context. (1.6)";
-                view.equal("the span id of extract()", found, rule);
-            }
+            Call::Extract(fields) => extract(&Headers(fields.clone()), view),
+            Call::Compose(span_ids) => compose(span_ids, view),
         }
     }
+}
+
+fn inject(context: &TraceContext, view: &mut View) {
+    let mut headers = Headers(Vec::new());
+    W3CTraceContextPropagator.inject(context, &mut headers);
+    view.equal(
+        "what the next service reads, as (trace id, span id, flags, state),",
+        read_by_reference(&headers),
+        "The next service must read exactly the context that was injected. The only exception is \
+         a malformed `trace_state`, which `inject` must not send. (1.6, 1.8)",
+    );
+}
+
+fn extract(headers: &Headers, view: &mut View) {
+    let fields = W3CTraceContextPropagator.extract(headers).map(|context| {
+        let trace_id = format!("{:032x}", context.trace_id.0);
+        let span_id = format!("{:016x}", context.span_id.0);
+        // A space may follow the comma that joins two headers.
+        let state = context.trace_state.replace(", ", ",");
+        (trace_id, span_id, context.flags.bits(), state)
+    });
+    view.equal(
+        "extract(), as (trace id, span id, flags, state),",
+        fields,
+        rule_for_extracting(headers),
+    );
+}
+
+fn compose(span_ids: &[Option<u64>], view: &mut View) {
+    let mut parts: Vec<Arc<dyn Propagator>> = Vec::new();
+    for (number, &span_id) in span_ids.iter().enumerate() {
+        parts.push(Arc::new(Part { number, span_id }));
+    }
+    let composite = CompositePropagator::new(parts);
+
+    let mut headers = Headers(Vec::new());
+    composite.inject(&context(1, 2, 0), &mut headers);
+    headers.0.sort_unstable();
+    view.equal(
+        "headers after inject()",
+        &headers.0,
+        "`CompositePropagator` must inject with every one of its propagators. (1.6)",
+    );
+    view.equal(
+        "the span id of extract()",
+        composite.extract(&headers).map(|found| found.span_id.0),
+        "`CompositePropagator` must extract with the first of its propagators that finds a \
+         context. (1.6)",
+    );
 }

@@ -7,7 +7,7 @@ use testbed::check_eq;
 use testbed::strategy::{BoxedStrategy, Strategy, any, bool, prop_oneof, select, vec};
 
 use super::backend::Backend;
-use super::{context, parent_header};
+use super::header_inputs::{context, parent_header};
 use crate::{AlwaysOffSampler, AlwaysOnSampler, Sampler, Tracer};
 
 #[test]
@@ -31,7 +31,8 @@ fn a_child_is_sampled_exactly_if_its_parent_is() {
             &format!("the trace of a grandchild of a parent with flags {flags}"),
             grandchild.context().trace_id,
             parent.trace_id,
-            "A child must keep the trace id of its parent, whether or not the trace is sampled. (1.10)",
+            "A child must keep the trace id of its parent, whether or not the trace is sampled. \
+             (1.10)",
         );
         check_eq(
             &format!("is_sampled() of child and grandchild of a parent with flags {flags}"),
@@ -40,26 +41,21 @@ fn a_child_is_sampled_exactly_if_its_parent_is() {
                 grandchild.context().flags.is_sampled(),
             ),
             (sampled, sampled),
-            "A child span must inherit its parent's sampling decision, whatever the child's sampler would say, \
-             so that the trace has no gaps. (1.10)",
+            "A child span must inherit its parent's sampling decision, whatever the child's \
+             sampler would say, so that the trace has no gaps. (1.10)",
         );
     }
 }
 
+/// Starts and ends a span. The sampler accepts the name "yes", and rejects "no".
 #[derive(Clone)]
 enum Call {
-    /// The sampler says yes to one name only.
+    /// A span without a parent.
     Root { name: &'static str },
-    /// Below the span of this number, if there are so many.
-    Child { of: usize, name: &'static str },
-    /// Below a span of another service.
+    /// A child of the span with this index, or of the latest span if the index is too large.
+    Child { parent: usize, name: &'static str },
+    /// A child of a span in another service.
     Received { flags: u8, name: &'static str },
-}
-
-#[derive(Debug, Clone, Copy, PartialEq)]
-enum Shown {
-    Decisions,
-    Exports,
 }
 
 impl fmt::Debug for Call {
@@ -68,13 +64,20 @@ impl fmt::Debug for Call {
         write!(f, "a span {name:?} (the sampler would say {name})")?;
         match self {
             Self::Root { .. } => write!(f, " without a parent"),
-            Self::Child { of, .. } => write!(
+            Self::Child { parent, .. } => write!(
                 f,
-                " below span {of}, or else the last span, if there is one"
+                " below span {parent}, or else the last span, if there is one"
             ),
             Self::Received { flags, .. } => write!(f, " below a parent with the flags {flags:02x}"),
         }
     }
+}
+
+/// The results that a comparison looks at.
+#[derive(Clone, Copy)]
+enum Focus {
+    Decisions,
+    Exports,
 }
 
 testbed::sides!("sampling_side.rs", with doubles);
@@ -83,19 +86,23 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     let name = || select(vec!["yes", "no"]);
     let call = prop_oneof![
         name().prop_map(|name| Call::Root { name }),
-        (0..9_usize, name()).prop_map(|(of, name)| Call::Child { of, name }),
+        (0..9_usize, name()).prop_map(|(parent, name)| Call::Child { parent, name }),
         (0..4_u8, name()).prop_map(|(flags, name)| Call::Received { flags, name }),
     ];
     vec(call, 1..10)
 }
 
-fn agree_with_the_reference(name: &str, shown: Shown) {
-    testbed::compare_sides!(name, 60, calls, Service::new(shown));
+fn agree_with_the_reference(name: &str, focus: Focus) {
+    testbed::compare_sides!(name, 60, calls, Service::new(focus));
 }
 
 #[test]
 fn traces_are_sampled_as_by_the_reference_and_links_do_not_override_the_sampler() {
-    agree_with_the_reference("sampling", Shown::Decisions);
+    agree_with_the_reference("sampling", Focus::Decisions);
+    a_link_does_not_override_the_sampler();
+}
+
+fn a_link_does_not_override_the_sampler() {
     let tracer = Tracer::new("test", Arc::new(AlwaysOffSampler), Backend::new());
     let root = tracer
         .span("root")
@@ -105,16 +112,17 @@ fn traces_are_sampled_as_by_the_reference_and_links_do_not_override_the_sampler(
         "is_sampled() of a root with a link to a sampled span, under `AlwaysOffSampler`",
         root.context().flags.is_sampled(),
         false,
-        "Only the sampler decides whether a root span is sampled. A link to a sampled span makes no difference. (1.10)",
+        "Only the sampler decides whether a root span is sampled. A link to a sampled span makes \
+         no difference. (1.10)",
     );
 }
 
 #[test]
 fn what_is_not_sampled_is_neither_exported_nor_lost() {
-    agree_with_the_reference("what is not sampled", Shown::Exports);
+    agree_with_the_reference("what is not sampled", Focus::Exports);
 }
 
-/// A trace id, and a ratio.
+/// The inputs of one decision of a `RatioSampler`.
 #[derive(Clone)]
 struct Decision {
     ratio: f64,
@@ -131,35 +139,69 @@ impl fmt::Debug for Decision {
     }
 }
 
-/// Ids near the threshold and far from it. Arithmetic with `f64` may shift it by a few ids, except for
-/// ratios that it writes exactly: their first id comes, too.
+/// The number of low bits of a trace id that `RatioSampler` reads.
+const RANDOM_BITS: u32 = 56;
+/// Ids keep this distance from the threshold, because rounding in `f64` may shift it slightly.
+const MARGIN: u64 = 1_000;
+/// These ratios need no rounding, so the threshold itself can be tested.
+const EXACT_RATIOS: [f64; 4] = [0.25, 0.5, 0.75, 1.0];
+
+/// The random choices that place an id relative to the threshold.
+#[derive(Debug, Clone)]
+struct Offset {
+    is_above: bool,
+    bits: u32,
+    random: u64,
+}
+
+impl Offset {
+    /// Chooses the low bits of an id, either near the threshold or anywhere.
+    fn low_bits(&self, threshold: u64, is_near: bool) -> u64 {
+        let distance = MARGIN + self.random % (1 << self.bits);
+        let low = if !is_near {
+            self.random >> (u64::BITS - RANDOM_BITS)
+        } else if self.is_above {
+            threshold + distance
+        } else {
+            threshold.saturating_sub(distance)
+        };
+
+        let is_usable = low < (1 << RANDOM_BITS) && low.abs_diff(threshold) >= MARGIN;
+        if is_usable {
+            low
+        } else {
+            threshold / 2 + 2 * MARGIN
+        }
+    }
+}
+
 fn decisions() -> BoxedStrategy<Vec<Decision>> {
     let ratio = select(vec![
         0.0, 1e-12, 0.001, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.999, 1.0,
     ]);
-    let distance = (any::<bool>(), 10..56_u32, any::<u64>());
-    let is_first = bool::weighted(0.2);
-    let id = (any::<u128>(), ratio, distance, any::<bool>(), is_first);
-    let decision = id.prop_map(|(high, ratio, (above, bits, more), is_near, is_first)| {
-        const IDS: f64 = (1_u64 << 56) as f64;
-        let threshold = ((1.0 - ratio) * IDS) as u64;
-        let distance = 1_000 + (more & ((1 << bits) - 1));
-        let low = match (is_near, above) {
-            (true, true) => threshold + distance,
-            (true, false) => threshold.saturating_sub(distance),
-            (false, _) => more >> 8,
-        };
-        // Outside the range of ids: any other one, at a distance from both ends.
-        let low = if low >> 56 > 0 || low.abs_diff(threshold) < 1_000 {
-            threshold / 2 + 2_000
+    let offset =
+        (any::<bool>(), 10..RANDOM_BITS, any::<u64>()).prop_map(|(is_above, bits, random)| {
+            Offset {
+                is_above,
+                bits,
+                random,
+            }
+        });
+    let choices = (
+        any::<u128>(),
+        ratio,
+        offset,
+        any::<bool>(),
+        bool::weighted(0.2),
+    );
+    let decision = choices.prop_map(|(high, ratio, offset, is_near, is_at_threshold)| {
+        let threshold = ((1.0 - ratio) * (1_u64 << RANDOM_BITS) as f64) as u64;
+        let low = if is_at_threshold && EXACT_RATIOS.contains(&ratio) {
+            threshold
         } else {
-            low
+            offset.low_bits(threshold, is_near)
         };
-        let low = match is_first && [0.25, 0.5, 0.75, 1.0].contains(&ratio) {
-            true => threshold,
-            false => low,
-        };
-        let trace_id = (high << 56) | u128::from(low);
+        let trace_id = (high << RANDOM_BITS) | u128::from(low);
         Decision { ratio, trace_id }
     });
     vec(decision, 1..16)

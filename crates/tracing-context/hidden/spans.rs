@@ -1,6 +1,7 @@
 //! Spans: what they record, and when they end.
 
 use std::fmt;
+use std::ops::Range;
 
 use testbed::strategy::{
     BoxedStrategy, Just, Strategy, any, edge, option, prop_oneof, select, vec,
@@ -8,7 +9,10 @@ use testbed::strategy::{
 use testbed::{MANY, check_eq};
 
 use super::backend::Backend;
-use super::{KINDS, SEVERITIES, context, drop_in_a_panic, parent_header, tracer};
+use super::header_inputs::{context, parent_header};
+use super::numbered_spans::tracer;
+use super::scheduling::drop_in_a_panic;
+use super::{KINDS, SEVERITIES};
 use crate::{AttributeValue, TraceContext, TraceFlags};
 
 #[test]
@@ -17,28 +21,31 @@ fn a_span_is_exported_once_however_it_ends() {
     let tracer = tracer(backend.clone());
     drop(tracer.span("0").start());
     drop(tracer.span("1").start().end());
-    // Spans are Send: this one ends elsewhere.
+
     let elsewhere = tracer.span("2").start();
     let thread = std::thread::spawn(move || drop(elsewhere));
     thread
         .join()
         .expect("dropping a span on another thread should not panic");
     drop_in_a_panic(tracer.span("3").start());
+
     let mut parent = context(&parent_header("01"));
-    parent.flags = TraceFlags::from_bits(3);
+    parent.flags = TraceFlags::from_bits(TraceFlags::SAMPLED | TraceFlags::RANDOM);
     let mut failed = tracer
         .span_with_parent("4", &parent)
         .with_attribute("body", "x".repeat(5 << 20))
         .start();
     failed.set_error("");
     drop(failed);
+
     tracer.flush();
     check_eq(
-        "exported spans: 0 was dropped, 1 ended by end(), 2 dropped on another thread, 3 during a panic; 4 is large, \
-         has failed, and has both flags",
+        "exported spans: 0 was dropped, 1 ended by end(), 2 dropped on another thread, 3 during a \
+         panic; 4 is large, has failed, and has both flags",
         backend.taken(),
         "0 to 4".to_string(),
-        "A span must be exported exactly once, whether it ends by `end()` or by being dropped, on any thread. (1.9)",
+        "A span must be exported exactly once, whether it ends by `end()` or by being dropped, on \
+         any thread. (1.9)",
     );
 }
 
@@ -49,8 +56,8 @@ fn each_span_is_recorded_directly_below_its_parent() {
             &format!("the trace id and the parent span id of {what}"),
             (child.trace_id, child.parent_span_id),
             (parent.trace_id, Some(parent.span_id)),
-            "A child must keep its parent's trace id, and must have the parent's own `span_id` as its \
-             `parent_span_id`. (1.4)",
+            "A child must keep its parent's trace id, and must have the parent's own `span_id` as \
+             its `parent_span_id`. (1.4)",
         );
         check_eq(
             &format!("whether {what} has its parent's span id as its own"),
@@ -93,6 +100,7 @@ fn each_span_is_recorded_directly_below_its_parent() {
     }
 }
 
+/// A value of each type that converts into an `AttributeValue`.
 #[derive(Debug, Clone)]
 enum Value {
     Text(&'static str),
@@ -106,35 +114,85 @@ enum Value {
 }
 
 #[derive(Debug, Clone, Copy)]
-enum How {
+enum Ending {
     End,
     Drop,
     DropOnAnotherThread,
 }
 
-/// What is done with the spans that are active. They have numbers, from 0 on; a number that is too
-/// large means the last one.
+/// The settings with which a span starts.
+#[derive(Clone)]
+struct Start {
+    has_tracer: bool,
+    /// An index into `KINDS`.
+    kind: usize,
+    /// An index into the active spans.
+    parent: Option<usize>,
+    attributes: Vec<(&'static str, Value)>,
+    /// The numbers of linked traces.
+    links: Vec<u64>,
+    /// How many seconds pass between the first call of the builder and `start()`.
+    delay: u64,
+}
+
+#[derive(Clone)]
+enum Change {
+    Attribute(&'static str, Value),
+    Event(&'static str),
+    EventWithAttribute(&'static str, Value),
+    /// Holds an index into `SEVERITIES`.
+    EventWithSeverity(usize),
+    Ok,
+    Error(&'static str),
+}
+
+/// `Change` and `End` select an active span by its index, or the last one if that is too large.
 #[derive(Clone)]
 enum Call {
     /// Sets the clock to this many seconds, forwards or back.
     SetClock(u64),
-    Start {
-        traced: bool,
-        kind: usize,
-        child_of: Option<usize>,
-        attributes: Vec<(&'static str, Value)>,
-        /// The numbers of linked traces.
-        links: Vec<u64>,
-        /// How many seconds pass between the first call of the builder and `start()`.
-        delay: u64,
-    },
-    SetAttribute(usize, &'static str, Value),
-    AddEvent(usize, &'static str),
-    AddEventWithAttrs(usize, &'static str, Value),
-    AddEventWithSeverity(usize, usize),
-    SetOk(usize),
-    SetError(usize, &'static str),
-    End(usize, How),
+    Start(Start),
+    Change(usize, Change),
+    End(usize, Ending),
+}
+
+impl fmt::Debug for Start {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.has_tracer {
+            write!(f, "tracer.span()")?;
+        } else {
+            write!(f, "SpanBuilder::new()")?;
+        }
+        write!(f, ".with_kind(Server).with_kind({})", KINDS[self.kind])?;
+        for (key, value) in &self.attributes {
+            write!(f, ".with_attribute({key:?}, {value:?})")?;
+        }
+        for link in &self.links {
+            write!(f, ".with_link(trace {})", link + 1)?;
+        }
+        if let Some(parent) = self.parent {
+            write!(f, ".with_parent(another)")?;
+            write!(f, ".with_parent(active[{parent}]), if that has a tracer")?;
+        }
+        write!(f, "; {} s pass; start()", self.delay)
+    }
+}
+
+impl fmt::Debug for Change {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Attribute(key, value) => write!(f, "set_attribute({key:?}, {value:?})"),
+            Self::Event(name) => write!(f, "add_event({name:?})"),
+            Self::EventWithAttribute(key, value) => {
+                write!(f, "add_event_with_attrs({key:?}: {value:?})")
+            }
+            Self::EventWithSeverity(severity) => {
+                write!(f, "add_event_with_severity({})", SEVERITIES[*severity])
+            }
+            Self::Ok => write!(f, "set_status(Ok)"),
+            Self::Error(message) => write!(f, "set_error({message:?})"),
+        }
+    }
 }
 
 impl fmt::Debug for Call {
@@ -145,52 +203,12 @@ impl fmt::Debug for Call {
                 "the clock is set to {seconds} s and {} ns",
                 seconds % 1_000
             ),
-            Self::Start {
-                traced,
-                kind,
-                child_of,
-                attributes,
-                links,
-                delay,
-            } => {
-                let builder = if *traced {
-                    "tracer.span()"
-                } else {
-                    "SpanBuilder::new()"
-                };
-                write!(f, "{builder}.with_kind(Server).with_kind({})", KINDS[*kind])?;
-                for (key, value) in attributes {
-                    write!(f, ".with_attribute({key:?}, {value:?})")?;
-                }
-                for link in links {
-                    write!(f, ".with_link(trace {})", link + 1)?;
-                }
-                if let Some(of) = child_of {
-                    write!(
-                        f,
-                        ".with_parent(another).with_parent(active[{of}]), if that has a tracer"
-                    )?;
-                }
-                write!(f, "; {delay} s pass; start()")
-            }
-            Self::SetAttribute(of, key, value) => {
-                write!(f, "active[{of}].set_attribute({key:?}, {value:?})")
-            }
-            Self::AddEvent(of, name) => write!(f, "active[{of}].add_event({name:?})"),
-            Self::AddEventWithAttrs(of, key, value) => {
-                write!(f, "active[{of}].add_event_with_attrs({key:?}: {value:?})")
-            }
-            Self::AddEventWithSeverity(of, severity) => write!(
-                f,
-                "active[{of}].add_event_with_severity({})",
-                SEVERITIES[*severity]
-            ),
-            Self::SetOk(of) => write!(f, "active[{of}].set_status(Ok)"),
-            Self::SetError(of, message) => write!(f, "active[{of}].set_error({message:?})"),
-            Self::End(of, How::End) => write!(f, "active[{of}].end(); flush()"),
-            Self::End(of, How::Drop) => write!(f, "drop(active[{of}]); flush()"),
-            Self::End(of, How::DropOnAnotherThread) => {
-                write!(f, "drop(active[{of}]) on another thread; flush()")
+            Self::Start(start) => start.fmt(f),
+            Self::Change(index, change) => write!(f, "active[{index}].{change:?}"),
+            Self::End(index, Ending::End) => write!(f, "active[{index}].end(); flush()"),
+            Self::End(index, Ending::Drop) => write!(f, "drop(active[{index}]); flush()"),
+            Self::End(index, Ending::DropOnAnotherThread) => {
+                write!(f, "drop(active[{index}]) on another thread; flush()")
             }
         }
     }
@@ -211,43 +229,55 @@ fn values() -> BoxedStrategy<Value> {
     ]
 }
 
-fn calls() -> BoxedStrategy<Vec<Call>> {
-    let key = || select(vec!["a", "A", ""]);
-    let of = || 0..3_usize;
-    let start = (
+/// The indices of active spans that calls choose from.
+const INDICES: Range<usize> = 0..3;
+
+fn keys() -> BoxedStrategy<&'static str> {
+    select(vec!["a", "A", ""])
+}
+
+fn starts() -> BoxedStrategy<Start> {
+    let settings = (
         prop_oneof![3 => Just(true), 1 => Just(false)],
-        0..5_usize,
-        option::of(of()),
-        vec((key(), values()), 0..4),
+        0..KINDS.len(),
+        option::of(INDICES),
+        vec((keys(), values()), 0..4),
         vec(0..3_u64, 0..3),
         0..5_u64,
     );
-    let start = start.prop_map(
-        |(traced, kind, child_of, attributes, links, delay)| Call::Start {
-            traced,
+    settings.prop_map(
+        |(has_tracer, kind, parent, attributes, links, delay)| Start {
+            has_tracer,
             kind,
-            child_of,
+            parent,
             attributes,
             links,
             delay,
         },
-    );
-    let how = select(vec![
-        How::End,
-        How::End,
-        How::Drop,
-        How::DropOnAnotherThread,
+    )
+}
+
+fn calls() -> BoxedStrategy<Vec<Call>> {
+    let on_a_span = |changes: BoxedStrategy<Change>| {
+        (INDICES, changes).prop_map(|(index, change)| Call::Change(index, change))
+    };
+    let attribute = || (keys(), values());
+    let ending = select(vec![
+        Ending::End,
+        Ending::End,
+        Ending::Drop,
+        Ending::DropOnAnotherThread,
     ]);
     let call = prop_oneof![
         3 => edge::number(0..1_000_u64, 1 << 32).prop_map(Call::SetClock),
-        3 => start,
-        3 => (of(), key(), values()).prop_map(|(of, key, value)| Call::SetAttribute(of, key, value)),
-        1 => (of(), key()).prop_map(|(of, name)| Call::AddEvent(of, name)),
-        1 => (of(), key(), values()).prop_map(|(of, key, value)| Call::AddEventWithAttrs(of, key, value)),
-        1 => (of(), 0..6_usize).prop_map(|(of, severity)| Call::AddEventWithSeverity(of, severity)),
-        1 => of().prop_map(Call::SetOk),
-        1 => (of(), key()).prop_map(|(of, message)| Call::SetError(of, message)),
-        4 => (of(), how).prop_map(|(of, how)| Call::End(of, how)),
+        3 => starts().prop_map(Call::Start),
+        3 => on_a_span(attribute().prop_map(|(key, value)| Change::Attribute(key, value))),
+        1 => on_a_span(keys().prop_map(Change::Event)),
+        1 => on_a_span(attribute().prop_map(|(key, value)| Change::EventWithAttribute(key, value))),
+        1 => on_a_span((0..SEVERITIES.len()).prop_map(Change::EventWithSeverity)),
+        1 => INDICES.prop_map(|index| Call::Change(index, Change::Ok)),
+        1 => on_a_span(keys().prop_map(Change::Error)),
+        4 => (INDICES, ending).prop_map(|(index, ending)| Call::End(index, ending)),
     ];
     vec(call, 1..25)
 }
@@ -255,8 +285,13 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn spans_record_what_those_of_the_reference_do_and_large_spans_lose_nothing() {
     testbed::compare_sides!("spans", 120, calls, Service::default());
+    a_large_span_loses_nothing();
+}
+
+fn a_large_span_loses_nothing() {
     let backend = Backend::new();
-    let (tracer, long) = (tracer(backend.clone()), "é".repeat(40_000));
+    let tracer = tracer(backend.clone());
+    let long = "é".repeat(40_000);
     let mut builder = tracer.span(long.clone());
     for number in 0..MANY {
         builder = builder
@@ -271,19 +306,23 @@ fn spans_record_what_those_of_the_reference_do_and_large_spans_lose_nothing() {
     span.set_attribute("a0", long.clone());
     drop(span);
     tracer.flush();
+
     let sizes = backend.spans().pop().map(|span| {
-        let is_whole = matches!(span.attributes.get("a0"), Some(AttributeValue::String(text)) if *text == long);
+        let value = span.attributes.get("a0");
+        let is_whole = matches!(value, Some(AttributeValue::String(text)) if *text == long);
         (
             span.links.len(),
             span.events.len(),
             span.attributes.len(),
-            is_whole && span.name == long
+            is_whole && span.name == long,
         )
     });
     check_eq(
-        "the numbers of links, events and attributes of a large span, and whether its long name and value are intact",
+        "the numbers of links, events and attributes of a large span, and whether its long name \
+         and value are intact",
         sizes,
         Some((MANY, MANY, 2 * MANY, true)),
-        "A span must keep every link, event and attribute that was set on it, however many or long they are. (1.9)",
+        "A span must keep every link, event and attribute that was set on it, however many or \
+         long they are. (1.9)",
     );
 }

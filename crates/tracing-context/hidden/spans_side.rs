@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// This file is compiled twice, with `api` as the reference and as the submission.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex};
@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime};
 
 use testbed::{Side, View};
 
-use super::{Call, How, Value};
+use super::{Call, Change, Ending, Start, Value};
 use api::{
     ActiveSpan, AlwaysOnSampler, AttributeValue, Severity, Span, SpanBuilder, SpanEvent, SpanId,
     SpanKind, SpanStatus, TraceContext, TraceFlags, TraceId, Tracer,
@@ -24,17 +24,15 @@ pub struct Service {
 
 struct Active {
     span: ActiveSpan,
-    traced: bool,
-    /// Which of two statuses counts is open, so that only the first one is set.
+    has_tracer: bool,
+    /// The handout does not say which of two statuses counts, so only the first one is set.
     has_status: bool,
 }
 
 impl Default for Service {
     fn default() -> Self {
-        let (backend, clock) = (
-            Arc::<Backend>::default(),
-            Arc::new(Wall(Mutex::new(at(100)))),
-        );
+        let backend = Arc::<Backend>::default();
+        let clock = Arc::new(Wall(Mutex::new(at(100))));
         let always = Arc::new(AlwaysOnSampler);
         Self {
             tracer: Tracer::with_clock("test", always, backend.clone(), clock.clone()),
@@ -46,18 +44,19 @@ impl Default for Service {
     }
 }
 
+/// A time after 1970, with a few nanoseconds added to expose rounding.
 fn at(seconds: u64) -> SystemTime {
     SystemTime::UNIX_EPOCH + Duration::new(seconds, (seconds % 1_000) as u32)
 }
 
-fn value(value: &Value) -> AttributeValue {
+fn convert(value: &Value) -> AttributeValue {
     match value {
         Value::Text(text) => (*text).into(),
         Value::Owned(text) => text.to_string().into(),
         Value::Int(number) => (*number).into(),
         Value::Small(number) => (*number).into(),
         Value::Float(number) => (*number).into(),
-        Value::Bool(truth) => (*truth).into(),
+        Value::Bool(flag) => (*flag).into(),
         Value::Texts(texts) => texts
             .iter()
             .map(|text| text.to_string())
@@ -77,152 +76,133 @@ fn linked(trace: u64) -> TraceContext {
     }
 }
 
-fn sorted(attributes: &HashMap<String, AttributeValue>) -> String {
+fn describe_attributes(attributes: &HashMap<String, AttributeValue>) -> String {
     format!("{:?}", attributes.iter().collect::<BTreeMap<_, _>>())
 }
 
-fn described(event: &SpanEvent) -> (&str, String, String) {
+/// Sorts the events, since their order is not graded.
+fn sorted_events(span: &Span) -> impl Iterator<Item = &SpanEvent> {
+    let mut events: Vec<_> = span.events.iter().collect();
+    events.sort_by_cached_key(|event| (describe_event(event), event.timestamp));
+    events.into_iter()
+}
+
+fn describe_event(event: &SpanEvent) -> (&str, String, String) {
     let severity = event
         .severity
         .map_or("no severity".to_string(), |it| format!("{it:?}"));
-    (&event.name, severity, sorted(&event.attributes))
+    (
+        &event.name,
+        severity,
+        describe_attributes(&event.attributes),
+    )
+}
+
+impl Active {
+    fn change(&mut self, change: &Change) {
+        use Severity::{Debug, Error, Fatal, Info, Trace, Warn};
+
+        let span = &mut self.span;
+        match change {
+            Change::Attribute(key, value) => span.set_attribute(*key, convert(value)),
+            Change::Event(name) => span.add_event(*name),
+            Change::EventWithAttribute(key, value) => {
+                let attributes = HashMap::from([(key.to_string(), convert(value))]);
+                span.add_event_with_attrs("with attributes", attributes);
+            }
+            Change::EventWithSeverity(index) => {
+                let severity = [Trace, Debug, Info, Warn, Error, Fatal][*index];
+                span.add_event_with_severity("severe", severity);
+            }
+            Change::Ok | Change::Error(_) if self.has_status => {}
+            Change::Ok => span.set_status(SpanStatus::Ok),
+            Change::Error(message) => span.set_error(*message),
+        }
+        self.has_status |= matches!(change, Change::Ok | Change::Error(_));
+    }
 }
 
 impl Service {
-    fn start(&mut self, call: &Call) {
-        let Call::Start {
-            traced,
-            kind,
-            child_of,
-            attributes,
-            links,
-            delay,
-        } = call
-        else {
-            return;
-        };
+    fn start(&mut self, start: &Start) {
         use SpanKind::{Client, Consumer, Internal, Producer, Server};
-        let name = self.numbers.len().to_string();
-        let mut builder = match traced {
-            true => self.tracer.span(name),
-            false => SpanBuilder::new(name),
+
+        let number = self.numbers.len();
+        let mut builder = if start.has_tracer {
+            self.tracer.span(number.to_string())
+        } else {
+            SpanBuilder::new(number.to_string())
         };
-        builder = builder
-            .with_kind(Server)
-            .with_kind([Internal, Server, Client, Producer, Consumer][*kind]);
-        for (key, of) in attributes {
-            builder = builder.with_attribute(*key, value(of));
+        let kind = [Internal, Server, Client, Producer, Consumer][start.kind];
+        builder = builder.with_kind(Server).with_kind(kind);
+        for (key, value) in &start.attributes {
+            builder = builder.with_attribute(*key, convert(value));
         }
-        for link in links {
+        for link in &start.links {
             builder = builder.with_link(linked(*link));
         }
-        let parent = child_of.and_then(|of| self.active.get(of));
+
         // A root without a tracer need not be sampled, and its children would not be exported.
-        if let Some(parent) = parent.filter(|parent| parent.traced) {
+        let parent = start.parent.and_then(|index| self.active.get(index));
+        if let Some(parent) = parent.filter(|parent| parent.has_tracer) {
             builder = builder
                 .with_parent(&linked(0))
                 .with_parent(parent.span.context());
         }
-        *self.clock.0.lock().unwrap() += Duration::from_secs(*delay);
+
+        *self.clock.0.lock().unwrap() += Duration::from_secs(start.delay);
         let span = builder.start();
-        self.numbers
-            .insert(span.context().span_id, self.numbers.len());
+        self.numbers.insert(span.context().span_id, number);
         self.active.push(Active {
             span,
-            traced: *traced,
+            has_tracer: start.has_tracer,
             has_status: false,
         });
     }
 
-    /// The span of this number, or the last one.
-    fn active(&mut self, of: usize) -> Option<&mut Active> {
-        let last = self.active.len().checked_sub(1)?;
-        self.active.get_mut(of.min(last))
+    /// Limits `index` to that of the last active span. There must be one.
+    fn clamp(&self, index: usize) -> usize {
+        index.min(self.active.len() - 1)
     }
 
-    fn change(&mut self, call: &Call) -> Option<()> {
-        use Severity::{Debug, Error, Fatal, Info, Trace, Warn};
-        match call {
-            Call::SetAttribute(of, key, to) => {
-                self.active(*of)?.span.set_attribute(*key, value(to))
-            }
-            Call::AddEvent(of, name) => self.active(*of)?.span.add_event(*name),
-            Call::AddEventWithAttrs(of, key, to) => {
-                let attributes = HashMap::from([(key.to_string(), value(to))]);
-                self.active(*of)?
-                    .span
-                    .add_event_with_attrs("with attributes", attributes);
-            }
-            Call::AddEventWithSeverity(of, severity) => {
-                let severity = [Trace, Debug, Info, Warn, Error, Fatal][*severity];
-                self.active(*of)?
-                    .span
-                    .add_event_with_severity("severe", severity);
-            }
-            Call::SetOk(of) | Call::SetError(of, _) => {
-                let active = self.active(*of)?;
-                match call {
-                    _ if active.has_status => {}
-                    Call::SetError(_, message) => active.span.set_error(*message),
-                    _ => active.span.set_status(SpanStatus::Ok),
+    fn end(&self, active: Active, ending: Ending, view: &mut View) {
+        match ending {
+            Ending::End => {
+                let span = active.span.end();
+                let label = "the span that end() returns";
+                self.observe_contents(label, &span, view);
+                if active.has_tracer {
+                    self.observe_times(label, &span, view);
                 }
-                active.has_status = true;
             }
-            _ => {}
+            Ending::Drop => drop(active.span),
+            Ending::DropOnAnotherThread => std::thread::spawn(move || drop(active.span))
+                .join()
+                .expect("dropping a span on another thread should not panic"),
         }
-        Some(())
-    }
 
-    fn end(&mut self, of: usize, how: How, view: &mut View) {
-        let Some(last) = self.active.len().checked_sub(1) else {
-            return;
-        };
-        let ended = self.active.remove(of.min(last));
-        let returned = match how {
-            How::End => Some(ended.span.end()),
-            How::Drop => {
-                drop(ended.span);
-                None
-            }
-            How::DropOnAnotherThread => {
-                let thread = std::thread::spawn(move || drop(ended.span));
-                thread
-                    .join()
-                    .expect("dropping a span on another thread should not panic");
-                None
-            }
-        };
-        if let Some(span) = returned {
-            self.show("the span that end() returns", &span, ended.traced, view);
-        }
         self.tracer.flush();
         let exported = std::mem::take(&mut self.backend.state().taken);
-        let rule = match ended.traced {
-            true => {
-                "A span that has a tracer must be exported exactly once, however it ends. (1.9)"
-            }
-            false => "A span from `SpanBuilder::new` has no tracer, so it is not exported. (1.9)",
+        let rule = if active.has_tracer {
+            "A span that has a tracer must be exported exactly once, however it ends. (1.9)"
+        } else {
+            "A span from `SpanBuilder::new` has no tracer, so it is not exported. (1.9)"
         };
         view.equal("the number of exported spans", exported.len(), rule);
         for span in &exported {
-            self.show("the exported span", span, true, view);
+            self.observe_contents("the exported span", span, view);
+            self.observe_times("the exported span", span, view);
         }
     }
 
-    fn show(&self, what: &str, span: &Span, traced: bool, view: &mut View) {
-        let rule = "A span must keep the name, kind, status and attributes that it was given. If the kind or an \
-                    attribute is set more than once, the last value counts. (1.9)";
-        let shown = (
-            &span.name,
-            span.kind,
-            &span.status,
-            sorted(&span.attributes),
-        );
+    fn observe_contents(&self, label: &str, span: &Span, view: &mut View) {
+        let attributes = describe_attributes(&span.attributes);
         view.equal(
-            format!("{what}, as (name, kind, status, attributes),"),
-            shown,
-            rule,
+            format!("{label}, as (name, kind, status, attributes),"),
+            (&span.name, span.kind, &span.status, attributes),
+            "A span must keep the name, kind, status and attributes that it was given. If the \
+             kind or an attribute is set more than once, the last value counts. (1.9)",
         );
+
         let mut links: Vec<u128> = span
             .links
             .iter()
@@ -230,60 +210,66 @@ impl Service {
             .collect();
         links.sort_unstable();
         view.equal(
-            format!("the trace ids of the links of {what}"),
+            format!("the trace ids of the links of {label}"),
             links,
             "A span must keep every link that was added to it. (1.9)",
         );
-        // The handout does not ask for an order of the events.
-        let mut events: Vec<_> = span.events.iter().collect();
-        events.sort_by_cached_key(|event| (described(event), event.timestamp));
+
+        let events: Vec<_> = sorted_events(span).map(describe_event).collect();
         view.equal(
-            format!("the events of {what}, sorted,"),
-            events.iter().copied().map(described).collect::<Vec<_>>(),
-            "A span must keep every event that was added to it, with its name, severity and attributes. (1.9)",
+            format!("the events of {label}, sorted,"),
+            events,
+            "A span must keep every event that was added to it, with its name, severity and \
+             attributes. (1.9)",
         );
-        let parent = span.context.parent_span_id.map(|id| self.numbers.get(&id));
-        let parent = match parent {
+
+        let parent = match span.context.parent_span_id.map(|id| self.numbers.get(&id)) {
             None => "none".to_string(),
             Some(None) => "an unknown span".to_string(),
             Some(Some(number)) => format!("span {number}"),
         };
         view.text(
-            format!("the parent of {what}"),
+            format!("the parent of {label}"),
             parent,
-            "A span's parent is the span that was last passed to `with_parent`. Without a call of `with_parent`, \
-             the span has no parent. (1.9)",
+            "A span's parent is the span that was last passed to `with_parent`. Without a call of \
+             `with_parent`, the span has no parent. (1.9)",
         );
-        if !traced {
-            return;
-        }
+    }
+
+    fn observe_times(&self, label: &str, span: &Span, view: &mut View) {
         let seconds = |time: SystemTime| time.duration_since(at(0)).ok();
-        let events: Vec<_> = events
-            .iter()
-            // If the clock was set back, an event may get the time of the start.
+        view.equal(
+            format!("the start time of {label}, in seconds,"),
+            seconds(span.start_time),
+            "A span's `start_time` must be the time on the tracer's clock when `start` is called. \
+             (1.9)",
+        );
+
+        // If the clock was set back, an event may get the time of the start.
+        let times: Vec<_> = sorted_events(span)
             .map(|event| seconds(event.timestamp.max(span.start_time)))
             .collect();
         view.equal(
-            format!("the start time of {what}, in seconds,"),
-            seconds(span.start_time),
-            "A span's `start_time` must be the time on the tracer's clock when `start` is called. (1.9)",
+            format!("the times of the events of {label}, in seconds,"),
+            times,
+            "An event's timestamp must be the time on the tracer's clock when the event is added. \
+             (1.9)",
         );
-        view.equal(
-            format!("the times of the events of {what}, in seconds,"),
-            events,
-            "An event's timestamp must be the time on the tracer's clock when the event is added. (1.9)",
-        );
+
         let now = *self.clock.0.lock().unwrap();
         if now >= span.start_time {
-            let end = span.end_time.and_then(seconds);
-            view.equal(format!("the end time of {what}, in seconds,"), end, "A span's `end_time` must be the time on the tracer's clock when the span ends. (1.9)");
-        } else {
-            let rule = "A span's `end_time` must never be before its `start_time`, even if the clock was set back. (1.9)";
-            let is_after = span.end_time >= Some(span.start_time);
             view.equal(
-                format!("whether end_time is at least start_time in {what}"),
-                is_after,
-                rule,
+                format!("the end time of {label}, in seconds,"),
+                span.end_time.and_then(seconds),
+                "A span's `end_time` must be the time on the tracer's clock when the span ends. \
+                 (1.9)",
+            );
+        } else {
+            view.equal(
+                format!("whether end_time is at least start_time in {label}"),
+                span.end_time >= Some(span.start_time),
+                "A span's `end_time` must never be before its `start_time`, even if the clock was \
+                 set back. (1.9)",
             );
         }
     }
@@ -293,15 +279,19 @@ impl Side<Call> for Service {
     fn apply(&mut self, call: &Call, view: &mut View) {
         match call {
             Call::SetClock(seconds) => *self.clock.0.lock().unwrap() = at(*seconds),
-            Call::Start { .. } => {
-                self.start(call);
+            Call::Start(start) => {
+                self.start(start);
                 let rule = "`service_name` must return the name that the tracer was given. (1.2)";
                 view.equal("service_name()", self.tracer.service_name(), rule);
             }
-            Call::End(of, how) => self.end(*of, *how, view),
-            _ => {
-                // Without an active span there is nothing to change.
-                let _ = self.change(call);
+            Call::Change(..) | Call::End(..) if self.active.is_empty() => {}
+            Call::Change(index, change) => {
+                let index = self.clamp(*index);
+                self.active[index].change(change);
+            }
+            Call::End(index, ending) => {
+                let active = self.active.remove(self.clamp(*index));
+                self.end(active, *ending, view);
             }
         }
     }

@@ -1,9 +1,12 @@
-//! The header traceparent.
+//! Reading and writing the `traceparent` header.
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
-use super::{SPAN, TRACE, context, damaged, digits, parent_header};
+use super::header_inputs::{SPAN, TRACE, context, damaged, digits, parent_header};
 use crate::TraceContext;
+
+/// The length of a header of version 00.
+const HEADER_LEN: usize = 55;
 
 #[derive(Debug, Clone)]
 enum Call {
@@ -26,8 +29,8 @@ fn headers() -> BoxedStrategy<String> {
     );
     let version = prop_oneof![3 => Just(("00", "")), 2 => later];
     let flags = select(vec!["00", "01", "02", "03", "09", "f8", "ff"]);
-    let no_id = |count: usize| prop_oneof![15 => digits(count), 1 => Just("0".repeat(count))];
-    let header = (version, no_id(32), no_id(16), flags);
+    let id = |count: usize| prop_oneof![15 => digits(count), 1 => Just("0".repeat(count))];
+    let header = (version, id(32), id(16), flags);
     let header = header.prop_map(|((version, rest), trace, span, flags)| {
         format!("{version}-{trace}-{span}-{flags}{rest}")
     });
@@ -39,11 +42,13 @@ fn headers() -> BoxedStrategy<String> {
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let ids = (any::<u128>(), 0..128_u32, any::<u64>(), 0..64_u32, 0..4_u8);
-    let written = ids.prop_map(|(trace, zeros, span, more, flags)| Call::Write {
-        trace_id: (trace >> zeros).max(1),
-        span_id: (span >> more).max(1),
-        flags,
-    });
+    let written = ids.prop_map(
+        |(trace, trace_zeros, span, span_zeros, flags)| Call::Write {
+            trace_id: (trace >> trace_zeros).max(1),
+            span_id: (span >> span_zeros).max(1),
+            flags,
+        },
+    );
     let call = prop_oneof![
         6 => headers().prop_map(Call::Read),
         1 => written,
@@ -55,18 +60,22 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn traceparents_agree_with_the_reference_and_malformed_ones_are_rejected() {
     testbed::compare_sides!("traceparent", 150, calls, Contexts);
+    damage_at_any_position_is_noticed();
+}
+
+fn damage_at_any_position_is_noticed() {
     for valid in [
         parent_header("01"),
         format!("01-{TRACE}-{SPAN}-01-{}", "x".repeat(600)),
     ] {
+        // The undamaged header must be accepted.
         context(&valid);
-        for at in 0..56 {
-            for by in ["+", "g", "00"] {
-                let header = format!(
-                    "{}{by}{}",
-                    &valid[..at],
-                    valid.get(at + 1..).unwrap_or_default()
-                );
+
+        for position in 0..=HEADER_LEN {
+            let before = &valid[..position];
+            let after = valid.get(position + 1..).unwrap_or_default();
+            for replacement in ["+", "g", "00"] {
+                let header = format!("{before}{replacement}{after}");
                 let read = TraceContext::from_traceparent(&header);
                 testbed::check(
                     read.is_none(),

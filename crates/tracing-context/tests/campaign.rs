@@ -11,11 +11,13 @@ use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::thread;
 use std::time::{Duration, SystemTime};
 
+use receiver::DISCONNECT;
 use testbed::campaign::{Campaign, Fault, Injector};
 use testbed::{Random, lock, ms};
 use tracing_context::*;
 
-/// A call that is still waiting after so many slow exports has starved. The buffer holds at most 16 batches.
+/// A call that is still waiting after this many slow exports has starved. The buffer holds at most
+/// 16 batches.
 const STARVED: usize = 1_000;
 
 #[test]
@@ -28,7 +30,8 @@ fn a_tracer_survives_its_faults() {
 
 /// Runs a scenario on a thread of its own, so that a deadlock is reported.
 fn watched(faults: &Injector, scenario: fn(&Injector) -> Result<(), String>) -> Result<(), String> {
-    let (faults, (sender, result)) = (faults.clone(), mpsc::channel());
+    let faults = faults.clone();
+    let (sender, result) = mpsc::channel();
     thread::spawn(move || sender.send(scenario(&faults)));
     match result.recv_timeout(Duration::from_secs(60)) {
         Ok(result) => result,
@@ -67,8 +70,8 @@ struct World {
 struct State {
     ended: Vec<SpanId>,
     exported: BTreeSet<u64>,
-    /// The most spans that had ended and were not exported.
-    most_held: usize,
+    /// The peak number of spans that had ended and were not exported.
+    peak_held: usize,
     /// How many of the next exports fail, and how many are slow.
     failing: usize,
     slow: usize,
@@ -102,6 +105,7 @@ fn service(faults: &Injector) -> Result<(), String> {
     );
     let tracer = Arc::new(tracer.with_batching(max_batch, max_buffer));
     world.tracer.get_or_init(|| Arc::downgrade(&tracer));
+
     for _ in 0..6 {
         for _ in 0..random.below(5) {
             world.handle_request(&tracer, random.below(5) > 0)?;
@@ -112,21 +116,30 @@ fn service(faults: &Injector) -> Result<(), String> {
         // The tracer's thread may begin an export.
         thread::sleep(Duration::from_micros(100));
     }
+
     let has_recovered = random.below(2) == 0;
     if has_recovered {
         faults.stop();
         let mut state = lock(&world.state);
-        (state.failing, state.slow) = (0, 0);
+        state.failing = 0;
+        state.slow = 0;
         drop(state);
         world.check_flush(&tracer)?;
     }
+    check_shutdown(&world, &tracer, has_recovered)
+}
+
+fn check_shutdown(world: &World, tracer: &Tracer, has_recovered: bool) -> Result<(), String> {
     let ended_before = lock(&world.state).ended.len();
     world.begin_call("shutdown()");
     let is_ok = tracer.shutdown().is_ok();
-    let (dropped, mut state) = (tracer.dropped() as usize, lock(&world.state));
-    let (ended, exported) = (state.ended.len(), state.exported.len());
-    let has_had_room = state.most_held + max_batch <= max_buffer;
-    let problem = if exported + dropped != ended {
+
+    let dropped = tracer.dropped() as usize;
+    let mut state = lock(&world.state);
+    let ended = state.ended.len();
+    let exported = state.exported.len();
+    let has_had_room = state.peak_held + world.max_batch <= world.max_buffer;
+    let expected = if exported + dropped != ended {
         "each sampled span, and no other, to be exported or counted (1.10, 1.13)"
     } else if state.shutdowns != 1 {
         "one call of the exporter's shutdown() (1.12)"
@@ -138,7 +151,22 @@ fn service(faults: &Injector) -> Result<(), String> {
         return state.violation.take().map_or(Ok(()), Err);
     };
     Err(format!(
-        "shutdown() is Ok: {is_ok}; of {ended} spans, {exported} are exported and {dropped} dropped; expected {problem}"
+        "shutdown() is Ok: {is_ok}; of {ended} spans, {exported} are exported and {dropped} \
+         dropped; expected {expected}"
+    ))
+}
+
+fn check_forwarding(incoming: &Headers, context: &TraceContext) -> Result<(), String> {
+    let mut sent = Headers::default();
+    W3CTraceContextPropagator.inject(context, &mut sent);
+    BaggagePropagator.inject(&BaggagePropagator.extract(incoming), &mut sent);
+
+    let is_printable = |value: &String| value.bytes().all(|byte| matches!(byte, b' '..=b'~'));
+    if sent.0.values().all(is_printable) {
+        return Ok(());
+    }
+    Err(format!(
+        "{incoming:?} is passed on as {sent:?}, expected only printable ASCII (1.8)"
     ))
 }
 
@@ -147,15 +175,8 @@ impl World {
         let mut caller = TraceContext::new_root();
         caller.flags = TraceFlags::with_sampled(is_sampled);
         caller.trace_state = "rojo=1,congo=2".to_string();
-        let mut headers = Headers::default();
-        W3CTraceContextPropagator.inject(&caller, &mut headers);
-        headers.set("baggage", "user=alice;ttl=60,city=New%20York".to_string());
-        if let Some(mut forgery) = self.faults.at("a request arrives", &[Fault::Forgery]) {
-            let name = ["traceparent", "tracestate", "baggage"][forgery.below(3)];
-            let header = headers.0.get_mut(name).expect("all three headers are set");
-            let at = forgery.below(header.len());
-            header.replace_range(at..=at, ["é", "\r\n", "--", "+", "%", ""][forgery.below(6)]);
-        }
+        let headers = self.incoming_headers(&caller);
+
         let parent = W3CTraceContextPropagator.extract(&headers);
         let is_intact = headers.get("traceparent") == Some(&caller.to_traceparent());
         let expected = is_intact.then_some(caller.span_id);
@@ -169,29 +190,33 @@ impl World {
             lock(&self.state).seconds /= 2;
         }
         let span = span.end();
+
         // Without a valid parent the span is a root, which this tracer samples.
         if is_sampled || !is_intact {
             self.note_end(span.context.span_id);
         }
         if span.context.parent_span_id != expected || span.end_time < Some(span.start_time) {
             return Err(format!(
-                "{headers:?} gave {span:?}, expected the parent {expected:?} (1.4), and no end before the start (1.9)"
+                "{headers:?} gave {span:?}, expected the parent {expected:?} (1.4), and no end \
+                 before the start (1.9)"
             ));
         }
-        let mut sent = Headers::default();
-        W3CTraceContextPropagator.inject(&span.context, &mut sent);
-        BaggagePropagator.inject(&BaggagePropagator.extract(&headers), &mut sent);
-        if !sent
-            .0
-            .values()
-            .flat_map(|value| value.bytes())
-            .all(|byte| matches!(byte, b' '..=b'~'))
-        {
-            return Err(format!(
-                "{headers:?} is passed on as {sent:?}, expected only printable ASCII (1.8)"
-            ));
-        }
+        check_forwarding(&headers, &span.context)?;
         self.check_held(tracer)
+    }
+
+    /// The headers of a request from `caller`, one of which may be forged.
+    fn incoming_headers(&self, caller: &TraceContext) -> Headers {
+        let mut headers = Headers::default();
+        W3CTraceContextPropagator.inject(caller, &mut headers);
+        headers.set("baggage", "user=alice;ttl=60,city=New%20York".to_string());
+        if let Some(mut forgery) = self.faults.at("a request arrives", &[Fault::Forgery]) {
+            let name = ["traceparent", "tracestate", "baggage"][forgery.below(3)];
+            let header = headers.0.get_mut(name).expect("all three headers are set");
+            let at = forgery.below(header.len());
+            header.replace_range(at..=at, ["é", "\r\n", "--", "+", "%", ""][forgery.below(6)]);
+        }
+        headers
     }
 
     fn check_held(&self, tracer: &Tracer) -> Result<(), String> {
@@ -211,22 +236,25 @@ impl World {
         let mut state = lock(&self.state);
         state.ended.push(span);
         let held = state.ended.len().saturating_sub(state.exported.len());
-        state.most_held = state.most_held.max(held);
+        state.peak_held = state.peak_held.max(held);
     }
 
     fn check_flush(&self, tracer: &Tracer) -> Result<(), String> {
         let state = lock(&self.state);
-        let (ended, failures) = (state.ended.clone(), state.failures);
+        let ended = state.ended.clone();
+        let failures = state.failures;
         drop(state);
         self.begin_call("flush()");
         tracer.flush();
-        let (dropped, state) = (tracer.dropped() as usize, lock(&self.state));
+
+        let dropped = tracer.dropped() as usize;
+        let state = lock(&self.state);
         let missing = ended.iter().filter(|id| !state.exported.contains(&id.0));
         let missing = missing.count();
         if state.failures == failures && missing > dropped {
             return Err(format!(
-                "after a flush() without a failure, {missing} spans are not exported, expected at most the {dropped} \
-                 dropped ones (1.12)"
+                "after a flush() without a failure, {missing} spans are not exported, expected at \
+                 most the {dropped} dropped ones (1.12)"
             ));
         }
         Ok(())
@@ -251,18 +279,21 @@ impl SpanExporter for World {
                 _ => state.slow = exports,
             }
         }
-        let (fails, is_slow) = (state.failing > 0, state.slow > 0);
+
+        let fails = state.failing > 0;
+        let is_slow = state.slow > 0;
         state.failing -= usize::from(fails);
         state.slow -= usize::from(is_slow);
         state.slow_exports_during_call += usize::from(is_slow);
         if state.slow_exports_during_call > STARVED {
             state.slow = 0;
             state.violation = Some(format!(
-                "a flush or shutdown still waits after {STARVED} slow exports, expected it to export the spans that \
-                 had ended before it, and to return (1.12)"
+                "a flush or shutdown still waits after {STARVED} slow exports, expected it to \
+                 export the spans that had ended before it, and to return (1.12)"
             ));
         }
         drop(state);
+
         if is_slow && let Some(tracer) = self.tracer.get().and_then(Weak::upgrade) {
             // Meanwhile, the service ends another batch of spans.
             for _ in 0..self.max_batch.min(4) {
@@ -270,6 +301,7 @@ impl SpanExporter for World {
             }
             thread::sleep(ms(1));
         }
+
         let mut state = lock(&self.state);
         if fails {
             state.failures += 1;
@@ -279,7 +311,8 @@ impl SpanExporter for World {
         let are_new = ids.all(|id| state.exported.insert(id));
         if !are_new || spans.len() > self.max_batch || state.shutdowns > 0 {
             state.violation = Some(format!(
-                "export() got {} spans, expected at most {} that are new, before its shutdown() (1.11, 1.12)",
+                "export() got {} spans, expected at most {} that are new, before its shutdown() \
+                 (1.11, 1.12)",
                 spans.len(),
                 self.max_batch
             ));
@@ -300,56 +333,61 @@ impl Clock for World {
     }
 }
 
-/// One span at a time is flushed to a receiver on loopback, whose first six answers may be faults.
-fn jaeger(faults: &Injector) -> Result<(), String> {
-    const FINE: &str = "200 OK";
-    const TEMPORARY: [&str; 3] = [
-        "",
-        "503 Service Unavailable",
-        "429 Too Many Requests\r\nRetry-After: 1",
-    ];
-    let mut statuses = [FINE; 16];
-    for status in &mut statuses[..6] {
-        let possible = [Fault::Disconnection, Fault::Refusal];
-        *status = match faults.at("the receiver answers", &possible) {
-            Some(mut it) if it.fault == Fault::Refusal => {
-                [TEMPORARY[1], TEMPORARY[2], "400 Bad Request"][it.below(3)]
-            }
-            Some(_) => TEMPORARY[0],
-            None => FINE,
-        };
+const ACCEPTED: &str = "200 OK";
+const UNAVAILABLE: &str = "503 Service Unavailable";
+const THROTTLED: &str = "429 Too Many Requests\r\nRetry-After: 1";
+/// The only failure here that is permanent.
+const BAD_REQUEST: &str = "400 Bad Request";
+
+fn choose_status(faults: &Injector) -> &'static str {
+    let possible = [Fault::Disconnection, Fault::Refusal];
+    match faults.at("the receiver answers", &possible) {
+        Some(mut injection) if injection.fault == Fault::Refusal => {
+            [UNAVAILABLE, THROTTLED, BAD_REQUEST][injection.below(3)]
+        }
+        Some(_) => DISCONNECT,
+        None => ACCEPTED,
     }
+}
+
+/// Flushes six spans, one at a time, to a receiver whose first six answers may be faults.
+fn jaeger(faults: &Injector) -> Result<(), String> {
+    let mut statuses = [ACCEPTED; 16];
+    statuses[..6].fill_with(|| choose_status(faults));
     let (endpoint, arrivals) = receiver::receiver(&statuses.map(|status| (status, "{}")));
     let jaeger = Arc::new(JaegerExporter::new(&endpoint).with_timeout(Duration::from_secs(40)));
     let tracer = Tracer::new("shop", Arc::new(AlwaysOnSampler), jaeger);
+
     for number in 0..6 {
         drop(tracer.span(number.to_string()).start());
         tracer.flush();
     }
     let result = tracer.shutdown();
-    let requests = Vec::from_iter(arrivals.try_iter());
+    let requests: Vec<_> = arrivals.try_iter().collect();
     // This ends the receiver's thread.
     for _ in requests.len()..statuses.len() {
         let _ = TcpStream::connect(endpoint.trim_start_matches("http://"));
     }
+
+    let answers = &statuses[..requests.len()];
     let mut stored = Vec::new();
-    for (request, _) in requests.iter().zip(statuses).filter(|it| it.1 == FINE) {
+    for (request, &status) in requests.iter().zip(answers) {
         let spans = request.body["resourceSpans"][0]["scopeSpans"][0]["spans"].as_array();
-        stored.extend(
-            spans
-                .into_iter()
-                .flatten()
-                .map(|span| span["name"].to_string()),
-        );
+        if status == ACCEPTED
+            && let Some(spans) = spans
+        {
+            stored.extend(spans.iter().map(|span| span["name"].to_string()));
+        }
     }
-    let (answers, dropped) = (&statuses[..requests.len()], tracer.dropped() as usize);
-    let is_temporary = |status| status == FINE || TEMPORARY.contains(&status);
-    let must_have_all = answers.last() == Some(&FINE) && answers.iter().copied().all(is_temporary);
-    let different = BTreeSet::from_iter(&stored).len();
-    if different != stored.len() || different + dropped != 6 || (must_have_all && dropped > 0) {
+
+    let dropped = tracer.dropped() as usize;
+    let must_have_all = answers.last() == Some(&ACCEPTED) && !answers.contains(&BAD_REQUEST);
+    let distinct = stored.iter().collect::<BTreeSet<_>>().len();
+    if distinct != stored.len() || distinct + dropped != 6 || (must_have_all && dropped > 0) {
         return Err(format!(
-            "after the answers {answers:?}, shutdown() is {result:?}, the receiver has confirmed {stored:?}, and {dropped} are dropped; \
-             expected each of 6 spans to be confirmed once or counted, and no loss by a temporary failure (1.13, 1.14)"
+            "after the answers {answers:?}, shutdown() is {result:?}, the receiver has confirmed \
+             {stored:?}, and {dropped} are dropped; expected each of 6 spans to be confirmed once \
+             or counted, and no loss by a temporary failure (1.13, 1.14)"
         ));
     }
     Ok(())

@@ -1,8 +1,9 @@
-//! What the reference does with a batch that was not taken. The handout also accepts a solution that
-//! keeps a batch which is refused for good, so that no hidden test can ask for this.
+//! The reference follows OTLP's rules for retrying a refused batch. No hidden test demands this,
+//! because the handout also allows retrying every batch.
 
 use std::sync::Arc;
 use std::sync::mpsc::Receiver;
+use std::time::Duration;
 
 use tracing_context::{
     AlwaysOnSampler, JaegerExporter, Refusal, SpanBuilder, SpanExporter, Tracer,
@@ -12,9 +13,9 @@ use tracing_context::{
 #[expect(dead_code, reason = "the hidden tests use more of it")]
 mod receiver;
 
-const FINE: (&str, &str) = ("200 OK", "{}");
+use receiver::OK;
 
-/// A tracer with batches of two, and what arrives at its receiver, which gives these answers.
+/// Starts a receiver with these answers. Returns a tracer that exports to it, and its requests.
 fn tracer(answers: &[(&'static str, &'static str)]) -> (Tracer, Receiver<receiver::Request>) {
     let (endpoint, arrivals) = receiver::receiver(answers);
     let jaeger = Arc::new(JaegerExporter::new(endpoint));
@@ -46,7 +47,7 @@ fn a_status_that_is_final_costs_its_own_batch() {
         "500 Internal Server Error",
         "302 Found",
     ] {
-        let (tracer, arrivals) = tracer(&[(status, ""), FINE, FINE]);
+        let (tracer, arrivals) = tracer(&[(status, ""), OK, OK]);
         end_all(&tracer, &["a", "b", "c", "d", "e"]);
         tracer.flush();
         let sent: Vec<String> = arrivals.try_iter().map(names).collect();
@@ -59,7 +60,7 @@ fn a_status_that_is_final_costs_its_own_batch() {
 fn a_shutdown_goes_on_behind_a_final_refusal_and_reports_it() {
     // The first answer keeps the tracer's thread away until the shutdown.
     let busy = ("503 Service Unavailable\r\nRetry-After: 3600", "");
-    let (tracer, arrivals) = tracer(&[busy, ("400 Bad Request", ""), FINE]);
+    let (tracer, arrivals) = tracer(&[busy, ("400 Bad Request", ""), OK]);
     end_all(&tracer, &["a", "b", "c"]);
     tracer.flush();
     let error = tracer.shutdown().expect_err("two spans were refused");
@@ -71,19 +72,20 @@ fn a_shutdown_goes_on_behind_a_final_refusal_and_reports_it() {
 
 #[test]
 fn what_failed_is_tried_again_without_a_flush() {
-    let (tracer, arrivals) = tracer(&[("503 Service Unavailable", ""), FINE]);
+    let (tracer, arrivals) = tracer(&[("503 Service Unavailable", ""), OK]);
     end_all(&tracer, &["a"]);
     tracer.flush();
-    let mut sent = arrivals.iter().map(names);
+    let mut sent =
+        std::iter::from_fn(|| arrivals.recv_timeout(Duration::from_secs(60)).ok()).map(names);
     assert_eq!(sent.next().as_deref(), Some("a"));
-    // This one comes by itself, after a pause.
+    // The tracer's thread retries after a pause.
     assert_eq!(sent.next().as_deref(), Some("a"));
 }
 
 #[test]
 fn a_flush_leaves_a_receiver_alone_that_asks_for_it() {
     let busy = ("429 Too Many Requests\r\nRetry-After: 3600", "");
-    let (tracer, arrivals) = tracer(&[busy, FINE]);
+    let (tracer, arrivals) = tracer(&[busy, OK]);
     end_all(&tracer, &["a"]);
     tracer.flush();
     tracer.flush();
@@ -97,7 +99,7 @@ fn a_flush_leaves_a_receiver_alone_that_asks_for_it() {
 fn a_body_that_no_receiver_has_to_take_is_given_up_at_once() {
     let text = "x".repeat(20 << 20);
     let span = SpanBuilder::new("long").with_attribute("text", text);
-    // Nobody answers here: a request would fail for now, not for good.
+    // This listener never answers, so sending the request would give a temporary failure.
     let (_silent, endpoint) = receiver::listen();
     let jaeger = JaegerExporter::new(endpoint);
     let outcome = jaeger.offer(vec![span.start().end()]);

@@ -1,5 +1,5 @@
-//! A `tracestate` that repeats a key costs nobody else's member. The handout also accepts a solution
-//! that discards the list, so that no hidden test can ask for this.
+//! If a `tracestate` repeats a key, the reference keeps its first value and all other members. No
+//! hidden test demands this, because the handout also allows discarding the list.
 
 use tracing_context::{Carrier, Propagator, TraceState, W3CTraceContextPropagator};
 

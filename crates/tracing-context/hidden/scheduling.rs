@@ -1,0 +1,46 @@
+//! Helpers that make a call at an awkward moment: beside another thread, or during a panic.
+
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread::{self, Scope, ScopedJoinHandle};
+
+/// How often a test begins a call while an export is stuck. The call's thread misses its chance
+/// only if it is preempted within the first microseconds of the call, and it would have to do so in
+/// every round.
+pub(super) const ROUNDS: usize = 8;
+
+/// Starts and joins this many threads, so that other threads get time to run.
+pub(super) fn let_other_threads_run(times: usize) {
+    for _ in 0..times {
+        let _ = thread::spawn(|| {}).join();
+    }
+}
+
+/// Runs `call` on a thread of its own, and gives it time to return or to block.
+pub(super) fn begin_call<'scope, T: Send + 'scope>(
+    scope: &'scope Scope<'scope, '_>,
+    call: impl FnOnce() -> T + Send + 'scope,
+) -> ScopedJoinHandle<'scope, T> {
+    let has_begun = Arc::new(AtomicBool::new(false));
+    let begins = Arc::clone(&has_begun);
+    let thread = scope.spawn(move || {
+        begins.store(true, Ordering::SeqCst);
+        call()
+    });
+    // With a channel, this thread would wake up and preempt the other one just before its call.
+    while !has_begun.load(Ordering::SeqCst) {
+        thread::yield_now();
+    }
+    let_other_threads_run(16);
+    thread
+}
+
+/// Drops `value` while the thread is unwinding from a panic.
+pub(super) fn drop_in_a_panic<T>(value: T) {
+    let _ = catch_unwind(AssertUnwindSafe(|| {
+        let _value = value;
+        // Unlike `panic!`, this is not reported as a failure of the test.
+        resume_unwind(Box::new("a bug in the service"))
+    }));
+}
