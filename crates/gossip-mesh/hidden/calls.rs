@@ -6,7 +6,7 @@ use testbed::strategy::{
     BoxedStrategy, Just, Strategy, any, bool::weighted, prop_oneof, select, vec,
 };
 
-use super::observed::Word;
+use super::observed::Liveness;
 
 /// The calls of one history. A failure lists the inputs that they led to instead.
 #[derive(Clone)]
@@ -18,7 +18,7 @@ impl fmt::Debug for Calls {
     }
 }
 
-/// Members are counted from 0, which is m2.
+/// Something that happens to m1. The other members are counted from 0, which is m2.
 #[derive(Debug, Clone)]
 pub(super) enum Call {
     /// m1 hears claims from a member, by `Gossip` or in a list.
@@ -57,6 +57,7 @@ pub(super) enum Call {
     Leave,
 }
 
+/// The kind of `Ack` that arrives for an open probe. Only the first two kinds end it.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Answer {
     Itself,
@@ -70,14 +71,15 @@ pub(super) enum Answer {
 /// A claim in relation to what m1 has recorded.
 #[derive(Debug, Clone)]
 pub(super) struct Rumour {
-    /// `None` is m1 itself.
+    /// The member that the claim is about, or `None` for m1 itself.
     pub(super) about: Option<u16>,
-    pub(super) state: Word,
+    pub(super) state: Liveness,
     pub(super) age: Age,
     pub(super) port: Port,
     pub(super) metadata: Metadata,
 }
 
+/// A rumour's incarnation, relative to the one in m1's list.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Age {
     Older,
@@ -86,6 +88,7 @@ pub(super) enum Age {
     MuchLater,
 }
 
+/// The address that a rumour states.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Port {
     NotStated,
@@ -93,6 +96,7 @@ pub(super) enum Port {
     Moved,
 }
 
+/// The metadata that a rumour states.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Metadata {
     NotStated,
@@ -128,10 +132,10 @@ pub(super) fn rumour(topic: Topic) -> BoxedStrategy<Rumour> {
     };
     let about = (weighted(about_m1), member()).prop_map(|(is_m1, n)| (!is_m1).then_some(n));
     let state = prop_oneof![
-        3 => Just(Word::Alive),
-        2 => Just(Word::Suspect),
-        2 => Just(Word::Dead),
-        1 => Just(Word::Left),
+        3 => Just(Liveness::Alive),
+        2 => Just(Liveness::Suspect),
+        2 => Just(Liveness::Dead),
+        1 => Just(Liveness::Left),
     ];
     let age = prop_oneof![
         1 => Just(Age::Older),
@@ -161,21 +165,115 @@ pub(super) fn rumour(topic: Topic) -> BoxedStrategy<Rumour> {
     })
 }
 
-/// How often each call is drawn, in the order of `Call`.
-pub(super) fn weights(topic: Topic) -> [u32; 12] {
-    match topic {
-        Topic::Joining => [12, 8, 1, 1, 1, 1, 1, 3, 1, 1, 1, 1],
-        Topic::Probes => [2, 3, 8, 5, 8, 3, 1, 3, 1, 1, 1, 1],
-        Topic::IndirectProbes => [2, 3, 8, 5, 8, 5, 4, 1, 1, 1, 1, 1],
-        Topic::Suspicion => [8, 1, 4, 2, 10, 1, 1, 1, 1, 1, 1, 1],
-        Topic::Precedence => [12, 1, 1, 1, 3, 1, 1, 1, 1, 1, 1, 1],
-        Topic::Refutation => [12, 1, 1, 1, 1, 1, 1, 1, 1, 4, 1, 1],
-        Topic::News => [8, 4, 2, 1, 4, 1, 1, 4, 1, 2, 1, 1],
-        Topic::Leaving => [6, 4, 2, 1, 2, 3, 1, 2, 1, 5, 1, 2],
-        Topic::AntiEntropy => [8, 3, 1, 1, 2, 1, 1, 1, 3, 1, 1, 1],
+/// How often each kind of `Call` is drawn, relative to the others.
+struct Weights {
+    hear: u32,
+    ticks: u32,
+    silent: u32,
+    answer: u32,
+    timer: u32,
+    help: u32,
+    helped: u32,
+    ping: u32,
+    sync_request: u32,
+    metadata: u32,
+    bootstrap: u32,
+    leave: u32,
+}
+
+impl Weights {
+    const EVEN: Self = Self {
+        hear: 1,
+        ticks: 1,
+        silent: 1,
+        answer: 1,
+        timer: 1,
+        help: 1,
+        helped: 1,
+        ping: 1,
+        sync_request: 1,
+        metadata: 1,
+        bootstrap: 1,
+        leave: 1,
+    };
+
+    fn of(topic: Topic) -> Self {
+        match topic {
+            Topic::Joining => Self {
+                hear: 12,
+                ticks: 8,
+                ping: 3,
+                ..Self::EVEN
+            },
+            Topic::Probes => Self {
+                hear: 2,
+                ticks: 3,
+                silent: 8,
+                answer: 5,
+                timer: 8,
+                help: 3,
+                ping: 3,
+                ..Self::EVEN
+            },
+            Topic::IndirectProbes => Self {
+                hear: 2,
+                ticks: 3,
+                silent: 8,
+                answer: 5,
+                timer: 8,
+                help: 5,
+                helped: 4,
+                ..Self::EVEN
+            },
+            Topic::Suspicion => Self {
+                hear: 8,
+                silent: 4,
+                answer: 2,
+                timer: 10,
+                ..Self::EVEN
+            },
+            Topic::Precedence => Self {
+                hear: 12,
+                timer: 3,
+                ..Self::EVEN
+            },
+            Topic::Refutation => Self {
+                hear: 12,
+                metadata: 4,
+                ..Self::EVEN
+            },
+            Topic::News => Self {
+                hear: 8,
+                ticks: 4,
+                silent: 2,
+                timer: 4,
+                ping: 4,
+                metadata: 2,
+                ..Self::EVEN
+            },
+            Topic::Leaving => Self {
+                hear: 6,
+                ticks: 4,
+                silent: 2,
+                timer: 2,
+                help: 3,
+                ping: 2,
+                metadata: 5,
+                leave: 2,
+                ..Self::EVEN
+            },
+            Topic::AntiEntropy => Self {
+                hear: 8,
+                ticks: 3,
+                timer: 2,
+                sync_request: 3,
+                ..Self::EVEN
+            },
+        }
     }
 }
 
+/// Draws one run. It is wrapped in a list of one item, so that a report prints it as one line.
 pub(super) fn calls(topic: Topic) -> BoxedStrategy<Vec<Calls>> {
     let answer = select(vec![
         Answer::Itself,
@@ -183,55 +281,60 @@ pub(super) fn calls(topic: Topic) -> BoxedStrategy<Vec<Calls>> {
         Answer::Late,
         Answer::Other,
     ]);
-    let lists = if topic == Topic::AntiEntropy {
-        0.8
-    } else {
-        0.2
-    };
-    let hear = (member(), vec(rumour(topic), 1..4), weighted(lists)).prop_map(
-        |(from, claims, in_a_list)| Call::Hear {
-            from,
-            claims,
-            in_a_list,
-        },
-    );
+    let answer = (member(), answer).prop_map(|(member, answer)| Call::Answer(member, answer));
     let ticks = match topic {
         Topic::AntiEntropy => vec![1, 14, 15],
         Topic::IndirectProbes => vec![1],
         _ => vec![1, 2, 3],
     };
-    let help = (
-        member(),
-        member(),
-        select(vec![1, 2, 0, u64::MAX]),
-        any::<bool>(),
-    )
-        .prop_map(|(asker, target, seq, is_answered)| Call::Help {
-            asker,
-            target,
-            seq,
-            is_answered,
-        });
     let helped = (0..3_usize, weighted(0.7))
         .prop_map(|(request, by_target)| Call::Helped { request, by_target });
     let ping =
         (member(), weighted(0.3)).prop_map(|(from, has_moved)| Call::Ping { from, has_moved });
     let metadata = (select(vec!["role", "zone", ""]), select(vec!["a", "b", ""]))
         .prop_map(|(key, value)| Call::Metadata(key, value));
-    let weights = weights(topic);
+
+    let weights = Weights::of(topic);
     let call = prop_oneof![
-        weights[0] => hear,
-        weights[1] => select(ticks).prop_map(Call::Ticks),
-        weights[2] => member().prop_map(Call::Silent),
-        weights[3] => (member(), answer).prop_map(|(member, answer)| Call::Answer(member, answer)),
-        weights[4] => any::<u8>().prop_map(|timer| Call::Timer(timer.into())),
-        weights[5] => help,
-        weights[6] => helped,
-        weights[7] => ping,
-        weights[8] => member().prop_map(Call::SyncRequest),
-        weights[9] => metadata,
-        weights[10] => Just(Call::Bootstrap),
-        weights[11] => Just(Call::Leave),
+        weights.hear => hear(topic),
+        weights.ticks => select(ticks).prop_map(Call::Ticks),
+        weights.silent => member().prop_map(Call::Silent),
+        weights.answer => answer,
+        weights.timer => any::<u8>().prop_map(|timer| Call::Timer(timer.into())),
+        weights.help => help(),
+        weights.helped => helped,
+        weights.ping => ping,
+        weights.sync_request => member().prop_map(Call::SyncRequest),
+        weights.metadata => metadata,
+        weights.bootstrap => Just(Call::Bootstrap),
+        weights.leave => Just(Call::Leave),
     ];
     vec(call, 1..20).prop_map(|calls| vec![Calls(calls)])
+}
+
+fn hear(topic: Topic) -> BoxedStrategy<Call> {
+    let share_of_lists = if topic == Topic::AntiEntropy {
+        0.8
+    } else {
+        0.2
+    };
+    (member(), vec(rumour(topic), 1..4), weighted(share_of_lists)).prop_map(
+        |(from, claims, in_a_list)| Call::Hear {
+            from,
+            claims,
+            in_a_list,
+        },
+    )
+}
+
+fn help() -> BoxedStrategy<Call> {
+    let seq = select(vec![1, 2, 0, u64::MAX]);
+    (member(), member(), seq, any::<bool>()).prop_map(|(asker, target, seq, is_answered)| {
+        Call::Help {
+            asker,
+            target,
+            seq,
+            is_answered,
+        }
+    })
 }

@@ -2,73 +2,76 @@
 
 use std::collections::{BTreeSet, HashSet};
 
+use testbed::{check, check_eq};
+
 use super::calls::Topic;
 use super::members::agree;
-use super::{
-    LARGE, address, check_eq, claim, fail_probe, gossips, hears, id, introduce, member, member_of,
-    pings, sends, show, tick_answered, tick_until_ping_of, ticks_answered, times_told, told,
+use super::one_member::{
+    LARGE, claim, fail_probe, hear, hear_gossip, introduce, member, member_of, tick_answered,
+    tick_until_ping_of, ticks_answered,
 };
+use super::sent_actions::{
+    contacts, gossips, pings, receivers_of, sent_updates, times_sent, updates,
+};
+use super::simulation::names::{address, id, show};
+use crate::MemberState::{Alive, Dead, Left, Suspect};
 use crate::{
     GossipAction, GossipConfig, GossipMessage, GossipProtocol, MemberId, MemberSelector,
-    MemberState, MemberUpdate,
+    MemberUpdate,
 };
-use MemberState::{Alive, Dead, Left, Suspect};
 
-/// The different receivers of anything, in ascending order.
-fn contacts(actions: &[GossipAction]) -> Vec<u16> {
-    let mut contacts: Vec<u16> = sends(actions).into_iter().map(|(to, _)| to).collect();
-    contacts.sort();
-    contacts.dedup();
-    contacts
-}
-
-/// Whether the update is this news. A `Dead` may be sent as `Suspect`.
-fn is_news(update: &MemberUpdate, news: &MemberUpdate) -> bool {
-    let has_state = update.state == news.state || (news.state, update.state) == (Dead, Suspect);
-    update.id.0 == news.id.0 && update.incarnation == news.incarnation && has_state
+fn member_with_fanout(size: u16, fanout: usize) -> GossipProtocol {
+    let config = GossipConfig {
+        fanout,
+        ..GossipConfig::default()
+    };
+    member_of(size, config)
 }
 
 #[test]
 fn what_is_heard_is_passed_on() {
+    every_kind_of_claim_is_passed_on();
+    no_update_of_a_burst_is_dropped();
+    own_findings_and_newcomers_are_passed_on();
+}
+
+fn every_kind_of_claim_is_passed_on() {
     for state in [Suspect, Dead, Left, Alive] {
         let mut node = member(12);
-        let mut actions = hears(&mut node, 3, state, 1);
-        actions.extend(hears(&mut node, 4, state, 1));
+        let mut actions = hear(&mut node, 3, state, 1);
+        actions.extend(hear(&mut node, 4, state, 1));
         actions.extend(ticks_answered(&mut node, 8));
+
         for n in [3, 4] {
             let expected = claim(n, state, 1);
             let news = show(&expected);
-            let mut heard: Vec<u16> = gossips(&actions)
-                .into_iter()
-                .filter(|(_, updates)| updates.iter().any(|update| is_news(update, &expected)))
-                .map(|(to, _)| to)
-                .collect();
-            heard.sort();
-            heard.dedup();
+            let receivers = receivers_of(&actions, &expected);
             check_eq(
                 &format!(
-                    "Whether m1 sends `{news}` to at least 3 other members in 8 ticks (it sends it \
-                     to {heard:?})"
+                    "Whether m1 sends `{news}` to at least 3 other members in 8 ticks (it sends \
+                     it to {receivers:?})"
                 ),
-                heard.len() >= 3,
+                receivers.len() >= 3,
                 true,
-                "A member that hears a claim which changes its list must pass that claim on to several other members. (1.9)",
+                "A member that hears a claim which changes its list must pass that claim on to \
+                 several other members. (1.9)",
             );
         }
     }
+}
 
-    let mut node = member_of(
-        LARGE,
-        GossipConfig {
-            max_piggyback: 50,
-            ..GossipConfig::default()
-        },
-    );
+fn no_update_of_a_burst_is_dropped() {
+    let config = GossipConfig {
+        max_piggyback: 50,
+        ..GossipConfig::default()
+    };
+    let mut node = member_of(LARGE, config);
     let updates = (3..=LARGE).map(|n| claim(n, Alive, 1)).collect();
-    let mut actions = node.handle_message(address(2), GossipMessage::Gossip { updates });
+    let mut actions = hear_gossip(&mut node, updates);
+
     let mut unsent: BTreeSet<_> = (3..=LARGE).map(|n| format!("m{n} Alive@1")).collect();
     for _ in 0..1_000 {
-        for news in told(&actions) {
+        for news in sent_updates(&actions) {
             unsent.remove(&news);
         }
         if unsent.is_empty() {
@@ -77,12 +80,16 @@ fn what_is_heard_is_passed_on() {
         actions = tick_answered(&mut node);
     }
     check_eq(
-        "The first update that m1 has still not sent 1,000 ticks after it heard more than 1,000 updates at once",
+        "The first update that m1 has still not sent 1,000 ticks after it heard more than 1,000 \
+         updates at once",
         unsent.first(),
         None,
-        "A member must pass on every piece of news, however many updates are waiting to be sent. (1.9)",
+        "A member must pass on every piece of news, however many updates are waiting to be sent. \
+         (1.9)",
     );
+}
 
+fn own_findings_and_newcomers_are_passed_on() {
     let mut node = member(6);
     for (n, state, incarnation) in [(3, Suspect, 0), (3, Dead, 0), (3, Alive, 1), (9, Alive, 0)] {
         let expected = claim(n, state, incarnation);
@@ -90,73 +97,71 @@ fn what_is_heard_is_passed_on() {
         let mut actions = match state {
             Suspect => fail_probe(&mut node, n),
             Dead => node.handle_timer(&format!("suspicion_m{n}")),
-            _ => hears(&mut node, n, state, incarnation),
+            _ => hear(&mut node, n, state, incarnation),
         };
         actions.extend(ticks_answered(&mut node, 25));
-        let is_sent = gossips(&actions).iter().any(|(to, updates)| {
-            *to != 3 && updates.iter().any(|update| is_news(update, &expected))
-        });
+        let is_sent = receivers_of(&actions, &expected).iter().any(|&to| to != 3);
         check_eq(
             &format!(
-                "Whether m1 sends `{news}` to other members, in a run where m3 fails a probe, dies and returns, \
-                 and then m9 joins"
+                "Whether m1 sends `{news}` to other members, in a run where m3 fails a probe, \
+                 dies and returns, and then m9 joins"
             ),
             is_sent,
             true,
-            "A member must pass on every claim that changes its list, whether it heard the claim by gossip or \
-             found it out itself. (1.9)",
+            "A member must pass on every claim that changes its list, whether it heard the claim \
+             by gossip or found it out itself. (1.9)",
         );
     }
 }
 
 #[test]
 fn a_tick_contacts_a_few_random_members() {
+    requests_for_lists_count_towards_the_fanout();
+    the_ping_counts_towards_the_fanout();
+    the_gossip_targets_vary();
+}
+
+fn requests_for_lists_count_towards_the_fanout() {
     for fanout in [1, 2] {
-        let config = GossipConfig {
-            fanout,
-            ..GossipConfig::default()
-        };
-        let mut node = member_of(9, config);
-        hears(&mut node, 90, Alive, 0);
-        let most = (1..=60).map(|tick| {
-            hears(&mut node, 90, Dead, tick);
+        let mut node = member_with_fanout(9, fanout);
+        hear(&mut node, 90, Alive, 0);
+        let counts = (1..=60).map(|tick| {
+            hear(&mut node, 90, Dead, tick);
             let mut contacts = contacts(&tick_answered(&mut node));
             // With a fanout of 1, the request to a Dead member may exceed it.
             contacts.retain(|&to| fanout > 1 || to != 90);
             contacts.len()
         });
-        let most = most.max().unwrap_or_default();
-        testbed::check(
-            (1..=fanout).contains(&most),
+        let max_contacts = counts.max().unwrap_or_default();
+        check(
+            (1..=fanout).contains(&max_contacts),
             &format!(
                 "The greatest number of members that one of 60 ticks contacts, with news, a Dead \
                  member and fanout {fanout}"
             ),
-            &most,
-            "at least 1 and at most fanout, including the members that get a Ping or a SyncRequest (1.9, 1.11)",
+            &max_contacts,
+            "at least 1 and at most fanout, including the members that get a Ping or a \
+             SyncRequest (1.9, 1.11)",
         );
     }
-    let with_fanout = |fanout| {
-        member_of(
-            61,
-            GossipConfig {
-                fanout,
-                ..GossipConfig::default()
-            },
-        )
-    };
-    let mut node = with_fanout(1);
-    hears(&mut node, 2, Alive, 1);
+}
+
+fn the_ping_counts_towards_the_fanout() {
+    let mut node = member_with_fanout(61, 1);
+    hear(&mut node, 2, Alive, 1);
     check_eq(
         "The number of members that a tick with news contacts, with fanout 1",
         contacts(&tick_answered(&mut node)).len(),
         1,
         "A tick may contact at most `fanout` members, including the one that it pings. (1.9)",
     );
-    let mut node = with_fanout(2);
+}
+
+fn the_gossip_targets_vary() {
+    let mut node = member_with_fanout(61, 2);
     let mut receivers = HashSet::new();
     for tick in 1..=60 {
-        hears(&mut node, 2, Alive, tick);
+        hear(&mut node, 2, Alive, tick);
         let actions = tick_answered(&mut node);
         let pinged = pings(&actions);
         let others = gossips(&actions).into_iter().map(|(to, _)| to);
@@ -170,13 +175,14 @@ fn a_tick_contacts_a_few_random_members() {
         ),
         receivers.len() >= 15,
         true,
-        "Each tick sends news to the pinged member and to other live members. Those other members must be chosen at random. (1.9)",
+        "Each tick sends news to the pinged member and to other live members. Those other members \
+         must be chosen at random. (1.9)",
     );
 }
 
 /// m1 hears that m3 is `Alive` at this incarnation, and ticks.
-fn hears_and_ticks(node: &mut GossipProtocol, incarnation: u64, ticks: usize) -> Vec<GossipAction> {
-    let mut actions = hears(node, 3, Alive, incarnation);
+fn hear_and_tick(node: &mut GossipProtocol, incarnation: u64, ticks: usize) -> Vec<GossipAction> {
+    let mut actions = hear(node, 3, Alive, incarnation);
     actions.extend(ticks_answered(node, ticks));
     actions
 }
@@ -185,17 +191,17 @@ fn hears_and_ticks(node: &mut GossipProtocol, incarnation: u64, ticks: usize) ->
 fn an_update_is_told_more_often_in_a_larger_cluster_and_then_no_more() {
     let [small, large] = [4, 100].map(|size| {
         let mut node = member(size);
-        let actions = hears_and_ticks(&mut node, 1, 60);
-        let times = times_told(&actions, "m3 Alive@1");
+        let actions = hear_and_tick(&mut node, 1, 60);
+        let times = times_sent(&actions, "m3 Alive@1");
         check_eq(
             &format!(
                 "The updates that m1 still sends in a cluster of {size}, 60 ticks after the last \
                  news"
             ),
-            told(&ticks_answered(&mut node, 10)),
+            sent_updates(&ticks_answered(&mut node, 10)),
             vec![],
-            "A member must stop sending an update once it has sent that update often enough: about 20 times in a \
-             cluster of 100, and less often in a smaller one. (1.9)",
+            "A member must stop sending an update once it has sent that update often enough: \
+             about 20 times in a cluster of 100, and less often in a smaller one. (1.9)",
         );
         times
     });
@@ -206,10 +212,10 @@ fn an_update_is_told_more_often_in_a_larger_cluster_and_then_no_more() {
         ),
         0 < small && small < large,
         true,
-        "The larger the cluster is, the more often a member must send each update. Otherwise some members of a \
-         large cluster would miss it. (1.9)",
+        "The larger the cluster is, the more often a member must send each update. Otherwise some \
+         members of a large cluster would miss it. (1.9)",
     );
-    testbed::check(
+    check(
         large >= 12,
         "How often an update is sent among 100 members",
         &large,
@@ -219,16 +225,18 @@ fn an_update_is_told_more_often_in_a_larger_cluster_and_then_no_more() {
 
 #[test]
 fn a_newer_update_replaces_the_older_one() {
-    let whole = times_told(&hears_and_ticks(&mut member(30), 1, 40), "m3 Alive@1");
+    let usual_copies = times_sent(&hear_and_tick(&mut member(30), 1, 40), "m3 Alive@1");
     let mut node = member(30);
-    let before = times_told(&hears_and_ticks(&mut node, 1, 3), "m3 Alive@1");
-    let actions = hears_and_ticks(&mut node, 2, 40);
+    let before = times_sent(&hear_and_tick(&mut node, 1, 3), "m3 Alive@1");
+    let actions = hear_and_tick(&mut node, 2, 40);
     check_eq(
         "How often m1 sends `m3 Alive@1` after it has heard `m3 Alive@2`",
-        times_told(&actions, "m3 Alive@1"),
+        times_sent(&actions, "m3 Alive@1"),
         0,
-        "A newer update about a member replaces the older one, which must not be sent any more. (1.9)",
+        "A newer update about a member replaces the older one, which must not be sent any more. \
+         (1.9)",
     );
+
     let copies = gossips(&actions).into_iter().map(|(_, updates)| {
         let about_m3 = updates.iter().filter(|update| update.id.0 == "m3");
         about_m3.count()
@@ -237,76 +245,89 @@ fn a_newer_update_replaces_the_older_one() {
         "The greatest number of updates about m3 in one Gossip after m1 has heard `m3 Alive@2`",
         copies.max().unwrap_or_default(),
         1,
-        "A newer update about a member replaces the older one in the queue, so a `Gossip` has only one update \
-         about that member. (1.9)",
+        "A newer update about a member replaces the older one in the queue, so a `Gossip` has \
+         only one update about that member. (1.9)",
     );
-    let new = times_told(&actions, "m3 Alive@2");
-    testbed::check(
-        new > 0 && new + before / 2 >= whole,
+
+    let new = times_sent(&actions, "m3 Alive@2");
+    check(
+        new > 0 && new + before / 2 >= usual_copies,
         &format!(
-            "How often m1 sends `m3 Alive@2`, which replaces an update that it has sent {before} times"
+            "How often m1 sends `m3 Alive@2`, which replaces an update that it has sent {before} \
+             times"
         ),
         &new,
         &format!(
-            "about {whole}, and more than 0, because an update that replaces another is sent as often as any \
-             other update (1.9)"
+            "about {usual_copies}, and more than 0, because an update that replaces another is \
+             sent as often as any other update (1.9)"
         ),
     );
 }
 
-#[test]
-fn updates_sent_least_often_go_first() {
+fn member_with_one_update_per_gossip() -> GossipProtocol {
     let config = GossipConfig {
         fanout: 2,
         max_piggyback: 1,
         ..GossipConfig::default()
     };
-    let mut node = member_of(100, config.clone());
-    let mut actions = hears(&mut node, 3, Alive, 1);
-    actions.extend(ticks_answered(&mut node, 5));
-    let old = times_told(&actions, "m3 Alive@1");
-    let mut actions = hears(&mut node, 4, Alive, 1);
-    // A member need not be told its own Alive.
-    let others = |actions: &[GossipAction], what: &str| {
-        let gossips = gossips(actions).into_iter().filter(|&(to, _)| to != 4);
-        gossips
-            .filter(|(_, updates)| updates.iter().any(|update| show(update) == what))
-            .count()
-    };
-    actions.extend(ticks_answered(&mut node, 1));
-    let found = (
-        others(&actions, "m4 Alive@1"),
-        others(&actions, "m3 Alive@1"),
-    );
-    testbed::check(
-        found.0 > 0 && found.1 <= found.0.saturating_sub(2),
-        &format!(
-            "How often m1 sends the new `m4 Alive@1` and the old `m3 Alive@1` (already sent {old} times) up to \
-             the end of the next tick, with fanout 2 and max_piggyback 1"
-        ),
-        &found,
-        "the new update to be sent at least two more times than the old one, because the updates that have been \
-         sent least often go first (1.9)",
-    );
+    member_of(100, config)
+}
 
-    let mut node = member_of(100, config);
+#[test]
+fn updates_sent_least_often_go_first() {
+    a_new_update_overtakes_an_old_one();
+    two_new_updates_take_turns();
+}
+
+fn a_new_update_overtakes_an_old_one() {
+    let mut node = member_with_one_update_per_gossip();
+    let mut actions = hear(&mut node, 3, Alive, 1);
+    actions.extend(ticks_answered(&mut node, 5));
+    let old = times_sent(&actions, "m3 Alive@1");
+    let mut actions = hear(&mut node, 4, Alive, 1);
+    actions.extend(ticks_answered(&mut node, 1));
+
+    // A member need not be told its own Alive, so the messages to m4 do not count.
+    actions.retain(|action| !matches!(action, GossipAction::Send { to, .. } if to.port() == 4));
+    let [new_copies, old_copies] = ["m4 Alive@1", "m3 Alive@1"].map(|news| {
+        let has_news = |updates: &[MemberUpdate]| updates.iter().any(|it| show(it) == news);
+        gossips(&actions)
+            .iter()
+            .filter(|(_, updates)| has_news(updates))
+            .count()
+    });
+    check(
+        new_copies > 0 && old_copies <= new_copies.saturating_sub(2),
+        &format!(
+            "How often m1 sends the new `m4 Alive@1` and the old `m3 Alive@1` (already sent {old} \
+             times) up to the end of the next tick, with fanout 2 and max_piggyback 1"
+        ),
+        &(new_copies, old_copies),
+        "the new update to be sent at least two more times than the old one, because the updates \
+         that have been sent least often go first (1.9)",
+    );
+}
+
+fn two_new_updates_take_turns() {
+    let mut node = member_with_one_update_per_gossip();
     let updates = vec![claim(3, Alive, 1), claim(4, Alive, 1)];
-    let mut actions = node.handle_message(address(2), GossipMessage::Gossip { updates });
+    let mut actions = hear_gossip(&mut node, updates);
     actions.extend(ticks_answered(&mut node, 6));
-    let times = ["m3 Alive@1", "m4 Alive@1"].map(|news| times_told(&actions, news));
-    testbed::check(
+    let times = ["m3 Alive@1", "m4 Alive@1"].map(|news| times_sent(&actions, news));
+    check(
         times[0].abs_diff(times[1]) <= 5,
         "How often m1 sends each of two updates from one Gossip in 6 ticks, with fanout 2 and \
          max_piggyback 1",
         &times,
-        "numbers that differ by at most 5, because the updates that have been sent least often go first (1.9)",
+        "numbers that differ by at most 5, because the updates that have been sent least often go \
+         first (1.9)",
     );
 }
 
 /// A selector that always proposes the same members.
-struct Fixed(Vec<MemberId>);
+struct FixedSelector(Vec<MemberId>);
 
-impl MemberSelector for Fixed {
+impl MemberSelector for FixedSelector {
     fn select_random(&self, _: &HashSet<MemberId>, count: usize) -> Vec<MemberId> {
         self.0.iter().take(count).cloned().collect()
     }
@@ -314,7 +335,7 @@ impl MemberSelector for Fixed {
 
 #[test]
 fn a_selector_chooses_targets_and_helpers() {
-    let selector = Fixed([6, 1, 99, 3, 7].map(id).to_vec());
+    let selector = FixedSelector([6, 1, 99, 3, 7].map(id).to_vec());
     let config = GossipConfig {
         fanout: 6,
         indirect_probes: 6,
@@ -322,27 +343,30 @@ fn a_selector_chooses_targets_and_helpers() {
     };
     let mut node = GossipProtocol::with_selector(id(1), address(1), config, Box::new(selector));
     introduce(&mut node, 30);
-    hears(&mut node, 3, Dead, 0);
+    hear(&mut node, 3, Dead, 0);
+
     let told = contacts(&node.update_metadata("a".to_string(), "b".to_string()));
     tick_until_ping_of(&mut node, 20, 60);
     let asked = contacts(&node.handle_timer("probe_timeout_m20"));
     for (message, receivers) in [("m1's new metadata", told), ("a PingReq for m20", asked)] {
-        testbed::check(
-            matches!(receivers[..], [6] | [7] | [6, 7]),
+        check(
+            !receivers.is_empty() && receivers.is_subset(&[6, 7].into()),
             &format!(
-                "The members that get {message}, if the selector proposes m6, m1 (itself), m99 (unknown), m3 \
-                 (Dead) and m7"
+                "The members that get {message}, if the selector proposes m6, m1 (itself), m99 \
+                 (unknown), m3 (Dead) and m7"
             ),
             &receivers,
-            "6, 7 or both, because m1 must use the members that the selector proposes, and leave out those that \
-             are not suitable (1.9)",
+            "6, 7 or both, because m1 must use the members that the selector proposes, and leave \
+             out those that are not suitable (1.9)",
         );
     }
+
     check_eq(
         "The number of members that the next tick pings",
         pings(&node.tick()).len(),
         1,
-        "The selector proposes only gossip targets and helpers. Each tick must still ping the member whose turn it is. (1.9)",
+        "The selector proposes only gossip targets and helpers. Each tick must still ping the \
+         member whose turn it is. (1.9)",
     );
 }
 
@@ -350,30 +374,35 @@ fn a_selector_chooses_targets_and_helpers() {
 fn news_agrees_with_the_reference_and_carries_all_metadata() {
     agree("dissemination", Topic::News);
 
-    let (mut node, value) = (member(4), "é".repeat(35_000));
+    // The value is too long for a UDP datagram, or for a 16-bit length.
+    let value = "é".repeat(35_000);
+    let mut node = member(4);
     for key in 0..70 {
         node.update_metadata(key.to_string(), String::new());
     }
     let actions = node.update_metadata("long".to_owned(), value.clone());
-    let updates = gossips(&actions)
-        .into_iter()
-        .flat_map(|(_, updates)| updates);
-    let is_whole = updates
+    let is_whole = updates(&actions)
         .filter_map(|update| update.metadata.as_ref())
         .any(|sent| sent.len() == 71 && sent.get("long") == Some(&value));
     check_eq(
         "Whether m1 announces all 71 entries of its metadata, one of which has 70,000 bytes",
         is_whole,
         true,
-        "An `Alive` update must carry all of the member's metadata, however large it is. (1.9, 1.10)",
+        "An `Alive` update must carry all of the member's metadata, however large it is. (1.9, \
+         1.10)",
     );
 }
 
 #[test]
 fn a_suspect_hears_of_its_suspicion() {
+    an_old_accusation_is_still_sent_to_the_accused();
+    ticks_continue_after_the_accused_is_removed();
+}
+
+fn an_old_accusation_is_still_sent_to_the_accused() {
     for state in [Suspect, Dead] {
         let mut node = member(5);
-        hears(&mut node, 3, state, 0);
+        hear(&mut node, 3, state, 0);
         ticks_answered(&mut node, 60);
         let actions = if matches!(state, Suspect) {
             tick_until_ping_of(&mut node, 3, 10).0
@@ -386,32 +415,35 @@ fn a_suspect_hears_of_its_suspicion() {
         };
         let expected = claim(3, state, 0);
         let news = show(&expected);
-        let to_m3 = gossips(&actions).into_iter().filter(|&(to, _)| to == 3);
-        let mut told = to_m3.flat_map(|(_, updates)| updates);
         check_eq(
             &format!(
-                "Whether m1 sends `{news}` to m3 along with its Ping or Ack, 60 ticks after that claim was news"
+                "Whether m1 sends `{news}` to m3 along with its Ping or Ack, 60 ticks after that \
+                 claim was news"
             ),
-            told.any(|update| is_news(update, &expected)),
+            receivers_of(&actions, &expected).contains(&3),
             true,
-            "A member can refute only a claim that it has heard. So as long as m1 does not list m3 as `Alive`, \
-             m1 must send that claim with every `Ping` and `Ack` to m3. (1.9)",
+            "A member can refute only a claim that it has heard. So as long as m1 does not list \
+             m3 as `Alive`, m1 must send that claim with every `Ping` and `Ack` to m3. (1.9)",
         );
     }
+}
+
+fn ticks_continue_after_the_accused_is_removed() {
     let config = GossipConfig {
         max_piggyback: 1,
         ..GossipConfig::default()
     };
     let mut node = member_of(5, config);
-    hears(&mut node, 3, Dead, 0);
-    let (seq, from) = (3, id(3));
-    node.handle_message(address(3), GossipMessage::Ping { seq, from });
+    hear(&mut node, 3, Dead, 0);
+    let from = id(3);
+    node.handle_message(address(3), GossipMessage::Ping { seq: 3, from });
     node.handle_timer("reap_m3");
     check_eq(
         "The number of members that m1 pings in the tick after it told m3 that it is Dead, and \
          removed it",
         pings(&node.tick()).len(),
         1,
-        "After a dead member has been removed from the list, each tick must still ping one of the live members. (1.4, 1.6)",
+        "After a dead member has been removed from the list, each tick must still ping one of the \
+         live members. (1.4, 1.6)",
     );
 }

@@ -2,9 +2,8 @@
 
 use std::cell::Cell;
 
-use testbed::{Check, Cluster, World, ms};
+use testbed::{Check, Cluster, Traffic, World, check, check_eq, ms};
 
-use super::check_eq;
 use super::simulation::node::{Node, ROUND, Start, cluster};
 use super::simulation::scenarios::{self, Scenario, lossy};
 use crate::GossipConfig;
@@ -49,41 +48,45 @@ fn every_crash_is_noticed() {
     }
 }
 
+/// The messages per member and round in the last `rounds`, given the traffic `before` them.
+fn load_since(world: &World<Node>, before: Traffic, rounds: usize) -> f64 {
+    let sent = (world.total_traffic() - before).sent;
+    sent as f64 / (rounds * world.nodes().count()) as f64
+}
+
 #[test]
 fn the_load_of_a_member_does_not_depend_on_the_size() {
     for size in [8, 64] {
         let cluster = cluster(size, Start::Acquainted, GossipConfig::default());
-        let (quiet, busy) = (Cell::new(0.0), Cell::new(0.0));
+        let quiet = Cell::new(0.0);
+        let busy = Cell::new(0.0);
         explore(&cluster, "the_load_of_a_member", 1, &|world| {
             world.run_for(ms(2 * ROUND))?;
             let before = world.total_traffic();
             world.run_for(ms(5 * ROUND))?;
-            quiet.set((world.total_traffic() - before).sent as f64 / (5 * size) as f64);
+            quiet.set(load_since(world, before, 5));
+
             let before = world.total_traffic();
-            world.call(1, |node, fx| {
-                let actions = node
-                    .gossip
-                    .update_metadata("a".to_string(), "b".to_string());
-                node.perform(actions, fx);
-            })?;
+            world.call(1, |node, fx| node.update_metadata("a", "b", fx))?;
             world.run_for(ms(3 * ROUND))?;
-            busy.set((world.total_traffic() - before).sent as f64 / (3 * size) as f64);
+            busy.set(load_since(world, before, 3));
             Ok(())
         });
-        for (when, load, most) in [
+
+        for (when, load, max_load) in [
             ("without news", quiet.get(), 6.0),
             ("with news", busy.get(), 18.0),
         ] {
             let action = format!(
-                "Whether a member in a cluster of {size} sends 0.5 to {most} messages per round \
-                 {when} (it sends {load:.2})"
+                "Whether a member in a cluster of {size} sends 0.5 to {max_load} messages per \
+                 round {when} (it sends {load:.2})"
             );
             check_eq(
-                &testbed::no_progress_if(load < most, action),
-                load > 0.5 && load < most,
+                &testbed::no_progress_if(load < max_load, action),
+                load > 0.5 && load < max_load,
                 true,
-                "In each round, a member sends about one `Ping`, one `Ack` and a few `Gossip` messages, however \
-                 large the cluster is. (1.4, 1.9)",
+                "In each round, a member sends about one `Ping`, one `Ack` and a few `Gossip` \
+                 messages, however large the cluster is. (1.4, 1.9)",
             );
         }
     }
@@ -105,13 +108,15 @@ fn a_longer_suspicion_means_fewer_false_deaths() {
         counts.set((sum(|node| node.suspicions), sum(|node| node.deaths)));
         Ok(())
     });
+
     let (suspicions, deaths): (usize, usize) = counts.get();
-    testbed::check(
+    check(
         deaths * 3 < suspicions,
-        "The changes to Suspect and to Dead that 12 running members report in 35 rounds with 25% loss",
+        "The changes to Suspect and to Dead that 12 running members report in 35 rounds with 25% \
+         loss",
         &(suspicions, deaths),
-        "some suspicions, and less than a third as many deaths, because lost messages make probes fail but a \
-         running suspect refutes the suspicion in time (1.5, 1.8)",
+        "some suspicions, and less than a third as many deaths, because lost messages make probes \
+         fail but a running suspect refutes the suspicion in time (1.5, 1.8)",
     );
 }
 

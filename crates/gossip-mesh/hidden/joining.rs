@@ -1,14 +1,17 @@
 //! Criterion "members and joining".
 
-use testbed::{MANY, check_items};
+use testbed::{MANY, check_eq, check_items};
 
 use super::calls::Topic;
 use super::members::agree;
-use super::{
-    address, alone, check_eq, gossips, hears, id, member, pings, sends, sync_requests,
-    tick_answered,
-};
-use crate::{GossipConfig, GossipMessage, GossipProtocol, MemberState};
+use super::one_member::{alone, hear, member, tick_answered};
+use super::sent_actions::{gossips, pings, sends, sync_requests};
+use super::simulation::names::{address, id};
+use crate::MemberState::{Alive, Dead};
+use crate::{GossipConfig, GossipMessage, GossipProtocol};
+
+const RETRY_RULE: &str = "As long as a member knows no other live member, every tick must ask a \
+    seed again, because requests may be lost. (1.3)";
 
 #[test]
 fn a_member_that_is_alone_goes_on_ticking() {
@@ -16,28 +19,37 @@ fn a_member_that_is_alone_goes_on_ticking() {
     for _ in 0..40 {
         node.tick();
     }
-    hears(&mut node, 2, MemberState::Alive, 0);
+    hear(&mut node, 2, Alive, 0);
     check_eq(
         "The number of Pings in the tick after m1 was alone for 40 ticks and then heard of m2",
         pings(&tick_answered(&mut node)).len(),
         1,
-        "`tick` must return even if there is no member to ping, and must ping a member as soon as it knows one. (1.3, 1.4)",
+        "`tick` must return even if there is no member to ping, and must ping a member as soon as \
+         it knows one. (1.3, 1.4)",
     );
-    hears(&mut node, 2, MemberState::Dead, 0);
+
+    hear(&mut node, 2, Dead, 0);
     for _ in 0..40 {
         node.tick();
     }
-    hears(&mut node, 2, MemberState::Alive, 1);
+    hear(&mut node, 2, Alive, 1);
     check_eq(
         "The number of Pings in the tick after m2 was dead for 40 ticks and then came back",
         pings(&tick_answered(&mut node)).len(),
         1,
-        "`tick` must return even if all other members are dead, and must ping again once one of them is back. (1.3, 1.4)",
+        "`tick` must return even if all other members are dead, and must ping again once one of \
+         them is back. (1.3, 1.4)",
     );
 }
 
 #[test]
 fn a_member_asks_its_seeds_until_it_knows_somebody() {
+    two_seeds_are_asked_until_one_answers();
+    a_single_seed_is_asked_again();
+    many_seeds_are_asked_without_giving_up();
+}
+
+fn two_seeds_are_asked_until_one_answers() {
     let mut node = alone(GossipConfig::default());
     let actions = node.bootstrap(vec![address(5), address(7)]);
     check_eq(
@@ -46,25 +58,30 @@ fn a_member_asks_its_seeds_until_it_knows_somebody() {
         vec![5, 7],
         "`bootstrap` must send a `SyncRequest` to every seed. (1.3)",
     );
+
     for tick in 1..=2 {
         check_eq(
             &format!("Whether tick {tick} sends no SyncRequest, although no seed has answered"),
             sync_requests(&node.tick()).is_empty(),
             false,
-            "As long as a member knows no other live member, every tick must ask a seed again, because requests \
-             may be lost. (1.3)",
+            RETRY_RULE,
         );
     }
+}
 
+fn a_single_seed_is_asked_again() {
     let mut node = alone(GossipConfig::default());
     node.bootstrap(vec![address(5)]);
     check_eq(
-        "The members that get a SyncRequest in the first tick after bootstrap with the only seed m5",
+        "The members that get a SyncRequest in the first tick after bootstrap with the only seed \
+         m5",
         sync_requests(&node.tick()),
         vec![5],
-        "As long as a member knows no other live member, every tick must ask a seed again. (1.3)",
+        RETRY_RULE,
     );
+}
 
+fn many_seeds_are_asked_without_giving_up() {
     let seeds: Vec<u16> = (2..302).collect();
     let mut node = alone(GossipConfig::default());
     let asked = sync_requests(&node.bootstrap(seeds.iter().copied().map(address).collect()));
@@ -74,12 +91,13 @@ fn a_member_asks_its_seeds_until_it_knows_somebody() {
         &seeds,
         "`bootstrap` must send a `SyncRequest` to every seed, however many there are. (1.3)",
     );
+
     let silent = (1..MANY).find(|_| sync_requests(&node.tick()).is_empty());
     check_eq(
         "The first tick on which a member that is still alone sends no SyncRequest",
         silent,
         None,
-        "As long as a member knows no other live member, every tick must ask a seed again. (1.3)",
+        RETRY_RULE,
     );
 }
 
@@ -100,8 +118,8 @@ fn a_newcomer_and_its_seed_learn_of_each_other() {
         "cluster_size of the newcomer m9 and of its seed m1, which knew m2 to m4",
         (newcomer.cluster_size(), seed.cluster_size()),
         (5, 5),
-        "A newcomer must adopt the member list that its seed sends. The newcomer is not in that list, so it must \
-         then send the seed an `Alive` about itself. (1.3, 1.11)",
+        "A newcomer must adopt the member list that its seed sends. The newcomer is not in that \
+         list, so it must then send the seed an `Alive` about itself. (1.3, 1.11)",
     );
 }
 

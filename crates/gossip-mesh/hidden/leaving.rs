@@ -1,33 +1,40 @@
 //! Criterion "metadata and leaving".
 
+use testbed::check_eq;
+
 use super::calls::Topic;
 use super::members::agree;
-use super::{alone, changes, check_eq, gossips, hears, member, ticks_answered, told};
-use crate::{GossipAction, GossipConfig, MemberState};
+use super::one_member::{alone, hear, member, ticks_answered};
+use super::sent_actions::{changes, sent_updates, updates};
+use crate::MemberState::{Alive, Left};
+use crate::{GossipAction, GossipConfig};
 
 #[test]
 fn a_member_that_is_alone_keeps_its_news() {
     let mut node = alone(GossipConfig::default());
     node.update_metadata("role".to_string(), "db".to_string());
     ticks_answered(&mut node, 5);
-    let mut actions = hears(&mut node, 2, MemberState::Alive, 0);
+    let mut actions = hear(&mut node, 2, Alive, 0);
     actions.extend(ticks_answered(&mut node, 3));
     check_eq(
-        "Whether m1 sends m2, within 3 ticks, the metadata that it set before it knew any other member",
-        told(&actions).contains(&"m1 Alive@1".to_string()),
+        "Whether m1 sends m2, within 3 ticks, the metadata that it set before it knew any other \
+         member",
+        sent_updates(&actions).contains(&"m1 Alive@1".to_string()),
         true,
-        "A member that is alone must keep its news until it knows another member to send it to. (1.10)",
+        "A member that is alone must keep its news until it knows another member to send it to. \
+         (1.10)",
     );
+}
+
+fn announces_departure(actions: &[GossipAction]) -> bool {
+    updates(actions).any(|update| update.id.0 == "m1" && update.state == Left)
 }
 
 #[test]
 fn a_member_that_leaves_says_so() {
     let mut node = member(8);
     let actions = node.leave();
-    let left = |actions: &[GossipAction]| {
-        let mut updates = gossips(actions).into_iter().flat_map(|(_, sent)| sent);
-        updates.any(|update| update.id.0 == "m1" && update.state == MemberState::Left)
-    };
+
     check_eq(
         "The changes that leave reports",
         changes(&actions),
@@ -36,15 +43,17 @@ fn a_member_that_leaves_says_so() {
     );
     check_eq(
         "Whether leave sends `m1 Left` at once",
-        left(&actions),
+        announces_departure(&actions),
         true,
-        "`leave` must tell some other members at once, or they will think that the member has failed. (1.10)",
+        "`leave` must tell some other members at once, or they will think that the member has \
+         failed. (1.10)",
     );
     check_eq(
         "Whether one of the next two ticks sends `m1 Left` too",
-        left(&ticks_answered(&mut node, 2)),
+        announces_departure(&ticks_answered(&mut node, 2)),
         true,
-        "The ticks after `leave` must repeat the announcement, because the first messages may be lost. (1.10)",
+        "The ticks after `leave` must repeat the announcement, because the first messages may be \
+         lost. (1.10)",
     );
 }
 

@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Adapts a `GossipProtocol` to the types of `observed`. This file is included twice: `api` is the
+// reference in one copy, and the submission in the other.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
@@ -8,35 +9,36 @@ use api::{
     MemberUpdate,
 };
 
-use super::{
-    Claim, Input, Message, Node, Outputs, Question, Settings, State, Word, address, name_at,
+use super::super::observed::{
+    Claim, Implementation, Input, Liveness, Message, Outputs, PingRef, Settings, Snapshot, name_at,
 };
+use super::super::simulation::names::address;
 
-/// m1, and the numbers of the Pings that it has sent: each side chooses its own.
+/// m1, and the `seq` of each `Ping` that it has sent.
 pub(super) struct Side {
     gossip: GossipProtocol,
-    /// Those of its ticks, by the member that was pinged.
+    /// The `seq`s of its own probes, by target.
     probes: BTreeMap<String, Vec<u64>>,
-    /// Those that it sent for other members.
+    /// The `seq`s that it has used as a helper.
     relayed: Vec<u64>,
-    seqs: BTreeSet<u64>,
+    used_seqs: BTreeSet<u64>,
 }
 
-fn state(word: Word) -> MemberState {
-    match word {
-        Word::Alive => MemberState::Alive,
-        Word::Suspect => MemberState::Suspect,
-        Word::Dead => MemberState::Dead,
-        Word::Left => MemberState::Left,
+fn to_state(liveness: Liveness) -> MemberState {
+    match liveness {
+        Liveness::Alive => MemberState::Alive,
+        Liveness::Suspect => MemberState::Suspect,
+        Liveness::Dead => MemberState::Dead,
+        Liveness::Left => MemberState::Left,
     }
 }
 
-fn word(state: MemberState) -> Word {
+fn to_liveness(state: MemberState) -> Liveness {
     match state {
-        MemberState::Alive => Word::Alive,
-        MemberState::Suspect => Word::Suspect,
-        MemberState::Dead => Word::Dead,
-        MemberState::Left => Word::Left,
+        MemberState::Alive => Liveness::Alive,
+        MemberState::Suspect => Liveness::Suspect,
+        MemberState::Dead => Liveness::Dead,
+        MemberState::Left => Liveness::Left,
     }
 }
 
@@ -44,10 +46,10 @@ fn member_id(name: &str) -> MemberId {
     MemberId(name.to_owned())
 }
 
-fn update(claim: &Claim) -> MemberUpdate {
+fn to_update(claim: &Claim) -> MemberUpdate {
     MemberUpdate {
         id: member_id(&claim.id),
-        state: state(claim.state),
+        state: to_state(claim.state),
         incarnation: claim.incarnation,
         address: claim.port.map(address),
         metadata: claim
@@ -57,31 +59,31 @@ fn update(claim: &Claim) -> MemberUpdate {
     }
 }
 
-fn listed(claim: &Claim) -> Member {
+fn to_member(claim: &Claim) -> Member {
     Member {
         id: member_id(&claim.id),
         address: address(claim.port.unwrap_or_default()),
-        state: state(claim.state),
+        state: to_state(claim.state),
         incarnation: claim.incarnation,
         metadata: claim.metadata.clone().into_iter().flatten().collect(),
         last_update: Instant::now(),
     }
 }
 
-fn record(member: &Member) -> Claim {
+fn claim_of_member(member: &Member) -> Claim {
     Claim {
         id: member.id.0.clone(),
-        state: word(member.state),
+        state: to_liveness(member.state),
         incarnation: member.incarnation,
         port: Some(member.address.port()),
         metadata: Some(member.metadata.clone().into_iter().collect()),
     }
 }
 
-fn told(update: &MemberUpdate) -> Claim {
+fn claim_of_update(update: &MemberUpdate) -> Claim {
     Claim {
         id: update.id.0.clone(),
-        state: word(update.state),
+        state: to_liveness(update.state),
         incarnation: update.incarnation,
         port: update.address.map(|address| address.port()),
         metadata: update
@@ -91,8 +93,8 @@ fn told(update: &MemberUpdate) -> Claim {
     }
 }
 
-impl Node for Side {
-    fn new(settings: &Settings) -> Self {
+impl Implementation for Side {
+    fn with_settings(settings: &Settings) -> Self {
         let config = GossipConfig {
             probe_interval: settings.probe_interval,
             probe_timeout: settings.probe_timeout,
@@ -106,66 +108,13 @@ impl Node for Side {
             gossip: GossipProtocol::new(member_id(&name_at(1)), address(1), config),
             probes: BTreeMap::new(),
             relayed: Vec::new(),
-            seqs: BTreeSet::new(),
+            used_seqs: BTreeSet::new(),
         }
     }
 
-    fn take(&mut self, input: &Input) -> Outputs {
-        let gossip = &mut self.gossip;
-        let actions = match input {
-            Input::Bootstrap(seeds) => {
-                gossip.bootstrap(seeds.iter().copied().map(address).collect())
-            }
-            Input::Tick => gossip.tick(),
-            Input::Timer(name) => gossip.handle_timer(name),
-            Input::Metadata(key, value) => gossip.update_metadata(key.clone(), value.clone()),
-            Input::Leave => gossip.leave(),
-            Input::Gossip { from, claims } => {
-                let updates = claims.iter().map(update).collect();
-                gossip.handle_message(address(*from), GossipMessage::Gossip { updates })
-            }
-            Input::Sync { from, claims } => {
-                let members = claims.iter().map(listed).collect();
-                gossip.handle_message(address(*from), GossipMessage::Sync { members })
-            }
-            Input::SyncRequest { port, from } => {
-                let from = member_id(from);
-                gossip.handle_message(address(*port), GossipMessage::SyncRequest { from })
-            }
-            Input::Ping { port, from, seq } => {
-                let (seq, from) = (*seq, member_id(from));
-                gossip.handle_message(address(*port), GossipMessage::Ping { seq, from })
-            }
-            Input::PingReq {
-                port,
-                from,
-                seq,
-                target,
-            } => {
-                let message = GossipMessage::PingReq {
-                    seq: *seq,
-                    from: member_id(from),
-                    target: member_id(target),
-                };
-                gossip.handle_message(address(*port), message)
-            }
-            Input::Ack { port, from, to } => {
-                let seq = match to {
-                    Question::Probe { target, back } => {
-                        let seqs = self.probes.get(target);
-                        seqs.and_then(|seqs| seqs.iter().rev().nth(*back))
-                    }
-                    Question::Relayed(number) => self.relayed.get(*number),
-                };
-                let Some(&seq) = seq else {
-                    return Outputs::default();
-                };
-                let from = member_id(from);
-                gossip.handle_message(address(*port), GossipMessage::Ack { seq, from })
-            }
-        };
+    fn handle(&mut self, input: &Input) -> Outputs {
         let mut outputs = Outputs::default();
-        for action in actions {
+        for action in self.call(input) {
             match action {
                 GossipAction::Send { to, message } => {
                     let message = self.normalise(to.port(), message, input);
@@ -178,38 +127,109 @@ impl Node for Side {
                     member,
                     old_state,
                     new_state,
-                } => outputs
-                    .changes
-                    .push((member.0, word(old_state), word(new_state))),
+                } => {
+                    outputs
+                        .changes
+                        .push((member.0, to_liveness(old_state), to_liveness(new_state)))
+                }
             }
         }
         outputs
     }
 
-    fn shows(&self) -> State {
+    fn snapshot(&self) -> Snapshot {
         let gossip = &self.gossip;
-        let mut members: Vec<Claim> = gossip.all_members().into_iter().map(record).collect();
+        let mut members: Vec<Claim> = gossip
+            .all_members()
+            .into_iter()
+            .map(claim_of_member)
+            .collect();
         members.sort();
         let alive = gossip.alive_members().into_iter();
         let mut alive: Vec<String> = alive.map(|member| member.id.0.clone()).collect();
         alive.sort();
-        State {
+        Snapshot {
             members,
             alive,
             size: gossip.cluster_size(),
         }
     }
 
-    fn looks_up(&self, id: &str) -> (bool, Option<BTreeMap<String, String>>) {
-        let id = member_id(id);
-        let metadata = self.gossip.get_metadata(&id).cloned();
-        let metadata = metadata.map(|metadata| metadata.into_iter().collect());
-        (self.gossip.is_alive(&id), metadata)
+    fn is_alive(&self, id: &str) -> bool {
+        self.gossip.is_alive(&member_id(id))
+    }
+
+    fn metadata(&self, id: &str) -> Option<BTreeMap<String, String>> {
+        let metadata = self.gossip.get_metadata(&member_id(id))?;
+        Some(metadata.clone().into_iter().collect())
     }
 }
 
 impl Side {
-    /// The message without the numbers that each side chooses; remembers those.
+    fn call(&mut self, input: &Input) -> Vec<GossipAction> {
+        match input {
+            Input::Bootstrap(seeds) => self
+                .gossip
+                .bootstrap(seeds.iter().copied().map(address).collect()),
+            Input::Tick => self.gossip.tick(),
+            Input::Timer(name) => self.gossip.handle_timer(name),
+            Input::Metadata(key, value) => self.gossip.update_metadata(key.clone(), value.clone()),
+            Input::Leave => self.gossip.leave(),
+            Input::Gossip { from, claims } => {
+                let updates = claims.iter().map(to_update).collect();
+                self.gossip
+                    .handle_message(address(*from), GossipMessage::Gossip { updates })
+            }
+            Input::Sync { from, claims } => {
+                let members = claims.iter().map(to_member).collect();
+                self.gossip
+                    .handle_message(address(*from), GossipMessage::Sync { members })
+            }
+            Input::SyncRequest { port, from } => {
+                let from = member_id(from);
+                self.gossip
+                    .handle_message(address(*port), GossipMessage::SyncRequest { from })
+            }
+            Input::Ping { port, from, seq } => {
+                let (seq, from) = (*seq, member_id(from));
+                self.gossip
+                    .handle_message(address(*port), GossipMessage::Ping { seq, from })
+            }
+            Input::PingReq {
+                port,
+                from,
+                seq,
+                target,
+            } => {
+                let message = GossipMessage::PingReq {
+                    seq: *seq,
+                    from: member_id(from),
+                    target: member_id(target),
+                };
+                self.gossip.handle_message(address(*port), message)
+            }
+            Input::Ack { port, from, to } => {
+                let Some(seq) = self.seq_of(to) else {
+                    return Vec::new();
+                };
+                let from = member_id(from);
+                self.gossip
+                    .handle_message(address(*port), GossipMessage::Ack { seq, from })
+            }
+        }
+    }
+
+    fn seq_of(&self, ping: &PingRef) -> Option<u64> {
+        match ping {
+            PingRef::Probe { target, back } => {
+                self.probes.get(target)?.iter().nth_back(*back).copied()
+            }
+            PingRef::Relayed(index) => self.relayed.get(*index).copied(),
+        }
+    }
+
+    /// Converts a message, and replaces any `seq` that m1 chose with what the handout says about
+    /// it.
     fn normalise(&mut self, port: u16, message: GossipMessage, input: &Input) -> Message {
         match message {
             GossipMessage::Ping { seq, from } => {
@@ -218,7 +238,7 @@ impl Side {
                     _ => self.probes.entry(name_at(port)).or_default().push(seq),
                 }
                 Message::Ping {
-                    has_new_seq: self.seqs.insert(seq),
+                    has_new_seq: self.used_seqs.insert(seq),
                     from: from.0,
                 }
             }
@@ -230,10 +250,10 @@ impl Side {
                 target: target.0,
             },
             GossipMessage::Gossip { updates } => {
-                Message::Gossip(updates.iter().map(told).collect())
+                Message::Gossip(updates.iter().map(claim_of_update).collect())
             }
             GossipMessage::Sync { members } => {
-                let mut members: Vec<Claim> = members.iter().map(record).collect();
+                let mut members: Vec<Claim> = members.iter().map(claim_of_member).collect();
                 members.sort();
                 Message::Sync(members)
             }

@@ -1,15 +1,16 @@
-//! What m1 gets, sends and shows, in a form that both sides share.
+//! The inputs, outputs and member list of m1. The reference and the submission each have their own
+//! API types, so both are converted to these.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::net::SocketAddr;
 
-/// A member that moves gets a port that is greater by this.
-pub(super) const MOVED: u16 = 100;
+/// What is added to a member's port when it moves to another address.
+pub(super) const MOVE_OFFSET: u16 = 100;
 
-/// The name of the member at a port. Ids may contain what the names of timers begin with.
+/// The name of the member at a port. Some ids are awkward on purpose: they differ only in case,
+/// contain separators, or begin like the name of a timer.
 pub(super) fn name_at(port: u16) -> String {
-    match port % MOVED {
+    match port % MOVE_OFFSET {
         3 => "M2".to_owned(),
         4 => "node_4".to_owned(),
         6 => " é:6".to_owned(),
@@ -18,19 +19,16 @@ pub(super) fn name_at(port: u16) -> String {
     }
 }
 
-pub(super) fn address(port: u16) -> SocketAddr {
-    super::address(port)
-}
-
+/// A `MemberState`, ordered by precedence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Word {
+pub(super) enum Liveness {
     Alive,
     Suspect,
     Dead,
     Left,
 }
 
-impl Word {
+impl Liveness {
     pub(super) fn is_live(self) -> bool {
         self <= Self::Suspect
     }
@@ -40,7 +38,7 @@ impl Word {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Claim {
     pub(super) id: String,
-    pub(super) state: Word,
+    pub(super) state: Liveness,
     pub(super) incarnation: u64,
     pub(super) port: Option<u16>,
     pub(super) metadata: Option<BTreeMap<String, String>>,
@@ -54,7 +52,7 @@ impl Claim {
 
     /// Whether this update passes on `record`. A `Dead` may be sent as `Suspect`.
     pub(super) fn passes_on(&self, record: &Claim) -> bool {
-        let is_weakened = (self.state, record.state) == (Word::Suspect, Word::Dead);
+        let is_weakened = (self.state, record.state) == (Liveness::Suspect, Liveness::Dead);
         self.has_rank_of(record) || is_weakened && self.incarnation == record.incarnation
     }
 }
@@ -86,7 +84,7 @@ pub(super) struct Settings {
     pub(super) dead_retention: u64,
 }
 
-/// An input of m1. Members are named, and ports are those that a message comes from.
+/// An input of m1. Each message has the port that it comes from.
 #[derive(Clone)]
 pub(super) enum Input {
     Bootstrap(Vec<u16>),
@@ -120,7 +118,7 @@ pub(super) enum Input {
     Ack {
         port: u16,
         from: String,
-        to: Question,
+        to: PingRef,
     },
 }
 
@@ -146,11 +144,11 @@ impl fmt::Display for Input {
             } => (port, format!("PingReq {seq} from {from} about {target}")),
             Input::Ack { port, from, to } => {
                 let ping = match to {
-                    Question::Probe { target, back: 0 } => format!("last probe of {target}"),
-                    Question::Probe { target, .. } => {
+                    PingRef::Probe { target, back: 0 } => format!("last probe of {target}"),
+                    PingRef::Probe { target, .. } => {
                         format!("second to last probe of {target}, if there is one")
                     }
-                    Question::Relayed(number) => format!("Ping for request number {}", number + 1),
+                    PingRef::Relayed(number) => format!("Ping for request number {}", number + 1),
                 };
                 (port, format!("Ack from {from} with the seq of m1's {ping}"))
             }
@@ -159,12 +157,12 @@ impl fmt::Display for Input {
     }
 }
 
-/// A `Ping` of m1, whose `seq` m1 has chosen.
+/// Identifies a `Ping` of m1 without its `seq`, which each implementation chooses itself.
 #[derive(Debug, Clone)]
-pub(super) enum Question {
-    /// One that m1 sent to `target` in a tick: the last one, or one further back.
+pub(super) enum PingRef {
+    /// A tick's `Ping` to `target`. `back` is 0 for the latest, and 1 for the one before.
     Probe { target: String, back: usize },
-    /// One that m1 sent for another member; they are counted from 0.
+    /// The `Ping` for the `PingReq` with this index.
     Relayed(usize),
 }
 
@@ -189,23 +187,29 @@ pub(super) enum Message {
     SyncRequest,
 }
 
-/// What m1 returns.
+/// The actions that one call returns.
 #[derive(Debug, Default)]
 pub(super) struct Outputs {
-    pub(super) changes: Vec<(String, Word, Word)>,
-    /// In milliseconds.
+    /// The member, old state and new state of each `MembershipChange`.
+    pub(super) changes: Vec<(String, Liveness, Liveness)>,
+    /// The delay of each timer, in milliseconds.
     pub(super) timers: BTreeMap<String, u128>,
-    /// Each message after the port of its receiver.
+    /// Each message with the port of its receiver.
     pub(super) sent: Vec<(u16, Message)>,
 }
 
 impl Outputs {
-    /// The claims in each `Gossip`, after the port of its receiver.
+    /// The claims in each `Gossip`, with the port of its receiver.
     pub(super) fn gossips(&self) -> impl Iterator<Item = (u16, &Vec<Claim>)> {
         self.sent.iter().filter_map(|(to, message)| match message {
             Message::Gossip(claims) => Some((*to, claims)),
             _ => None,
         })
+    }
+
+    /// The claims in all `Gossip` messages.
+    pub(super) fn updates(&self) -> impl Iterator<Item = &Claim> {
+        self.gossips().flat_map(|(_, claims)| claims)
     }
 
     /// The ports that get a `Ping`.
@@ -231,16 +235,16 @@ impl Outputs {
     }
 }
 
-/// What m1 shows.
+/// The results of `all_members`, `alive_members` and `cluster_size`.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) struct State {
-    /// In the order of their ids.
+pub(super) struct Snapshot {
+    /// All records, sorted by id.
     pub(super) members: Vec<Claim>,
     pub(super) alive: Vec<String>,
     pub(super) size: usize,
 }
 
-impl State {
+impl Snapshot {
     pub(super) fn get(&self, id: &str) -> Option<&Claim> {
         self.members.iter().find(|member| member.id == id)
     }
@@ -249,19 +253,20 @@ impl State {
         self.get(id).is_some_and(|member| member.state.is_live())
     }
 
-    /// The live members but m1.
+    /// The live members other than m1.
     pub(super) fn live_others(&self) -> impl Iterator<Item = &Claim> {
         let members = self.members.iter();
         members.filter(|member| member.state.is_live() && member.id != "m1")
     }
 }
 
-pub(super) trait Node {
-    fn new(settings: &Settings) -> Self
+/// The reference's or the submission's m1.
+pub(super) trait Implementation {
+    fn with_settings(settings: &Settings) -> Self
     where
         Self: Sized;
-    fn take(&mut self, input: &Input) -> Outputs;
-    fn shows(&self) -> State;
-    /// `is_alive` and `get_metadata`.
-    fn looks_up(&self, id: &str) -> (bool, Option<BTreeMap<String, String>>);
+    fn handle(&mut self, input: &Input) -> Outputs;
+    fn snapshot(&self) -> Snapshot;
+    fn is_alive(&self, id: &str) -> bool;
+    fn metadata(&self, id: &str) -> Option<BTreeMap<String, String>>;
 }

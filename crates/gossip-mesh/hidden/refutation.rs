@@ -1,26 +1,29 @@
 //! Criterion "speaking for oneself".
 
+use std::collections::BTreeSet;
+
+use testbed::check_eq;
+
 use super::calls::Topic;
 use super::members::agree;
-use super::{
-    address, alone, belief, check_eq, claim, gossips, hears, id, member, member_of, record, show,
-    ticks_answered,
+use super::one_member::{
+    alone, belief, claim, hear, hear_gossip, hear_list, member, member_of, ticks_answered,
 };
-use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol, MemberState};
-use MemberState::{Alive, Dead, Left, Suspect};
+use super::sent_actions::{gossips, updates};
+use super::simulation::names::{address, id, record, show, word};
+use crate::MemberState::{Alive, Dead, Left, Suspect};
+use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol};
 
 /// The greatest incarnation at which m1 says in `actions` that it is alive.
 fn refuted_at(actions: &[GossipAction]) -> Option<u64> {
-    let updates = gossips(actions)
-        .into_iter()
-        .flat_map(|(_, updates)| updates);
-    updates
+    updates(actions)
         .filter(|update| update.id.0 == "m1" && matches!(update.state, Alive))
         .map(|update| update.incarnation)
         .max()
 }
 
-/// m1 has to overrule `claim`, made at `accused_at`, at once or in the next ticks.
+/// Checks that m1 overrules a claim with the incarnation `accused_at`, either in `actions` or in
+/// the next three ticks. `claim` describes it for the report.
 #[track_caller]
 fn check_refutation(
     node: &mut GossipProtocol,
@@ -29,27 +32,33 @@ fn check_refutation(
     accused_at: u64,
 ) {
     actions.extend(ticks_answered(node, 3));
-    let said = refuted_at(&actions);
+    let sent = refuted_at(&actions);
     check_eq(
         &format!(
             "Whether m1, which hears {claim} about itself, sends an Alive with a greater \
-             incarnation (the greatest it sends is {said:?})"
+             incarnation (the greatest it sends is {sent:?})"
         ),
-        said.is_some_and(|incarnation| incarnation > accused_at),
+        sent.is_some_and(|incarnation| incarnation > accused_at),
         true,
-        "A member must refute any claim about itself that it did not make, by spreading an `Alive` with the \
-         claim's incarnation + 1. (1.8)",
+        "A member must refute any claim about itself that it did not make, by spreading an \
+         `Alive` with the claim's incarnation + 1. (1.8)",
     );
     check_eq(
         &format!("Whether m1 is alive in its own list after it hears {claim} about itself"),
         node.is_alive(&id(1)),
         true,
-        "A member must refute a false claim about itself instead of accepting it, so it stays `Alive` in its own list. (1.8)",
+        "A member must refute a false claim about itself instead of accepting it, so it stays \
+         `Alive` in its own list. (1.8)",
     );
 }
 
 #[test]
 fn a_member_refutes_what_is_said_against_it() {
+    every_kind_of_accusation_is_refuted();
+    a_long_series_of_accusations_is_refuted();
+}
+
+fn every_kind_of_accusation_is_refuted() {
     for (state, first, second) in [
         (Suspect, 0, 7),
         (Dead, 0, 7),
@@ -60,15 +69,17 @@ fn a_member_refutes_what_is_said_against_it() {
     ] {
         let mut node = member(6);
         for accused_at in [first, second] {
-            let actions = hears(&mut node, 1, state, accused_at);
-            let claim = format!("{}@{accused_at}", super::word(state));
+            let actions = hear(&mut node, 1, state, accused_at);
+            let claim = format!("{}@{accused_at}", word(state));
             check_refutation(&mut node, actions, &claim, accused_at);
         }
     }
+}
 
+fn a_long_series_of_accusations_is_refuted() {
     let mut node = member(6);
     for accused_at in 0..300 {
-        let actions = hears(&mut node, 1, Suspect, accused_at);
+        let actions = hear(&mut node, 1, Suspect, accused_at);
         check_refutation(
             &mut node,
             actions,
@@ -76,6 +87,7 @@ fn a_member_refutes_what_is_said_against_it() {
             accused_at,
         );
     }
+
     let updates = [400, 500, 450]
         .map(|incarnation| claim(1, Dead, incarnation))
         .to_vec();
@@ -90,44 +102,53 @@ fn a_member_refutes_what_is_said_against_it() {
 
 #[test]
 fn a_restarted_member_overrules_its_earlier_life() {
+    an_accusation_in_the_list_of_a_seed_is_refuted();
+    an_old_alive_in_a_gossip_is_refuted();
+    an_old_alive_in_a_list_is_refuted();
+}
+
+fn an_accusation_in_the_list_of_a_seed_is_refuted() {
     for state in [Dead, Left, Suspect] {
         let mut node = alone(GossipConfig::default());
         node.bootstrap(vec![address(2)]);
         let members = vec![record(2, Alive, 0), record(1, state, 3)];
-        let actions = node.handle_message(address(2), GossipMessage::Sync { members });
-        let claim = format!("{}@3 in a list", super::word(state));
+        let actions = hear_list(&mut node, members);
+        let claim = format!("{}@3 in a list", word(state));
         check_refutation(&mut node, actions, &claim, 3);
     }
+}
+
+fn an_old_alive_in_a_gossip_is_refuted() {
     let mut node = member(4);
-    let actions = hears(&mut node, 1, Alive, 12);
+    let actions = hear(&mut node, 1, Alive, 12);
     check_refutation(&mut node, actions, "Alive@12 from before a restart", 12);
+
     let mut node = member(4);
     let mut moved = claim(1, Alive, 0);
     moved.address = Some(address(99));
     let updates = vec![moved];
-    let actions = node.handle_message(address(2), GossipMessage::Gossip { updates });
+    let actions = hear_gossip(&mut node, updates);
     check_refutation(
         &mut node,
         actions,
         "Alive@0 with the address from before a restart",
         0,
     );
+}
 
-    let (mut labelled, mut moved) = (record(1, Alive, 0), record(1, Alive, 0));
+fn an_old_alive_in_a_list_is_refuted() {
+    let mut labelled = record(1, Alive, 0);
     labelled.metadata.insert("role".to_owned(), "db".to_owned());
+    let mut moved = record(1, Alive, 0);
     moved.address.set_ip([127, 0, 0, 2].into());
-    for (entry, what) in [(labelled, "other metadata"), (moved, "another IP address")] {
+
+    for (entry, difference) in [(labelled, "other metadata"), (moved, "another IP address")] {
         let mut node = member(4);
-        let actions = node.handle_message(
-            address(2),
-            GossipMessage::Sync {
-                members: vec![entry],
-            },
-        );
+        let actions = hear_list(&mut node, vec![entry]);
         check_refutation(
             &mut node,
             actions,
-            &format!("Alive@0 with {what} in a list"),
+            &format!("Alive@0 with {difference} in a list"),
             0,
         );
     }
@@ -140,24 +161,24 @@ fn a_refutation_goes_on_spreading() {
         ..GossipConfig::default()
     };
     let mut node = member_of(30, config);
-    let mut actions = hears(&mut node, 1, Suspect, 0);
-    let mine = format!("m1 {}", belief(&node, 1));
+    let mut actions = hear(&mut node, 1, Suspect, 0);
+    let refutation = format!("m1 {}", belief(&node, 1));
     actions.extend(ticks_answered(&mut node, 8));
-    let mut heard: Vec<u16> = gossips(&actions)
+
+    let receivers: BTreeSet<u16> = gossips(&actions)
         .into_iter()
-        .filter(|(_, updates)| updates.iter().any(|update| show(update) == mine))
+        .filter(|(_, updates)| updates.iter().any(|update| show(update) == refutation))
         .map(|(to, _)| to)
         .collect();
-    heard.sort();
-    heard.dedup();
     check_eq(
         &format!(
-            "Whether m1 sends `{mine}` to at least 3 members, at once or in 8 ticks (it sends it to {heard:?})"
+            "Whether m1 sends `{refutation}` to at least 3 members, at once or in 8 ticks (it \
+             sends it to {receivers:?})"
         ),
-        heard.len() >= 3,
+        receivers.len() >= 3,
         true,
-        "A refutation is news, so it must be spread by gossip. Every member that heard the suspicion needs to \
-         hear the refutation too. (1.8, 1.9)",
+        "A refutation is news, so it must be spread by gossip. Every member that heard the \
+         suspicion needs to hear the refutation too. (1.8, 1.9)",
     );
 }
 

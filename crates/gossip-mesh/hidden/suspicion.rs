@@ -1,19 +1,27 @@
 //! Criterion "suspicion and death".
 
+use testbed::{Random, check_eq};
+
 use super::calls::Topic;
 use super::history::History;
 use super::members::agree;
-use super::{
-    Random, address, belief, changes, check_eq, claim, fail_probe, hears, member, record, status,
-    tick_until_ping_of, timer_names, timers,
+use super::one_member::{
+    belief, claim, fail_probe, hear, hear_gossip, hear_list, member, status, tick_until_ping_of,
 };
-use crate::{GossipMessage, MemberState};
+use super::sent_actions::{changes, timer_names, timers};
+use super::simulation::names::record;
+use crate::MemberState::{Alive, Dead, Suspect};
 
 #[test]
 fn a_suspicion_that_runs_out_is_death() {
+    a_suspect_dies_when_its_timer_fires();
+    each_of_many_suspects_gets_a_timer();
+}
+
+fn a_suspect_dies_when_its_timer_fires() {
     let mut node = member(5);
     fail_probe(&mut node, 3);
-    hears(&mut node, 4, MemberState::Suspect, 0);
+    hear(&mut node, 4, Suspect, 0);
     for (n, source) in [(3, "by its own probe"), (4, "by a claim that it heard")] {
         check_eq(
             &format!(
@@ -21,9 +29,10 @@ fn a_suspicion_that_runs_out_is_death() {
             ),
             belief(&node, n),
             "Suspect@0".to_string(),
-            "A failed probe or a `Suspect` claim makes a member `Suspect`. The member must not be declared \
-             `Dead` before `suspicion_<id>` fires. (1.6)",
+            "A failed probe or a `Suspect` claim makes a member `Suspect`. The member must not be \
+             declared `Dead` before `suspicion_<id>` fires. (1.6)",
         );
+
         let actions = node.handle_timer(&format!("suspicion_m{n}"));
         check_eq(
             &format!(
@@ -32,36 +41,31 @@ fn a_suspicion_that_runs_out_is_death() {
             ),
             changes(&actions),
             vec![format!("m{n} Suspect->Dead")],
-            "A member that is still `Suspect` when `suspicion_<id>` fires must be declared `Dead`. (1.6)",
+            "A member that is still `Suspect` when `suspicion_<id>` fires must be declared \
+             `Dead`. (1.6)",
         );
     }
+}
+
+fn each_of_many_suspects_gets_a_timer() {
+    let mut node = member(301);
+    let updates = (3..300).map(|n| claim(n, Suspect, 0)).collect();
+    let members = vec![record(300, Suspect, 0), record(301, Dead, 0)];
+    let mut actions = hear_gossip(&mut node, updates);
+    actions.extend(hear_list(&mut node, members));
 
     // A driver fires only the timers that were set.
-    let mut node = member(301);
-    let mut actions = Vec::new();
-    let updates = (3..300)
-        .map(|n| claim(n, MemberState::Suspect, 0))
-        .collect();
-    let members = vec![
-        record(300, MemberState::Suspect, 0),
-        record(301, MemberState::Dead, 0),
-    ];
-    for message in [
-        GossipMessage::Gossip { updates },
-        GossipMessage::Sync { members },
-    ] {
-        actions.extend(node.handle_message(address(2), message));
-    }
     for timer in timer_names(&actions) {
         node.handle_timer(timer);
     }
-    let left = (3..=301).find(|&n| status(&node, n) == Some((MemberState::Suspect, 0)));
+    let survivor = (3..=301).find(|&n| status(&node, n) == Some((Suspect, 0)));
     check_eq(
-        "The first of 299 suspects (from a Gossip and a list) that is still Suspect after all timers have fired",
-        left,
+        "The first of 299 suspects (from a Gossip and a list) that is still Suspect after all \
+         timers have fired",
+        survivor,
         None,
-        "Every suspicion must set `suspicion_<id>`. When that timer fires, a suspect that has not refuted the \
-         suspicion becomes `Dead`. (1.6)",
+        "Every suspicion must set `suspicion_<id>`. When that timer fires, a suspect that has not \
+         refuted the suspicion becomes `Dead`. (1.6)",
     );
 }
 
@@ -69,9 +73,9 @@ fn a_suspicion_that_runs_out_is_death() {
 fn a_refuted_suspicion_kills_nobody() {
     let mut node = member(5);
     fail_probe(&mut node, 3);
-    hears(&mut node, 4, MemberState::Suspect, 0);
+    hear(&mut node, 4, Suspect, 0);
     for n in [3, 4] {
-        hears(&mut node, n, MemberState::Alive, 1);
+        hear(&mut node, n, Alive, 1);
         node.handle_timer(&format!("suspicion_m{n}"));
         check_eq(
             &format!(
@@ -80,8 +84,8 @@ fn a_refuted_suspicion_kills_nobody() {
             ),
             belief(&node, n),
             "Alive@1".to_string(),
-            "A member that has refuted the suspicion must not be declared dead. Timers cannot be cancelled, so \
-             check the member's state when one fires. (1.6)",
+            "A member that has refuted the suspicion must not be declared dead. Timers cannot be \
+             cancelled, so check the member's state when one fires. (1.6)",
         );
     }
 }
@@ -99,22 +103,25 @@ fn a_member_that_comes_back_can_be_suspected_again() {
             ),
             belief(&node, 3),
             format!("Dead@{incarnation}"),
-            "A member that comes back after being declared dead must be probed again. If it stops answering, it \
-             must become `Suspect` and then `Dead` again. (1.6)",
+            "A member that comes back after being declared dead must be probed again. If it stops \
+             answering, it must become `Suspect` and then `Dead` again. (1.6)",
         );
-        hears(&mut node, 3, MemberState::Alive, incarnation + 1);
+
+        hear(&mut node, 3, Alive, incarnation + 1);
     }
-    // It dies and comes back while a probe is open.
+
+    // Now m3 dies and comes back while a probe is open.
     tick_until_ping_of(&mut node, 3, 8);
-    hears(&mut node, 3, MemberState::Dead, 3);
-    hears(&mut node, 3, MemberState::Alive, 4);
+    hear(&mut node, 3, Dead, 3);
+    hear(&mut node, 3, Alive, 4);
     fail_probe(&mut node, 3);
     check_eq(
-        "m1's record of m3, which was declared dead and came back during a probe, and then did not \
-         answer",
+        "m1's record of m3, which was declared dead and came back during a probe, and then did \
+         not answer",
         belief(&node, 3),
         "Suspect@4".to_string(),
-        "When a member is declared dead, its open probe ends, so that it can be probed again if it comes back. (1.4)",
+        "When a member is declared dead, its open probe ends, so that it can be probed again if \
+         it comes back. (1.4)",
     );
 }
 
@@ -122,14 +129,14 @@ fn a_member_that_comes_back_can_be_suspected_again() {
 fn every_suspect_has_its_whole_time() {
     let mut history = History::begin(Random::of("every_suspect_has_its_whole_time"));
     for _ in 0..20_000 {
-        history.go_on();
+        history.advance();
     }
     check_eq(
         "The states that timers gave to m2 and m3 in 2,000 s of random claims and lost answers",
         history.verdicts(),
         vec!["Dead", "Suspect", "not in the list"],
-        "Even in a long run, timers must make a silent member `Suspect`, then make it `Dead`, and finally remove \
-         it from the list. (1.5, 1.6)",
+        "Even in a long run, timers must make a silent member `Suspect`, then make it `Dead`, and \
+         finally remove it from the list. (1.5, 1.6)",
     );
 }
 
@@ -138,14 +145,14 @@ fn suspicions_agree_with_the_reference_and_last_longer_in_larger_clusters() {
     agree("suspicion", Topic::Suspicion);
 
     for (size, digits) in [(99, 2), (100, 3), (999, 3), (1_000, 4)] {
-        let mut set = timers(&hears(&mut member(size), 3, MemberState::Suspect, 0));
+        let mut set = timers(&hear(&mut member(size), 3, Suspect, 0));
         set.dedup();
         check_eq(
             &format!("The timers for a suspect among {size} members"),
             set,
             vec![format!("suspicion_m3 after {} ms", 5_000 * digits)],
-            "With the default settings, a suspicion lasts 5 s for each digit of `cluster_size()`: 5 s for up to \
-             9 members, 10 s for up to 99, and so on. (1.6)",
+            "With the default settings, a suspicion lasts 5 s for each digit of `cluster_size()`: \
+             5 s for up to 9 members, 10 s for up to 99, and so on. (1.6)",
         );
     }
 }

@@ -1,5 +1,5 @@
-//! Names and addresses of members, and messages in short. `m3 Suspect@5` is the claim that member 3 is `Suspect` at
-//! incarnation 5.
+//! Names and addresses of members, and short descriptions of messages. `m3 Suspect@5` is the claim
+//! that member 3 is `Suspect` at incarnation 5.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -17,7 +17,7 @@ pub(crate) fn address(n: u16) -> SocketAddr {
     SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), n)
 }
 
-/// An entry of a list.
+/// Builds the entry for member `n` in a `Sync`.
 pub(crate) fn record(n: u16, state: MemberState, incarnation: u64) -> Member {
     Member {
         id: id(n),
@@ -29,6 +29,7 @@ pub(crate) fn record(n: u16, state: MemberState, incarnation: u64) -> Member {
     }
 }
 
+/// The name of a state.
 pub(crate) fn word(state: MemberState) -> &'static str {
     match state {
         Alive => "Alive",
@@ -38,6 +39,7 @@ pub(crate) fn word(state: MemberState) -> &'static str {
     }
 }
 
+/// Describes a claim, as in `m3 Suspect@5`.
 pub(crate) fn show(update: &MemberUpdate) -> String {
     format!(
         "{} {}@{}",
@@ -47,7 +49,7 @@ pub(crate) fn show(update: &MemberUpdate) -> String {
     )
 }
 
-/// A message in short.
+/// Describes a message in a few words, as in `PingReq 7 for m3`.
 pub(crate) fn short(message: &GossipMessage) -> String {
     match message {
         GossipMessage::Ping { seq, .. } => format!("Ping {seq}"),

@@ -13,17 +13,18 @@ use crate::simulation::node::{self, Node, Start, Wire};
 use crate::simulation::scenarios;
 use crate::{GossipConfig, GossipMessage, Member, MemberState};
 
-/// A cell of the table only counts its members if there are more than this.
-const MOST_LISTED: usize = 6;
+/// A cell of the table names up to this many members, and otherwise shows their number.
+const MAX_LISTED: usize = 6;
 
 impl Playable for Node {
     const NODES: &str = "m1 m2 m3";
-    const INTRODUCTION: &str = "Each node is a `GossipProtocol` that starts, and restarts, with all members in its list. \
-        A row shows that list: m2@1 is the member m2 at incarnation 1. Of several timers of one kind, the earliest fires. \
-        Try `timeout m1`, which is a tick, then `drop`, and then `timeout m1 probe`.";
-    const LEGEND: &str = "Each node is a `GossipProtocol` with the default configuration, and m2@1 is the member m2 at incarnation \
-        1. The tick timer starts a probe, the probe timer ends the wait for a direct answer, and the indirect \
-        timer ends the whole probe.";
+    const INTRODUCTION: &str = "Each node is a `GossipProtocol` that starts, and restarts, with \
+        all members in its list. A row shows that list: m2@1 is the member m2 at incarnation 1. \
+        Of several timers of one kind, the earliest fires. Try `timeout m1`, which is a tick, \
+        then `drop`, and then `timeout m1 probe`.";
+    const LEGEND: &str = "Each node is a `GossipProtocol` with the default configuration, and \
+        m2@1 is the member m2 at incarnation 1. The tick timer starts a probe, the probe timer \
+        ends the wait for a direct answer, and the indirect timer ends the whole probe.";
     const KINDS: &[&str] = &["ping", "gossip", "sync"];
     const TIMERS: &[&str] = &["tick", "probe", "indirect", "suspicion", "reap"];
     const INPUTS: &[(&str, &str)] = &[];
@@ -142,7 +143,7 @@ fn sorted_members(node: &Node) -> Vec<&Member> {
 fn show_members(node: &Node, state: MemberState) -> String {
     let mut members = sorted_members(node);
     members.retain(|member| member.state == state);
-    if members.len() > MOST_LISTED {
+    if members.len() > MAX_LISTED {
         return format!("{} members", members.len());
     }
     list(members.into_iter().map(show_member))

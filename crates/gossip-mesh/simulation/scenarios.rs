@@ -19,27 +19,26 @@ pub(crate) fn lossy(loss: f64) -> Network {
     Network::new().delay(ms(1), ms(10)).loss(loss)
 }
 
+/// m1 changes its metadata, and all members must learn of it in logarithmic time. `log2` is the
+/// binary logarithm of `size`.
 pub(crate) fn change(size: u64, log2: u64) -> Scenario {
     let cluster = cluster(size, Start::Acquainted, GossipConfig::default());
     let story: Story = Box::new(move |world| {
         world.run_for(ms(ROUND))?;
-        world.call(1, |node, fx| {
-            let actions = node
-                .gossip
-                .update_metadata("role".to_string(), "db".to_string());
-            node.perform(actions, fx);
-        })?;
+        world.call(1, |node, fx| node.update_metadata("role", "db", fx))?;
+
         let goal = format!(
             "all {size} members know m1's new metadata within {} rounds",
             3 * log2
         );
-        world.run_until(&goal, ms(3 * log2 * ROUND), |w| {
-            all_know_the_role(w).then_some(())
+        world.run_until(&goal, ms(3 * log2 * ROUND), |world| {
+            all_know_the_role(world).then_some(())
         })
     });
     Scenario { cluster, story }
 }
 
+/// Two members crash, one after the other. The rest must notice each crash within `rounds`.
 pub(crate) fn crashes(size: u64, rounds: u64) -> Scenario {
     let cluster = cluster(size, Start::Acquainted, GossipConfig::default());
     let story: Story = Box::new(move |world| {
@@ -47,8 +46,8 @@ pub(crate) fn crashes(size: u64, rounds: u64) -> Scenario {
         for crashed in [3, 5] {
             world.crash(crashed);
             let goal = format!(
-                "all other members of {size} consider m{crashed} dead within {rounds} rounds \
-                     of its crash"
+                "all other members of {size} consider m{crashed} dead within {rounds} rounds of \
+                 its crash"
             );
             world.run_until(&goal, ms(rounds * ROUND), all_agree)?;
         }
@@ -57,6 +56,7 @@ pub(crate) fn crashes(size: u64, rounds: u64) -> Scenario {
     Scenario { cluster, story }
 }
 
+/// Ten members form a cluster through one seed, on a lossy network.
 pub(crate) fn joining() -> Scenario {
     let cluster = cluster(10, Start::ByOneSeed, GossipConfig::default());
     let story: Story = Box::new(|world| {
@@ -70,6 +70,7 @@ pub(crate) fn joining() -> Scenario {
     Scenario { cluster, story }
 }
 
+/// A member crashes and restarts twice, and must be accepted again each time.
 pub(crate) fn restarts() -> Scenario {
     let cluster = cluster(6, Start::ByOneSeed, GossipConfig::default());
     let story: Story = Box::new(|world| {
@@ -78,12 +79,14 @@ pub(crate) fn restarts() -> Scenario {
             ms(40 * ROUND),
             all_agree,
         )?;
+
         // The second time, the others already know a record from before the first restart.
         for time in ["once", "twice"] {
             world.crash(4);
             let goal =
                 format!("the others consider m4, which has crashed {time}, dead within 40 rounds");
             world.run_until(&goal, ms(40 * ROUND), all_agree)?;
+
             world.restart(4)?;
             let goal = format!(
                 "all members consider m4, restarted {time} with an empty memory, alive within 25 \
@@ -96,6 +99,7 @@ pub(crate) fn restarts() -> Scenario {
     Scenario { cluster, story }
 }
 
+/// Two halves declare each other dead, and must reunite when the partition heals.
 pub(crate) fn partition() -> Scenario {
     let config = GossipConfig {
         dead_retention: 300_000,
@@ -108,12 +112,14 @@ pub(crate) fn partition() -> Scenario {
         world.run_until(
             "each side of a partition considers the other one dead within 60 rounds",
             ms(60 * ROUND),
-            |w| {
-                w.nodes()
+            |world| {
+                world
+                    .nodes()
                     .all(|(_, node)| node.gossip.cluster_size() == 3)
                     .then_some(())
             },
         )?;
+
         world.heal();
         world.run_until(
             "both sides consider all members alive within 100 rounds after the partition heals",
@@ -124,19 +130,20 @@ pub(crate) fn partition() -> Scenario {
     Scenario { cluster, story }
 }
 
+/// Nothing fails, so no member may be suspected.
 pub(crate) fn quiet() -> Scenario {
     let cluster = cluster(12, Start::Acquainted, GossipConfig::default());
     let story: Story = Box::new(|world| {
-        // From the start, so that the picture of a failure ends with the first suspicion.
-        world.invariant("no member is suspected while nothing fails", |w| {
-            let suspecting = w.nodes().find(|(_, node)| node.suspicions > 0);
+        // This is checked from the start, so that a failed run ends with the first suspicion.
+        world.invariant("no member is suspected while nothing fails", |world| {
+            let suspecting = world.nodes().find(|(_, node)| node.suspicions > 0);
             suspecting.map_or(Ok(()), |(n, _)| Err(format!("m{n} suspects a member")))
         });
         world.run_for(ms(5 * ROUND))?;
         world.expect_throughout(
             ms(35 * ROUND),
             "12 members consider each other alive while nothing fails",
-            |w| all_agree(w).is_some(),
+            |world| all_agree(world).is_some(),
         )
     });
     Scenario { cluster, story }

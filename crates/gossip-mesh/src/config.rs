@@ -59,7 +59,7 @@ impl GossipConfig {
         RETRANSMIT_MULTIPLIER * (usize::BITS - size.leading_zeros()).max(1)
     }
 
-    /// From the indirect probe to the end of the protocol period, and never less than a direct
+    /// How long helpers get: the rest of the protocol period, but never less than a direct
     /// probe gets.
     pub(crate) fn indirect_timeout(&self) -> Duration {
         let rest = self.probe_interval.saturating_sub(self.probe_timeout);

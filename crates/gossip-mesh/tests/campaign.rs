@@ -19,35 +19,27 @@ fn the_guarantees_hold_under_the_faults_of_the_handout() {
         .run();
 }
 
-/// Only the last one or two members and their messages suffer faults. The others always answer each other.
+/// Only the last one or two members and their messages suffer faults. The others always answer each
+/// other.
 fn healthy_members_survive(faults: &Injector) -> Result<(), String> {
     let size = [3, 3, 3, 4, 4, 5, 6, 10][Random::from_seed(faults.seed()).below(8)];
     let last_healthy = size - if size > 4 { 2 } else { 1 };
-    let healthy = Vec::from_iter(1..=last_healthy);
-    let others = Vec::from_iter(last_healthy + 1..=size);
+    let healthy: Vec<NodeId> = (1..=last_healthy).collect();
+    let others: Vec<NodeId> = (last_healthy + 1..=size).collect();
     let cluster = cluster(size, Start::ByOneSeed, GossipConfig::default());
     cluster.run_with_faults(faults, |world| {
         world.run_until("all members join (1.3)", ms(200 * ROUND), all_agree)?;
         let rule = "a member that answers is not declared dead (1.5, 1.6)";
         world.invariant(rule, move |world| {
-            let Some(observer) = world
-                .last_stepped()
-                .filter(|it| (1..=last_healthy).contains(it))
-            else {
-                return Ok(());
-            };
-            let members = world.node(observer).gossip.all_members();
-            let mut dead = members.iter().filter(|it| it.state == MemberState::Dead);
-            match dead.find(|member| number(member) <= last_healthy) {
-                Some(member) => Err(format!("m{observer} has declared {} dead", member.id.0)),
-                None => Ok(()),
-            }
+            check_no_healthy_member_is_dead(world, last_healthy)
         });
+
         let limits = FaultLimits::lasting_up_to(ms(20 * ROUND));
         world.inject(
             faults,
             limits.only_if(move |_, node, fault| node > last_healthy && fault != Fault::Partition),
         );
+
         // The world's own partitions could separate the healthy members.
         for _ in 0..4 {
             let step = format!("{others:?} are cut off");
@@ -65,11 +57,59 @@ fn healthy_members_survive(faults: &Injector) -> Result<(), String> {
     })
 }
 
+fn check_no_healthy_member_is_dead(
+    world: &World<Node>,
+    last_healthy: NodeId,
+) -> Result<(), String> {
+    let Some(observer) = world
+        .last_stepped()
+        .filter(|it| (1..=last_healthy).contains(it))
+    else {
+        return Ok(());
+    };
+    let members = world.node(observer).gossip.all_members();
+    let mut dead = members.iter().filter(|it| it.state == MemberState::Dead);
+    match dead.find(|member| number(member) <= last_healthy) {
+        Some(member) => Err(format!("m{observer} has declared {} dead", member.id.0)),
+        None => Ok(()),
+    }
+}
+
 /// Members join, change their metadata, leave and return, while any of them suffers faults.
 fn lists_come_to_agree(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let size = [2, 3, 4, 4, 5, 7][random.below(6)];
-    let config = match random.below(3) {
+    let config = random_config(&mut random);
+    faults.note(format_args!("{size} members with {config:?}"));
+
+    cluster(size as u64, Start::ByOneSeed, config).run_with_faults(faults, |world| {
+        let mut random = random.clone();
+        world.inject(faults, FaultLimits::lasting_up_to(ms(20 * ROUND)));
+        for round in 0..14 {
+            if round == 7 && random.below(3) == 0 {
+                split(world, faults, size as u64, &mut random)?;
+            }
+            world.run_for(ms(ROUND))?;
+            let member = 1 + random.below(size) as u64;
+            match random.below(12) {
+                _ if !world.is_up(member) => {}
+                0 => leave_and_stop(world, member)?,
+                1..4 => world.call(member, |node, fx| {
+                    node.update_metadata("round", &round.to_string(), fx)
+                })?,
+                _ => {}
+            }
+        }
+
+        world.calm()?;
+        await_agreement(world, "once the faults end, the lists agree (1.9, 1.11)")?;
+        world.crash(2 + random.below(size - 1) as u64);
+        await_agreement(world, "every member notices a crash (1.6)")
+    })
+}
+
+fn random_config(random: &mut Random) -> GossipConfig {
+    match random.below(3) {
         0 => GossipConfig::default(),
         _ => GossipConfig {
             probe_timeout: 100 + random.below(1_200) as u64,
@@ -80,36 +120,16 @@ fn lists_come_to_agree(faults: &Injector) -> Result<(), String> {
             dead_retention: [700, 4_321, 30_000, 10_000_000][random.below(4)],
             ..GossipConfig::default()
         },
-    };
-    faults.note(format_args!("{size} members with {config:?}"));
-    cluster(size as u64, Start::ByOneSeed, config).run_with_faults(faults, |world| {
-        let mut random = random.clone();
-        world.inject(faults, FaultLimits::lasting_up_to(ms(20 * ROUND)));
-        for round in 0..14 {
-            if round == 7 && random.below(3) == 0 {
-                split(world, faults, size as u64, &mut random)?;
-            }
-            world.run_for(ms(ROUND))?;
-            let (member, call) = (1 + random.below(size) as u64, random.below(12));
-            if world.is_up(member) && call < 4 {
-                world.call(member, |node, fx| {
-                    let gossip = &mut node.gossip;
-                    let actions = match call {
-                        0 => gossip.leave(),
-                        _ => gossip.update_metadata("round".to_owned(), round.to_string()),
-                    };
-                    node.perform(actions, fx);
-                })?;
-                if call == 0 {
-                    world.crash(member);
-                }
-            }
-        }
-        world.calm()?;
-        await_agreement(world, "once the faults end, the lists agree (1.9, 1.11)")?;
-        world.crash(2 + random.below(size - 1) as u64);
-        await_agreement(world, "every member notices a crash (1.6)")
-    })
+    }
+}
+
+fn leave_and_stop(world: &mut World<Node>, member: NodeId) -> Check {
+    world.call(member, |node, fx| {
+        let actions = node.gossip.leave();
+        node.perform(actions, fx);
+    })?;
+    world.crash(member);
+    Ok(())
 }
 
 /// Cuts the cluster in two, often until both sides have forgotten each other.
@@ -134,10 +154,10 @@ fn await_agreement(world: &mut World<Node>, rule: &str) -> Check {
     world.expect(rule, lists_agree)
 }
 
-/// Whether each member lists exactly the running members as live, each as that member lists itself. The seed is running, so
-/// even members that have forgotten each other must have met again.
+/// Whether each member lists exactly the running members as live, each as that member lists itself.
+/// The seed is running, so even members that have forgotten each other must have met again.
 fn lists_agree(world: &World<Node>) -> bool {
-    let running = BTreeSet::from_iter(world.nodes().map(|(id, _)| id));
+    let running: BTreeSet<NodeId> = world.nodes().map(|(id, _)| id).collect();
     world.nodes().all(|(_, node)| {
         let live = node.gossip.alive_members();
         let is_current = |member: &&Member| {
@@ -145,8 +165,8 @@ fn lists_agree(world: &World<Node>) -> bool {
             member.state == MemberState::Alive
                 && owner.get_metadata(&member.id) == Some(&member.metadata)
         };
-        BTreeSet::from_iter(live.iter().map(|it| number(it))) == running
-            && live.iter().all(is_current)
+        let listed: BTreeSet<NodeId> = live.iter().map(|it| number(it)).collect();
+        listed == running && live.iter().all(is_current)
     })
 }
 

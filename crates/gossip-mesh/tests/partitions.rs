@@ -8,17 +8,25 @@ use gossip_mesh::*;
 use simulation::node::{ROUND, Start, all_agree, cluster};
 use testbed::ms;
 
-/// Splits m2 and m3 from m4 and m5, once for each round between two comparisons of lists. The seed m1 is on the first side.
-fn reunites_after(rounds: u64, is_seed_running: bool) {
+#[derive(PartialEq)]
+enum Seed {
+    Running,
+    Crashed,
+}
+
+/// Splits m2 and m3 from m4 and m5, once for each round between two comparisons of lists. The seed
+/// m1 is on the first side.
+fn reunites_after(rounds: u64, seed: Seed) {
     for start in 30..60 {
         let cluster = cluster(5, Start::ByOneSeed, GossipConfig::default());
         cluster.explore("partitions", 1, |world| {
             world.run_for(ms(start * ROUND))?;
-            if !is_seed_running {
+            if seed == Seed::Crashed {
                 world.crash(1);
             }
             world.partition(&[1, 2, 3], &[4, 5]);
             world.run_for(ms(rounds * ROUND))?;
+
             world.heal();
             world.run_for(ms(120 * ROUND))?;
             let goal = format!("all members are reunited after a partition from round {start} on");
@@ -29,10 +37,10 @@ fn reunites_after(rounds: u64, is_seed_running: bool) {
 
 #[test]
 fn sides_that_still_list_each_other_reunite_without_a_seed() {
-    reunites_after(20, false);
+    reunites_after(20, Seed::Crashed);
 }
 
 #[test]
 fn sides_that_have_forgotten_each_other_reunite_through_the_seed() {
-    reunites_after(60, true);
+    reunites_after(60, Seed::Running);
 }

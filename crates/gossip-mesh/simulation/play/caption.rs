@@ -7,9 +7,9 @@ use crate::GossipMessage::{self, Ack, Ping, PingReq};
 use crate::MemberState::{Alive, Dead, Suspect};
 use crate::simulation::node::Node;
 
-pub(super) const BACKGROUND: &str = "Each member pings the others in turn, and passes on what it finds out. A member that \
-    does not answer is first suspected, and later declared dead. Only the member itself can refute that, by raising a \
-    counter that is called its incarnation.";
+pub(super) const BACKGROUND: &str = "Each member pings the others in turn, and passes on what it \
+    finds out. A member that does not answer is first suspected, and later declared dead. Only \
+    the member itself can refute that, by raising a counter that is called its incarnation.";
 
 pub(super) const HARMS: &[(&str, &str)] = &[
     (
@@ -27,11 +27,16 @@ pub(super) const HARMS: &[(&str, &str)] = &[
 ];
 
 pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
-    let receivers = |is_meant: fn(&GossipMessage) -> bool| {
-        let sent = step.sent.iter().filter(|(_, wire)| is_meant(&wire.0));
+    describe_probes(step);
+    describe_changes(node, step);
+}
+
+fn describe_probes(step: &mut Step<'_, Node>) {
+    let receivers = |has_kind: fn(&GossipMessage) -> bool| {
+        let sent = step.sent.iter().filter(|(_, wire)| has_kind(&wire.0));
         step.titles(sent.map(|(to, _)| *to))
     };
-    let sendings = [
+    let phrases = [
         ("pings", receivers(|it| matches!(it, Ping { .. }))),
         (
             "asks for an indirect ping through",
@@ -39,11 +44,14 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
         ),
         ("answers", receivers(|it| matches!(it, Ack { .. }))),
     ];
-    for (verb, receivers) in sendings {
+    for (verb, receivers) in phrases {
         if !receivers.is_empty() {
             step.say(format!("{verb} {receivers}"));
         }
     }
+}
+
+fn describe_changes(node: &Node, step: &mut Step<'_, Node>) {
     let members = sorted_members(node);
     for (state, fact) in [(Alive, "alive"), (Suspect, "suspect"), (Dead, "dead")] {
         for added in step.added(fact) {
@@ -51,25 +59,26 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
                 continue;
             };
             let name = &record.id.0;
-            let number = record.incarnation;
+            let incarnation = record.incarnation;
             let is_itself = *name == format!("m{}", step.id);
             let member = if is_itself {
                 "itself".to_owned()
             } else {
                 format!("member {name}")
             };
+
             match (state, step.received.is_some()) {
-                (Alive, _) if is_itself => {
-                    step.announce(format!("refutes the accusation with incarnation {number}"))
-                }
+                (Alive, _) if is_itself => step.announce(format!(
+                    "refutes the accusation with incarnation {incarnation}"
+                )),
                 (Suspect, false) => {
-                    step.announce(format!("suspects {member} at incarnation {number}"))
+                    step.announce(format!("suspects {member} at incarnation {incarnation}"))
                 }
-                (Dead, false) => {
-                    step.announce(format!("declares {member} dead at incarnation {number}"))
-                }
+                (Dead, false) => step.announce(format!(
+                    "declares {member} dead at incarnation {incarnation}"
+                )),
                 _ => step.say(format!(
-                    "now lists {member} as {fact} at incarnation {number}"
+                    "now lists {member} as {fact} at incarnation {incarnation}"
                 )),
             }
         }

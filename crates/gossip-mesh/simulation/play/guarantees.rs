@@ -1,4 +1,5 @@
-//! What holds on any network. That crashes are noticed and news arrives depends on the network, so the scenarios check it.
+//! The invariants that hold on any network. Whether crashes are noticed and news arrives depends on
+//! the network, so the scenarios check it.
 
 use std::collections::{HashMap, HashSet};
 
@@ -31,7 +32,7 @@ pub(super) fn suspicion_before_death(world: &mut World<Node>) {
 }
 
 pub(super) fn refutations_last(world: &mut World<Node>) {
-    // Only of the previous step, since a member may forget another one.
+    // Only the previous step is remembered, because a removed member may rejoin at any incarnation.
     let mut known: HashMap<(NodeId, MemberId), Incarnation> = HashMap::new();
     world.invariant("a refuted accusation stays refuted", move |world| {
         let before = std::mem::take(&mut known);

@@ -2,11 +2,11 @@
 
 use stories::picture::{Item, Mark, Opinion, Part, Picture, Shape, Viewpoint};
 
-use crate::simulation::node::Node;
+use crate::simulation::node::{Node, TICK_TIMER};
 use crate::{Member, MemberState};
 
 /// The table has a cell for each pair of members, and the graded simulations have up to 64 members.
-const MOST_IN_TABLE: usize = 9;
+const MAX_TABLE_MEMBERS: usize = 9;
 
 fn opinion(member: &Member, observer: &str) -> (Opinion, Item) {
     let (opinion, word) = match member.state {
@@ -24,10 +24,11 @@ pub(super) fn of(node: &Node, at: Viewpoint<'_>) -> Picture {
     let members = node.gossip.all_members();
     let named = |name: &str| members.iter().find(|member| member.id.0 == name);
     let role = named(at.name()).map(|own| format!("incarnation {}", own.incarnation));
-    let picture = Picture::new(Shape::Server, role.unwrap_or_default()).timer("tick");
-    if at.names.len() > MOST_IN_TABLE {
+    let picture = Picture::new(Shape::Server, role.unwrap_or_default()).timer(TICK_TIMER);
+    if at.names.len() > MAX_TABLE_MEMBERS {
         return picture;
     }
+
     let opinions = at
         .names
         .iter()

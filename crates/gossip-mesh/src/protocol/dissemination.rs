@@ -8,7 +8,7 @@ use crate::member::{Member, MemberId, MemberState, MemberUpdate, dead_as_suspect
 use crate::message::GossipMessage;
 
 impl GossipProtocol {
-    /// Sends queued updates to up to `count` live members other than the one that was just `pinged`.
+    /// Sends queued updates to up to `count` live members other than the `pinged` one.
     pub(super) fn disseminate(&mut self, count: usize, pinged: Option<&Member>) {
         if self.queue.is_empty() || count == 0 {
             return;
@@ -19,7 +19,7 @@ impl GossipProtocol {
         }
     }
 
-    /// Queues this member's own record, and sends it to up to `fanout` members at once. A refutation
+    /// Queues this member's record, and sends it to up to `fanout` members at once. A refutation
     /// goes to the `accuser` first, whose suspicion timer is already running.
     pub(super) fn announce_self(&mut self, accuser: Option<SocketAddr>) {
         let id = self.me.id.clone();
