@@ -4,8 +4,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use tokio::sync::Notify;
 
-/// The clock records each of its moves here, and the run each check. A check is due while the two counts
-/// differ, and neither the driver nor `advance` moves the time then.
+/// The clock records each of its moves here, and the run each check. A check is due while the two
+/// counts differ, and neither the driver nor `advance` moves the time then.
 #[derive(Default)]
 pub(crate) struct CheckBarrier {
     /// Set during a simulated run that has invariants to check. Moves are counted only then.
@@ -22,7 +22,7 @@ impl CheckBarrier {
         self.enabled.store(true, Ordering::Release);
     }
 
-    /// Also releases the tasks that still wait for a check.
+    /// Stops counting moves, and releases the tasks that still wait for a check.
     pub(crate) fn end(&self) {
         self.enabled.store(false, Ordering::Release);
         self.record_check(self.moves());

@@ -1,4 +1,5 @@
-//! The driver of a simulation: it waits for quiescence, and then moves the time to the next deadline.
+//! The driver of a simulation: it waits for quiescence, and then moves the time to the next
+//! deadline.
 
 use std::future::{Future, poll_fn};
 use std::pin::{Pin, pin};
@@ -31,8 +32,8 @@ pub(crate) async fn drive<T>(
     }
 }
 
-/// Lets all tasks run until nothing has happened for [`TURNS`] turns. Returns the output of `work` if it
-/// ends before that.
+/// Lets all tasks run until nothing has happened for [`TURNS`] turns. Returns the output of `work`
+/// if it ends before that.
 async fn run_until_quiescent<T>(
     busy: &InProgress,
     clock: &ClockSimulator,

@@ -21,7 +21,8 @@ struct ActiveFault {
 #[derive(Default)]
 pub(crate) struct Faults {
     active: BTreeMap<String, ActiveFault>,
-    /// How many steps have tried to inject each fault. The count is part of the address of its choices.
+    /// How many steps have tried to inject each fault. The count is part of the address of its
+    /// choices.
     occurrences: BTreeMap<String, u64>,
 }
 

@@ -1,4 +1,5 @@
-//! Records the events of one run in its report and in the log of all runs, and sends them to subscribers.
+//! Records the events of one run in its report and in the log of all runs, and sends them to
+//! subscribers.
 
 use std::sync::Mutex;
 use std::time::Duration;

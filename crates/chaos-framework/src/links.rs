@@ -8,7 +8,7 @@ use crate::clock::scaled;
 use crate::rng::Address;
 use crate::{DropRule, LatencyConfig, LatencyRule, NetworkConfig, NetworkPartition, NodeId};
 
-/// To which links a rule applies.
+/// The links to which a rule applies.
 pub(crate) enum Scope {
     Link {
         from: Option<NodeId>,
@@ -100,7 +100,7 @@ impl ActivePartition {
 pub(crate) struct Link {
     /// How many messages have been sent on it.
     pub(crate) sent: u64,
-    /// Until when the last message occupies it.
+    /// The time at which the transmission of the last message ends.
     pub(crate) busy_until: Duration,
 }
 
@@ -108,7 +108,8 @@ pub(crate) struct Link {
 pub(crate) struct Links {
     pub(crate) partitions: Vec<ActivePartition>,
     pub(crate) rules: Vec<Rule>,
-    /// Does not count the rules of faults, so that a fault shifts no key of a later rule.
+    /// How many rules were added directly. Those of faults do not count, so that a fault shifts no
+    /// key of a later rule.
     rules_added: u64,
     pub(crate) links: HashMap<(NodeId, NodeId), Link>,
 }

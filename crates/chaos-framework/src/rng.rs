@@ -1,11 +1,11 @@
-//! A counter-based random generator. Each number is a hash of its address, such as "seed 42, the link
-//! from a to b, message 2", so no choice depends on how many others were made before it.
+//! A counter-based random generator. Each number is a hash of its address, such as "seed 42, the
+//! link from a to b, message 2", so no choice depends on how many others were made before it.
 
 /// 2^64 divided by the golden ratio: an odd number with well-mixed bits.
 const GOLDEN: u64 = 0x9E37_79B9_7F4A_7C15;
 
-/// The hash of a path of names and numbers that begins with the seed. Drawing twice from one address
-/// gives the same number, so each choice extends the path with `named` or `child`.
+/// The hash of a path of names and numbers that begins with the seed. Drawing twice from one
+/// address gives the same number, so each choice extends the path with `named` or `child`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Address(u64);
 
@@ -27,17 +27,17 @@ impl Address {
         self.0
     }
 
-    /// Uniform in `[0, 1)`.
+    /// Draws a number uniformly from `[0, 1)`.
     pub(crate) fn unit(self) -> f64 {
         (mix(self.0) >> 11) as f64 / (1_u64 << 53) as f64
     }
 
-    /// Never for 0 and less, always for 1 and more.
+    /// Returns true with this probability: never for 0 or less, and always for 1 or more.
     pub(crate) fn happens(self, probability: f64) -> bool {
         self.unit() < probability
     }
 
-    /// Uniform in `0..bound`; 0 if `bound` is 0.
+    /// Draws a number uniformly from `0..bound`, or returns 0 if `bound` is 0.
     pub(crate) fn below(self, bound: usize) -> usize {
         let wide = u128::from(mix(self.0)) * bound as u128;
         (wide >> 64) as usize
@@ -52,12 +52,14 @@ fn mix(value: u64) -> u64 {
     value ^ (value >> 31)
 }
 
-/// Adds a word to a hash. The result is only weakly mixed, so it goes through [`mix`] before it is used.
+/// Adds a word to a hash. The result is only weakly mixed, so it goes through [`mix`] before it is
+/// used.
 fn combine(hash: u64, word: u64) -> u64 {
     (hash.rotate_left(23) ^ word).wrapping_mul(GOLDEN)
 }
 
-/// The standard library's hasher may change between releases of Rust, and with it the run of each seed.
+/// Hashes a name. The standard library's hasher may change between releases of Rust, and with it
+/// the run of each seed.
 fn hash_text(text: &str) -> u64 {
     let (words, rest) = text.as_bytes().as_chunks::<8>();
     let mut last = [0; 8];

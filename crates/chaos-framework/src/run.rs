@@ -30,18 +30,20 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(10);
 
 type Steps<'a> = Pin<Box<dyn Future<Output = Result<(), ChaosError>> + Send + 'a>>;
 
-/// How far a branch is behind its schedule, because real timers round up. Its next wait is shorter by
-/// this much, so that the errors do not add up.
+/// How far a branch is behind its schedule, because real timers round up. Its next wait is shorter
+/// by this much, so that the errors do not add up.
 type Lag = Duration;
 
 pub(crate) struct Run<'a> {
     world: &'a World,
     journal: Journal<'a>,
-    /// The calls that hold `step_lock` or wait for it. The driver does not move the time while there is one.
+    /// The calls that hold `step_lock` or wait for it. The driver does not move the time while
+    /// there is one.
     busy: InProgress,
     /// Whether invariants are checked throughout.
     monitored: bool,
-    /// Held for the effect of a step and the checks after it, so that no other branch comes between them.
+    /// Held for the effect of a step and the checks after it, so that no other branch comes between
+    /// them.
     step_lock: tokio::sync::Mutex<()>,
     steps: AtomicU64,
     faults: Mutex<Faults>,
@@ -96,8 +98,8 @@ impl<'a> Run<'a> {
         })
     }
 
-    /// Runs the steps, while faults expire and invariants are monitored. The order of the branches matters:
-    /// a fault that expires at an instant ends before the steps of that instant.
+    /// Runs the steps, while faults expire and invariants are monitored. The order of the branches
+    /// matters: a fault that expires at an instant ends before the steps of that instant.
     async fn interpret(&self, scenario: &ChaosScenario) -> Result<(), ChaosError> {
         self.apply_and_check(|| ()).await;
         let mut lag = Lag::ZERO;
@@ -181,7 +183,8 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// Polls the branches in a fixed order, so that every run is the same. The first error drops the others.
+    /// Polls the branches in a fixed order, so that every run is the same. The first error drops
+    /// the others.
     async fn parallel(&self, branches: &[ChaosStep], lag: &mut Lag) -> Result<(), ChaosError> {
         let mut lags = vec![*lag; branches.len()];
         let mut last = 0;

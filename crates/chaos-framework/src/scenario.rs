@@ -272,7 +272,8 @@ impl ScenarioBuilder {
     /// ```
     /// # use chaos_framework::{ChaosStep, ScenarioBuilder};
     /// let step = |name: &str| ChaosStep::Action(name.to_string());
-    /// let builder = ScenarioBuilder::new("s").parallel(vec![vec![step("a"), step("b")], vec![step("c")]]);
+    /// let branches = vec![vec![step("a"), step("b")], vec![step("c")]];
+    /// let builder = ScenarioBuilder::new("s").parallel(branches);
     /// ```
     pub fn parallel(self, branches: Vec<Vec<ChaosStep>>) -> Self {
         let branches = branches
@@ -295,7 +296,7 @@ impl ScenarioBuilder {
         self
     }
 
-    /// The scenario.
+    /// Returns the finished scenario.
     ///
     /// ```
     /// # use chaos_framework::ScenarioBuilder;

@@ -1,12 +1,13 @@
-//! The search for a linearization of one key: the backtracking algorithm of Wing and Gong (1993), with
-//! the memoisation of Lowe (2017).
+//! The search for a linearization of one key: the backtracking algorithm of Wing and Gong (1993),
+//! with the memoisation of Lowe (2017).
 
 use std::collections::{BTreeSet, HashMap};
 
 use crate::Model;
 use crate::history::{Event, Operation, Outcome};
 
-/// Bounds the memory of a search. A forgotten configuration may be explored again, which costs budget.
+/// Bounds the memory of a search. A forgotten configuration may be explored again, which costs
+/// budget.
 const MAX_VISITED: usize = 500_000;
 
 /// Why the search has found no linearization.
@@ -17,12 +18,13 @@ pub(crate) enum Stop {
     Stuck(usize),
 }
 
-/// A point of the search: which operations have been placed in the order, and the model's state after
-/// them. The placed operations are not listed, so that the size does not grow with the history.
+/// A point of the search: which operations have been placed in the order, and the model's state
+/// after them. The placed operations are not listed, so that the size does not grow with the
+/// history.
 #[derive(Clone)]
 struct Configuration<S> {
-    /// The index of the first return whose operation has not been placed, or the number of events if
-    /// there is none. Only an operation that was invoked before this event may be placed next.
+    /// The index of the first return whose operation has not been placed, or the number of events
+    /// if there is none. Only an operation that was invoked before this event may be placed next.
     next_event: usize,
     /// The operations that were invoked before `next_event`, do return, and have not been placed.
     pending: Vec<usize>,
@@ -85,8 +87,8 @@ impl<'a, M: Model> Search<'a, M> {
         }
     }
 
-    /// Searches depth first, until every operation that returned has been placed. The stack is explicit
-    /// because the search is as deep as the history is long.
+    /// Searches depth first, until every operation that returned has been placed. The stack is
+    /// explicit because the search is as deep as the history is long.
     pub(crate) fn run(&mut self) -> Result<(), Stop> {
         let mut start = Configuration {
             next_event: 0,
@@ -115,7 +117,8 @@ impl<'a, M: Model> Search<'a, M> {
                     successors.push((id, next));
                 }
             }
-            // Try reads first, while their result still fits, and then the operation that returns next.
+            // Try reads first, while their result still fits, and then the operation that returns
+            // next.
             successors.sort_by_key(|(id, next)| (next.state != config.state, *id != due));
             if candidates == Candidates::Pending {
                 // Open operations are tried only if all these successors fail.
@@ -139,8 +142,8 @@ impl<'a, M: Model> Search<'a, M> {
         available.map(|&(_, id)| id).collect()
     }
 
-    /// The configuration after operation `id`, or `None` if the model gives it another result than the
-    /// history. An open operation may have any result.
+    /// The configuration after operation `id`, or `None` if the model gives it another result than
+    /// the history. An open operation may have any result.
     fn place(
         &mut self,
         config: &Configuration<M::State>,
@@ -163,7 +166,8 @@ impl<'a, M: Model> Search<'a, M> {
         Ok(Some(next))
     }
 
-    /// Moves `next_event` to the return of a pending operation, and collects the invocations on the way.
+    /// Moves `next_event` to the return of a pending operation, and collects the invocations on the
+    /// way.
     fn advance(&self, config: &mut Configuration<M::State>) {
         while let Some(&event) = self.events.get(config.next_event) {
             match event {
@@ -176,9 +180,9 @@ impl<'a, M: Model> Search<'a, M> {
         }
     }
 
-    /// Remembers a configuration, and returns whether it is worth exploring. It is not if the search has
-    /// reached the same key with a subset of its open operations: open operations may be left out, so
-    /// that configuration can continue in every way that this one can.
+    /// Remembers a configuration, and returns whether it is worth exploring. It is not if the
+    /// search has reached the same key with a subset of its open operations: open operations may be
+    /// left out, so that configuration can continue in every way that this one can.
     fn visit(&mut self, config: &Configuration<M::State>) -> bool {
         if self.visited_count == MAX_VISITED {
             self.visited.clear();
@@ -211,7 +215,8 @@ mod tests {
     #[test]
     fn a_search_that_forgets_comes_to_the_same_verdict() {
         for (read, expected) in [(1, Ok(())), (0, Err(Stop::Stuck(5)))] {
-            let (history, key) = (History::new(), String::new);
+            let history = History::new();
+            let key = String::new;
             let write = |value| history.invoke(value, RegisterOp::Write { key: key(), value });
             for id in [1, 2, 3, 4, 5].map(write) {
                 history.ok(id, RegisterRet::Written);
@@ -219,7 +224,8 @@ mod tests {
             let id = history.invoke(6, RegisterOp::Read { key: key() });
             history.ok(id, RegisterRet::Value(read));
 
-            let (model, entries) = (RegisterModel { initial: 0 }, lock(&history.entries));
+            let model = RegisterModel { initial: 0 };
+            let entries = lock(&history.entries);
             let mut search = Search::new(&model, &entries.operations, &entries.events, 10_000);
             search.visited_count = MAX_VISITED - 20;
             assert_eq!(search.run(), expected, "five writes, then a read of {read}");

@@ -3,13 +3,13 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Locks a mutex, also a poisoned one: no update in this crate can panic halfway.
+/// Locks a mutex, even a poisoned one: no update in this crate can panic halfway.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Counts the calls that are in progress. A call counts until its guard is dropped, so the count stays
-/// right when a future is cancelled.
+/// Counts the calls that are in progress. A call counts until its guard is dropped, so the count
+/// stays right when a future is cancelled.
 #[derive(Default)]
 pub(crate) struct InProgress(AtomicU32);
 

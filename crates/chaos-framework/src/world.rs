@@ -1,4 +1,5 @@
-//! What scenarios run on: the parts that a runner was given, and everything that was registered with it.
+//! What scenarios run on: the parts that a runner was given, and everything that was registered
+//! with it.
 
 use std::collections::BTreeMap;
 use std::future::Future;
