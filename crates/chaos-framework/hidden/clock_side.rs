@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the calls of `clock.rs`. This file is included twice, with `api` as the reference and as
+// the submission.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -10,13 +11,18 @@ use super::super::{PausedTime, give_turns};
 use super::{Call, NODES};
 use api::ClockSimulator;
 
+struct Wakeup {
+    time_ms: i64,
+    task: usize,
+}
+
 /// A clock and its sleeping tasks, in a runtime whose time is paused.
 pub struct Clock {
     runtime: PausedTime,
     clock: Arc<ClockSimulator>,
     tasks: Vec<JoinHandle<()>>,
-    /// The time on the clock in ms when a task woke up, and its number.
-    woken: Arc<Mutex<Vec<(f64, usize)>>>,
+    /// The sleeps that have ended since the last call.
+    wakeups: Arc<Mutex<Vec<Wakeup>>>,
     scale: f64,
 }
 
@@ -28,7 +34,7 @@ impl Clock {
             runtime,
             clock,
             tasks: Vec::new(),
-            woken: Arc::default(),
+            wakeups: Arc::default(),
             scale,
         }
     }
@@ -58,57 +64,68 @@ impl Side<Call> for Clock {
             }
         }
         self.runtime.run(give_turns());
-        self.show(view);
+        self.show_wakeups(view);
+        self.show_times(view);
     }
 }
 
 impl Clock {
-    /// A task that notes when it wakes up.
+    /// Spawns a task that notes when it wakes up.
     fn sleep(&mut self, times: Vec<u64>) {
-        let (clock, woken) = (Arc::clone(&self.clock), Arc::clone(&self.woken));
+        let clock = Arc::clone(&self.clock);
+        let wakeups = Arc::clone(&self.wakeups);
         let task = self.tasks.len();
         self.tasks.push(self.runtime.spawn(async move {
             for ms in times {
                 clock.sleep(Duration::from_millis(ms)).await;
-                let time = since_start(clock.now().await);
-                let mut woken = lock(&woken);
-                woken.push((time, task));
+                let time_ms = since_start(clock.now().await) as i64;
+                lock(&wakeups).push(Wakeup { time_ms, task });
             }
         }));
     }
 
-    fn show(&self, view: &mut View) {
-        // Timers may be late where the clock runs with real time.
-        let within = if self.scale > 0.0 { 20.0 } else { 0.0 };
-        let mut woken = lock(&self.woken);
-        if self.scale > 0.0 {
-            woken.iter_mut().for_each(|(time, _)| *time = 0.0);
-        }
-        // The order of those that wake up at the same time is open.
-        woken.sort_by(|one, other| one.partial_cmp(other).expect("times are numbers"));
+    fn show_wakeups(&self, view: &mut View) {
         let scale = self.scale;
-        let ended = woken.drain(..).map(|(time, task)| match scale {
-            0.0 => format!("task {task} at {time} ms"),
-            _ => format!("task {task}"),
-        });
+        let mut wakeups = std::mem::take(&mut *lock(&self.wakeups));
+        let ended: Vec<String> = if scale > 0.0 {
+            // Real timers may be late, so the times are not compared.
+            wakeups.sort_by_key(|wakeup| wakeup.task);
+            wakeups
+                .iter()
+                .map(|wakeup| format!("task {}", wakeup.task))
+                .collect()
+        } else {
+            // Tasks with the same deadline may wake up in any order.
+            wakeups.sort_by_key(|wakeup| (wakeup.time_ms, wakeup.task));
+            wakeups
+                .iter()
+                .map(|Wakeup { time_ms, task }| format!("task {task} at {time_ms} ms"))
+                .collect()
+        };
         view.equal(
             format!("at scale {scale}, the list of sleeps that end (tasks count from 0)"),
-            ended.collect::<Vec<_>>(),
-            "`sleep(d)` returns as soon as the clock has moved by `d`, and the task that wakes up must read the \
-             time of its deadline. (1.5)",
+            ended,
+            "`sleep(d)` returns as soon as the clock has moved by `d`, and the task that wakes up \
+             must read the time of its deadline. (1.5)",
         );
-        drop(woken);
+    }
+
+    fn show_times(&self, view: &mut View) {
+        let scale = self.scale;
+        let tolerance_ms = if scale > 0.0 { 20.0 } else { 0.0 };
         let now = since_start(self.runtime.run(self.clock.now()));
-        let rule = "Until the clock is frozen, it moves by `time_scale` seconds in each second of real time. \
-                    `advance` moves the clock by the given duration. (1.5)";
+        let rule = "Until the clock is frozen, it moves by `time_scale` seconds in each second of \
+                    real time. `advance` moves the clock by the given duration. (1.5)";
         let name = format!("at scale {scale}, now() in ms since START");
-        view.near(name, now, within, rule);
+        view.near(name, now, tolerance_ms, rule);
+
         for node in NODES {
             let id = node.to_owned();
             let time = since_start(self.runtime.run(self.clock.now_for_node(&id)));
-            let rule = "`now_for_node` is `now` plus the skew that was most recently set for that node. (1.5)";
+            let rule = "`now_for_node` is `now` plus the skew that was most recently set for that \
+                        node. (1.5)";
             let name = format!("now_for_node({node:?}) in ms since START");
-            view.near(name, time, within, rule);
+            view.near(name, time, tolerance_ms, rule);
         }
     }
 }

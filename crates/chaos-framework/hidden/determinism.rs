@@ -1,14 +1,20 @@
 //! Criterion "one seed, one run".
 
-use std::sync::Arc;
+use testbed::MANY;
 
 use super::hits::{chance, hits, hits_of, point};
-use super::{Lab, check, fault, id, lasting, ms, quiet_network, scenario, simulated, slower};
+use super::lab::Lab;
+use super::{
+    check, check_eq, fault, id, lasting, latency_rule, ms, quiet_network, scenario, simulated,
+};
 use crate::{
     ChaosConfig, DropRule, FailpointCondition, FailpointRegistry, FaultSpec, FaultTarget,
-    FaultType, LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator, ProcessState,
-    ScenarioBuilder,
+    FaultType, LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder,
 };
+
+/// A seed that differs from 0 only in its upper 32 bits.
+const HIGH_SEED: u64 = 1 << 40;
+const SAME_RESULTS: &str = "the same results both times, because one seed gives one run (1.4)";
 
 fn lossy() -> NetworkConfig {
     NetworkConfig {
@@ -26,76 +32,93 @@ async fn arrivals(network: &NetworkSimulator, to: &str, count: u32) -> Vec<bool>
     arrivals
 }
 
-/// One letter per message: `.` if it arrived, `x` if not.
+/// Returns `.` for each message that arrived, and `x` for each that was lost.
 fn letters(arrivals: &[bool]) -> String {
     let letter = |&arrived: &bool| if arrived { '.' } else { 'x' };
     arrivals.iter().map(letter).collect()
 }
 
-async fn fates(network: &NetworkSimulator, to: &str, count: u32) -> String {
+async fn loss_pattern(network: &NetworkSimulator, to: &str, count: u32) -> String {
     letters(&arrivals(network, to, count).await)
 }
 
 #[tokio::test(start_paused = true)]
 async fn one_seed_gives_one_network() {
-    let network = |seed| NetworkSimulator::new(lossy(), Some(seed));
-    let first = fates(&network(0), "b", 100).await;
-    let same = fates(&network(0), "b", 100).await;
-    let other = fates(&network(1 << 40), "b", 100).await;
-    let done = "100 messages, twice with seed 0";
+    losses_follow_the_seed().await;
+    random_rules_repeat_their_choices().await;
+}
+
+async fn losses_follow_the_seed() {
+    let seeded = |seed| NetworkSimulator::new(lossy(), Some(seed));
+    let first = loss_pattern(&seeded(0), "b", 100).await;
+    let same = loss_pattern(&seeded(0), "b", 100).await;
+    let other = loss_pattern(&seeded(HIGH_SEED), "b", 100).await;
+    let action = "100 messages, twice with seed 0";
     check(
         first == same,
-        done,
+        action,
         &(&first, &same),
         "the same messages to be lost (x marks a loss), because one seed gives one run (1.4)",
     );
-    let done = "100 messages with seeds 0 and 2^40";
+
+    let action = "100 messages with seeds 0 and 2^40";
     check(
         first != other,
-        done,
+        action,
         &(&first, &other),
-        "different messages to be lost (x marks a loss), because the losses depend on the whole seed (1.4)",
+        "different messages to be lost (x marks a loss), because the losses depend on the whole \
+         seed (1.4)",
     );
+}
+
+async fn random_rules_repeat_their_choices() {
     let mut runs = Vec::new();
     for _ in 0..2 {
-        let network = NetworkSimulator::new(
-            NetworkConfig {
-                base_latency: ms(100),
-                jitter: ms(50),
-                ..quiet_network()
-            },
-            Some(7),
-        );
-        let (min, max, mean, std_dev) = (ms(0), ms(99), ms(200), ms(50));
-        for latency in [
-            LatencyConfig::Uniform { min, max },
-            LatencyConfig::Normal { mean, std_dev },
-            LatencyConfig::Exponential { mean },
-        ] {
-            network
-                .add_latency(LatencyRule {
-                    probability: 0.5,
-                    ..slower(None, None, latency)
-                })
-                .await;
-        }
-        network
-            .add_drop_rule(DropRule {
-                from: None,
-                to: None,
-                drop_rate: 0.2,
-                corrupt_rate: 0.2,
-            })
-            .await;
+        let network = network_with_every_random_rule().await;
         let start = tokio::time::Instant::now();
-        runs.push((fates(&network, "b", 60).await, start.elapsed()));
+        runs.push((loss_pattern(&network, "b", 60).await, start.elapsed()));
     }
     check(
         runs[0] == runs[1],
-        "the losses and total time of 60 messages under jitter and every kind of random rule, in two runs with seed 7",
+        "the losses and total time of 60 messages under jitter and every kind of random rule, in \
+         two runs with seed 7",
         &runs,
-        "the same results both times, because one seed gives one run (1.4)",
+        SAME_RESULTS,
     );
+}
+
+async fn network_with_every_random_rule() -> NetworkSimulator {
+    let config = NetworkConfig {
+        base_latency: ms(100),
+        jitter: ms(50),
+        ..quiet_network()
+    };
+    let network = NetworkSimulator::new(config, Some(7));
+    for latency in [
+        LatencyConfig::Uniform {
+            min: ms(0),
+            max: ms(99),
+        },
+        LatencyConfig::Normal {
+            mean: ms(200),
+            std_dev: ms(50),
+        },
+        LatencyConfig::Exponential { mean: ms(200) },
+    ] {
+        let rule = LatencyRule {
+            probability: 0.5,
+            ..latency_rule(None, None, latency)
+        };
+        network.add_latency(rule).await;
+    }
+    let rule = DropRule {
+        from: None,
+        to: None,
+        drop_rate: 0.2,
+        corrupt_rate: 0.2,
+    };
+    network.add_drop_rule(rule).await;
+    network
 }
 
 #[tokio::test(start_paused = true)]
@@ -106,6 +129,7 @@ async fn traffic_on_other_links_shifts_nothing() {
     let mut others = Vec::new();
     for round in 0..60 {
         others.extend(arrivals(&network, "c", 1 + round % 3).await);
+        // The last link collides with the one from a to b if the names are just concatenated.
         for (from, to) in [("b", "a"), ("c", "b"), ("ab", "")] {
             let _ = network.send(&id(from), &id(to), 1).await;
         }
@@ -115,17 +139,20 @@ async fn traffic_on_other_links_shifts_nothing() {
         alone == mixed,
         "the losses of 60 messages from a to b, without and with traffic on four other links",
         &(letters(&alone), letters(&mixed)),
-        "the same messages to be lost (x marks a loss), because a loss depends only on the seed, the link and \
-         the message's number on that link (1.4)",
+        "the same messages to be lost (x marks a loss), because a loss depends only on the seed, \
+         the link and the message's number on that link (1.4)",
     );
-    let done = "the losses of 60 messages from a to b, and of those from a to c";
+
+    let action = "the losses of 60 messages from a to b, and of those from a to c";
     check(
         !others.starts_with(&alone),
-        done,
+        action,
         &(letters(&alone), letters(&others)),
-        "different messages to be lost (x marks a loss), because each link has its own random numbers (1.4)",
+        "different messages to be lost (x marks a loss), because each link has its own random \
+         numbers (1.4)",
     );
-    let long = arrivals(&network, "b", testbed::MANY as u32).await;
+
+    let long = arrivals(&network, "b", MANY as u32).await;
     let repeats = long.windows(alone.len()).any(|window| window == alone);
     let last = &long[long.len() - 60..];
     check(
@@ -141,7 +168,8 @@ async fn a_failpoints_choices_are_its_own() {
     let registry = FailpointRegistry::with_seed(7);
     registry.register(point("p", chance(50), None)).await;
     registry.register(point("other", chance(50), None)).await;
-    let (mut mixed, mut others) = (String::new(), String::new());
+    let mut mixed = String::new();
+    let mut others = String::new();
     for _ in 0..60 {
         others += &hits(&registry, "other", 2).await;
         mixed += &hits(&registry, "p", 1).await;
@@ -149,214 +177,199 @@ async fn a_failpoints_choices_are_its_own() {
     let alone = hits_of(point("p", chance(50), None), 60).await;
     check(
         mixed == alone && !others.starts_with(&alone),
-        "60 hits of failpoint p at 50 % on its own, 60 hits of p between hits of another failpoint, and the hits \
-         of that other failpoint",
+        "60 hits of failpoint p at 50 % on its own, 60 hits of p between hits of another \
+         failpoint, and the hits of that other failpoint",
         &(&alone, &mixed, &others),
-        "the same pattern for p both times, and a different pattern for the other failpoint (x marks a hit that \
-         acts). Each failpoint has its own random numbers. (1.4)",
+        "the same pattern for p both times, and a different pattern for the other failpoint (x \
+         marks a hit that acts). Each failpoint has its own random numbers. (1.4)",
     );
 }
 
-/// A random fault, 20 times; with others before and behind it, or without.
-fn rounds(with_others: bool) -> ScenarioBuilder {
-    let crash = |name: &str, kind| FaultSpec {
+const ROUNDS: u32 = 20;
+
+/// A fault of 5 ms that hits two random nodes in half of its injections.
+fn random_fault(name: &str, kind: FaultType) -> FaultSpec {
+    FaultSpec {
         probability: 0.5,
         ..lasting(fault(name, kind, FaultTarget::Random { count: 2 }), 5)
-    };
-    scenario().repeat(20, |mut round| {
-        if with_others {
-            round = round.inject(crash("before", FaultType::DiskFull));
-        }
-        round = round
-            .inject(crash("mine", FaultType::ProcessCrash))
-            .action("look");
-        if with_others {
-            round = round.inject(crash("behind", FaultType::DiskFull));
-        }
-        round.wait(ms(10))
+    }
+}
+
+fn crashes_alone() -> ScenarioBuilder {
+    scenario().repeat(ROUNDS, |round| {
+        round
+            .inject(random_fault("mine", FaultType::ProcessCrash))
+            .action("look")
+            .wait(ms(10))
     })
 }
 
-/// Six nodes, and an action that notes which of them are down.
-async fn lab(seed: u64) -> Lab {
+fn crashes_among_other_faults() -> ScenarioBuilder {
+    scenario().repeat(ROUNDS, |round| {
+        round
+            .inject(random_fault("before", FaultType::DiskFull))
+            .inject(random_fault("mine", FaultType::ProcessCrash))
+            .action("look")
+            .inject(random_fault("behind", FaultType::DiskFull))
+            .wait(ms(10))
+    })
+}
+
+/// Creates six nodes, and the action `look`, which notes which of them have crashed.
+async fn six_nodes(seed: u64) -> Lab {
     let names = ["a", "b", "c", "d", "e", "f"];
     let lab = Lab::with(simulated(seed), quiet_network(), 0.0, &names).await;
-    let mut nodes = Vec::new();
-    for name in names {
-        nodes.push(lab.node(name).await);
-    }
-    lab.probe("look", move || {
-        let down = nodes
-            .iter()
-            .filter(|node| node.state() == ProcessState::Crashed);
-        let down: Vec<&str> = down.map(|node| node.id().as_str()).collect();
-        let down = down.concat();
-        Box::pin(async move { down })
-    })
-    .await;
+    lab.probe_crashed("look", &names).await;
     lab
 }
 
-/// Which nodes were down in each round of the last run.
-fn last_run(lab: &Lab) -> Vec<String> {
-    let results = lab.probe_results();
-    results[results.len().saturating_sub(20)..].to_vec()
+/// Runs a scenario, and returns the crashed nodes of each round.
+async fn crashed_nodes(lab: &Lab, steps: ScenarioBuilder) -> Vec<String> {
+    let earlier = lab.probe_results().len();
+    lab.run(steps).await;
+    lab.probe_results().split_off(earlier)
 }
 
 #[tokio::test]
 async fn a_scenario_run_again_is_the_same_again() {
-    let (one, other, third) = (lab(0).await, lab(0).await, lab(1 << 40).await);
-    // A run that has failed leaves no counts behind either.
-    other
-        .runner
-        .register_action("fail", || async { Err(String::new()) })
-        .await;
-    let _ = other.runner.run(rounds(false).action("fail").build()).await;
-    let mut runs = Vec::new();
-    for lab in [&one, &one, &other, &third] {
-        lab.run(rounds(true)).await;
-        runs.push(last_run(lab));
-    }
+    let lab = six_nodes(0).await;
+    let first = crashed_nodes(&lab, crashes_among_other_faults()).await;
+    let second = crashed_nodes(&lab, crashes_among_other_faults()).await;
+
+    let lab = six_nodes(0).await;
+    lab.register_failure().await;
+    let _ = lab.try_run(crashes_alone().action("fail")).await;
+    let after_failure = crashed_nodes(&lab, crashes_among_other_faults()).await;
     check(
-        runs[0] == runs[1] && runs[0] == runs[2],
-        "the nodes that random crashes hit in two runs of one runner, and in another runner with the same seed \
-         after a failed run",
-        &&runs[..3],
-        "the same nodes each time, because every run starts counting its injections from scratch (1.4)",
+        first == second && first == after_failure,
+        "the nodes that random crashes hit in two runs of one runner, and in another runner with \
+         the same seed after a failed run",
+        &[&first, &second, &after_failure],
+        "the same nodes each time, because every run starts counting its injections from scratch \
+         (1.4)",
     );
-    let done = "nodes that random crashes hit, with seeds 0 and 2^40";
+
+    let lab = six_nodes(HIGH_SEED).await;
+    let other = crashed_nodes(&lab, crashes_among_other_faults()).await;
     check(
-        runs[0] != runs[3],
-        done,
-        &(&runs[0], &runs[3]),
-        "different nodes",
+        first != other,
+        "the nodes that random crashes hit, with seeds 0 and 2^40",
+        &(&first, &other),
+        "different nodes, because the targets depend on the whole seed (1.4)",
     );
 }
 
 #[tokio::test]
 async fn one_more_fault_shifts_no_other() {
-    let lab = lab(5).await;
-    lab.run(rounds(false)).await;
-    let alone = last_run(&lab);
-    lab.run(rounds(true)).await;
-    let beside = last_run(&lab);
+    let lab = six_nodes(5).await;
+    let alone = crashed_nodes(&lab, crashes_alone()).await;
+    let mixed = crashed_nodes(&lab, crashes_among_other_faults()).await;
     check(
-        alone == beside && alone.iter().any(|down| !down.is_empty()),
-        "nodes that 20 random crashes hit, alone and with two other faults in the scenario",
-        &(&alone, &beside),
-        "the same nodes, because a fault's choices depend only on the seed, its id and how often it has been injected (1.4)",
+        alone == mixed && alone.iter().any(|crashed| !crashed.is_empty()),
+        "the nodes that 20 random crashes hit, alone and with two other faults in the scenario",
+        &(&alone, &mixed),
+        "the same nodes, because a fault's choices depend only on the seed, its id and how often \
+         it has been injected (1.4)",
     );
 }
 
-/// What messages and failpoints do under a runner with this seed.
-async fn choices(seed: u64, own: Option<u64>) -> [String; 2] {
-    let config = ChaosConfig {
-        seed: Some(seed),
-        ..simulated(0)
-    };
-    let network = Arc::new(NetworkSimulator::new(lossy(), own));
-    let failpoints =
-        Arc::new(own.map_or_else(FailpointRegistry::new, FailpointRegistry::with_seed));
-    let clock = Arc::new(crate::ClockSimulator::new(0.0));
-    let runner =
-        crate::ChaosRunner::new(config, Arc::clone(&network), clock, Arc::clone(&failpoints));
-    let seen = Arc::new(std::sync::Mutex::new([String::new(), String::new()]));
-    let notes = Arc::clone(&seen);
-    let action = move || {
-        let (network, failpoints, notes) = (
-            Arc::clone(&network),
-            Arc::clone(&failpoints),
-            Arc::clone(&notes),
-        );
-        async move {
-            failpoints
-                .register(point(
-                    "p",
-                    chance(70),
-                    Some(FailpointCondition::WithProbability(0.7)),
-                ))
-                .await;
-            let came = [
-                fates(&network, "b", 60).await,
-                hits(&failpoints, "p", 60).await,
-            ];
-            notes
-                .lock()
-                .map(|mut notes| *notes = came)
-                .map_err(|error| error.to_string())
-        }
-    };
-    runner.register_action("look", action).await;
-    let report = runner.run(scenario().action("look").build()).await;
-    let told = report.map(|report| report.seed).ok();
-    check(
-        told == Some(seed),
+/// The patterns of 60 messages and of 60 hits of a failpoint, about half of which fail.
+#[derive(Debug, PartialEq)]
+struct Choices {
+    losses: String,
+    hits: String,
+}
+
+/// Returns the choices of a network and a registry that were created with `own_seed`.
+async fn choices(runner_seed: u64, own_seed: Option<u64>) -> Choices {
+    let network = NetworkSimulator::new(lossy(), own_seed);
+    let failpoints = own_seed.map_or_else(FailpointRegistry::new, FailpointRegistry::with_seed);
+    let lab = Lab::from_parts(simulated(runner_seed), network, 0.0, failpoints);
+    lab.probe_with("send", lab.network.clone(), |network| async move {
+        loss_pattern(&network, "b", 60).await
+    })
+    .await;
+    lab.probe_with("hit", lab.failpoints.clone(), |failpoints| async move {
+        let condition = Some(FailpointCondition::WithProbability(0.7));
+        failpoints.register(point("p", chance(70), condition)).await;
+        hits(&failpoints, "p", 60).await
+    })
+    .await;
+
+    let report = lab.run(scenario().action("send").action("hit")).await;
+    check_eq(
         "report.seed",
-        &told,
-        &format!("Some({seed}), the seed of the runner"),
+        report.seed,
+        runner_seed,
+        "The report shows the runner's seed. (1.4)",
     );
-    seen.lock().map(|seen| seen.clone()).unwrap_or_default()
+    let [losses, hits] = lab
+        .probe_results()
+        .try_into()
+        .expect("each of the two actions should run once");
+    Choices { losses, hits }
 }
 
 #[tokio::test]
 async fn the_runners_seed_is_for_network_and_failpoints() {
-    let (first, same, other) = (
-        choices(42, None).await,
-        choices(42, None).await,
-        choices(43, None).await,
-    );
-    let done = "60 messages and 60 hits at 50 %, twice with seed 42";
+    the_runner_passes_its_seed_on().await;
+    the_reported_seed_repeats_an_unseeded_run().await;
+}
+
+async fn the_runner_passes_its_seed_on() {
+    let reason = "because the runner passes its seed to the network and the registry (1.4)";
+    let first = choices(42, None).await;
+    let same = choices(42, None).await;
     check(
         first == same,
-        done,
+        "60 messages and 60 hits at 50 %, twice with seed 42",
         &(&first, &same),
-        "the same lost messages and the same triggered failpoint hits (both marked x), because the runner passes \
-         its seed to the network and the failpoint registry (1.4)",
+        &format!("the same messages and the same hits to fail (marked x), {reason}"),
     );
-    let right = first[0] != other[0] && first[1] != other[1];
+
+    let other = choices(43, None).await;
     check(
-        right,
+        first.losses != other.losses && first.hits != other.hits,
         "60 messages and 60 hits at 50 %, with seeds 42 and 43",
         &(&first, &other),
-        "different lost messages and different triggered failpoint hits (both marked x), because the runner \
-         passes its seed to the network and the failpoint registry (1.4)",
+        &format!("different messages and different hits to fail (marked x), {reason}"),
     );
-    let (mut seed, mut runs) = (None, Vec::new());
+}
+
+async fn the_reported_seed_repeats_an_unseeded_run() {
+    let mut seed = None;
+    let mut runs = Vec::new();
     for _ in 0..2 {
-        let lab = Lab::with(
-            ChaosConfig {
-                seed,
-                ..simulated(0)
-            },
-            lossy(),
-            0.0,
-            &["a", "b"],
-        )
-        .await;
-        lab.probe_way("send", "a", "b").await;
+        let config = ChaosConfig {
+            seed,
+            ..simulated(0)
+        };
+        let lab = Lab::with(config, lossy(), 0.0, &["a", "b"]).await;
+        lab.probe_link("send", "a", "b").await;
         lab.failpoints.register(point("p", chance(50), None)).await;
-        seed = Some(
-            lab.run(scenario().repeat(30, |round| round.action("send")))
-                .await
-                .seed,
-        );
+
+        let steps = scenario().repeat(30, |round| round.action("send"));
+        seed = Some(lab.run(steps).await.seed);
         runs.push((lab.notes(), hits(&lab.failpoints, "p", 30).await));
     }
     check(
         runs[0] == runs[1],
         "messages and hits under a runner without a seed, and under one with its `report.seed`",
         &runs,
-        "the same results both times, because one seed gives one run (1.4)",
+        SAME_RESULTS,
     );
 }
 
 #[tokio::test]
 async fn a_seed_of_ones_own_is_kept() {
-    let (one, other) = (choices(42, Some(7)).await, choices(43, Some(7)).await);
+    let one = choices(42, Some(7)).await;
+    let other = choices(43, Some(7)).await;
     check(
         one == other,
-        "messages and hits of a network and a registry with seed 7, under runners with seeds 42 and 43",
+        "messages and hits of a network and a registry with seed 7, under runners with seeds 42 \
+         and 43",
         &(&one, &other),
-        "the same results, because a network or registry that has its own seed keeps it, whatever the runner's seed is (1.4)",
+        "the same results, because a network or registry that has its own seed keeps it, whatever \
+         the runner's seed is (1.4)",
     );
 }

@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the calls of `failpoint_calls.rs`. This file is included twice, with `api` as the reference
+// and as the submission.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,7 +17,8 @@ use api::{Failpoint, FailpointAction, FailpointCondition, FailpointError, Failpo
 pub struct Points {
     runtime: PausedTime,
     registry: FailpointRegistry,
-    /// The failpoints that are registered and not disabled: the `hit_count` of others is open.
+    /// The failpoints that are registered and not disabled: the `hit_count` of others is
+    /// unspecified.
     enabled: BTreeSet<&'static str>,
     callbacks: Arc<AtomicU32>,
 }
@@ -42,7 +44,7 @@ impl Side<Call> for Points {
                 condition,
                 count,
             } => {
-                let action = self.action(action);
+                let action = self.api_action(action);
                 self.runtime.run(async {
                     let failpoint = Failpoint {
                         name: (*name).to_owned(),
@@ -54,7 +56,9 @@ impl Side<Call> for Points {
                 });
                 self.enabled.insert(name);
             }
-            Call::Set { name, action } => self.runtime.run(registry.set(name, self.action(action))),
+            Call::Set { name, action } => self
+                .runtime
+                .run(registry.set(name, self.api_action(action))),
             Call::Disable { name } => {
                 self.runtime.run(registry.disable(name));
                 self.enabled.remove(name);
@@ -66,13 +70,15 @@ impl Side<Call> for Points {
                 self.runtime.run(tokio::time::advance(time));
             }
         }
+
+        // These two calls may keep or reset the count.
         if matches!(call, Call::Register { .. } | Call::Set { .. }) {
             return;
         }
         for name in &self.enabled {
             let count = self.runtime.run(self.registry.hit_count(name));
-            let rule = "`hit_count` counts every `check` of an enabled failpoint since the last `reset_counts`, \
-                        even a `check` that did not perform the action. (1.13)";
+            let rule = "`hit_count` counts every `check` of an enabled failpoint since the last \
+                        `reset_counts`, even a `check` that did not perform the action. (1.13)";
             view.equal(format!("hit_count({name:?})"), count, rule);
         }
     }
@@ -88,7 +94,8 @@ impl Points {
                     Err(FailpointError::Triggered(text)) => format!("Triggered({text:?})"),
                     Err(FailpointError::Panic(text)) => format!("Panic({text:?})"),
                 };
-                // A timer may be late: both sides go on at the same multiple of 10 ms.
+                // A timer may be late, so round down, and let both sides continue at the same
+                // multiple of 10 ms.
                 let took = start.elapsed().as_millis() as u64 / 10 * 10;
                 if took > 0 {
                     tokio::time::sleep_until(start + Duration::from_millis(took + 10)).await;
@@ -96,27 +103,31 @@ impl Points {
                 view.text(
                     format!("the result of check({name:?}), call {number} of {times},"),
                     format!("{result} after {took} ms"),
-                    "`check` performs an enabled failpoint's action only if the failpoint's condition is true \
-                     and its `count` is not used up. In every other case, `check` returns `Ok` at once. (1.13)",
+                    "`check` performs an enabled failpoint's action only if the failpoint's \
+                     condition is true and its `count` is not used up. In every other case, \
+                     `check` returns `Ok` at once. (1.13)",
                 );
             }
         });
+
         let callbacks = self.callbacks.load(Ordering::Relaxed);
         view.equal(
             "the number of calls of `Callback` closures",
             callbacks,
-            "Each `check` that performs a `Callback` action must call the closure exactly once. (1.13)",
+            "Each `check` that performs a `Callback` action must call the closure exactly once. \
+             (1.13)",
         );
     }
 
-    fn action(&self, action: &Action) -> FailpointAction {
+    fn api_action(&self, action: &Action) -> FailpointAction {
         match action {
             Action::Off => FailpointAction::Off,
             Action::Return => FailpointAction::Return("returned".to_owned()),
             Action::Panic => FailpointAction::Panic("panic".to_owned()),
             Action::Sleep { ms } => FailpointAction::Sleep(Duration::from_millis(*ms)),
             Action::Callback { fails } => {
-                let (callbacks, fails) = (Arc::clone(&self.callbacks), *fails);
+                let callbacks = Arc::clone(&self.callbacks);
+                let fails = *fails;
                 FailpointAction::Callback(Arc::new(move || {
                     callbacks.fetch_add(1, Ordering::Relaxed);
                     if fails {
@@ -127,14 +138,17 @@ impl Points {
             }
             Action::Probability { percent, action } => FailpointAction::Probability {
                 percent: *percent,
-                action: Box::new(self.action(action)),
+                action: Box::new(self.api_action(action)),
             },
             Action::Counted { remaining, action } => FailpointAction::CountedAction {
                 remaining: *remaining,
-                action: Box::new(self.action(action)),
+                action: Box::new(self.api_action(action)),
             },
             Action::Sequence(actions) => FailpointAction::Sequence(
-                actions.iter().map(|action| self.action(action)).collect(),
+                actions
+                    .iter()
+                    .map(|action| self.api_action(action))
+                    .collect(),
             ),
         }
     }

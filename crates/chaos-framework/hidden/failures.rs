@@ -1,14 +1,13 @@
-//! Criterion "scenarios": those that cannot be run, or not to their end.
+//! Criterion "scenarios": runs that are refused, or that exceed the limit on steps.
 
-use super::{Lab, act, check, check_notes, fault, id, ms, on, quiet_network, scenario, unobserved};
-use crate::{ChaosError, FaultSpec, FaultTarget, FaultType};
+use super::lab::{Lab, check_notes};
+use super::{act, check, fault, id, ms, on, quiet_network, scenario, unobserved};
+use crate::{ChaosError, FaultSpec, FaultTarget, FaultType, ScenarioBuilder};
 
-#[tokio::test]
-async fn a_scenario_that_cannot_be_run_does_nothing() {
-    let lab = Lab::with_actions().await;
-    lab.runner.register_condition("known", || true).await;
+/// Returns scenarios that each use an unknown name in a different place.
+fn invalid_scenarios() -> Vec<ScenarioBuilder> {
     let crash = fault("crash", FaultType::ProcessCrash, on("nowhere"));
-    let wrong = [
+    vec![
         scenario().action("unknown"),
         scenario().repeat(0, |never| never.action("unknown")),
         (0..40).fold(scenario().action("unknown"), |inner, _| {
@@ -31,19 +30,27 @@ async fn a_scenario_that_cannot_be_run_does_nothing() {
             FaultType::ProcessCrash,
             FaultTarget::Nodes(vec![id("a"), id("nowhere")]),
         )),
-    ];
-    for builder in wrong {
+    ]
+}
+
+#[tokio::test]
+async fn a_scenario_that_cannot_be_run_does_nothing() {
+    let lab = Lab::with_actions().await;
+    lab.runner.register_condition("known", || true).await;
+
+    for builder in invalid_scenarios() {
         let steps = scenario().action("one").include(builder.build()).build();
-        let done = format!("run {:?}", steps.steps);
-        let came = lab.runner.run(steps).await.map(|report| report.success);
-        let right = matches!(came, Err(ChaosError::ScenarioFailed(_)));
+        let action = format!("run {:?}", steps.steps);
+        let actual = lab.runner.run(steps).await.map(|report| report.success);
+        let is_correct = matches!(actual, Err(ChaosError::ScenarioFailed(_)));
         check(
-            right,
-            &done,
-            &came,
+            is_correct,
+            &action,
+            &actual,
             "ScenarioFailed, because the scenario uses a name that is not registered (1.8)",
         );
     }
+
     let rule =
         "The whole scenario must be checked for unknown names before its first step runs. (1.8)";
     check_notes(
@@ -57,50 +64,48 @@ async fn a_scenario_that_cannot_be_run_does_nothing() {
 #[tokio::test]
 async fn an_endless_scenario_is_given_up() {
     let lab = Lab::with(unobserved(), quiet_network(), 0.0, &[]).await;
-    let long = scenario()
+    a_run_below_the_limit_finishes(&lab).await;
+    empty_rounds_count_as_steps(&lab).await;
+    branches_share_the_limit_but_runs_do_not(&lab).await;
+}
+
+async fn a_run_below_the_limit_finishes(lab: &Lab) {
+    let steps = scenario()
         .repeat(100, |round| round.repeat(990, |inner| inner))
         .wait(ms(10));
-    let came = lab
-        .runner
-        .run(long.build())
-        .await
-        .map(|report| report.duration);
-    let right = matches!(came, Ok(duration) if duration == ms(10));
+    let actual = lab.try_run(steps).await.map(|report| report.duration);
     check(
-        right,
+        matches!(actual, Ok(duration) if duration == ms(10)),
         "100 rounds of 990 empty rounds, and a wait of 10 ms",
-        &came,
+        &actual,
         "Ok(10ms), because this is fewer than 100,000 steps (1.8)",
     );
-    let endless = scenario().repeat(u32::MAX, |round| round.repeat(u32::MAX, |inner| inner));
-    let came = lab
-        .runner
-        .run(endless.build())
-        .await
-        .map(|report| report.success);
-    let right = matches!(came, Err(ChaosError::Timeout));
+}
+
+async fn empty_rounds_count_as_steps(lab: &Lab) {
+    let steps = scenario().repeat(u32::MAX, |round| round.repeat(u32::MAX, |inner| inner));
+    let actual = lab.try_run(steps).await.map(|report| report.success);
     check(
-        right,
+        matches!(actual, Err(ChaosError::Timeout)),
         "a loop of 4,294,967,295 rounds, each of them another loop of as many rounds",
-        &came,
-        "Timeout after 100,000 steps",
+        &actual,
+        "Timeout after 100,000 steps (1.8)",
     );
+}
+
+async fn branches_share_the_limit_but_runs_do_not(lab: &Lab) {
     let branch = scenario()
         .repeat(26_000, |round| round.repeat(0, |never| never))
-        .build()
-        .steps;
-    for (branches, ends) in [(2, false), (1, true)] {
-        let came = lab
-            .runner
-            .run(scenario().parallel(vec![branch.clone(); branches]).build())
-            .await
-            .map(|report| report.success);
+        .build();
+    for (branches, finishes) in [(2, false), (1, true)] {
+        let steps = scenario().parallel(vec![branch.steps.clone(); branches]);
+        let actual = lab.try_run(steps).await.map(|report| report.success);
         check(
-            came.is_ok() == ends,
+            actual.is_ok() == finishes,
             &format!("a further run, of {branches} branches with 26,000 rounds of one step each"),
-            &came,
-            "Timeout if this run has more than 100,000 steps, and no Timeout otherwise. Each round of a loop \
-             counts as a step. (1.8)",
+            &actual,
+            "Timeout if this run has more than 100,000 steps, and no Timeout otherwise. Each \
+             round of a loop counts as a step. (1.8)",
         );
     }
 }

@@ -1,21 +1,21 @@
 //! Criterion "faults": which nodes they hit, and for how long.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use testbed::lock;
-use testbed::strategy::{
-    BoxedStrategy, Just, Strategy, option, prop_oneof, select, subsequence, vec,
-};
-use tokio::sync::Notify;
+use testbed::{LONG, lock};
 
+use super::fault_steps::{self, reference_side, submission_side};
+use super::lab::{Lab, check_notes};
+use super::partitions::partition;
 use super::{
-    Lab, act, check, check_notes, fault, give_turns, id, lasting, ms, on, quiet_network, said,
+    act, check, check_eq, describe, fault, give_turns, id, lasting, ms, on, quiet_network,
     scenario, unobserved,
 };
 use crate::{
     ClockSimulator, FaultSpec, FaultTarget, FaultType, LatencyConfig, NetworkSimulator,
-    PartitionType, ProcessState, SimNode,
+    PartitionType, ProcessState, ScenarioBuilder, SimNode,
 };
 
 fn nodes(names: &[&str]) -> FaultTarget {
@@ -23,7 +23,7 @@ fn nodes(names: &[&str]) -> FaultTarget {
 }
 
 /// A part of a node that a fault can affect.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, Copy, PartialEq)]
 enum Part {
     Clock,
     Network,
@@ -32,51 +32,36 @@ enum Part {
     Memory,
 }
 
-impl Part {
-    fn name(self) -> &'static str {
-        match self {
-            Self::Clock => "clock",
-            Self::Network => "network",
-            Self::Processor => "processor",
-            Self::Disk => "disk",
-            Self::Memory => "memory",
-        }
-    }
-}
-
-/// One line for each node and its affected parts, sorted by node.
-fn describe(findings: &[(&str, Vec<Part>)]) -> Vec<String> {
-    let mut lines = Vec::new();
-    for (node, parts) in findings {
-        let parts: Vec<_> = parts.iter().copied().map(Part::name).collect();
-        lines.push(format!("{node} {}", parts.join(" ")));
-    }
-    lines.sort();
-    lines
-}
-
-/// The parts of a node that a fault affects: it tries all of them.
-async fn ailments(node: &SimNode, network: &NetworkSimulator, clock: &ClockSimulator) -> Vec<Part> {
+/// Uses every part of a node, and returns those that fail or are slow.
+async fn affected_parts(
+    node: &SimNode,
+    network: &NetworkSimulator,
+    clock: &ClockSimulator,
+) -> Vec<Part> {
     let mut found = Vec::new();
     let skew = node.now().await.abs_diff(clock.now().await);
     if skew > ms(1_000) {
         found.push(Part::Clock);
     }
+
     let start = clock.now().await;
     let sent = network.send(node.id(), &id("d"), 1).await.is_ok();
     let after_send = clock.now().await;
     if !sent || after_send - start > ms(20) {
         found.push(Part::Network);
     }
+
     let worked = node.work(ms(10)).await.is_ok();
     let after_work = clock.now().await;
     if !worked || after_work - after_send > ms(20) {
         found.push(Part::Processor);
     }
+
     let wrote = node.write(&format!("{start:?}"), b"data").await.is_ok();
     if !wrote || clock.now().await - after_work > ms(20) {
         found.push(Part::Disk);
     }
+
     match node.allocate(1) {
         Ok(()) => node.free(1),
         Err(_) => found.push(Part::Memory),
@@ -103,126 +88,149 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
         (FaultType::ClockSkew(5_000), Part::Clock),
     ];
     for (kind, part) in kinds {
-        let effect = part.name();
         let lab = Lab::new(&["a", "b", "c", "d"]).await;
-        let findings = Arc::new(Mutex::new(Vec::new()));
-        for name in ["a", "b", "c"] {
-            let node = lab.node(name).await;
-            let (network, clock) = (Arc::clone(&lab.network), Arc::clone(&lab.clock));
-            let findings = Arc::clone(&findings);
-            let look = move || {
-                let (node, network) = (node.clone(), Arc::clone(&network));
-                let clock = Arc::clone(&clock);
-                let findings = Arc::clone(&findings);
-                async move {
-                    let found = ailments(&node, &network, &clock).await;
-                    lock(&findings).push((name, found));
-                    Ok(())
-                }
-            };
-            lab.runner.register_action(name, look).await;
-        }
-        let looks = || vec![vec![act("a")], vec![act("b")], vec![act("c")]];
-        let done = format!("{kind:?} on a and b");
-        let spec = lasting(fault("fault", kind.clone(), nodes(&["a", "b"])), 1_000);
-        let run = scenario().inject(spec).parallel(looks()).wait(ms(2_000));
-        lab.run(run.parallel(looks())).await;
-        let mut during = lock(&findings).clone();
-        let later = during.split_off(during.len().min(3));
-        let hit = |name: &str| {
-            during
-                .iter()
-                .any(|(node, parts)| *node == name && parts.contains(&part))
-        };
-        let rule = format!("an effect on the {effect} of a and of b, and no effect on c (1.9)");
-        let right = hit("a") && hit("b") && during.contains(&("c", Vec::new()));
-        check(
-            right,
-            &format!("what is affected on each node under {done}"),
-            &describe(&during),
-            &rule,
-        );
-        let done = format!("what is affected on each node a second after the end of {done}");
-        check_notes(
-            &done,
-            &describe(&later),
-            &["a ", "b ", "c "],
-            "A fault must have no effect once its duration has ended. (1.9)",
-        );
-        let of = |name, millis| lasting(fault(name, kind.clone(), on("a")), millis);
-        let weeks = (1 << 32) + 10;
-        for (after, steps, acts) in [
-            (
-                "an overlapping fault has ended",
-                scenario()
-                    .inject(of("one", 10))
-                    .inject(of("one 2", weeks))
-                    .inject(of("", 10)),
-                true,
-            ),
-            (
-                "the duration of a replaced fault",
-                scenario().inject(of("one", 10)).inject(of("one", weeks)),
-                true,
-            ),
-            (
-                "another fault was removed twice",
-                scenario()
-                    .inject(of("one 2", weeks))
-                    .inject(of("one", 10))
-                    .remove_fault("one")
-                    .remove_fault("one"),
-                true,
-            ),
-            ("its duration of 0", scenario().inject(of("one", 0)), false),
-            (
-                "its removal",
-                scenario()
-                    .inject(of("one", weeks))
-                    .inject(of("one", weeks))
-                    .remove_fault("one"),
-                false,
-            ),
-            (
-                "an injection of its id with probability 0",
-                scenario().inject(of("one", weeks)).inject(FaultSpec {
-                    probability: 0.0,
-                    ..of("one", weeks)
-                }),
-                false,
-            ),
-        ] {
-            lab.run(steps.wait(testbed::LONG).action("a")).await;
-            let (_, found) = lock(&findings).last().cloned().unwrap_or_default();
-            testbed::check_eq(
-                &format!(
-                    "whether {kind:?} affects the {effect} of its target an hour after {after}"
-                ),
-                found.contains(&part),
-                acts,
-                "A fault lasts until it is removed, its duration is over, or a fault with the same id is \
-                 injected. Faults with other ids do not end it. (1.9)",
-            );
-        }
+        let findings = register_examinations(&lab).await;
+        only_targets_are_affected(&lab, &findings, &kind, part).await;
+        a_fault_lasts_until_its_own_end(&lab, &findings, &kind, part).await;
     }
-    check_targets_among_many_nodes().await;
-    check_delay_of_slow_disk().await;
+    targets_are_found_among_many_nodes().await;
+    a_slow_disk_delays_reads_and_writes().await;
 }
 
-async fn check_targets_among_many_nodes() {
+/// The affected parts of each node, once for each time that it was examined.
+type Findings = Arc<Mutex<BTreeMap<&'static str, Vec<Vec<Part>>>>>;
+
+/// Registers the actions `a`, `b` and `c`, which examine the node of that name.
+async fn register_examinations(lab: &Lab) -> Findings {
+    let findings = Findings::default();
+    for name in ["a", "b", "c"] {
+        let shared = (
+            lab.node(name).await,
+            lab.network.clone(),
+            lab.clock.clone(),
+            findings.clone(),
+        );
+        lab.probe_with(
+            name,
+            shared,
+            move |(node, network, clock, findings)| async move {
+                let parts = affected_parts(&node, &network, &clock).await;
+                lock(&findings).entry(name).or_default().push(parts);
+                String::new()
+            },
+        )
+        .await;
+    }
+    findings
+}
+
+fn pop_finding(findings: &Findings, node: &str) -> Vec<Part> {
+    lock(findings)
+        .get_mut(node)
+        .and_then(Vec::pop)
+        .expect("the action should have run")
+}
+
+async fn only_targets_are_affected(lab: &Lab, findings: &Findings, kind: &FaultType, part: Part) {
+    let examine = || vec![vec![act("a")], vec![act("b")], vec![act("c")]];
+    let spec = lasting(fault("fault", kind.clone(), nodes(&["a", "b"])), 1_000);
+    lab.run(
+        scenario()
+            .inject(spec)
+            .parallel(examine())
+            .wait(ms(2_000))
+            .parallel(examine()),
+    )
+    .await;
+
+    let later = ["a", "b", "c"].map(|node| pop_finding(findings, node));
+    let [a, b, c] = ["a", "b", "c"].map(|node| pop_finding(findings, node));
+    check(
+        a.contains(&part) && b.contains(&part) && c.is_empty(),
+        &format!("the affected parts of a, b and c under {kind:?} on a and b"),
+        &[a, b, c],
+        &format!("{part:?} on a and b, and nothing on c (1.9)"),
+    );
+    check(
+        later.iter().all(Vec::is_empty),
+        &format!("the affected parts of a, b and c after the end of {kind:?}"),
+        &later,
+        "none (1.9)",
+    );
+}
+
+async fn a_fault_lasts_until_its_own_end(
+    lab: &Lab,
+    findings: &Findings,
+    kind: &FaultType,
+    part: Part,
+) {
+    // Seven weeks, which become 10 ms if the milliseconds are truncated to a `u32`.
+    const WEEKS: u64 = (1 << 32) + 10;
+    let on_a = |name, millis| lasting(fault(name, kind.clone(), on("a")), millis);
+    let start = |name, millis| scenario().inject(on_a(name, millis));
+    let never = FaultSpec {
+        probability: 0.0,
+        ..on_a("one", WEEKS)
+    };
+    for (after, steps, is_active) in [
+        (
+            "an overlapping fault has ended",
+            start("one", 10)
+                .inject(on_a("one 2", WEEKS))
+                .inject(on_a("", 10)),
+            true,
+        ),
+        (
+            "the duration of a replaced fault",
+            start("one", 10).inject(on_a("one", WEEKS)),
+            true,
+        ),
+        (
+            "another fault was removed twice",
+            start("one 2", WEEKS)
+                .inject(on_a("one", 10))
+                .remove_fault("one")
+                .remove_fault("one"),
+            true,
+        ),
+        ("its duration of 0", start("one", 0), false),
+        (
+            "its removal",
+            start("one", WEEKS)
+                .inject(on_a("one", WEEKS))
+                .remove_fault("one"),
+            false,
+        ),
+        (
+            "an injection of its id with probability 0",
+            start("one", WEEKS).inject(never),
+            false,
+        ),
+    ] {
+        lab.run(steps.wait(LONG).action("a")).await;
+        check_eq(
+            &format!("whether {kind:?} affects its target an hour after {after}"),
+            pop_finding(findings, "a").contains(&part),
+            is_active,
+            "A fault lasts until it is removed, its duration is over, or a fault with the same id \
+             is injected. Faults with other ids do not end it. (1.9)",
+        );
+    }
+}
+
+async fn targets_are_found_among_many_nodes() {
     let lab = Lab::new(&[]).await;
     let mut all = Vec::new();
     for number in 0..70 {
         all.push(lab.node(&number.to_string()).await);
     }
-    lab.probe("count", move || {
-        let down = all
-            .iter()
-            .filter(|node| node.state() == ProcessState::Crashed)
-            .count();
-        Box::pin(async move { down.to_string() })
+    lab.probe_with("count", all.clone(), |mut nodes| async move {
+        nodes.retain(|node| node.state() == ProcessState::Crashed);
+        nodes.len().to_string()
     })
     .await;
+
     let crash = |name: &str, target| fault(name, FaultType::ProcessCrash, target);
     for target in [
         FaultTarget::All,
@@ -233,16 +241,17 @@ async fn check_targets_among_many_nodes() {
         lab.run(scenario().inject(crash("crash", target)).action("count"))
             .await;
     }
-    let each = (0..70)
-        .map(|number: u32| number.to_string())
-        .fold(scenario(), |steps, name| {
-            steps.inject(lasting(crash(&name, on(&name)), 1))
-        });
-    lab.run(each.action("count").wait(ms(2)).action("count"))
+    let mut steps = scenario();
+    for node in &all {
+        steps = steps.inject(lasting(crash(node.id(), on(node.id())), 1));
+    }
+    lab.run(steps.action("count").wait(ms(2)).action("count"))
         .await;
+
     check_notes(
-        "the number of crashed nodes out of 70 with these targets: `All`; `Random` with a count of 70; `Random` \
-         with a count of 1; one node named twice; a fault of 1 ms on each node; and 2 ms later",
+        "the number of crashed nodes out of 70 with these targets: `All`; `Random` with a count \
+         of 70; `Random` with a count of 1; one node named twice; a fault of 1 ms on each node; \
+         and 2 ms later",
         &lab.notes(),
         &[
             "0 ms: 70", "0 ms: 70", "0 ms: 1", "0 ms: 1", "0 ms: 70", "2 ms: 0",
@@ -251,7 +260,7 @@ async fn check_targets_among_many_nodes() {
     );
 }
 
-async fn check_delay_of_slow_disk() {
+async fn a_slow_disk_delays_reads_and_writes() {
     let lab = Lab::new(&["a"]).await;
     for (call, writes) in [("write", true), ("read", false)] {
         let node = lab.node("a").await;
@@ -259,9 +268,9 @@ async fn check_delay_of_slow_disk() {
             let node = node.clone();
             Box::pin(async move {
                 if writes {
-                    said(node.write("file", b"data").await)
+                    describe(node.write("file", b"data").await)
                 } else {
-                    said(node.read("file").await)
+                    describe(node.read("file").await)
                 }
             })
         })
@@ -281,45 +290,64 @@ async fn check_delay_of_slow_disk() {
 #[tokio::test]
 async fn losses_and_delays_are_around_their_targets() {
     let lab = Lab::new(&["a", "b", "c"]).await;
-    for (way, from, to) in [("ab", "a", "b"), ("ba", "b", "a"), ("bc", "b", "c")] {
-        lab.probe_way(way, from, to).await;
+    for (link, from, to) in [("ab", "a", "b"), ("ba", "b", "a"), ("bc", "b", "c")] {
+        lab.probe_link(link, from, to).await;
     }
-    let delay = |name| {
-        fault(
-            name,
-            FaultType::NetworkLatency(LatencyConfig::Fixed(ms(9))),
-            on("a"),
-        )
-    };
-    let all = |builder: crate::ScenarioBuilder| builder.action("ab").action("ba").action("bc");
-    let run = all(scenario().inject(delay("one")).inject(delay("two")));
-    lab.run(run.remove_fault("one").action("ab")).await;
+    delays_apply_in_both_directions_and_add_up(&lab).await;
+    losses_apply_in_both_directions(&lab).await;
+    each_fault_draws_its_own_losses(&lab).await;
+}
+
+fn send_on_three_links(steps: ScenarioBuilder) -> ScenarioBuilder {
+    steps.action("ab").action("ba").action("bc")
+}
+
+async fn delays_apply_in_both_directions_and_add_up(lab: &Lab) {
+    let latency = FaultType::NetworkLatency(LatencyConfig::Fixed(ms(9)));
+    let delay = |name| fault(name, latency.clone(), on("a"));
+    let steps = send_on_three_links(scenario().inject(delay("one")).inject(delay("two")));
+    lab.run(steps.remove_fault("one").action("ab")).await;
     check_notes(
-        "the arrival times of messages from a to b, b to a and b to c with two latency faults of 9 ms on a, and \
-         then from a to b with only one (the base latency is 1 ms)",
+        "the arrival times of messages from a to b, b to a and b to c with two latency faults of \
+         9 ms on a, and then from a to b with only one (the base latency is 1 ms)",
         &lab.notes(),
         &["19 ms: ok", "38 ms: ok", "39 ms: ok", "49 ms: ok"],
-        "A latency fault delays messages both from and to its target, and the delays of several faults add up. \
-         These messages should therefore take 19, 19, 1 and 10 ms. (1.9)",
+        "A latency fault delays messages both from and to its target, and the delays of several \
+         faults add up. These messages should therefore take 19, 19, 1 and 10 ms. (1.9)",
     );
-    let losing = |name, rate| fault(name, FaultType::NetworkDrop(rate), on("a"));
-    let run = scenario()
-        .inject(losing("one", 0.0))
-        .inject(losing("two", 1.0));
-    lab.run(all(run.inject(losing("three", 0.0)))).await;
-    let came = lab.arrivals().split_off(4);
+}
+
+fn loss_on_a(name: &str, rate: f64) -> FaultSpec {
+    fault(name, FaultType::NetworkDrop(rate), on("a"))
+}
+
+async fn losses_apply_in_both_directions(lab: &Lab) {
+    let earlier = lab.arrivals().len();
+    let steps = scenario()
+        .inject(loss_on_a("one", 0.0))
+        .inject(loss_on_a("two", 1.0))
+        .inject(loss_on_a("three", 0.0));
+    lab.run(send_on_three_links(steps)).await;
+
+    let actual = lab.arrivals().split_off(earlier);
     check(
-        came == [false, false, true],
-        "whether messages from a to b, b to a and b to c arrive while three faults on a have the drop rates 0, 1 and 0",
-        &came,
-        "false, false, true, because each fault independently drops messages from and to its target (1.9)",
+        actual == [false, false, true],
+        "whether messages from a to b, b to a and b to c arrive while three faults on a have the \
+         drop rates 0, 1 and 0",
+        &actual,
+        "false, false, true, because each fault independently drops messages from and to its \
+         target (1.9)",
     );
-    let before = lab.arrivals().len();
+}
+
+async fn each_fault_draws_its_own_losses(lab: &Lab) {
+    let earlier = lab.arrivals().len();
     let run = scenario()
-        .inject(losing("one", 0.5))
-        .inject(losing("two", 0.5));
+        .inject(loss_on_a("one", 0.5))
+        .inject(loss_on_a("two", 0.5));
     lab.run(run.repeat(300, |round| round.action("ab"))).await;
-    let arrived = lab.arrivals()[before..]
+
+    let arrived = lab.arrivals()[earlier..]
         .iter()
         .filter(|has_arrived| **has_arrived)
         .count();
@@ -334,22 +362,9 @@ async fn losses_and_delays_are_around_their_targets() {
 #[tokio::test]
 async fn probability_and_random_targets_are_drawn_each_time() {
     let names = ["a", "b", "c", "d"];
-    for (probability, least, most) in [(0.5, 60, 140), (1.0, 200, 200)] {
+    for (probability, min, max) in [(0.5, 60, 140), (1.0, 200, 200)] {
         let lab = Lab::new(&names).await;
-        let mut all = Vec::new();
-        for name in names {
-            all.push(lab.node(name).await);
-        }
-        let notes = Arc::clone(&lab.notes);
-        let look = move || {
-            let down = all
-                .iter()
-                .filter(|node| node.state() == ProcessState::Crashed);
-            let down: String = down.map(|node| node.id().as_str()).collect();
-            super::add(&notes, down);
-            async { Ok(()) }
-        };
-        lab.runner.register_action("look", look).await;
+        lab.probe_crashed("look", &names).await;
         let crash = fault(
             "crash",
             FaultType::ProcessCrash,
@@ -361,29 +376,29 @@ async fn probability_and_random_targets_are_drawn_each_time() {
         };
         let run = scenario().repeat(200, |round| round.inject(spec).action("look").wait(ms(10)));
         lab.run(run).await;
-        let hits: Vec<String> = lab
-            .notes()
-            .into_iter()
-            .filter(|down| !down.is_empty())
-            .collect();
-        let done =
+
+        let mut hits = lab.probe_results();
+        hits.retain(|crashed| !crashed.is_empty());
+        let action =
             format!("how often a fault of probability {probability} happens in 200 injections");
         let rule = format!(
-            "between {least} and {most}, because each injection draws again whether the fault happens (1.9)"
+            "between {min} and {max}, because each injection draws again whether the fault \
+             happens (1.9)"
         );
         check(
-            (least..=most).contains(&hits.len()),
-            &done,
+            (min..=max).contains(&hits.len()),
+            &action,
             &hits.len(),
             &rule,
         );
-        let two_each = hits.iter().all(|down| down.len() == 2);
-        let counts = names.map(|name| hits.iter().filter(|down| down.contains(name)).count());
-        let fair = counts
+
+        let two_each = hits.iter().all(|crashed| crashed.len() == 2);
+        let counts = names.map(|name| hits.iter().filter(|crashed| crashed.contains(name)).count());
+        let is_fair = counts
             .iter()
             .all(|count| (hits.len() / 4..=hits.len() * 3 / 4).contains(count));
         check(
-            two_each && fair,
+            two_each && is_fair,
             "whether a random fault hits two nodes each time; how often each of four nodes is hit",
             &(two_each, counts),
             "true, and each node in about half of the cases",
@@ -391,16 +406,8 @@ async fn probability_and_random_targets_are_drawn_each_time() {
     }
 }
 
-/// How a run ends.
-enum Ending {
-    Success,
-    Error,
-    Timeout,
-    Dropped,
-}
-
 /// Crashes a, cuts it off and skews its clock.
-fn three_faults() -> crate::ScenarioBuilder {
+fn three_faults() -> ScenarioBuilder {
     let cut = FaultType::NetworkPartition(PartitionType::Bidirectional);
     scenario()
         .inject(fault("crash", FaultType::ProcessCrash, on("a")))
@@ -411,160 +418,67 @@ fn three_faults() -> crate::ScenarioBuilder {
 #[tokio::test]
 async fn a_run_leaves_nothing_behind_however_it_ends() {
     let lab = Lab::with(unobserved(), quiet_network(), 0.0, &["a", "b"]).await;
-    let reached = Arc::new(Notify::new());
-    let there = Arc::clone(&reached);
-    lab.probe("hang", move || {
-        there.notify_one();
-        Box::pin(std::future::pending())
-    })
-    .await;
-    lab.runner
-        .register_action("fail", || async { Err("no".to_string()) })
-        .await;
-    for (ending, end) in [
-        (Ending::Success, "with success"),
-        (Ending::Error, "with an error"),
-        (Ending::Timeout, "with Timeout"),
-        (Ending::Dropped, "when its future is dropped"),
-    ] {
-        match ending {
-            Ending::Success => drop(lab.run(three_faults()).await),
-            Ending::Error => drop(lab.runner.run(three_faults().action("fail").build()).await),
-            Ending::Timeout => drop(
-                lab.runner
-                    .run(three_faults().repeat(100_001, |round| round).build())
-                    .await,
-            ),
-            Ending::Dropped => tokio::select! {
-                _ = lab.runner.run(three_faults().action("hang").build()) => {}
-                () = reached.notified() => {}
-            },
-        }
-        // A destructor cannot wait for a lock, so it may leave the work to a task.
-        give_turns().await;
-        let node = lab.node("a").await;
-        let came = (
-            node.state(),
-            lab.network.can_communicate(&id("a"), &id("b")).await,
-            node.now().await.abs_diff(lab.clock.now().await),
-            said(node.write("file", b"x").await),
-        );
-        check(
-            came == (
-                ProcessState::Running,
-                true,
-                Duration::ZERO,
-                "ok".to_string(),
-            ),
-            &format!(
-                "the state of a, whether a reaches b, the skew of a, and the result of a write on a, after a run \
-                 with three faults that ended {end}"
-            ),
-            &came,
-            "Running, true, 0 and ok, because all faults end with the run, however it ends (1.9)",
-        );
-    }
-    // What was set by hand is no fault, and stays.
-    lab.clock.set_clock_skew(&id("a"), 7).await;
-    lab.network
-        .partition(super::partitions::partition(
-            &["a"],
-            &["b"],
-            PartitionType::Bidirectional,
-        ))
-        .await;
     lab.run(three_faults()).await;
-    let came = (
-        lab.network.can_communicate(&id("a"), &id("b")).await,
-        lab.clock
-            .now_for_node(&id("a"))
-            .await
-            .abs_diff(lab.clock.now().await),
+    check_no_fault_is_left(&lab, "with success").await;
+
+    lab.register_failure().await;
+    let _ = lab.try_run(three_faults().action("fail")).await;
+    check_no_fault_is_left(&lab, "with an error").await;
+
+    let _ = lab
+        .try_run(three_faults().repeat(100_001, |round| round))
+        .await;
+    check_no_fault_is_left(&lab, "with Timeout").await;
+
+    lab.run_and_cancel(three_faults()).await;
+    check_no_fault_is_left(&lab, "when its future was dropped").await;
+
+    direct_settings_outlast_a_run(&lab).await;
+}
+
+async fn check_no_fault_is_left(lab: &Lab, ending: &str) {
+    // A destructor cannot wait for a lock, so it may leave the work to a task.
+    give_turns().await;
+    let node = lab.node("a").await;
+    let reaches_b = lab.network.can_communicate(&id("a"), &id("b")).await;
+    let skew = node.now().await.abs_diff(lab.clock.now().await);
+    check_eq(
+        &format!(
+            "the state of a, whether a reaches b, the skew of a, and the result of a write on a, \
+             after a run with three faults that ended {ending}"
+        ),
+        (
+            node.state(),
+            reaches_b,
+            skew,
+            node.write("file", b"x").await,
+        ),
+        (ProcessState::Running, true, Duration::ZERO, Ok(())),
+        "All faults end with the run, however it ends. (1.9)",
     );
-    check(
-        came == (false, ms(7)),
-        "whether a reaches b, and its skew, after `partition`, `set_clock_skew` of 7 ms, and the same run",
-        &came,
-        "false and 7 ms, because the end of a fault must not undo a direct call of `partition` or `set_clock_skew` (1.9)",
+}
+
+async fn direct_settings_outlast_a_run(lab: &Lab) {
+    lab.clock.set_clock_skew(&id("a"), 7).await;
+    let cut = partition(&["a"], &["b"], PartitionType::Bidirectional);
+    lab.network.partition(cut).await;
+    lab.run(three_faults()).await;
+
+    let reaches_b = lab.network.can_communicate(&id("a"), &id("b")).await;
+    let time_on_a = lab.clock.now_for_node(&id("a")).await;
+    check_eq(
+        "whether a reaches b, and its skew, after `partition`, `set_clock_skew` of 7 ms, and a \
+         run with faults on a",
+        (reaches_b, time_on_a.abs_diff(lab.clock.now().await)),
+        (false, ms(7)),
+        "The end of a fault must not undo a direct call of `partition` or `set_clock_skew`. (1.9)",
     );
-}
-
-const NODES: [&str; 3] = ["a", "b", "c"];
-
-#[derive(Debug, Clone)]
-enum Step {
-    InjectFault {
-        id: &'static str,
-        fault_type: Kind,
-        target: Vec<&'static str>,
-        duration: Option<Duration>,
-    },
-    RemoveFault(&'static str),
-    Wait(Duration),
-    /// An action that notes what each node can do.
-    Look,
-}
-
-#[derive(Debug, Clone, Copy)]
-enum Kind {
-    Bidirectional,
-    AsymmetricAtoB,
-    AsymmetricBtoA,
-    NetworkLatency(Duration),
-    ProcessCrash,
-    ProcessPause,
-    DiskFull,
-    MemoryPressure { mib: u64 },
-    ClockSkew(i64),
-}
-
-testbed::sides!("faults_side.rs");
-
-/// Steps come at multiples of 10 ms, and faults end between them.
-fn steps() -> BoxedStrategy<Vec<Step>> {
-    let kind = prop_oneof![
-        Just(Kind::Bidirectional),
-        Just(Kind::AsymmetricAtoB),
-        Just(Kind::AsymmetricBtoA),
-        select(vec![ms(10), ms(30)]).prop_map(Kind::NetworkLatency),
-        Just(Kind::ProcessCrash),
-        Just(Kind::ProcessPause),
-        Just(Kind::DiskFull),
-        select(vec![300, 600]).prop_map(|mib| Kind::MemoryPressure { mib }),
-        select(vec![7_000, -2_000]).prop_map(Kind::ClockSkew),
-    ];
-    let id = || select(vec!["one", "two", "three"]);
-    let duration = option::of(select(vec![5, 15, 35, 105, 86_400_005]));
-    let nodes = subsequence(NODES.to_vec(), 1..=NODES.len());
-    let inject = (id(), kind, nodes, duration);
-    let inject = inject.prop_map(|(id, kind, mut nodes, duration_ms)| {
-        // What a partition with all nodes on one side does is open, and whether a fault delays a message
-        // between two of its targets twice.
-        nodes.truncate(match kind {
-            Kind::NetworkLatency(_) => 1,
-            Kind::Bidirectional | Kind::AsymmetricAtoB | Kind::AsymmetricBtoA => 2,
-            _ => 3,
-        });
-        Step::InjectFault {
-            id,
-            fault_type: kind,
-            target: nodes,
-            duration: duration_ms.map(ms),
-        }
-    });
-    let step = prop_oneof![
-        4 => inject,
-        1 => id().prop_map(Step::RemoveFault),
-        2 => select(vec![10, 20, 100, 86_400_000]).prop_map(|time| Step::Wait(ms(time))),
-        4 => Just(Step::Look),
-    ];
-    vec(step, 1..20)
 }
 
 #[test]
 fn faults_agree_with_the_reference() {
-    testbed::compare("faults", 50, steps, |steps| {
-        // One call: faults end with their run.
+    testbed::compare("faults", 50, fault_steps::steps, |steps| {
+        // All steps form one call, because faults end with their run.
         let mut reference = reference_side::Machines;
         testbed::lockstep(
             &[steps.to_vec()],

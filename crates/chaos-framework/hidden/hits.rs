@@ -1,4 +1,4 @@
-//! Failpoints, and the outcomes of their hits, one letter each.
+//! Creates failpoints, and shows the results of their hits as a pattern such as `..x.x`.
 
 use crate::{Failpoint, FailpointAction, FailpointCondition, FailpointRegistry};
 
@@ -6,6 +6,7 @@ pub(super) fn failing() -> FailpointAction {
     FailpointAction::Return("no".to_string())
 }
 
+/// An action that returns an error in this percentage of the hits.
 pub(super) fn chance(percent: u8) -> FailpointAction {
     FailpointAction::Probability {
         percent,
@@ -26,7 +27,7 @@ pub(super) fn point(
     }
 }
 
-/// One letter per hit: `x` for an error, `.` for none.
+/// Hits a failpoint `count` times, and returns `x` for each error and `.` for each `Ok`.
 pub(super) async fn hits(registry: &FailpointRegistry, name: &str, count: u32) -> String {
     let mut letters = String::new();
     for _ in 0..count {
@@ -36,7 +37,7 @@ pub(super) async fn hits(registry: &FailpointRegistry, name: &str, count: u32) -
     letters
 }
 
-/// The hits of one failpoint in a registry of its own.
+/// Registers a failpoint in a new registry, and returns the pattern of `count` hits.
 pub(super) async fn hits_of(failpoint: Failpoint, count: u32) -> String {
     let registry = FailpointRegistry::with_seed(7);
     let name = failpoint.name.clone();
@@ -44,6 +45,6 @@ pub(super) async fn hits_of(failpoint: Failpoint, count: u32) -> String {
     hits(&registry, &name, count).await
 }
 
-pub(super) fn ones(letters: &str) -> usize {
+pub(super) fn count_triggered(letters: &str) -> usize {
     letters.matches('x').count()
 }

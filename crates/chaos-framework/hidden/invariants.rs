@@ -1,36 +1,41 @@
 //! Criterion "invariants".
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use testbed::{LONG, lock};
 use tokio::sync::RwLock;
 
+use super::lab::{Lab, NotNegative};
 use super::played::{self, Topic};
-use super::{Lab, NotNegative, check, fault, ms, on, quiet_network, scenario, simulated};
+use super::{check, check_eq, fault, ms, on, quiet_network, real_time, scenario, simulated};
 use crate::{
     ChaosConfig, ChaosReport, ChaosStep, FaultType, Invariant, InvariantViolation, ProcessState,
     ScenarioBuilder, SimNode, SimulationMode,
 };
 
+/// The number that a `NotNegative` invariant watches.
 type Number = Arc<Mutex<i64>>;
 
+const HOLDS: i64 = 0;
+const BROKEN: i64 = -1;
+
 fn set(number: &Number, value: i64) {
-    if let Ok(mut number) = number.lock() {
-        *number = value;
-    }
+    *lock(number) = value;
 }
 
-/// A number that must not be negative, and actions that break and mend it.
-async fn watch(lab: &Lab, name: &'static str) -> Number {
+/// Registers the invariant `name`, and the actions `break name` and `restore name`.
+async fn add_invariant(lab: &Lab, name: &'static str) -> Number {
     let number = Number::default();
     let invariant = NotNegative {
         name,
         number: Arc::clone(&number),
     };
     lab.runner.register_invariant(name, invariant).await;
-    for (action, value) in [("break", -1), ("mend", 0)] {
+    for (action, value) in [("break", BROKEN), ("restore", HOLDS)] {
         let number = Arc::clone(&number);
         let setter = move || {
             set(&number, value);
@@ -43,27 +48,24 @@ async fn watch(lab: &Lab, name: &'static str) -> Number {
     number
 }
 
-/// Success, and the invariants that were violated.
-fn verdict(report: &ChaosReport) -> (bool, Vec<&str>) {
-    let violated = report.invariant_violations.iter();
-    (
-        report.success,
-        violated
-            .map(|violation| violation.invariant.as_str())
-            .collect(),
-    )
+fn violated_names(report: &ChaosReport) -> Vec<&str> {
+    report
+        .invariant_violations
+        .iter()
+        .map(|violation| violation.invariant.as_str())
+        .collect()
 }
 
-/// Breaks the number at one time and mends it at another, beside the scenario.
-fn transient(lab: &Lab, number: &Number, broken: u64, mended: u64) {
-    let (clock, number) = (Arc::clone(&lab.clock), Arc::clone(number));
-    lab.aside(Box::pin(async move {
-        clock.sleep(ms(broken)).await;
-        set(&number, -1);
-        clock.sleep(ms(mended - broken)).await;
-        set(&number, 0);
-        "mended".to_string()
-    }));
+/// Spawns a task that breaks an invariant during these milliseconds, counted from now.
+fn break_during(lab: &Lab, number: &Number, millis: Range<u64>) {
+    let clock = Arc::clone(&lab.clock);
+    let number = Arc::clone(number);
+    tokio::spawn(async move {
+        clock.sleep(ms(millis.start)).await;
+        set(&number, BROKEN);
+        clock.sleep(ms(millis.end - millis.start)).await;
+        set(&number, HOLDS);
+    });
 }
 
 #[tokio::test]
@@ -71,17 +73,18 @@ async fn check_all_invariants_finds_any_broken_one() {
     for broken in ["a", "b", "c"] {
         let lab = Lab::new(&["a"]).await;
         for name in ["a", "b", "c"] {
-            let number = Arc::new(Mutex::new(-i64::from(name == broken)));
+            let number = Arc::new(Mutex::new(if name == broken { BROKEN } else { HOLDS }));
             lab.runner
                 .register_invariant(name, NotNegative { name, number })
                 .await;
         }
-        let came = lab.runner.check_all_invariants().await;
+        let actual = lab.runner.check_all_invariants().await;
         check(
-            came.as_ref()
+            actual
+                .as_ref()
                 .is_err_and(|violation| violation.invariant == broken),
             &format!("check_all_invariants() while {broken} of a, b and c does not hold"),
-            &came,
+            &actual,
             &format!("the violation of {broken} (1.10)"),
         );
     }
@@ -90,45 +93,50 @@ async fn check_all_invariants_finds_any_broken_one() {
 #[tokio::test]
 async fn a_violation_in_the_middle_of_a_wait_is_seen() {
     let lab = Lab::new(&["a"]).await;
-    let (one, two) = (watch(&lab, "one").await, watch(&lab, "two").await);
-    transient(&lab, &one, 100, 101);
-    transient(&lab, &two, 700, 701);
+    let one = add_invariant(&lab, "one").await;
+    let two = add_invariant(&lab, "two").await;
+    break_during(&lab, &one, 100..101);
+    break_during(&lab, &two, 700..701);
     let report = lab.run(scenario().wait(ms(1_000))).await;
-    let (success, violated) = verdict(&report);
+
+    let violated = violated_names(&report);
     check(
-        !success && violated.contains(&"one") && violated.contains(&"two"),
-        "success and the violated invariants, when during a wait of 1 s invariant `one` is violated from 100 to \
-         101 ms and invariant `two` from 700 to 701 ms",
-        &(success, &violated),
-        "false, with both invariants listed as violated, because invariants are checked whenever the time moves, \
-         and even a brief violation stays in the report (1.10)",
+        !report.success && violated.contains(&"one") && violated.contains(&"two"),
+        "success and the violated invariants, when during a wait of 1 s invariant `one` is \
+         violated from 100 to 101 ms and invariant `two` from 700 to 701 ms",
+        &(report.success, &violated),
+        "false, with both invariants listed as violated, because invariants are checked whenever \
+         the time moves, and even a brief violation stays in the report (1.10)",
     );
+
     lab.clock.advance(ms(1)).await;
-    // On the same runner, far into a run with many instants.
-    let (clock, number) = (Arc::clone(&lab.clock), Arc::clone(&one));
-    lab.probe("long", move || {
-        let (clock, number) = (Arc::clone(&clock), Arc::clone(&number));
-        Box::pin(async move {
-            clock.sleep(testbed::LONG).await;
-            for instant in 0..310 {
-                set(&number, -i64::from(instant == 301));
-                clock.sleep(Duration::from_nanos(1)).await;
-            }
-            String::new()
-        })
+    a_nanosecond_late_in_a_second_run_is_checked(&lab, one).await;
+    // A check that comes too early races with the task, so this is tried several times.
+    for _ in 0..5 {
+        a_violation_late_in_an_instant_is_seen().await;
+    }
+}
+
+async fn a_nanosecond_late_in_a_second_run_is_checked(lab: &Lab, number: Number) {
+    let shared = (lab.clock.clone(), number);
+    lab.probe_with("long", shared, |(clock, number)| async move {
+        clock.sleep(LONG).await;
+        for sleep in 1..=310 {
+            set(&number, if sleep == 302 { BROKEN } else { HOLDS });
+            clock.sleep(Duration::from_nanos(1)).await;
+        }
+        String::new()
     })
     .await;
+
     let report = lab.run(scenario().action("long")).await;
     check(
         !report.success,
-        "success of a second run, whose action sleeps for an hour and then 310 times for 1 ns, and violates an \
-         invariant during sleep 302",
+        "success of a second run, whose action sleeps for an hour and then 310 times for 1 ns, \
+         and violates an invariant during sleep 302",
         &report.success,
         "false, because invariants are checked at every instant to which the time moves (1.10)",
     );
-    for _ in 0..5 {
-        check_violation_late_in_an_instant().await;
-    }
 }
 
 /// Reads its number only after the tasks that are awake have had a turn.
@@ -145,117 +153,128 @@ impl Invariant for Slow {
     }
 }
 
-async fn check_violation_late_in_an_instant() {
+async fn a_violation_late_in_an_instant_is_seen() {
     let lab = Lab::new(&[]).await;
-    let (clock, number) = (Arc::clone(&lab.clock), Number::default());
+    let clock = Arc::clone(&lab.clock);
+    let number = Number::default();
     let slow = Slow(NotNegative {
         name: "one",
         number: Arc::clone(&number),
     });
     lab.runner.register_invariant("one", slow).await;
-    lab.aside(Box::pin(async move {
+    lab.spawn(Box::pin(async move {
         clock.sleep(ms(100)).await;
         for _ in 0..4 {
             tokio::task::yield_now().await;
         }
         // A check that began too early gets the time to end on its thread.
         std::thread::sleep(ms(5));
-        set(&number, -1);
+        set(&number, BROKEN);
         clock.sleep(ms(1)).await;
-        set(&number, 0);
+        set(&number, HOLDS);
         String::new()
     }));
+
     let report = lab.run(scenario().wait(ms(110))).await;
     check(
         !report.success,
-        "success of a run in which a task wakes at 100 ms, yields four times, and violates an invariant until 101 ms",
+        "success of a run in which a task wakes at 100 ms, yields four times, and violates an \
+         invariant until 101 ms",
         &report.success,
-        "false. Invariants are checked at every instant to which the time moves, after the runner has yielded to \
-         other tasks 16 times. (1.8, 1.10)",
+        "false. Invariants are checked at every instant to which the time moves, after the runner \
+         has yielded to other tasks 16 times. (1.8, 1.10)",
     );
 }
 
 #[tokio::test]
 async fn a_violation_between_two_steps_is_seen() {
     let lab = Lab::new(&["a"]).await;
-    watch(&lab, "one").await;
+    add_invariant(&lab, "one").await;
     let run = scenario()
         .action("break one")
-        .action("mend one")
+        .action("restore one")
         .wait(ms(5));
     let report = lab.run(run).await;
-    let (success, violated) = verdict(&report);
+
+    let violated = violated_names(&report);
     check(
-        !success && violated.contains(&"one"),
-        "success and the violated invariants, when one step violates invariant `one` and the next step restores it",
-        &(success, &violated),
+        !report.success && violated.contains(&"one"),
+        "success and the violated invariants, when one step violates invariant `one` and the next \
+         step restores it",
+        &(report.success, &violated),
         "false, and invariant `one`, because invariants are checked after every step (1.10)",
     );
+
     for mode in [SimulationMode::Simulated, SimulationMode::RealTime] {
-        let lab = Lab::with(
-            ChaosConfig {
-                mode,
-                enable_tracing: false,
-                ..simulated(1)
-            },
-            quiet_network(),
-            1.0,
-            &["a"],
-        )
+        every_step_boundary_is_checked(mode).await;
+    }
+}
+
+async fn every_step_boundary_is_checked(mode: SimulationMode) {
+    let config = ChaosConfig {
+        mode,
+        enable_tracing: false,
+        ..simulated(1)
+    };
+    let lab = Lab::with(config, quiet_network(), 1.0, &["a"]).await;
+    let number = add_invariant(&lab, "one").await;
+    lab.runner.register_condition("yes", || true).await;
+    lab.runner
+        .register_invariant("up", IsUp(lab.node("a").await))
         .await;
-        let number = watch(&lab, "one").await;
-        lab.runner.register_condition("yes", || true).await;
-        lab.runner
-            .register_invariant("up", IsUp(lab.node("a").await))
-            .await;
-        let slip = |steps: ScenarioBuilder| steps.action("break one").action("mend one");
-        for (when, at_start, run) in [
-            ("before the first step", -1, scenario().action("mend one")),
-            ("in a scenario without steps", -1, scenario()),
-            ("after the last step", 0, scenario().action("break one")),
-            ("inside a loop", 0, scenario().repeat(1, slip)),
-            ("inside an `If`", 0, scenario().if_("yes", slip, |no| no)),
-            (
-                "inside a branch",
-                0,
-                scenario().parallel(vec![slip(scenario()).build().steps]),
-            ),
-            (
-                "between an injection and a removal",
-                0,
-                scenario()
-                    .inject(fault("crash", FaultType::ProcessCrash, on("a")))
-                    .remove_fault("crash"),
-            ),
-        ] {
-            set(&number, at_start);
-            let success = lab.run(run).await.success;
-            check(
-                !success,
-                &format!("success in {mode:?} mode without tracing, with a violation only {when}"),
-                &success,
-                "false, because invariants are checked before the first step and after every step (1.10)",
-            );
-        }
+
+    let glitch = |steps: ScenarioBuilder| steps.action("break one").action("restore one");
+    for (when, at_start, run) in [
+        (
+            "before the first step",
+            BROKEN,
+            scenario().action("restore one"),
+        ),
+        ("in a scenario without steps", BROKEN, scenario()),
+        ("after the last step", HOLDS, scenario().action("break one")),
+        ("inside a loop", HOLDS, scenario().repeat(1, glitch)),
+        (
+            "inside an `If`",
+            HOLDS,
+            scenario().if_("yes", glitch, |no| no),
+        ),
+        (
+            "inside a branch",
+            HOLDS,
+            scenario().parallel(vec![glitch(scenario()).build().steps]),
+        ),
+        (
+            "between an injection and a removal",
+            HOLDS,
+            scenario()
+                .inject(fault("crash", FaultType::ProcessCrash, on("a")))
+                .remove_fault("crash"),
+        ),
+    ] {
+        set(&number, at_start);
+        let success = lab.run(run).await.success;
+        check(
+            !success,
+            &format!("success in {mode:?} mode without tracing, with a violation only {when}"),
+            &success,
+            "false, because invariants are checked before the first step and after every step \
+             (1.10)",
+        );
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn real_time_is_watched_too() {
-    let config = ChaosConfig {
-        mode: SimulationMode::RealTime,
-        ..simulated(1)
-    };
-    let lab = Lab::with(config, quiet_network(), 1.0, &["a"]).await;
-    let number = watch(&lab, "one").await;
-    let fine = lab.run(scenario().wait(ms(100))).await.success;
-    transient(&lab, &number, 100, 150);
-    let broken = lab.run(scenario().wait(ms(1_000))).await.success;
+    let lab = Lab::with(real_time(), quiet_network(), 1.0, &["a"]).await;
+    let number = add_invariant(&lab, "one").await;
+    let first_success = lab.run(scenario().wait(ms(100))).await.success;
+    break_during(&lab, &number, 100..150);
+    let second_success = lab.run(scenario().wait(ms(1_000))).await.success;
     check(
-        fine && !broken,
-        "success of two runs in real time: one in which the invariant holds, and one in which it is violated for \
-         50 ms during a wait of 1 s",
-        &(fine, broken),
+        first_success && !second_success,
+        "success of two runs in real time: one in which the invariant holds, and one in which it \
+         is violated for 50 ms during a wait of 1 s",
+        &(first_success, second_success),
         "true and false, because in real time invariants are checked at least every 10 ms (1.10)",
     );
 }
@@ -269,8 +288,8 @@ impl Invariant for Sum {
             Ok(100) => return Ok(()),
             Ok(value) => format!("expected 100, got {value}"),
             Err(_) => panic!(
-                "`check` of an invariant was called on a thread of the runtime, where a lock of tokio's \
-                 cannot block; expected a call through `spawn_blocking` (1.10)"
+                "`check` of an invariant was called on a thread of the runtime, where a lock of \
+                 tokio's cannot block; expected a call through `spawn_blocking` (1.10)"
             ),
         };
         Err(InvariantViolation {
@@ -292,13 +311,15 @@ async fn an_invariant_may_block() {
     lab.runner
         .register_invariant("sum", Sum(Arc::clone(&value)))
         .await;
+
     let held = Arc::clone(&value).write_owned().await;
-    lab.aside(Box::pin(async move {
+    lab.spawn(Box::pin(async move {
         tokio::task::yield_now().await;
         drop(held);
         "released".to_string()
     }));
-    let fine = lab.run(scenario().wait(ms(1))).await.success;
+    let first_success = lab.run(scenario().wait(ms(1))).await.success;
+
     *value.write().await = 50;
     let all = lab
         .runner
@@ -306,10 +327,12 @@ async fn an_invariant_may_block() {
         .await
         .map_err(|violation| violation.invariant);
     check(
-        fine && all == Err("sum".to_string()),
-        "success while another task holds the lock for a moment; check_all_invariants when sum is violated",
-        &(fine, &all),
-        "true, and a violation of sum, because checks must run on a thread where they may block (1.10)",
+        first_success && all == Err("sum".to_string()),
+        "success while another task holds the lock for a moment; check_all_invariants when sum is \
+         violated",
+        &(first_success, &all),
+        "true, and a violation of sum, because checks must run on a thread where they may block \
+         (1.10)",
     );
 }
 
@@ -318,12 +341,15 @@ fn violations_agree_with_the_reference() {
     played::agrees("invariants", 15, Topic::Violations);
 }
 
+/// Holds unless its node has crashed.
 struct IsUp(SimNode);
 
 impl Invariant for IsUp {
     fn check(&self) -> Result<(), InvariantViolation> {
         let number = Number::default();
-        set(&number, -i64::from(self.0.state() == ProcessState::Crashed));
+        if self.0.state() == ProcessState::Crashed {
+            set(&number, BROKEN);
+        }
         NotNegative { name: "up", number }.check()
     }
 
@@ -332,17 +358,18 @@ impl Invariant for IsUp {
     }
 }
 
-/// Fails at every check from the first one on, each time with another message.
-struct Counted(Number);
+/// Counts its checks, and fails each of them with a different message.
+struct Counted(Arc<Mutex<i64>>);
 
 impl Invariant for Counted {
     fn check(&self) -> Result<(), InvariantViolation> {
-        *testbed::lock(&self.0) -= 1;
-        NotNegative {
-            name: "counted",
-            number: Arc::clone(&self.0),
-        }
-        .check()
+        let mut checks = lock(&self.0);
+        *checks += 1;
+        Err(InvariantViolation {
+            invariant: self.name().to_string(),
+            message: format!("check {checks} failed"),
+            context: HashMap::new(),
+        })
     }
 
     fn name(&self) -> &str {
@@ -352,11 +379,13 @@ impl Invariant for Counted {
 
 #[tokio::test]
 async fn each_step_is_followed_by_a_check_and_each_violation_is_one_entry() {
-    let (lab, checks) = (Lab::new(&["a"]).await, Number::default());
-    watch(&lab, "one").await;
+    let lab = Lab::new(&["a"]).await;
+    let checks = Number::default();
+    add_invariant(&lab, "one").await;
     lab.runner
         .register_invariant("counted", Counted(Arc::clone(&checks)))
         .await;
+
     for step in [
         ChaosStep::CheckInvariant("one".to_string()),
         ChaosStep::Wait(ms(0)),
@@ -364,7 +393,7 @@ async fn each_step_is_followed_by_a_check_and_each_violation_is_one_entry() {
         set(&checks, 0);
         lab.run(scenario().parallel(vec![vec![step.clone(); 20]]))
             .await;
-        let checks = -*testbed::lock(&checks);
+        let checks = *lock(&checks);
         check(
             checks > 20,
             &format!("how often another invariant is checked in a run of 20 steps {step:?}"),
@@ -372,29 +401,25 @@ async fn each_step_is_followed_by_a_check_and_each_violation_is_one_entry() {
             "one check before the first step, and one after each step (1.10)",
         );
     }
+
     let report = lab
-        .run(scenario().repeat(130, |round| round.action("break one").action("mend one")))
+        .run(scenario().repeat(130, |round| round.action("break one").action("restore one")))
         .await;
-    testbed::check_eq(
-        "the number of violations, when one invariant is broken 130 times and another fails all the time with \
-         changing messages",
+    check_eq(
+        "the number of violations, when one invariant is broken 130 times and another fails all \
+         the time with changing messages",
         report.invariant_violations.len(),
         131,
-        "The report gets one entry each time an invariant stops holding. The same invariant gets a second entry \
-         only if it has held again in between. (1.10)",
+        "The report gets one entry each time an invariant stops holding. The same invariant gets \
+         a second entry only if it has held again in between. (1.10)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn real_time_is_checked_every_10_ms_during_an_action() {
-    let config = ChaosConfig {
-        mode: SimulationMode::RealTime,
-        ..simulated(1)
-    };
-    let (lab, checks) = (
-        Lab::with(config, quiet_network(), 1.0, &[]).await,
-        Number::default(),
-    );
+    let lab = Lab::with(real_time(), quiet_network(), 1.0, &[]).await;
+    let checks = Number::default();
+
     lab.runner
         .register_invariant("counted", Counted(Arc::clone(&checks)))
         .await;
@@ -405,8 +430,9 @@ async fn real_time_is_checked_every_10_ms_during_an_action() {
         })
     })
     .await;
+
     lab.run(scenario().action("slow")).await;
-    let checks = -*testbed::lock(&checks);
+    let checks = *lock(&checks);
     check(
         checks >= 45,
         "the number of checks during an action that takes 500 ms of real time",

@@ -1,163 +1,182 @@
-//! Criterion "the whole": clients, faults, a history, and the verdict on it.
+//! Criterion "the whole": a Jepsen-style test of a replicated register. Clients record a history
+//! under faults, and the checker judges it.
 
 use std::sync::{Arc, Mutex};
 
-use super::{Lab, NotNegative, check, fault, id, lasting, ms, on, scenario};
+use testbed::lock;
+
+use super::lab::{Lab, NotNegative};
+use super::script::{Register, checker};
+use super::{check, check_eq, fault, id, lasting, ms, on, scenario};
 use crate::{
-    FaultType, History, LinearizabilityChecker, NetworkSimulator, PartitionType, RegisterModel,
-    RegisterOp, RegisterRet, Verdict,
+    ClockSimulator, FaultType, History, NetworkSimulator, PartitionType, RegisterOp, RegisterRet,
+    Verdict,
 };
 
-type Seen = Arc<History<RegisterOp, RegisterRet>>;
+const NODES: [&str; 3] = ["a", "b", "c"];
+const MAJORITY: usize = 2;
+/// The node of the only client that writes.
+const WRITER: usize = 0;
 
-/// A register on three nodes. Writes go to all that answer, with a stamp; a client of a careful one
-/// asks a majority, a client of a careless one only the node next to it.
+#[derive(Clone, Copy, PartialEq)]
+enum Consistency {
+    /// A read asks only the client's own replica, and a write needs one replica.
+    Local,
+    /// Reads and writes need a majority, as in the ABD algorithm.
+    Quorum,
+}
+
+/// A register with a replica on each node. The written values grow, so each is its own timestamp.
 struct Replicated {
     network: Arc<NetworkSimulator>,
-    copies: Mutex<[(u64, u64); 3]>,
-    careful: bool,
+    replicas: Mutex<[u64; NODES.len()]>,
+    consistency: Consistency,
 }
-
-const NODES: [&str; 3] = ["a", "b", "c"];
 
 impl Replicated {
-    /// The copies that node `at` can read, or write `new` to, and how many they were.
-    async fn visit(&self, at: usize, new: Option<(u64, u64)>) -> (usize, (u64, u64)) {
-        let (mut reached, mut latest) = (0, (0, 0));
+    /// Contacts every replica from node `from`, and offers it `update`. Returns the values of the
+    /// replicas that were reached.
+    async fn broadcast(&self, from: usize, update: Option<u64>) -> Vec<u64> {
+        let mut replies = Vec::new();
         for (node, name) in NODES.iter().enumerate() {
-            let there = self
-                .network
-                .send(&id(NODES[at]), &id(name), ())
-                .await
-                .is_ok();
-            if !there {
-                continue;
-            }
-            if let (Ok(mut copies), true) = (self.copies.lock(), there) {
-                copies[node] = copies[node].max(new.unwrap_or_default());
-                latest = latest.max(copies[node]);
-                reached += 1;
+            let sent = self.network.send(&id(NODES[from]), &id(name), ()).await;
+            if sent.is_ok() {
+                let replica = &mut lock(&self.replicas)[node];
+                if let Some(value) = update {
+                    *replica = value.max(*replica);
+                }
+                replies.push(*replica);
             }
         }
-        (reached, latest)
+        replies
     }
 
-    async fn read(&self, at: usize) -> Option<u64> {
-        if !self.careful {
-            return self.copies.lock().ok().map(|copies| copies[at].1);
+    async fn read(&self, node: usize) -> Option<u64> {
+        if self.consistency == Consistency::Local {
+            return Some(lock(&self.replicas)[node]);
         }
-        let (reached, latest) = self.visit(at, None).await;
-        // What is read is written back, so that no later read sees less.
-        let (stored, _) = self.visit(at, Some(latest)).await;
-        (reached >= 2 && stored >= 2).then_some(latest.1)
+        let replies = self.broadcast(node, None).await;
+        let latest = replies.iter().copied().max();
+        // Write the value back, so that no later read returns an older one.
+        let acks = self.broadcast(node, latest).await;
+        if replies.len() < MAJORITY || acks.len() < MAJORITY {
+            return None;
+        }
+        latest
     }
 
-    async fn write(&self, at: usize, value: u64) -> bool {
-        let stamp = (value, value);
-        let (reached, _) = self.visit(at, Some(stamp)).await;
-        reached >= if self.careful { 2 } else { 1 }
+    /// Returns whether enough replicas have acknowledged the write.
+    async fn write(&self, node: usize, value: u64) -> bool {
+        let acks = self.broadcast(node, Some(value)).await;
+        match self.consistency {
+            Consistency::Local => !acks.is_empty(),
+            Consistency::Quorum => acks.len() >= MAJORITY,
+        }
     }
 }
 
-async fn client(
-    lab_clock: Arc<crate::ClockSimulator>,
+/// Records twelve operations of the client on `node`, and returns the client's name.
+async fn run_client(
+    clock: Arc<ClockSimulator>,
     store: Arc<Replicated>,
-    seen: Seen,
-    at: usize,
-) {
-    for round in 0..12_u64 {
-        lab_clock.sleep(ms(7 + 3 * at as u64)).await;
-        if at == 0 && round % 2 == 0 {
-            let write = seen.invoke(
-                0,
-                RegisterOp::Write {
-                    key: id("x"),
-                    value: round + 1,
-                },
-            );
-            if store.write(at, round + 1).await {
-                seen.ok(write, RegisterRet::Written);
+    history: Arc<Register>,
+    node: usize,
+) -> String {
+    let client = node as u64;
+    for round in 0..12 {
+        clock.sleep(ms(7 + 3 * client)).await;
+        let key = id("x");
+        if node == WRITER && round % 2 == 0 {
+            let value = round + 1;
+            let write = history.invoke(client, RegisterOp::Write { key, value });
+            // An unacknowledged write may have reached a replica, so it stays open.
+            if store.write(node, value).await {
+                history.ok(write, RegisterRet::Written);
             }
         } else {
-            let read = seen.invoke(at as u64, RegisterOp::Read { key: id("x") });
-            match store.read(at).await {
-                Some(value) => seen.ok(read, RegisterRet::Value(value)),
-                None => seen.fail(read),
+            let read = history.invoke(client, RegisterOp::Read { key });
+            match store.read(node).await {
+                Some(value) => history.ok(read, RegisterRet::Value(value)),
+                None => history.fail(read),
             }
         }
     }
+    format!("client {client}")
 }
 
-/// One test of the register: clients, a partition, a pause, and the verdict on what was seen.
-async fn verdict(careful: bool) -> (Verdict, usize, String) {
+#[derive(Debug)]
+struct Outcome {
+    verdict: Verdict,
+    /// The clients that finished, with their times.
+    finished: Vec<String>,
+}
+
+/// Runs a client on each node, under a partition and then a pause.
+async fn test_register(consistency: Consistency) -> Outcome {
     let lab = Lab::new(&NODES).await;
+    // This invariant always holds, but its checks must not disturb the clients' timing.
     let invariant = NotNegative {
         name: "sum",
-        number: Default::default(),
+        number: Arc::default(),
     };
     lab.runner.register_invariant("sum", invariant).await;
-    let seen: Seen = Arc::new(History::new());
-    let network = Arc::clone(&lab.network);
+
+    let history = Arc::new(History::new());
     let store = Arc::new(Replicated {
-        network,
-        copies: Mutex::default(),
-        careful,
+        network: lab.network.clone(),
+        replicas: Mutex::default(),
+        consistency,
     });
-    for at in 0..NODES.len() {
-        let work = client(
-            Arc::clone(&lab.clock),
-            Arc::clone(&store),
-            Arc::clone(&seen),
-            at,
-        );
-        lab.aside(Box::pin(async move {
-            work.await;
-            format!("client {at}")
-        }));
+    for node in 0..NODES.len() {
+        let client = run_client(lab.clock.clone(), store.clone(), history.clone(), node);
+        lab.spawn(Box::pin(client));
     }
+
     let cut = FaultType::NetworkPartition(PartitionType::Bidirectional);
-    let pause = lasting(fault("pause", FaultType::ProcessPause, on("b")), 20);
-    let run = scenario()
+    let pause = fault("pause", FaultType::ProcessPause, on("b"));
+    let steps = scenario()
         .wait(ms(15))
         .inject(lasting(fault("cut", cut, on("c")), 60))
         .wait(ms(80))
-        .inject(pause);
-    let _ = lab.run(run.wait(ms(1_000))).await;
-    let checker = LinearizabilityChecker::new(RegisterModel { initial: 0 });
-    let notes = lab.notes();
-    (checker.check(&seen), notes.len(), notes.join("; "))
+        .inject(lasting(pause, 20))
+        .wait(ms(1_000));
+    lab.run(steps).await;
+    Outcome {
+        verdict: checker().check(&history),
+        finished: lab.notes(),
+    }
 }
 
 #[tokio::test]
 async fn a_stale_replica_is_found_out() {
-    let (came, clients, _) = verdict(false).await;
-    let right = clients == 3 && matches!(came, Verdict::Violation { .. });
-    let rule = "a violation and 3 clients, because a replica behind a partition returns an old value, and all clients finish (1.12)";
+    let actual = test_register(Consistency::Local).await;
     check(
-        right,
-        "the verdict and the number of clients that finished, for a register that reads from the nearest replica",
-        &(came, clients),
-        rule,
+        actual.finished.len() == NODES.len() && matches!(actual.verdict, Verdict::Violation { .. }),
+        "the verdict and the clients that finished, for a register that reads from the nearest \
+         replica",
+        &actual,
+        "a violation and 3 clients, because a replica behind a partition returns an old value, \
+         and all clients finish (1.12)",
     );
 }
 
 #[tokio::test]
 async fn a_quorum_withstands_the_same_faults() {
-    let (came, clients, first) = verdict(true).await;
-    let right = clients == 3 && matches!(came, Verdict::Linearizable);
-    let rule = "linearizable and 3 clients, because a register that uses majorities survives these faults. A \
-                write that timed out may still take effect, so the checker must allow for that write. (1.12)";
+    let first = test_register(Consistency::Quorum).await;
     check(
-        right,
-        "the verdict and the number of clients that finished, for a register that uses majorities",
-        &(came, clients),
-        rule,
+        first.finished.len() == NODES.len() && matches!(first.verdict, Verdict::Linearizable),
+        "the verdict and the clients that finished, for a register that uses majorities",
+        &first,
+        "linearizable and 3 clients, because a register that uses majorities survives these \
+         faults. A write that timed out may still take effect, so the checker must allow for that \
+         write. (1.12)",
     );
-    let (_, _, second) = verdict(true).await;
-    check(
-        first == second,
-        "when the clients finished, in two runs with one seed",
-        &(&first, &second),
-        "the same times, because one seed gives one run (1.4)",
+
+    let second = test_register(Consistency::Quorum).await;
+    check_eq(
+        "when the clients finished in a second run with the same seed",
+        second.finished,
+        first.finished,
+        "One seed gives one run. (1.4)",
     );
 }

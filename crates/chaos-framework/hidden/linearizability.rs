@@ -1,4 +1,4 @@
-//! Criterion "linearizability".
+//! Criterion "linearizability". `script.rs` explains the notation of the histories.
 
 use std::fmt;
 
@@ -7,20 +7,20 @@ use testbed::strategy::{Strategy, any, vec};
 use super::orders::{Drawn, agrees, choices};
 use super::recorded::{Mix, histories, reference_side, submission_side};
 use super::script::VerdictKind::{self, Linearizable, Violation};
-use super::script::{SHORTHAND, checker, history, kind_of};
-use super::{check, id};
+use super::script::{Register, SHORTHAND, checker, history, kind_of};
+use super::{check, check_eq, id};
 use crate::{History, LinearizabilityChecker, Model, RegisterModel, RegisterOp, RegisterRet};
 
-/// Scripts with their verdicts.
-fn judge(cases: &[(&str, VerdictKind)], rule: &str) {
-    for (script, want) in cases {
+/// Checks that each script gets its verdict.
+fn check_verdicts(cases: &[(&str, VerdictKind)], rule: &str) {
+    for (script, expected) in cases {
         let verdict = kind_of(&checker().check(&history(script)));
-        let done = format!("the history [{script}] ({SHORTHAND})");
+        let action = format!("the history [{script}] ({SHORTHAND})");
         check(
-            verdict == *want,
-            &done,
+            verdict == *expected,
+            &action,
             &verdict,
-            &format!("{want}. {rule}"),
+            &format!("{expected}. {rule}"),
         );
     }
 }
@@ -36,20 +36,23 @@ fn reads_see_what_was_written_before_them() {
         ("b:r1 b. a:w1 a.", Violation),
         ("a:w1 a. b:r2 b. a:w2 a.", Violation),
     ];
-    judge(
+    check_verdicts(
         &cases,
-        "If operation A returned before operation B was invoked, the checker must place A before B. (1.12)",
+        "If operation A returned before operation B was invoked, the checker must place A before \
+         B. (1.12)",
     );
+
     let many = "a:w1 a. a:w2 a. ".repeat(60);
     let cases = [
         (format!("{many}b:r2 b."), Linearizable),
         (format!("{many}b:r1 b."), Violation),
     ];
-    judge(
+    check_verdicts(
         &cases
             .each_ref()
-            .map(|(script, want)| (script.as_str(), *want)),
-        "A read that returns an overwritten value is a violation, however many operations came before it. (1.12)",
+            .map(|(script, expected)| (script.as_str(), *expected)),
+        "A read that returns an overwritten value is a violation, however many operations came \
+         before it. (1.12)",
     );
 }
 
@@ -79,9 +82,10 @@ fn what_overlaps_may_come_in_any_order() {
             Linearizable,
         ),
     ];
-    judge(
+    check_verdicts(
         &cases,
-        "Concurrent operations may take effect in any order, but all clients must see the same order. (1.12)",
+        "Concurrent operations may take effect in any order, but all clients must see the same \
+         order. (1.12)",
     );
 }
 
@@ -100,10 +104,10 @@ fn what_never_returned_stays_open() {
         ("a:r5 b:r0 b.", Linearizable),
         ("a:c01t b:r1 b. b:r1 b.", Linearizable),
     ];
-    judge(
+    check_verdicts(
         &cases,
-        "An operation that never returned may or may not take effect. If it does, it takes effect once, at any \
-         time after its invocation. (1.12)",
+        "An operation that never returned may or may not take effect. If it does, it takes effect \
+         once, at any time after its invocation. (1.12)",
     );
 }
 
@@ -118,10 +122,11 @@ fn one_open_operation_is_not_another() {
             Violation,
         ),
     ];
-    judge(
+    check_verdicts(
         &cases,
-        "An operation that never returned can take effect only once. If two such operations could explain a \
-         result, the search must try both, because a later result may need the other one. (1.12)",
+        "An operation that never returned can take effect only once. If two such operations could \
+         explain a result, the search must try both, because a later result may need the other \
+         one. (1.12)",
     );
 }
 
@@ -131,7 +136,7 @@ fn what_failed_did_not_happen() {
         ("a:w1 a! b:r0 b.", Linearizable),
         ("a:w1 b:r1 b. a!", Violation),
     ];
-    judge(
+    check_verdicts(
         &cases,
         "An operation that was marked with `fail` never took effect. (1.12)",
     );
@@ -147,10 +152,10 @@ fn compare_and_set_is_one_step() {
         ("a:c01t b:c02t a. b.", Violation),
         ("a:c01t b:c12t b. a. c:r2 c.", Linearizable),
     ];
-    judge(
+    check_verdicts(
         &cases,
-        "A compare-and-set writes the new value only if the register holds the expected value, and returns \
-         whether it wrote. (1.12)",
+        "A compare-and-set writes the new value only if the register holds the expected value, \
+         and returns whether it wrote. (1.12)",
     );
 }
 
@@ -160,30 +165,32 @@ fn keys_are_objects_of_their_own() {
         ("a:w1 a. b:r0@ b. b:r1 b.", Linearizable),
         ("a:w1 a. a:w2@ a. b:r2@ b. c:r0 c.", Violation),
     ];
-    judge(
+    check_verdicts(
         &cases,
         "Each key is a separate register with its own state. (1.12)",
     );
+
     let history = history("a:r5 a. a:r5@ a. b:w1 b. a:r5@ a.");
     let model = RegisterModel { initial: 5 };
-    let came = kind_of(&LinearizabilityChecker::new(model).check(&history));
+    let actual = kind_of(&LinearizabilityChecker::new(model).check(&history));
     check(
-        came == Linearizable,
-        "with `initial` 5: reads of 5 from two keys, and from the second one again after a write to the first",
-        &came,
+        actual == Linearizable,
+        "with `initial` 5: reads of 5 from two keys, and from the second one again after a write \
+         to the first",
+        &actual,
         "linearizable, because every key starts with the value `initial` (1.12)",
     );
 }
 
-/// An operation of a register, from numbers.
-fn operation((kind, one, two): (u64, u64, u64)) -> RegisterOp {
+/// Turns three random numbers into an operation on a register.
+fn operation((kind, value, new): (u64, u64, u64)) -> RegisterOp {
     let key = id("x");
     match kind {
-        0 => RegisterOp::Write { key, value: one },
+        0 => RegisterOp::Write { key, value },
         1 => RegisterOp::CompareAndSet {
             key,
-            expected: one,
-            new: two,
+            expected: value,
+            new,
         },
         _ => RegisterOp::Read { key },
     }
@@ -200,11 +207,12 @@ fn verdicts_agree_with_trying_all_orders() {
     );
 }
 
-/// A machine of three states: what each of three operations makes of each of them, and answers.
+/// A model with three states and three operations. Its table holds the next state and the result
+/// for each combination.
 #[derive(Clone)]
-struct Machine(Vec<(usize, bool)>);
+struct TableModel(Vec<(usize, bool)>);
 
-impl fmt::Debug for Machine {
+impl fmt::Debug for TableModel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let table: Vec<_> = self.0.chunks(3).collect();
         write!(
@@ -214,7 +222,7 @@ impl fmt::Debug for Machine {
     }
 }
 
-impl Model for Machine {
+impl Model for TableModel {
     type State = usize;
     type Op = usize;
     type Ret = bool;
@@ -235,7 +243,7 @@ fn verdicts_agree_for_machines_of_every_kind() {
         "linearizability::verdicts_agree_for_machines_of_every_kind",
         750,
         (machine, choices(0..3_usize)).prop_map(Drawn),
-        |Drawn((machine, choices))| agrees(&Machine(machine), &choices),
+        |Drawn((machine, choices))| agrees(&TableModel(machine), &choices),
     );
 }
 
@@ -256,53 +264,85 @@ fn verdicts_on_long_histories_are_those_of_the_reference() {
 
 #[test]
 fn verdicts_hold_for_many_keys_and_many_operations_at_once() {
-    for (what, keys, returns) in [
-        ("in turn to 270 keys", 270, true),
-        ("in turn to one key", 1, true),
-        ("to one key, all open", 1, false),
-    ] {
-        let count = if returns { 540 } else { 140 };
-        let key = |number: u64| (number % keys).to_string();
-        for (wrong_by, want) in [(0, Linearizable), (1 << 50, Violation)] {
-            let history = History::new();
-            // Each sets the value that the next one of its key expects, so there is only one order.
-            let value = |number: u64| (number / keys) << 32;
-            for number in 0..count {
-                let swap = RegisterOp::CompareAndSet {
-                    key: key(number),
-                    expected: value(number),
-                    new: value(number + keys),
-                };
-                let swap = history.invoke(number, swap);
-                if returns {
-                    history.ok(swap, RegisterRet::Swapped(true));
-                }
-                // Trying all subsets of the open operations may take too long, so these have no wrong read.
-                let error = if returns && number == count - 101 {
-                    wrong_by
-                } else {
-                    0
-                };
-                let read = history.invoke(u64::MAX, RegisterOp::Read { key: key(number) });
-                history.ok(read, RegisterRet::Value(value(number + keys) + error));
-            }
-            let want = if returns { want } else { Linearizable };
-            let came = kind_of(&checker().check(&history));
-            check(
-                came == want,
-                &format!("{count} compare-and-sets {what}, each followed by a read"),
-                &came,
-                &format!(
-                    "{want}, because this history is a violation only if a read returned a value that was never \
-                     written (1.12)"
-                ),
+    long_chains_are_judged_correctly();
+    a_chain_of_open_operations_is_linearizable();
+    many_overlapping_reads_are_linearizable();
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Chain {
+    Correct,
+    /// The read with this number returns a value that was never written.
+    WrongRead(u64),
+    /// No compare-and-set returns.
+    Open,
+}
+
+/// Records `count` compare-and-sets on `keys` keys in turn, each followed by a read. Each sets the
+/// value that the next one on its key expects, so only one order is possible.
+fn record_chain(count: u64, keys: u64, chain: Chain) -> Register {
+    // All values are equal in their lower 32 bits, in case the checker truncates them.
+    const READ_ERROR: u64 = 1 << 50;
+    let value = |number: u64| (number / keys) << 32;
+
+    let history = History::new();
+    for number in 0..count {
+        let key = (number % keys).to_string();
+        let new = value(number + keys);
+        let swap = RegisterOp::CompareAndSet {
+            key: key.clone(),
+            expected: value(number),
+            new,
+        };
+        let swap = history.invoke(number, swap);
+        if chain != Chain::Open {
+            history.ok(swap, RegisterRet::Swapped(true));
+        }
+
+        let read = history.invoke(u64::MAX, RegisterOp::Read { key });
+        let is_wrong = chain == Chain::WrongRead(number);
+        let result = if is_wrong { new + READ_ERROR } else { new };
+        history.ok(read, RegisterRet::Value(result));
+    }
+    history
+}
+
+const CHAIN_RULE: &str =
+    "This history is a violation only if a read returned a value that was never written. (1.12)";
+
+fn long_chains_are_judged_correctly() {
+    for keys in [270, 1] {
+        for (chain, expected) in [
+            (Chain::Correct, Linearizable),
+            (Chain::WrongRead(439), Violation),
+        ] {
+            check_eq(
+                &format!("540 compare-and-sets on {keys} key(s) in turn, each followed by a read"),
+                kind_of(&checker().check(&record_chain(540, keys, chain))),
+                expected,
+                CHAIN_RULE,
             );
         }
     }
-    let readers = || (0..140).filter_map(|number| char::from_u32(0x100 + number));
+}
+
+/// There is no case with a wrong read, because trying all subsets of the open operations may take
+/// too long.
+fn a_chain_of_open_operations_is_linearizable() {
+    check_eq(
+        "140 open compare-and-sets on one key, each followed by a read",
+        kind_of(&checker().check(&record_chain(140, 1, Chain::Open))),
+        Linearizable,
+        CHAIN_RULE,
+    );
+}
+
+fn many_overlapping_reads_are_linearizable() {
+    // A script names each client with one letter, and ASCII has too few of them.
+    let readers = || ('\u{100}'..).take(140);
     let begin: String = readers().map(|reader| format!("{reader}:r0 ")).collect();
     let end: String = readers().map(|reader| format!("{reader}. ")).collect();
-    judge(
+    check_verdicts(
         &[(&format!("{begin}{end}a:w1 a. b:r1 b."), Linearizable)],
         "The checker must handle any number of overlapping operations. (1.12)",
     );

@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the calls of `link_calls.rs`. This file is included twice, with `api` as the reference and
+// as the submission.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,6 +39,20 @@ fn node(name: Option<&str>) -> Option<String> {
     name.map(str::to_owned)
 }
 
+fn api_latency(latency: Latency) -> LatencyConfig {
+    match latency {
+        Latency::Fixed { ms } => LatencyConfig::Fixed(Duration::from_millis(ms)),
+        Latency::UniformFromTo { ms } => LatencyConfig::Uniform {
+            min: Duration::from_millis(ms),
+            max: Duration::from_millis(ms),
+        },
+        Latency::NormalWithoutDeviation { ms } => LatencyConfig::Normal {
+            mean: Duration::from_millis(ms),
+            std_dev: Duration::ZERO,
+        },
+    }
+}
+
 impl Side<Call> for Network {
     fn apply(&mut self, call: &Call, view: &mut View) {
         match call {
@@ -54,21 +69,10 @@ impl Side<Call> for Network {
                 latency,
                 probability,
             } => {
-                let latency = match *latency {
-                    Latency::Fixed { ms } => LatencyConfig::Fixed(Duration::from_millis(ms)),
-                    Latency::UniformFromTo { ms } => LatencyConfig::Uniform {
-                        min: Duration::from_millis(ms),
-                        max: Duration::from_millis(ms),
-                    },
-                    Latency::NormalWithoutDeviation { ms } => LatencyConfig::Normal {
-                        mean: Duration::from_millis(ms),
-                        std_dev: Duration::ZERO,
-                    },
-                };
                 let rule = LatencyRule {
                     from: node(*from),
                     to: node(*to),
-                    latency,
+                    latency: api_latency(*latency),
                     probability: *probability,
                 };
                 self.runtime.run(self.network.add_latency(rule));
@@ -93,70 +97,101 @@ impl Side<Call> for Network {
                 bytes,
             } => {
                 for (from, to) in links {
-                    let ends = ((*from).to_owned(), (*to).to_owned());
-                    let latency = self.network.get_latency(&ends.0, &ends.1);
-                    let latency = self.runtime.run(latency).as_secs_f64() * 1_000.0;
-                    let rule = "A link's latency is the base latency plus the latencies of all rules that match the link. (1.6)";
-                    view.near(
-                        format!("get_latency from {from} to {to} in ms"),
-                        latency,
-                        2.0,
-                        rule,
-                    );
+                    self.show_latency(from, to, view);
                 }
-                self.send(links, *messages, *bytes, view);
+                for (index, delivery) in self.send(links, *messages, *bytes).iter().enumerate() {
+                    delivery.show(index % messages + 1, view);
+                }
             }
         }
     }
 }
 
 impl Network {
-    fn send(&self, links: &[(&str, &str)], messages: usize, bytes: u64, view: &mut View) {
-        let sent: Vec<_> = links
-            .iter()
-            .flat_map(|link| vec![*link; messages])
-            .collect();
-        let tasks = sent.iter().map(|(from, to)| {
-            let (network, from, to) = (
-                Arc::clone(&self.network),
-                (*from).to_owned(),
-                (*to).to_owned(),
-            );
-            self.runtime.spawn(async move {
-                let start = Instant::now();
-                let result = network.send_sized(&from, &to, 7_u8, bytes).await;
-                (result, start.elapsed().as_secs_f64() * 1_000.0)
-            })
-        });
-        let tasks: Vec<_> = tasks.collect();
-        let mut arrivals = Vec::new();
-        for ((from, to), task) in sent.into_iter().zip(tasks) {
-            let (result, ms) = self.runtime.run(task).expect("`send` should not panic");
-            arrivals.push((from, to, result, ms));
-        }
-        // Which of several messages that are sent at once goes first is open.
-        arrivals.sort_by(|one, other| {
-            (one.0, one.1, one.3)
-                .partial_cmp(&(other.0, other.1, other.3))
-                .expect("times are numbers")
-        });
-        for (number, (from, to, result, ms)) in arrivals.into_iter().enumerate() {
-            let name = format!("message {} from {from} to {to}", number % messages + 1);
-            let text = match &result {
-                Ok(7) => "arrived",
-                Ok(_) => "changed",
-                Err(NetworkError::Dropped) => "Dropped",
-                Err(NetworkError::Corrupted) => "Corrupted",
-                Err(_) => "another error",
-            };
-            let rule = "A drop or corrupt rate of 1 affects every message on the links that its rule matches, and no \
-                 other message. (1.6)";
-            view.text(format!("result of {name}"), text.to_owned(), rule);
-            if result.is_ok() {
-                let rule = "A link transmits one message at a time, and each transmission takes the message's \
-                            size divided by the bandwidth. The link's latency is added after that. (1.6)";
-                view.near(format!("duration of {name} in ms"), ms, 5.0, rule);
+    fn show_latency(&self, from: &str, to: &str, view: &mut View) {
+        let latency = self
+            .runtime
+            .run(self.network.get_latency(&from.to_owned(), &to.to_owned()));
+        view.near(
+            format!("get_latency from {from} to {to} in ms"),
+            latency.as_secs_f64() * 1_000.0,
+            2.0,
+            "A link's latency is the base latency plus the latencies of all rules that match the \
+             link. (1.6)",
+        );
+    }
+
+    /// Sends `messages` messages on each link, all at once, and waits for their results.
+    fn send(
+        &self,
+        links: &[(&'static str, &'static str)],
+        messages: usize,
+        bytes: u64,
+    ) -> Vec<Delivery> {
+        let mut tasks = Vec::new();
+        for &(from, to) in links {
+            for _ in 0..messages {
+                let network = Arc::clone(&self.network);
+                tasks.push(self.runtime.spawn(async move {
+                    let start = Instant::now();
+                    let result = network
+                        .send_sized(&from.to_owned(), &to.to_owned(), PAYLOAD, bytes)
+                        .await;
+                    Delivery {
+                        from,
+                        to,
+                        result,
+                        took: start.elapsed(),
+                    }
+                }));
             }
+        }
+
+        let mut deliveries: Vec<_> = tasks
+            .into_iter()
+            .map(|task| self.runtime.run(task).expect("`send` should not panic"))
+            .collect();
+        // Messages that are sent at once may be transmitted in any order.
+        deliveries.sort_by_key(|delivery| (delivery.from, delivery.to, delivery.took));
+        deliveries
+    }
+}
+
+const PAYLOAD: u8 = 7;
+
+/// What happened to one message.
+struct Delivery {
+    from: &'static str,
+    to: &'static str,
+    result: Result<u8, NetworkError>,
+    took: Duration,
+}
+
+impl Delivery {
+    fn show(&self, number: usize, view: &mut View) {
+        let name = format!("message {number} from {} to {}", self.from, self.to);
+        let text = match self.result {
+            Ok(PAYLOAD) => "arrived",
+            Ok(_) => "changed",
+            Err(NetworkError::Dropped) => "Dropped",
+            Err(NetworkError::Corrupted) => "Corrupted",
+            Err(_) => "another error",
+        };
+        view.text(
+            format!("result of {name}"),
+            text.to_owned(),
+            "A drop or corrupt rate of 1 affects every message on the links that its rule \
+             matches, and no other message. (1.6)",
+        );
+        if self.result.is_ok() {
+            view.near(
+                format!("duration of {name} in ms"),
+                self.took.as_secs_f64() * 1_000.0,
+                5.0,
+                "A link transmits one message at a time, and each transmission takes the \
+                 message's size divided by the bandwidth. The link's latency is added after that. \
+                 (1.6)",
+            );
         }
     }
 }

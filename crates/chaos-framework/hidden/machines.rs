@@ -1,4 +1,4 @@
-//! Random work on two machines under random faults, on the reference and on the submission.
+//! Random workloads on two machines under random faults, for comparisons with the reference.
 
 use std::fmt;
 use std::time::Duration;
@@ -22,7 +22,7 @@ pub(super) enum Kind {
     ClockSkew(i64),
 }
 
-/// Steps come at multiples of 10 ms, and faults end between them.
+/// A step of the scenario. Steps run at multiples of 10 ms, and faults end between them.
 #[derive(Debug, Clone)]
 pub(super) enum Step {
     InjectFault {
@@ -34,7 +34,8 @@ pub(super) enum Step {
     Wait(Duration),
 }
 
-/// Nodes are numbered as in `NODES`. No request begins, and no work ends, at the instant of a step.
+/// A client's call. `node` is an index into `NODES`. No request begins, and no work ends, at the
+/// instant of a step.
 #[derive(Clone, Copy)]
 pub(super) enum Request {
     /// The client does nothing.
@@ -43,7 +44,7 @@ pub(super) enum Request {
         node: usize,
         time: Duration,
     },
-    /// A process that sleeps.
+    /// Runs a process that sleeps.
     Run {
         node: usize,
         time: Duration,
@@ -66,13 +67,13 @@ pub(super) enum Request {
         node: usize,
         bytes: u64,
     },
-    /// How much can be allocated.
+    /// Finds out how much memory can be allocated.
     Room {
         node: usize,
     },
     SendToA,
     SendFromA,
-    /// How far the node's clock is ahead.
+    /// Measures how far the node's clock is ahead.
     Now {
         node: usize,
     },
@@ -101,20 +102,23 @@ impl fmt::Debug for Request {
     }
 }
 
+/// One case of the comparison.
 #[derive(Clone)]
 pub(super) struct Play {
     pub(super) steps: Vec<Step>,
-    /// Two clients, beside the scenario.
+    /// The requests of two clients, which run concurrently with the scenario.
     pub(super) clients: [Vec<Request>; 2],
 }
 
 impl fmt::Debug for Play {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (steps, [one, two]) = (&self.steps, &self.clients);
+        let steps = &self.steps;
+        let [one, two] = &self.clients;
         write!(
             f,
-            "a run of {steps:?} with faults on a, while client 1 calls {one:?} and client 2 calls {two:?}; \
-             each client has its own files, and each node 8 bytes of disk and 100 of memory"
+            "a run of {steps:?} with faults on a, while client 1 calls {one:?} and client 2 calls \
+             {two:?}; each client has its own files, and each node 8 bytes of disk and 100 of \
+             memory"
         )
     }
 }
@@ -146,9 +150,10 @@ fn kinds(topic: Topic) -> BoxedStrategy<Kind> {
     }
 }
 
-fn work(topic: Topic) -> BoxedStrategy<Request> {
+fn requests(topic: Topic) -> BoxedStrategy<Request> {
+    // Most requests go to node a, which has the faults.
     let node = || select(vec![0_usize, 0, 0, 1]);
-    // Whether work that ends at the very instant of a crash or a pause is done is open.
+    // The extra 0.1 ms keeps work from ending at the instant of a crash or a pause.
     let time = || {
         select(
             [10_100, 30_100, 100_100]
@@ -156,27 +161,30 @@ fn work(topic: Topic) -> BoxedStrategy<Request> {
                 .to_vec(),
         )
     };
-    // Writes that wait for the end of a pause come at once: all of them fit.
+    // Writes that waited for a pause resume in any order, so all of them must fit.
     let sizes = match topic {
         Topic::Storage => vec![0, 1, 4, 5, 8, 9],
         Topic::Processes | Topic::Speed => vec![0, 1, 2],
     };
+
     let write = (node(), 0..2_u8, select(sizes));
     let write = write.prop_map(|(node, file, bytes)| Request::Write { node, file, bytes });
     let read = (node(), 0..2_u8).prop_map(|(node, file)| Request::Read { node, file });
     let sleep = time().prop_map(Request::Sleep);
-    let working = (node(), time()).prop_map(|(node, time)| Request::Work { node, time });
+    let work = (node(), time()).prop_map(|(node, time)| Request::Work { node, time });
     let allocate = (
         node(),
         select(vec![10, 20, 20, 40, 40, 60, 100, 101, u64::MAX]),
     );
+
     let allocate = allocate.prop_map(|(node, bytes)| Request::Allocate { node, bytes });
     let free = (node(), select(vec![10, 50, 200]));
     let free = free.prop_map(|(node, bytes)| Request::Free { node, bytes });
+
     match topic {
         Topic::Processes => prop_oneof![
             1 => sleep,
-            3 => working,
+            3 => work,
             3 => (node(), time()).prop_map(|(node, time)| Request::Run { node, time }),
             1 => write,
             1 => read,
@@ -196,7 +204,7 @@ fn work(topic: Topic) -> BoxedStrategy<Request> {
         .boxed(),
         Topic::Speed => prop_oneof![
             1 => sleep,
-            3 => working,
+            3 => work,
             1 => write,
             1 => read,
             2 => node().prop_map(|node| Request::Now { node }),
@@ -206,11 +214,12 @@ fn work(topic: Topic) -> BoxedStrategy<Request> {
 }
 
 fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
-    // Work on storage takes no time: more of it meets more faults.
-    let (waits, most) = match topic {
+    // Storage requests take no time, so it takes more of them to span several faults.
+    let (waits, max_requests) = match topic {
         Topic::Storage => (vec![10, 10, 20], 14),
         Topic::Processes | Topic::Speed => (vec![10, 20, 30, 100], 7),
     };
+
     let id = || select(FAULTS.to_vec());
     let duration = option::weighted(0.6, select(vec![5, 15, 35, 105]));
     let inject = (id(), kinds(topic), duration);
@@ -220,8 +229,10 @@ fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
         duration: duration.map(ms),
     });
     let step = prop_oneof![3 => inject, 1 => id().prop_map(Step::RemoveFault)];
-    let steps = vec((step, select(waits)), 0..8).prop_map(move |steps| settled(topic, steps));
-    let client = || vec(work(topic), 0..most);
+    let steps =
+        vec((step, select(waits)), 0..8).prop_map(move |steps| avoid_unspecified(topic, steps));
+
+    let client = || vec(requests(topic), 0..max_requests);
     let play = (steps, client(), client()).prop_map(|(steps, one, other)| Play {
         steps,
         clients: [one, other],
@@ -229,10 +240,12 @@ fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
     vec(play, 1..=1)
 }
 
-/// The steps, each with its wait in ms, without what the handout leaves open: whether a scenario may remove a
-/// fault that it never injects, and whether a process gets a turn while its crash or pause is replaced.
-fn settled(topic: Topic, drawn: Vec<(Step, u64)>) -> Vec<Step> {
-    let (mut steps, mut injected) = (Vec::new(), Vec::new());
+/// Follows each step with its wait in ms, and avoids two unspecified cases: removing a fault that
+/// was never injected, and replacing a crash or a pause, during which a process may or may not get
+/// a turn.
+fn avoid_unspecified(topic: Topic, drawn: Vec<(Step, u64)>) -> Vec<Step> {
+    let mut steps = Vec::new();
+    let mut injected = Vec::new();
     for (step, wait) in drawn {
         match step {
             Step::RemoveFault(id) if !injected.contains(&id) => {}

@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Runs the workloads of `machines.rs`. This file is included twice, with `api` as the reference and
+// as the submission.
 
 use std::fmt::Debug;
 use std::sync::{Arc, Mutex};
@@ -15,11 +16,42 @@ use api::{
 
 include!("simulation_side.rs");
 
-/// Two small machines and a third one without faults, made anew for each scenario.
+/// Two small machines and a third one without faults, created again for each scenario.
 pub struct Machines;
 
-/// The results of a client, with the times of call and result in ms since the beginning.
-type Results = Arc<Mutex<Vec<(Reply, f64, f64)>>>;
+/// A request that has returned. Times count from `START`.
+struct Completed {
+    reply: Reply,
+    start_ms: f64,
+    end_ms: f64,
+}
+
+type Results = Arc<Mutex<Vec<Completed>>>;
+
+const TOLERANCE_MS: f64 = 0.6;
+const SLEEP_RULE: &str = "`sleep(d)` must return as soon as the clock has moved by `d`. (1.5)";
+
+impl Completed {
+    fn show(&self, client: usize, request: &Request, view: &mut View) {
+        let Completed {
+            reply,
+            start_ms,
+            end_ms,
+        } = self;
+        let name = format!("{request:?}, which client {client} calls at {start_ms} ms,");
+        let rule = rule_for_result(request, reply.status);
+        view.text(format!("the result of {name}"), reply.text.clone(), rule);
+        if reply.status != Status::Timeout {
+            let rule = rule_for_end(request, reply.status);
+            view.near(
+                format!("the end in ms of {name}"),
+                *end_ms,
+                TOLERANCE_MS,
+                rule,
+            );
+        }
+    }
+}
 
 #[derive(Clone, Copy, PartialEq)]
 enum Status {
@@ -68,34 +100,24 @@ impl Reply {
 impl Side<Play> for Machines {
     fn apply(&mut self, play: &Play, view: &mut View) {
         let runtime = PausedTime::new();
-        let (results, starts, left) = runtime.run(run(play));
-        for (client, (requests, results)) in (1..).zip(play.clients.iter().zip(results)) {
-            for (request, (result, called, time)) in requests.iter().zip(lock(&results).iter()) {
-                let name = format!("{request:?}, which client {client} calls at {called} ms,");
-                view.text(
-                    format!("the result of {name}"),
-                    result.text.clone(),
-                    rule_for_result(request, result.status),
-                );
-                if result.status != Status::Timeout {
-                    view.near(
-                        format!("the end in ms of {name}"),
-                        *time,
-                        0.6,
-                        rule_for_end(request, result.status),
-                    );
-                }
+        let outcome = runtime.run(run(play));
+        for (index, requests) in play.clients.iter().enumerate() {
+            for (request, completed) in requests.iter().zip(lock(&outcome.results[index]).iter()) {
+                completed.show(index + 1, request, view);
             }
         }
-        let rule = "A hosted process must start again after each crash, and must not be polled while its node is paused. (1.7)";
+
+        let rule = "A hosted process must start again after each crash, and must not be polled \
+                    while its node is paused. (1.7)";
         let name = "the times in ms at which a process that is hosted on node a starts";
-        view.equal(name, starts, rule);
-        for (node, (disk, memory)) in NODES.iter().zip(left) {
-            let rule = "`disk_used` is the size of all files together. Files survive a crash, and a write that fails \
-                        changes nothing. (1.7)";
+        view.equal(name, outcome.host_starts, rule);
+
+        for (node, Usage { disk, memory }) in NODES.iter().zip(outcome.usage) {
+            let rule = "`disk_used` is the size of all files together. Files survive a crash, and \
+                        a write that fails changes nothing. (1.7)";
             view.equal(format!("{node}.disk_used() after the run"), disk, rule);
-            let rule = "`memory_used` is what was allocated and not freed. A crash frees all of a node's memory. \
-                        (1.7)";
+            let rule = "`memory_used` is what was allocated and not freed. A crash frees all of a \
+                        node's memory. (1.7)";
             view.equal(format!("{node}.memory_used() after the run"), memory, rule);
         }
     }
@@ -105,38 +127,40 @@ impl Side<Play> for Machines {
 fn rule_for_result(request: &Request, status: Status) -> &'static str {
     match request {
         _ if status == Status::Crashed => {
-            "A call on a node must fail with `Crashed` if the node is crashed when the call begins, or crashes \
-             before the call ends. (1.7)"
+            "A call on a node must fail with `Crashed` if the node is crashed when the call \
+             begins, or crashes before the call ends. (1.7)"
         }
         _ if status == Status::Timeout => {
             "A message from or to a crashed node must fail with `Timeout`. (1.6)"
         }
-        Request::Sleep(_) => "`sleep(d)` must return as soon as the clock has moved by `d`. (1.5)",
+        Request::Sleep(_) => SLEEP_RULE,
         Request::Work { .. } | Request::Run { .. } => {
             "`work` and `run` must succeed unless the node crashes. A pause only delays them. (1.7)"
         }
         Request::Write { .. } if status == Status::OtherError => {
-            "A write must fail with `DiskFull` if the files would exceed `disk_capacity`, or if it needs more room \
-             while a `DiskFull` fault is active. (1.7, 1.9)"
+            "A write must fail with `DiskFull` if the files would exceed `disk_capacity`, or if it \
+             needs more room while a `DiskFull` fault is active. (1.7, 1.9)"
         }
         Request::Write { .. } => {
-            "A write replaces the file, so it must succeed if the new contents fit beside the other files. A \
-             `DiskFull` fault refuses only writes that need more room. (1.7, 1.9)"
+            "A write replaces the file, so it must succeed if the new contents fit beside the \
+             other files. A `DiskFull` fault refuses only writes that need more room. (1.7, 1.9)"
         }
         Request::Read { .. } => {
-            "A read returns what the last successful write stored in the file. Files survive a crash, and a write \
-             that fails changes nothing. (1.7)"
+            "A read returns what the last successful write stored in the file. Files survive a \
+             crash, and a write that fails changes nothing. (1.7)"
         }
         Request::Allocate { .. } | Request::Free { .. } | Request::Room { .. } => {
-            "A node can allocate its `memory_limit`, minus what is allocated already, minus what `MemoryPressure` \
-             faults take. A crash frees all allocated memory, and a node that is still crashed can allocate none. \
-             (1.7, 1.9)"
+            "A node can allocate its `memory_limit`, minus what is allocated already, minus what \
+             `MemoryPressure` faults take. A crash frees all allocated memory, and a node that is \
+             still crashed can allocate none. (1.7, 1.9)"
         }
         Request::SendToA | Request::SendFromA => {
-            "A message must arrive unless its sender or receiver has crashed. A pause only delays it. (1.6)"
+            "A message must arrive unless its sender or receiver has crashed. A pause only delays \
+             it. (1.6)"
         }
         Request::Now { .. } => {
-            "A node's clock is ahead by the sum of the `ClockSkew` faults that are active on it. (1.9)"
+            "A node's clock is ahead by the sum of the `ClockSkew` faults that are active on it. \
+             (1.9)"
         }
     }
 }
@@ -145,33 +169,47 @@ fn rule_for_result(request: &Request, status: Status) -> &'static str {
 fn rule_for_end(request: &Request, status: Status) -> &'static str {
     match request {
         _ if status == Status::Crashed => {
-            "A call must fail at the instant at which its node crashes, or at once if the node is already crashed. \
-             (1.7)"
+            "A call must fail at the instant at which its node crashes, or at once if the node is \
+             already crashed. (1.7)"
         }
-        Request::Sleep(_) => "`sleep(d)` must return as soon as the clock has moved by `d`. (1.5)",
+        Request::Sleep(_) => SLEEP_RULE,
         Request::Work { .. } => {
-            "`work` makes no progress while the node is paused, and continues afterwards with what is left. Each \
-             active `CpuThrottle` fault multiplies its speed by the fault's share. (1.7, 1.9)"
+            "`work` makes no progress while the node is paused, and continues afterwards with what \
+             is left. Each active `CpuThrottle` fault multiplies its speed by the fault's share. \
+             (1.7, 1.9)"
         }
         Request::Run { .. } => {
-            "`run` must not poll its future while the node is paused, and must return as soon as the future is done. \
-             (1.7)"
+            "`run` must not poll its future while the node is paused, and must return as soon as \
+             the future is done. (1.7)"
         }
         Request::Write { .. } | Request::Read { .. } => {
-            "A read or a write waits while the node is paused. It takes no other time, except that each active \
-             `DiskSlow` fault adds its delay. (1.7, 1.9)"
+            "A read or a write waits while the node is paused. It takes no other time, except that \
+             each active `DiskSlow` fault adds its delay. (1.7, 1.9)"
         }
         Request::SendToA | Request::SendFromA => {
-            "A message takes 1 ms here. A paused node sends and receives only when it resumes. (1.6)"
+            "A message takes 1 ms here. A paused node sends and receives only when it resumes. \
+             (1.6)"
         }
         _ => {
-            "Calls that use the node's memory or read its clock must return at once, even while the node is paused. \
-             (1.7)"
+            "Calls that use the node's memory or read its clock must return at once, even while \
+             the node is paused. (1.7)"
         }
     }
 }
 
-type Outcome = ([Results; 2], Vec<f64>, Vec<(u64, u64)>);
+struct Usage {
+    disk: u64,
+    memory: u64,
+}
+
+struct Outcome {
+    /// The completed requests of each client.
+    results: [Results; 2],
+    /// The times in ms at which the process that node a hosts has started.
+    host_starts: Vec<f64>,
+    /// The bytes that each node uses after the run.
+    usage: Vec<Usage>,
+}
 
 async fn run(play: &Play) -> Outcome {
     let (runner, network, clock) = simulation();
@@ -186,22 +224,41 @@ async fn run(play: &Play) -> Outcome {
     runner.register_node("c", NodeSpec::default()).await;
     let starts = Arc::new(Mutex::new(Vec::new()));
     host(&nodes[0], &clock, &starts);
+
     let results = [Results::default(), Results::default()];
     let allocated = Arc::new(Mutex::new([0; NODES.len()]));
-    for (number, (works, results)) in play.clients.iter().zip(&results).enumerate() {
+    for (number, (requests, results)) in play.clients.iter().zip(&results).enumerate() {
         let client = Client {
             // No fault begins or ends in these milliseconds.
-            own_ms: [1, 6][number],
+            offset_ms: [1, 6][number],
             nodes: nodes.clone(),
             network: Arc::clone(&network),
             clock: Arc::clone(&clock),
             allocated: Arc::clone(&allocated),
             results: Arc::clone(results),
         };
-        tokio::spawn(client.work(works.clone()));
+        tokio::spawn(client.run(requests.clone()));
     }
-    // All of them sleep before the run begins.
+    // Let the clients begin their first sleep before the run starts.
     give_turns().await;
+
+    let _ = runner.run(scenario(play).build()).await;
+    // A second run, without faults, gives the clients the time to finish.
+    let rest = ScenarioBuilder::new("rest").wait(Duration::from_secs(10));
+    let _ = runner.run(rest.build()).await;
+
+    let usage = nodes.iter().map(|node| Usage {
+        disk: node.disk_used(),
+        memory: node.memory_used(),
+    });
+    Outcome {
+        results,
+        host_starts: lock(&starts).clone(),
+        usage: usage.collect(),
+    }
+}
+
+fn scenario(play: &Play) -> ScenarioBuilder {
     let mut scenario = ScenarioBuilder::new("machines");
     for step in &play.steps {
         scenario = match *step {
@@ -220,23 +277,16 @@ async fn run(play: &Play) -> Outcome {
             Step::Wait(time) => scenario.wait(time),
         };
     }
-    // What still acts ends with the run.
-    let _ = runner.run(scenario.build()).await;
-    let rest = ScenarioBuilder::new("rest").wait(Duration::from_secs(10));
-    let _ = runner.run(rest.build()).await;
-    let left = nodes
-        .iter()
-        .map(|node| (node.disk_used(), node.memory_used()));
-    let left = left.collect();
-    let starts = lock(&starts).clone();
-    (results, starts, left)
+    scenario
 }
 
-/// A process on this node that notes when it starts.
+/// Hosts a process that notes when it starts, and never ends.
 fn host(node: &SimNode, clock: &Arc<ClockSimulator>, starts: &Arc<Mutex<Vec<f64>>>) {
-    let (clock, starts) = (Arc::clone(clock), Arc::clone(starts));
+    let clock = Arc::clone(clock);
+    let starts = Arc::clone(starts);
     node.host(move || {
-        let (clock, starts) = (Arc::clone(&clock), Arc::clone(&starts));
+        let clock = Arc::clone(&clock);
+        let starts = Arc::clone(&starts);
         async move {
             let time = since_start(&clock).await;
             lock(&starts).push(time);
@@ -258,36 +308,49 @@ fn fault_type(kind: Kind) -> FaultType {
 }
 
 struct Client {
-    /// The millisecond, of ten, in which its work begins.
-    own_ms: u64,
+    /// Each request begins this long after a multiple of 10 ms. The number also identifies the
+    /// client.
+    offset_ms: u64,
     nodes: Vec<SimNode>,
     network: Arc<NetworkSimulator>,
     clock: Arc<ClockSimulator>,
-    /// What both clients hold on each node: whether `memory_used` counts what faults take is open.
+    /// The memory that both clients hold on each node. `memory_used` may also count what faults
+    /// take.
     allocated: Arc<Mutex<[u64; NODES.len()]>>,
     results: Results,
 }
 
 impl Client {
-    async fn work(self, works: Vec<Request>) {
-        for work in works {
-            let now = self.clock.now().await.saturating_sub(ClockSimulator::START);
-            let begun = now.as_millis() as u64 + 10 - self.own_ms;
-            let next = Duration::from_millis(begun / 10 * 10 + self.own_ms);
-            self.clock.sleep(next.saturating_sub(now)).await;
-            let result = self.result(work).await;
-            let time = since_start(&self.clock).await;
-            let stops = result.status == Status::Timeout;
-            lock(&self.results).push((result, next.as_millis() as f64, time));
-            if stops {
+    async fn run(self, requests: Vec<Request>) {
+        for request in requests {
+            let start_ms = self.wait_for_next_slot().await;
+            let reply = self.perform(request).await;
+            let end_ms = since_start(&self.clock).await;
+            let status = reply.status;
+            lock(&self.results).push(Completed {
+                reply,
+                start_ms,
+                end_ms,
+            });
+            if status == Status::Timeout {
                 return;
             }
         }
     }
 
-    async fn result(&self, work: Request) -> Reply {
-        let (a, c) = (NODES[0].to_owned(), "c".to_owned());
-        match work {
+    /// Sleeps until the client may begin another request, and returns that time in ms.
+    async fn wait_for_next_slot(&self) -> f64 {
+        let now = self.clock.now().await.saturating_sub(ClockSimulator::START);
+        let slot = (now.as_millis() as u64 + 10 - self.offset_ms) / 10;
+        let start = Duration::from_millis(slot * 10 + self.offset_ms);
+        self.clock.sleep(start.saturating_sub(now)).await;
+        start.as_millis() as f64
+    }
+
+    async fn perform(&self, request: Request) -> Reply {
+        let a = NODES[0].to_owned();
+        let c = "c".to_owned();
+        match request {
             Request::Sleep(time) => {
                 self.clock.sleep(time).await;
                 Reply::ok("()".to_owned())
@@ -299,12 +362,12 @@ impl Client {
                 Reply::of_node(self.nodes[node].run(process).await)
             }
             Request::Write { node, file, bytes } => {
-                let file = format!("{file} of {}", self.own_ms);
-                let data = vec![self.own_ms as u8; bytes];
+                let file = format!("{file} of {}", self.offset_ms);
+                let data = vec![self.offset_ms as u8; bytes];
                 Reply::of_node(self.nodes[node].write(&file, &data).await)
             }
             Request::Read { node, file } => {
-                let file = format!("{file} of {}", self.own_ms);
+                let file = format!("{file} of {}", self.offset_ms);
                 Reply::of_node(self.nodes[node].read(&file).await)
             }
             Request::Allocate { node, bytes } => {
@@ -323,11 +386,11 @@ impl Client {
             Request::Room { node } => {
                 let node = &self.nodes[node];
                 let mut sizes = (1..=10).rev().map(|tens| tens * 10);
-                let most = sizes
+                let largest = sizes
                     .find(|&bytes| node.allocate(bytes).is_ok())
                     .unwrap_or(0);
-                node.free(most);
-                Reply::ok(format!("room for {most} bytes"))
+                node.free(largest);
+                Reply::ok(format!("room for {largest} bytes"))
             }
             Request::SendToA => Reply::of_network(self.network.send(&c, &a, 7).await),
             Request::SendFromA => Reply::of_network(self.network.send(&a, &c, 7).await),

@@ -1,17 +1,33 @@
-//! The hidden tests, one file per subject, and the fixture that they share.
+//! The hidden tests, and the small constructors that they share.
+//!
+//! Most criteria have a few scripted scenarios, and a comparison that makes the same random calls
+//! on the submission and on the reference. The two draw different random numbers, so a comparison
+//! uses only the probabilities 0 and 1. Other probabilities are tested statistically.
+//!
+//! Each criterion has a file, whose first line names it. The exception is "the heart", for which
+//! `spec.json` picks tests from the other criteria's files. The remaining files are helpers:
+//!
+//! - `lab` is the fixture for scripted scenarios, and `hits` the one for failpoints.
+//! - `script` parses a short notation for histories, and `orders` checks histories by brute force.
+//! - `failpoint_calls`, `fault_steps`, `link_calls`, `machines`, `played` and `recorded` generate
+//!   the inputs of comparisons. The files that end in `_side.rs` apply them to one implementation.
 
 // generated: modules
 mod checker;
 mod clock;
 mod determinism;
 mod events;
+mod failpoint_calls;
 mod failpoints;
 mod failures;
+mod fault_steps;
 mod faults;
 mod hits;
 mod invariants;
 mod jepsen;
+mod lab;
 mod linearizability;
+mod link_calls;
 mod links;
 mod machines;
 mod orders;
@@ -24,36 +40,25 @@ mod scenarios;
 mod script;
 // end generated
 
-use std::collections::HashMap;
-use std::future::Future;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ::chaos_framework as reference;
-use testbed::{check, ms};
+use testbed::{check, check_eq, ms};
 use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
 
 use crate::{
-    ChaosConfig, ChaosReport, ChaosRunner, ChaosStep, ClockSimulator, FailpointRegistry, FaultSpec,
-    FaultTarget, FaultType, Invariant, InvariantViolation, LatencyConfig, LatencyRule,
-    NetworkConfig, NetworkSimulator, NodeSpec, ScenarioBuilder, SimNode, SimulationMode,
+    ChaosConfig, ChaosStep, ClockSimulator, FaultSpec, FaultTarget, FaultType, LatencyConfig,
+    LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder, SimulationMode,
 };
-
-/// Fails unless the notes are those in `want`.
-#[track_caller]
-fn check_notes(done: &str, came: &[String], want: &[&str], rule: &str) {
-    let same = came.iter().map(String::as_str).eq(want.iter().copied());
-    assert!(same, "{done}: got {came:?}, expected {want:?}. {rule}");
-}
 
 fn id(node: &str) -> String {
     node.to_string()
 }
 
-/// A runtime whose time is paused, for one side of a comparison. Futures are boxed: the compiler would
-/// generate the runtime's code for each of them.
+/// A runtime whose time is paused, for one side of a comparison. It boxes futures, so that the
+/// runtime's generic code is compiled only once.
 struct PausedTime(Runtime);
 
 impl PausedTime {
@@ -74,40 +79,6 @@ impl PausedTime {
     }
 }
 
-type Boxed = Pin<Box<dyn Future<Output = String> + Send>>;
-type Probe = Box<dyn Fn() -> Boxed + Send + Sync>;
-type Notes = Arc<Mutex<Vec<String>>>;
-
-fn add(notes: &Notes, note: String) {
-    if let Ok(mut notes) = notes.lock() {
-        notes.push(note);
-    }
-}
-
-fn taken(notes: &Notes) -> Vec<String> {
-    notes.lock().map(|notes| notes.clone()).unwrap_or_default()
-}
-
-/// The result behind a note, without its time.
-#[derive(Clone)]
-enum Noted {
-    /// The result of an action in the scenario.
-    Probe(String),
-    /// The result of work outside the scenario.
-    Aside(String),
-}
-
-/// The fixture: a runner with its network, clock and failpoints. The latency is 1 ms without jitter.
-struct Lab {
-    runner: ChaosRunner,
-    network: Arc<NetworkSimulator>,
-    clock: Arc<ClockSimulator>,
-    failpoints: Arc<FailpointRegistry>,
-    notes: Notes,
-    results: Arc<Mutex<Vec<Noted>>>,
-    arrivals: Arc<Mutex<Vec<bool>>>,
-}
-
 fn simulated(seed: u64) -> ChaosConfig {
     ChaosConfig {
         seed: Some(seed),
@@ -117,7 +88,14 @@ fn simulated(seed: u64) -> ChaosConfig {
     }
 }
 
-/// Without events and automatic checks, for long runs.
+fn real_time() -> ChaosConfig {
+    ChaosConfig {
+        mode: SimulationMode::RealTime,
+        ..simulated(1)
+    }
+}
+
+/// A configuration without events and automatic checks, which keeps long runs fast.
 fn unobserved() -> ChaosConfig {
     ChaosConfig {
         enable_tracing: false,
@@ -126,6 +104,7 @@ fn unobserved() -> ChaosConfig {
     }
 }
 
+/// A network that delivers every message after exactly 1 ms.
 fn quiet_network() -> NetworkConfig {
     NetworkConfig {
         base_latency: ms(1),
@@ -139,7 +118,7 @@ fn network(config: NetworkConfig) -> NetworkSimulator {
     NetworkSimulator::new(config, Some(42))
 }
 
-fn slower(from: Option<&str>, to: Option<&str>, latency: LatencyConfig) -> LatencyRule {
+fn latency_rule(from: Option<&str>, to: Option<&str>, latency: LatencyConfig) -> LatencyRule {
     LatencyRule {
         from: from.map(id),
         to: to.map(id),
@@ -148,138 +127,7 @@ fn slower(from: Option<&str>, to: Option<&str>, latency: LatencyConfig) -> Laten
     }
 }
 
-impl Lab {
-    /// Simulated, seed 42, with these nodes. The clock does not flow, so that all of them begin at 0.
-    async fn new(nodes: &[&str]) -> Lab {
-        Lab::with(simulated(42), quiet_network(), 0.0, nodes).await
-    }
-
-    async fn with(config: ChaosConfig, network: NetworkConfig, scale: f64, nodes: &[&str]) -> Lab {
-        let network = Arc::new(NetworkSimulator::new(network, None));
-        let clock = Arc::new(ClockSimulator::new(scale));
-        let failpoints = Arc::new(FailpointRegistry::new());
-        let runner = ChaosRunner::new(
-            config,
-            Arc::clone(&network),
-            Arc::clone(&clock),
-            Arc::clone(&failpoints),
-        );
-        for node in nodes {
-            runner.register_node(node, NodeSpec::default()).await;
-        }
-        let notes = Notes::default();
-        Lab {
-            runner,
-            network,
-            clock,
-            failpoints,
-            notes,
-            results: Arc::default(),
-            arrivals: Arc::default(),
-        }
-    }
-
-    async fn node(&self, id: &str) -> SimNode {
-        self.runner.register_node(id, NodeSpec::default()).await
-    }
-
-    /// One node, and actions that note their names.
-    async fn with_actions() -> Lab {
-        let lab = Lab::new(&["a"]).await;
-        for name in ["one", "two", "three"] {
-            lab.probe(name, move || Box::pin(async move { name.to_string() }))
-                .await;
-        }
-        lab
-    }
-
-    /// An action of that name that notes when it was done and what came out.
-    async fn probe(&self, name: &str, probe: impl Fn() -> Boxed + Send + Sync + 'static) {
-        self.add_probe(name, Box::new(probe)).await;
-    }
-
-    /// Not generic: it is compiled once.
-    async fn add_probe(&self, name: &str, probe: Probe) {
-        let (notes, clock) = (Arc::clone(&self.notes), Arc::clone(&self.clock));
-        let results = Arc::clone(&self.results);
-        let action = move || {
-            let results = Arc::clone(&results);
-            let (notes, clock, result) = (Arc::clone(&notes), Arc::clone(&clock), probe());
-            async move {
-                let result = result.await;
-                add(
-                    &notes,
-                    format!("{} ms: {result}", since_start(&clock).await),
-                );
-                testbed::lock(&results).push(Noted::Probe(result));
-                Ok(())
-            }
-        };
-        self.runner.register_action(name, action).await;
-    }
-
-    /// An action that notes whether messages get from one node to the other.
-    async fn probe_way(&self, name: &str, from: &str, to: &str) {
-        let (network, from, to) = (Arc::clone(&self.network), id(from), id(to));
-        let arrivals = Arc::clone(&self.arrivals);
-        self.probe(name, move || {
-            let (network, from, to) = (Arc::clone(&network), from.clone(), to.clone());
-            let arrivals = Arc::clone(&arrivals);
-            Box::pin(async move {
-                let sent = network.send(&from, &to, 1_u8).await;
-                testbed::lock(&arrivals).push(sent.is_ok());
-                said(sent)
-            })
-        })
-        .await;
-    }
-
-    /// Runs work outside the scenario, and notes its result.
-    fn aside(&self, work: Boxed) {
-        let (notes, clock) = (Arc::clone(&self.notes), Arc::clone(&self.clock));
-        let results = Arc::clone(&self.results);
-        tokio::spawn(async move {
-            let result = work.await;
-            add(
-                &notes,
-                format!("{} ms: {result}", since_start(&clock).await),
-            );
-            testbed::lock(&results).push(Noted::Aside(result));
-        });
-    }
-
-    async fn run(&self, builder: ScenarioBuilder) -> ChaosReport {
-        match self.runner.run(builder.build()).await {
-            Ok(report) => report,
-            Err(error) => {
-                panic!("run(): got {error:?}, expected a report, because the scenario is valid")
-            }
-        }
-    }
-
-    fn notes(&self) -> Vec<String> {
-        taken(&self.notes)
-    }
-
-    /// Returns the results of all probes so far, in order.
-    fn probe_results(&self) -> Vec<String> {
-        let results = testbed::lock(&self.results);
-        results
-            .iter()
-            .filter_map(|noted| match noted {
-                Noted::Probe(result) => Some(result.clone()),
-                Noted::Aside(_) => None,
-            })
-            .collect()
-    }
-
-    /// Returns whether each message that a `probe_way` action sent has arrived.
-    fn arrivals(&self) -> Vec<bool> {
-        testbed::lock(&self.arrivals).clone()
-    }
-}
-
-/// Rounded to the nearest millisecond.
+/// Returns the time on the clock since `START`, rounded to the nearest millisecond.
 async fn since_start(clock: &ClockSimulator) -> u128 {
     let time = clock.now().await.saturating_sub(ClockSimulator::START);
     (time.as_micros() + 500) / 1_000
@@ -292,14 +140,15 @@ async fn give_turns() {
     }
 }
 
-/// `ok`, or the error's text.
-fn said<T, E: std::fmt::Display>(result: Result<T, E>) -> String {
+/// Returns `ok`, or the error's text.
+fn describe<T, E: std::fmt::Display>(result: Result<T, E>) -> String {
     match result {
         Ok(_) => "ok".to_string(),
         Err(error) => error.to_string(),
     }
 }
 
+/// A fault that always happens, and lasts until it is removed.
 fn fault(name: &str, fault_type: FaultType, target: FaultTarget) -> FaultSpec {
     FaultSpec {
         id: name.to_string(),
@@ -327,28 +176,4 @@ fn scenario() -> ScenarioBuilder {
 
 fn act(name: &str) -> ChaosStep {
     ChaosStep::Action(name.to_string())
-}
-
-/// Holds as long as the number is not negative.
-struct NotNegative {
-    name: &'static str,
-    number: Arc<Mutex<i64>>,
-}
-
-impl Invariant for NotNegative {
-    fn check(&self) -> Result<(), InvariantViolation> {
-        let number = self.number.lock().map_or(-1, |number| *number);
-        if number >= 0 {
-            return Ok(());
-        }
-        Err(InvariantViolation {
-            invariant: self.name.to_string(),
-            message: format!("the number is {number}"),
-            context: HashMap::new(),
-        })
-    }
-
-    fn name(&self) -> &str {
-        self.name
-    }
 }

@@ -4,22 +4,24 @@ use std::fmt::{self, Debug};
 
 use testbed::strategy::{BoxedStrategy, Strategy, vec};
 
-use super::script::word;
-use crate::{History, LinearizabilityChecker, Model, Verdict};
+use super::script::{VerdictKind, kind_of};
+use crate::{History, LinearizabilityChecker, Model};
 
-/// What comes next, of one of four clients: it begins this operation, or the one that it has under way
-/// takes effect, or ends.
+const CLIENTS: usize = 4;
+
+/// The next move of one client. An idle client invokes `op`. Otherwise, its operation takes effect,
+/// or ends if it already has.
 #[derive(Debug, Clone)]
 pub(super) struct Choice<O> {
     pub(super) client: usize,
     pub(super) op: O,
-    /// How many changes ago the state was that it answers from: 0 is right.
+    /// The result is computed from the state this many operations ago, so 0 gives the correct one.
     pub(super) stale: usize,
-    /// Whether it ever returns.
+    /// Whether an operation that ends now returns, rather than staying open.
     pub(super) returns: bool,
 }
 
-/// What a history is made from. A failure shows the history instead.
+/// Hides a generated value from the failure message, which shows the resulting history instead.
 #[derive(Clone)]
 pub(super) struct Drawn<T>(pub(super) T);
 
@@ -29,11 +31,12 @@ impl<T> Debug for Drawn<T> {
     }
 }
 
-/// Histories of up to nine operations or so, of a random mix of these; one answer in six is stale.
+/// Generates the choices for about nine operations at most. One result in six is stale, and one
+/// operation in eight stays open.
 pub(super) fn choices<O: Clone + Debug + 'static>(
     op: impl Strategy<Value = O>,
 ) -> BoxedStrategy<Vec<Choice<O>>> {
-    let choice = (0..4_usize, op, 0..18_usize, 0..8_u64);
+    let choice = (0..CLIENTS, op, 0..18_usize, 0..8_u64);
     let choice = choice.prop_map(|(client, op, stale, late)| Choice {
         client,
         op,
@@ -43,89 +46,119 @@ pub(super) fn choices<O: Clone + Debug + 'static>(
     vec(choice, 0..28)
 }
 
-/// What was asked, what is answered once it has taken effect, and whether that came back.
-type Operation<M> = (<M as Model>::Op, Option<<M as Model>::Ret>, bool);
-
-/// Tries all orders: correct, and hopelessly slow.
-fn brute_force<M: Model>(model: &M, events: &[(usize, bool)], ops: &[Operation<M>]) -> bool {
-    let place = |op: usize, begins: bool| events.iter().position(|event| *event == (op, begins));
-    let precedes = |a: usize, b: usize| {
-        place(a, false).is_some_and(|end| place(b, true).is_some_and(|begin| end < begin))
-    };
-    let mut open = vec![(model.init(), vec![false; ops.len()])];
-    while let Some((state, done)) = open.pop() {
-        if (0..ops.len()).all(|op| done[op] || !ops[op].2) {
-            return true;
-        }
-        for next in (0..ops.len()).filter(|&op| !done[op]) {
-            let must_wait =
-                (0..ops.len()).any(|other| !done[other] && other != next && precedes(other, next));
-            let (after, ret) = model.apply(&state, &ops[next].0);
-            if !must_wait && (!ops[next].2 || Some(ret) == ops[next].1) {
-                let mut done = done.clone();
-                done[next] = true;
-                open.push((after, done));
-            }
-        }
-    }
-    false
+struct Operation<M: Model> {
+    op: M::Op,
+    /// The result, unless the operation is open.
+    result: Option<M::Ret>,
+    /// The operations that had returned when this one was invoked.
+    predecessors: Vec<usize>,
 }
 
-/// Whether the checker and the brute-force search agree on the history that these choices produce.
+enum Client<R> {
+    Idle,
+    Invoked { number: usize },
+    Applied { number: usize, result: R },
+}
+
+/// One history in three forms: for the submission, for the brute-force search, and for a reader.
+struct Recording<M: Model> {
+    history: History<M::Op, M::Ret>,
+    operations: Vec<Operation<M>>,
+    text: String,
+}
+
+impl<M: Model> Recording<M> {
+    fn new(model: &M, choices: &[Choice<M::Op>]) -> Self {
+        let mut recording = Self {
+            history: History::new(),
+            operations: Vec::new(),
+            text: String::new(),
+        };
+        let mut states = vec![model.init()];
+        let mut clients = [const { Client::Idle }; CLIENTS];
+        for choice in choices {
+            clients[choice.client] = match &clients[choice.client] {
+                Client::Idle => Client::Invoked {
+                    number: recording.invoke(choice.client, &choice.op),
+                },
+                &Client::Invoked { number } => {
+                    let op = &recording.operations[number].op;
+                    let latest = states.len() - 1;
+                    let (_, result) = model.apply(&states[latest.saturating_sub(choice.stale)], op);
+                    let (next, _) = model.apply(&states[latest], op);
+                    states.push(next);
+                    Client::Applied { number, result }
+                }
+                Client::Applied { number, result } => {
+                    if choice.returns {
+                        recording.complete(*number, result);
+                    }
+                    Client::Idle
+                }
+            };
+        }
+        recording
+    }
+
+    fn invoke(&mut self, client: usize, op: &M::Op) -> usize {
+        let number = self.operations.len();
+        self.history.invoke(client as u64, op.clone());
+        self.operations.push(Operation {
+            op: op.clone(),
+            result: None,
+            predecessors: self.returned().collect(),
+        });
+        self.text += &format!("\n  operation {number} begins: {op:?}");
+        number
+    }
+
+    fn complete(&mut self, number: usize, result: &M::Ret) {
+        self.history.ok(number, result.clone());
+        self.operations[number].result = Some(result.clone());
+        self.text += &format!("\n  operation {number} returns {result:?}");
+    }
+
+    fn returned(&self) -> impl Iterator<Item = usize> {
+        (0..self.operations.len()).filter(|&number| self.operations[number].result.is_some())
+    }
+
+    /// Tries all orders, which takes exponential time.
+    fn brute_force(&self, model: &M) -> VerdictKind {
+        let mut stack = vec![(model.init(), vec![false; self.operations.len()])];
+        while let Some((state, placed)) = stack.pop() {
+            if self.returned().all(|number| placed[number]) {
+                return VerdictKind::Linearizable;
+            }
+            for (number, operation) in self.operations.iter().enumerate() {
+                if placed[number] || operation.predecessors.iter().any(|&other| !placed[other]) {
+                    continue;
+                }
+                let (next, result) = model.apply(&state, &operation.op);
+                if operation.result.is_none() || operation.result == Some(result) {
+                    let mut placed = placed.clone();
+                    placed[number] = true;
+                    stack.push((next, placed));
+                }
+            }
+        }
+        VerdictKind::Violation
+    }
+}
+
+/// Checks that the checker and the brute-force search agree on the history of these choices.
 pub(super) fn agrees<M: Model + Clone + Debug>(
     model: &M,
     choices: &[Choice<M::Op>],
 ) -> Result<(), String> {
-    let history = History::new();
-    let (mut events, mut ops) = (Vec::new(), Vec::<Operation<M>>::new());
-    let mut states = vec![model.init()];
-    let mut under_way: [Option<usize>; 4] = [None; 4];
-    for choice in choices {
-        let Some(op) = under_way[choice.client].take() else {
-            under_way[choice.client] = Some(ops.len());
-            events.push((ops.len(), true));
-            history.invoke(choice.client as u64, choice.op.clone());
-            ops.push((choice.op.clone(), None, false));
-            continue;
-        };
-        let (asked, answer, returned) = &mut ops[op];
-        if let Some(answer) = answer {
-            // If not, it timed out, and stays open.
-            if choice.returns {
-                *returned = true;
-                history.ok(op, answer.clone());
-                events.push((op, false));
-            }
-        } else {
-            let last = states.len() - 1;
-            *answer = Some(
-                model
-                    .apply(&states[last.saturating_sub(choice.stale)], asked)
-                    .1,
-            );
-            states.push(model.apply(&states[last], asked).0);
-            under_way[choice.client] = Some(op);
-        }
+    let recording = Recording::new(model, choices);
+    let expected = recording.brute_force(model);
+    let actual = kind_of(&LinearizabilityChecker::new(model.clone()).check(&recording.history));
+    if actual == expected {
+        return Ok(());
     }
-    let came = LinearizabilityChecker::new(model.clone()).check(&history);
-    let right = match brute_force(model, &events, &ops) {
-        true => matches!(came, Verdict::Linearizable),
-        false => matches!(came, Verdict::Violation { .. }),
-    };
-    let lines = events
-        .iter()
-        .map(|&(op, begins)| match (begins, &ops[op].1) {
-            (true, _) => format!("  operation {op} begins: {:?}", ops[op].0),
-            (false, Some(answer)) => format!("  operation {op} returns {answer:?}"),
-            (false, None) => unreachable!("an operation takes effect before it returns"),
-        });
-    let lines: Vec<String> = lines.collect();
-    right.then_some(()).ok_or_else(|| {
-        format!(
-            "got the verdict {}, but trying all orders gives the opposite, for {model:?} and this history, where \
-             operations without a return stay open:\n{}",
-            word(&came),
-            lines.join("\n")
-        )
-    })
+    Err(format!(
+        "got the verdict {actual}, but trying all orders gives {expected}, for {model:?} and this \
+         history, where operations without a return stay open:{}",
+        recording.text
+    ))
 }

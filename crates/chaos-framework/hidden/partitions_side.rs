@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the calls of `partitions.rs`. This file is included twice, with `api` as the reference and
+// as the submission.
 
 use std::time::Duration;
 
@@ -25,7 +26,7 @@ impl Default for Network {
             bandwidth: None,
         };
         let network = runtime.run(async {
-            // So that partitions can have begun before.
+            // Leave room for partitions whose `created_at` is in the past.
             tokio::time::advance(Duration::from_secs(60)).await;
             NetworkSimulator::new(config, Some(42))
         });
@@ -62,23 +63,26 @@ impl Side<Call> for Network {
                 }
                 Call::HealAll => network.heal_all().await,
                 Call::HealExpired => network.heal_expired().await,
-                Call::Pass { s } => tokio::time::advance(Duration::from_secs(*s)).await,
+                Call::Pass { seconds } => tokio::time::advance(Duration::from_secs(*seconds)).await,
             }
-            let rule =
-                "A node reaches another one if, and only if, no active partition cuts that direction. \
-                 `can_communicate` and `send` must agree. (1.6)";
-            for from in NODES {
-                for to in NODES.into_iter().filter(|&to| to != from) {
-                    let ends = (from.to_owned(), to.to_owned());
-                    let reaches = network.can_communicate(&ends.0, &ends.1).await;
-                    view.equal(format!("can_communicate({from}, {to})"), reaches, rule);
-                    let result = match network.send(&ends.0, &ends.1, 1).await {
-                        Ok(_) => "Ok".to_owned(),
-                        Err(error) => format!("{error:?}"),
-                    };
-                    view.text(format!("send({from}, {to})"), result, rule);
-                }
-            }
+            show_links(network, view).await;
         });
+    }
+}
+
+async fn show_links(network: &NetworkSimulator, view: &mut View) {
+    let rule = "A node reaches another one if, and only if, no active partition cuts that \
+                direction. `can_communicate` and `send` must agree. (1.6)";
+    let nodes = NODES.map(str::to_owned);
+    for from in &nodes {
+        for to in nodes.iter().filter(|&to| to != from) {
+            let reaches = network.can_communicate(from, to).await;
+            view.equal(format!("can_communicate({from}, {to})"), reaches, rule);
+            let result = match network.send(from, to, 1).await {
+                Ok(_) => "Ok".to_owned(),
+                Err(error) => format!("{error:?}"),
+            };
+            view.text(format!("send({from}, {to})"), result, rule);
+        }
     }
 }

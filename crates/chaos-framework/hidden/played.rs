@@ -1,4 +1,4 @@
-//! Random scenarios, run by the reference and by the submission: what they do, violate and record.
+//! Random nested scenarios, for comparing their actions, violations and events with the reference.
 
 use std::fmt;
 use std::time::Duration;
@@ -9,10 +9,10 @@ use super::ms;
 
 pub(super) const INVARIANTS: [&str; 2] = ["balance", "total"];
 pub(super) const FAULTS: [&str; 3] = ["crash-1", "crash-2", "crash-3"];
-/// How long the action `Sleep` may take.
+/// The durations of the `Sleep` actions, in milliseconds.
 pub(super) const SLEEPS: [u64; 3] = [0, 20, 3_600_000];
 
-/// Invariants and faults are numbered as in their lists.
+/// A step of a scenario. `invariant` and `fault` are indices into `INVARIANTS` and `FAULTS`.
 #[derive(Clone)]
 pub(super) enum Step {
     Wait(Duration),
@@ -24,7 +24,7 @@ pub(super) enum Step {
     Break {
         invariant: usize,
     },
-    /// An action after which it holds again.
+    /// An action after which this invariant holds again.
     Restore {
         invariant: usize,
     },
@@ -86,6 +86,7 @@ pub(super) struct Slip {
     pub(super) after: Duration,
 }
 
+/// One case of the comparison.
 #[derive(Clone)]
 pub(super) struct Play {
     pub(super) check_invariants: bool,
@@ -95,7 +96,8 @@ pub(super) struct Play {
 
 impl fmt::Debug for Play {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (steps, checks) = (&self.steps, self.check_invariants);
+        let steps = &self.steps;
+        let checks = self.check_invariants;
         write!(
             f,
             "two runs of {steps:?} on one runner, with check_invariants {checks}"
@@ -121,8 +123,8 @@ pub(super) enum Topic {
     Events,
 }
 
-/// One scenario. What happens beside its steps comes between them: which of two things that happen at the
-/// same instant is first is open.
+/// Generates one scenario. The order of events at one instant is unspecified, so odd microseconds
+/// keep the tasks and the ends of faults apart from the steps.
 pub(super) fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
     let slip = (0..INVARIANTS.len(), 0..30_u64).prop_map(|(invariant, tens)| Slip {
         invariant,
@@ -137,6 +139,7 @@ pub(super) fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
         Topic::Violations => select(vec![true, true, true, false]).boxed(),
         Topic::Events => select(vec![true, false, false]).boxed(),
     };
+
     let play = (check_invariants, slips, steps(topic, 2));
     let play = play.prop_map(|(check_invariants, slips, steps)| Play {
         check_invariants,
@@ -146,7 +149,7 @@ pub(super) fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
     vec(play, 1..=1)
 }
 
-/// Steps that contain others up to this depth.
+/// Generates steps that are nested up to this depth.
 fn steps(topic: Topic, depth: u32) -> BoxedStrategy<Vec<Step>> {
     let invariant = || 0..INVARIANTS.len();
     let fault = || 0..FAULTS.len();
@@ -156,32 +159,34 @@ fn steps(topic: Topic, depth: u32) -> BoxedStrategy<Vec<Step>> {
         fault,
         duration: duration.map(|time| ms(time) + Duration::from_micros(100 + 100 * fault as u64)),
     });
-    let (checks, fails) = match topic {
+
+    let (break_weight, fail_weight) = match topic {
         Topic::Steps => (1, 1),
         Topic::Violations | Topic::Events => (4, 0),
     };
     let simple = prop_oneof![
         5 => wait,
         2 => select(SLEEPS.to_vec()).prop_map(|ms| Step::Sleep { ms }),
-        checks => invariant().prop_map(|invariant| Step::Break { invariant }),
-        checks => invariant().prop_map(|invariant| Step::Restore { invariant }),
+        break_weight => invariant().prop_map(|invariant| Step::Break { invariant }),
+        break_weight => invariant().prop_map(|invariant| Step::Restore { invariant }),
         1 => invariant().prop_map(|invariant| Step::CheckInvariant { invariant }),
         2 => inject,
         1 => fault().prop_map(|fault| Step::RemoveFault { fault }),
-        fails => Just(Step::Fail),
+        fail_weight => Just(Step::Fail),
     ];
     if depth == 0 {
         return vec(simple, 0..4).boxed();
     }
+
     let inner = || steps(topic, depth - 1);
-    // Steps of two branches never come at the same instant.
-    let apart = match depth {
+    // Each branch starts at its own offset, so that no two of them act at the same instant.
+    let offset = match depth {
         1 => Duration::from_micros(1),
         _ => ms(1),
     };
     let branches = vec(inner(), 0..4).prop_map(move |mut branches| {
         for (branch, number) in branches.iter_mut().zip(1..) {
-            branch.insert(0, Step::Wait(apart * number));
+            branch.insert(0, Step::Wait(offset * number));
         }
         Step::Parallel(branches)
     });
@@ -194,7 +199,7 @@ fn steps(topic: Topic, depth: u32) -> BoxedStrategy<Vec<Step>> {
     vec(step, 0..8).boxed()
 }
 
-/// Whether a fault is injected anywhere in these steps: what a scenario without it may remove is open.
+/// Whether these steps inject the fault anywhere. If not, the effect of removing it is unspecified.
 pub(super) fn injects(steps: &[Step], fault: usize) -> bool {
     steps.iter().any(|step| match step {
         Step::InjectFault { fault: other, .. } => *other == fault,

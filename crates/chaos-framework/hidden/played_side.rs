@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Runs the scenarios of `played.rs`. This file is included twice, with `api` as the reference and
+// as the submission.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -14,6 +15,9 @@ use api::{
     InvariantViolation, NetworkConfig, NetworkSimulator, NodeSpec, ProcessState, SimulationMode,
 };
 
+/// The text of the error that the action `fail` returns.
+const ERROR_TEXT: &str = "no money";
+
 /// Runs each scenario twice, on a runner of its own.
 pub struct Player {
     pub topic: Topic,
@@ -21,20 +25,21 @@ pub struct Player {
 
 /// What the actions of a run did, with the time on the clock.
 type Notes = Arc<Mutex<Vec<String>>>;
+/// Whether each invariant currently holds.
 type Holds = Arc<Mutex<[bool; INVARIANTS.len()]>>;
 
 impl Side<Play> for Player {
     fn apply(&mut self, play: &Play, view: &mut View) {
         let runtime = PausedTime::new();
         runtime.run(async {
-            let stage = Stage::new(play).await;
+            let fixture = Fixture::new(play).await;
             for run in ["first run", "second run"] {
                 let scenario = ChaosScenario {
                     name: "play".to_owned(),
-                    steps: all(&play.steps, &play.steps),
+                    steps: api_steps(&play.steps, &play.steps),
                 };
-                let result = stage.runner.run(scenario).await;
-                let notes = std::mem::take(&mut *lock(&stage.notes));
+                let result = fixture.runner.run(scenario).await;
+                let notes = std::mem::take(&mut *lock(&fixture.notes));
                 match (self.topic, &result) {
                     (Topic::Steps, _) => show_steps(run, &result, &notes, view),
                     (Topic::Violations, Ok(report)) => show_violations(run, report, view),
@@ -50,12 +55,15 @@ impl Side<Play> for Player {
     }
 }
 
-struct Stage {
+/// A runner with everything that the generated steps name.
+struct Fixture {
+    clock: Arc<ClockSimulator>,
+    holds: Holds,
     runner: ChaosRunner,
     notes: Notes,
 }
 
-impl Stage {
+impl Fixture {
     async fn new(play: &Play) -> Self {
         let config = ChaosConfig {
             seed: Some(42),
@@ -73,56 +81,75 @@ impl Stage {
         let node = runner.register_node("a", NodeSpec::default()).await;
         let up = move || node.state() == ProcessState::Running;
         runner.register_condition("up", up).await;
-        let (notes, holds) = (Notes::default(), Holds::new(Mutex::new([true; 2])));
-        for (number, name) in INVARIANTS.into_iter().enumerate() {
-            let invariant = Balanced {
-                number,
-                holds: Arc::clone(&holds),
-            };
-            runner.register_invariant(name, invariant).await;
-            for (action, value) in [("break", false), ("restore", true)] {
-                let (notes, clock, holds) =
-                    (Arc::clone(&notes), Arc::clone(&clock), Arc::clone(&holds));
-                let act = move || {
-                    let (notes, clock) = (Arc::clone(&notes), Arc::clone(&clock));
-                    set(&holds, number, value);
-                    async move {
-                        note(&notes, &clock, &format!("{action} {name}")).await;
-                        Ok(())
-                    }
-                };
-                let action = format!("{action} {name}");
-                runner.register_action(&action, act).await;
-            }
+        let fail = || async { Err(ERROR_TEXT.to_owned()) };
+        runner.register_action("fail", fail).await;
+
+        let fixture = Self {
+            runner,
+            clock,
+            notes: Notes::default(),
+            holds: Arc::new(Mutex::new([true; INVARIANTS.len()])),
+        };
+        for number in 0..INVARIANTS.len() {
+            fixture.register_invariant(number).await;
         }
         for ms in SLEEPS {
-            let (notes, clock) = (Arc::clone(&notes), Arc::clone(&clock));
-            let sleep = move || {
-                let (notes, clock) = (Arc::clone(&notes), Arc::clone(&clock));
+            fixture.register_sleep(ms).await;
+        }
+        for slip in &play.slips {
+            tokio::spawn(break_briefly(
+                slip.clone(),
+                fixture.clock.clone(),
+                fixture.holds.clone(),
+            ));
+        }
+        // Let these tasks begin their sleeps before the first run starts.
+        give_turns().await;
+        fixture
+    }
+
+    /// Registers an invariant, and the actions that break and restore it.
+    async fn register_invariant(&self, number: usize) {
+        let name = INVARIANTS[number];
+        let invariant = Flag {
+            number,
+            holds: self.holds.clone(),
+        };
+        self.runner.register_invariant(name, invariant).await;
+
+        for (verb, value) in [("break", false), ("restore", true)] {
+            let shared = (self.notes.clone(), self.clock.clone(), self.holds.clone());
+            let action = move || {
+                let (notes, clock, holds) = shared.clone();
+                set(&holds, number, value);
                 async move {
-                    clock.sleep(Duration::from_millis(ms)).await;
-                    note(&notes, &clock, &format!("slept {ms} ms")).await;
+                    note(&notes, &clock, &format!("{verb} {name}")).await;
                     Ok(())
                 }
             };
-            runner.register_action(&format!("sleep {ms}"), sleep).await;
+            self.runner
+                .register_action(&format!("{verb} {name}"), action)
+                .await;
         }
-        let fail = || async { Err("no money".to_owned()) };
-        runner.register_action("fail", fail).await;
-        for slip in &play.slips {
-            tokio::spawn(slip_up(
-                slip.clone(),
-                Arc::clone(&clock),
-                Arc::clone(&holds),
-            ));
-        }
-        // They sleep before the first run begins.
-        give_turns().await;
-        Self { runner, notes }
+    }
+
+    async fn register_sleep(&self, ms: u64) {
+        let shared = (self.notes.clone(), self.clock.clone());
+        let action = move || {
+            let (notes, clock) = shared.clone();
+            async move {
+                clock.sleep(Duration::from_millis(ms)).await;
+                note(&notes, &clock, &format!("slept {ms} ms")).await;
+                Ok(())
+            }
+        };
+        self.runner
+            .register_action(&format!("sleep {ms}"), action)
+            .await;
     }
 }
 
-async fn slip_up(slip: Slip, clock: Arc<ClockSimulator>, holds: Holds) {
+async fn break_briefly(slip: Slip, clock: Arc<ClockSimulator>, holds: Holds) {
     clock.sleep(slip.after).await;
     set(&holds, slip.invariant, false);
     clock.sleep(Duration::from_millis(1)).await;
@@ -139,12 +166,12 @@ async fn note(notes: &Notes, clock: &ClockSimulator, text: &str) {
     notes.push(format!("{text} at {time:?}"));
 }
 
-struct Balanced {
+struct Flag {
     number: usize,
     holds: Holds,
 }
 
-impl Invariant for Balanced {
+impl Invariant for Flag {
     fn check(&self) -> Result<(), InvariantViolation> {
         if lock(&self.holds)[self.number] {
             return Ok(());
@@ -161,12 +188,13 @@ impl Invariant for Balanced {
     }
 }
 
-fn all(steps: &[Step], scenario: &[Step]) -> Vec<ChaosStep> {
-    let steps = steps.iter().filter_map(|step| one(step, scenario));
+fn api_steps(steps: &[Step], scenario: &[Step]) -> Vec<ChaosStep> {
+    let steps = steps.iter().filter_map(|step| api_step(step, scenario));
     steps.collect()
 }
 
-fn one(step: &Step, scenario: &[Step]) -> Option<ChaosStep> {
+/// Converts a step of `scenario`. Returns `None` if it removes a fault that is never injected.
+fn api_step(step: &Step, scenario: &[Step]) -> Option<ChaosStep> {
     Some(match step {
         Step::Wait(time) => ChaosStep::Wait(*time),
         Step::Sleep { ms } => ChaosStep::Action(format!("sleep {ms}")),
@@ -189,17 +217,17 @@ fn one(step: &Step, scenario: &[Step]) -> Option<ChaosStep> {
         Step::RemoveFault { fault } => ChaosStep::RemoveFault(FAULTS[*fault].to_owned()),
         Step::If { then, else_ } => ChaosStep::If {
             condition: "up".to_owned(),
-            then: all(then, scenario),
-            else_: all(else_, scenario),
+            then: api_steps(then, scenario),
+            else_: api_steps(else_, scenario),
         },
         Step::Loop { count, steps } => ChaosStep::Loop {
             count: *count,
-            steps: all(steps, scenario),
+            steps: api_steps(steps, scenario),
         },
         Step::Parallel(branches) => {
             let branches = branches.iter().map(|steps| ChaosStep::Loop {
                 count: 1,
-                steps: all(steps, scenario),
+                steps: api_steps(steps, scenario),
             });
             ChaosStep::Parallel(branches.collect())
         }
@@ -215,21 +243,23 @@ fn show_steps(
     view.equal(
         format!("in the {run}, the list of finished actions"),
         notes,
-        "Steps run in order, each at its simulated time, and the branches of a `Parallel` step run concurrently. (1.8)",
+        "Steps run in order, each at its simulated time, and the branches of a `Parallel` step \
+         run concurrently. (1.8)",
     );
+
     let rule = match result {
         Ok(_) => {
-            "A run in which no action fails returns a report, whose `duration` is the exact simulated time of the \
-             run. (1.8)"
+            "A run in which no action fails returns a report, whose `duration` is the exact \
+             simulated time of the run. (1.8)"
         }
         Err(_) => {
-            "An action that returns an error ends the run with `ScenarioFailed`, which contains that error's text. \
-             (1.8)"
+            "An action that returns an error ends the run with `ScenarioFailed`, which contains \
+             that error's text. (1.8)"
         }
     };
     let result = match result {
         Ok(report) => format!("a report with the duration {:?}", report.duration),
-        Err(ChaosError::ScenarioFailed(text)) if text.contains("no money") => {
+        Err(ChaosError::ScenarioFailed(text)) if text.contains(ERROR_TEXT) => {
             "ScenarioFailed with the text of the action".to_owned()
         }
         Err(error) => format!("{error:?}"),
@@ -246,12 +276,13 @@ fn show_violations(run: &str, report: &ChaosReport, view: &mut View) {
     view.equal(
         format!("after the {run}, invariant_violations (their names, sorted)"),
         names,
-        "A run records one violation each time a check finds that an invariant has stopped holding. \
-         `CheckInvariant` steps always check, and `check_invariants` adds a check after every step and whenever \
-         the time moves. (1.10)",
+        "A run records one violation each time a check finds that an invariant has stopped \
+         holding. `CheckInvariant` steps always check, and `check_invariants` adds a check after \
+         every step and whenever the time moves. (1.10)",
     );
-    let rule = "`success` is true, and `verdict()` is `Ok`, exactly when the run has recorded no violation of an \
-                invariant. (1.10)";
+
+    let rule = "`success` is true, and `verdict()` is `Ok`, exactly when the run has recorded no \
+                violation of an invariant. (1.10)";
     view.equal(format!("after the {run}, success"), report.success, rule);
     let name = format!("after the {run}, verdict().is_ok()");
     view.equal(name, report.verdict().is_ok(), rule);
@@ -259,11 +290,13 @@ fn show_violations(run: &str, report: &ChaosReport, view: &mut View) {
 
 fn show_events(run: &str, events: &[ChaosEvent], actions: usize, view: &mut View) {
     for (end, event) in [("first", events.first()), ("last", events.last())] {
-        let rule = "The first event of a run must be `ScenarioStarted`, and the last must be `ScenarioCompleted`. (1.11)";
+        let rule = "The first event of a run must be `ScenarioStarted`, and the last must be \
+                    `ScenarioCompleted`. (1.11)";
         let shown = event.map_or("missing".to_owned(), kind);
         view.text(format!("the {end} event of the {run}"), shown, rule);
     }
-    // Which events the steps themselves have beside these is open, and so is the order at one instant.
+
+    // The number of `StepExecuted` events is unspecified, and so is the order at one instant.
     let mut lines: Vec<(Duration, String)> = events
         .iter()
         .filter(|event| !matches!(event.event_type, ChaosEventType::StepExecuted))
@@ -283,10 +316,14 @@ fn show_events(run: &str, events: &[ChaosEvent], actions: usize, view: &mut View
     lines.sort();
     view.equal(
         format!("in the {run}, the list of events other than StepExecuted"),
-        lines.iter().map(|(time, event)| format!("{event} at {time:?}")).collect::<Vec<_>>(),
-        "A run records an event when a fault begins or ends, when an invariant stops holding, and after each \
-         `CheckInvariant` step. Timestamps count from the start of the run. (1.11)",
+        lines
+            .iter()
+            .map(|(time, event)| format!("{event} at {time:?}"))
+            .collect::<Vec<_>>(),
+        "A run records an event when a fault begins or ends, when an invariant stops holding, and \
+         after each `CheckInvariant` step. Timestamps count from the start of the run. (1.11)",
     );
+
     let executed = events
         .iter()
         .filter(|event| matches!(event.event_type, ChaosEventType::StepExecuted));
@@ -301,7 +338,7 @@ fn kind(event: &ChaosEvent) -> String {
     format!("{:?}", event.event_type)
 }
 
-/// The fault or invariant that the details must name. The details of other events are open.
+/// The fault or invariant that the details must name. The details of other events are unspecified.
 fn subject(event: &ChaosEvent) -> String {
     let names: &[&str] = match event.event_type {
         ChaosEventType::FaultInjected | ChaosEventType::FaultRemoved => &FAULTS,

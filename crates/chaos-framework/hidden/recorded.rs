@@ -3,10 +3,13 @@
 use testbed::strategy::{BoxedStrategy, Strategy, any, vec};
 
 pub(super) const KEYS: [&str; 3] = ["x", "X", ""];
-/// More open operations than this take a search long.
-const MOST_OPEN: usize = 5;
+const CLIENTS: usize = 5;
+/// Registers hold the values below this one.
+const VALUES: u64 = 4;
+/// More open operations than this would make the search too slow.
+const MAX_OPEN: usize = 5;
 
-/// Operations are numbered from 0 in the order of their invocation.
+/// A call on a history. Operations are numbered from 0 in the order of their invocation.
 #[derive(Debug, Clone)]
 pub(super) enum Call {
     Invoke {
@@ -49,18 +52,32 @@ pub(super) struct Mix {
     pub(super) fail: bool,
 }
 
-/// What one of five clients does next: it invokes an operation, or the one that it has in progress takes
-/// effect, or ends.
+/// The next move of one client. An idle client invokes `op`. Otherwise, its operation takes effect,
+/// or ends if it already has.
 #[derive(Debug, Clone)]
 struct Choice {
     client: usize,
     key: usize,
     op: Op,
-    /// Decides whether its result is wrong, and whether it ever ends.
+    /// A number below 50 that selects the rare outcomes.
     chance: u32,
 }
 
-/// An operation in progress, and its result from when it has taken effect.
+impl Choice {
+    fn fails(&self) -> bool {
+        matches!(self.chance, 3 | 18 | 33 | 48)
+    }
+
+    fn has_wrong_result(&self) -> bool {
+        self.chance < 2
+    }
+
+    fn stays_open(&self) -> bool {
+        self.chance == 4
+    }
+}
+
+/// An operation in progress. It has a result once it has taken effect.
 #[derive(Debug, Clone, Copy)]
 struct InProgress {
     operation: usize,
@@ -69,10 +86,11 @@ struct InProgress {
     ret: Option<Ret>,
 }
 
-/// Histories of up to a third as many operations as `choices`. Half of them have no wrong result.
+/// Generates histories of up to a third as many operations as `choices`. Half of them have no wrong
+/// result.
 pub(super) fn histories(mix: Mix, choices: usize) -> BoxedStrategy<Vec<Call>> {
     let kinds = if mix.compare_and_set { 4 } else { 3 };
-    let op = (0..kinds, 0..4_u64, 0..4_u64).prop_map(|(kind, one, other)| match kind {
+    let op = (0..kinds, 0..VALUES, 0..VALUES).prop_map(|(kind, one, other)| match kind {
         0 => Op::Write(one),
         3 => Op::CompareAndSet {
             expected: one,
@@ -80,7 +98,7 @@ pub(super) fn histories(mix: Mix, choices: usize) -> BoxedStrategy<Vec<Call>> {
         },
         _ => Op::Read,
     });
-    let choice = (0..5_usize, 0..mix.keys, op, 0..50_u32);
+    let choice = (0..CLIENTS, 0..mix.keys, op, 0..50_u32);
     let choice = choice.prop_map(|(client, key, op, chance)| Choice {
         client,
         key,
@@ -88,13 +106,17 @@ pub(super) fn histories(mix: Mix, choices: usize) -> BoxedStrategy<Vec<Call>> {
         chance,
     });
     let choices = (any::<bool>(), vec(choice, 1..choices));
-    choices.prop_map(move |(has_wrong, choices)| record(mix, has_wrong, &choices))
+    choices.prop_map(move |(allows_wrong_results, choices)| {
+        record(mix, allows_wrong_results, &choices)
+    })
 }
 
-fn record(mix: Mix, has_wrong: bool, choices: &[Choice]) -> Vec<Call> {
-    let (mut calls, mut invoked, mut open) = (Vec::new(), 0, 0);
+fn record(mix: Mix, allows_wrong_results: bool, choices: &[Choice]) -> Vec<Call> {
+    let mut calls = Vec::new();
+    let mut invoked = 0;
+    let mut open = 0;
     let mut values = [0; KEYS.len()];
-    let mut clients: [Option<InProgress>; 5] = [None; 5];
+    let mut clients: [Option<InProgress>; CLIENTS] = [None; CLIENTS];
     for choice in choices {
         let client = choice.client;
         let Some(mut operation) = clients[client].take() else {
@@ -112,30 +134,19 @@ fn record(mix: Mix, has_wrong: bool, choices: &[Choice]) -> Vec<Call> {
             invoked += 1;
             continue;
         };
-        let (number, value) = (operation.operation, &mut values[operation.key]);
+
+        let number = operation.operation;
+        let value = &mut values[operation.key];
         match operation.ret {
-            None if mix.fail && choice.chance % 15 == 3 => {
+            None if mix.fail && choice.fails() => {
                 calls.push(Call::Fail { operation: number });
             }
             None => {
-                let latest = *value;
-                // A wrong result may still be right for another order.
-                let is_wrong = has_wrong && choice.chance < 2;
-                let seen = (latest + u64::from(is_wrong)) % 4;
-                let (next, ret) = match operation.op {
-                    Op::Read => (latest, Ret::Value(seen)),
-                    Op::Write(value) => (value, Ret::Written),
-                    Op::CompareAndSet { expected, new } => {
-                        let next = if latest == expected { new } else { latest };
-                        (next, Ret::Swapped(seen == expected))
-                    }
-                };
-                *value = next;
-                operation.ret = Some(ret);
+                let is_wrong = allows_wrong_results && choice.has_wrong_result();
+                operation.ret = Some(apply(operation.op, value, is_wrong));
                 clients[client] = Some(operation);
             }
-            // It never returns.
-            Some(_) if choice.chance == 4 && open < MOST_OPEN => open += 1,
+            Some(_) if choice.stays_open() && open < MAX_OPEN => open += 1,
             Some(ret) => calls.push(Call::Ok {
                 operation: number,
                 ret,
@@ -144,4 +155,23 @@ fn record(mix: Mix, has_wrong: bool, choices: &[Choice]) -> Vec<Call> {
     }
     calls.push(Call::Check);
     calls
+}
+
+/// Applies `op` to a register. A wrong result is computed from another value, although a different
+/// order may still explain it.
+fn apply(op: Op, register: &mut u64, is_wrong: bool) -> Ret {
+    let seen = (*register + u64::from(is_wrong)) % VALUES;
+    match op {
+        Op::Read => Ret::Value(seen),
+        Op::Write(value) => {
+            *register = value;
+            Ret::Written
+        }
+        Op::CompareAndSet { expected, new } => {
+            if *register == expected {
+                *register = new;
+            }
+            Ret::Swapped(seen == expected)
+        }
+    }
 }

@@ -1,4 +1,5 @@
-// Included once for each side of the comparison, which is `api` there.
+// Records and checks the histories of `recorded.rs`. This file is included twice, with `api` as the
+// reference and as the submission.
 
 use testbed::{Side, View};
 
@@ -21,12 +22,33 @@ impl Recorder {
         }
     }
 
-    /// Shows only which operation a violation names.
+    /// Creates a recorder that also compares which operation a violation names.
     pub fn naming_the_operation() -> Self {
         Self {
             names_the_operation: true,
             ..Self::new()
         }
+    }
+
+    fn show_verdict(&self, view: &mut View) {
+        let checker = LinearizabilityChecker::new(RegisterModel { initial: 0 });
+        let verdict = match checker.check(&self.history) {
+            Verdict::Violation { operation, .. } if self.names_the_operation => {
+                format!("Violation at operation {operation}")
+            }
+            Verdict::Violation { .. } => "Violation".to_owned(),
+            Verdict::Linearizable => "Linearizable".to_owned(),
+            Verdict::Unknown => "Unknown".to_owned(),
+        };
+        let rule = if self.names_the_operation {
+            "A violation must name the operation (numbered from 0) at whose return the history \
+             stops being linearizable. (1.12)"
+        } else {
+            "A history is linearizable exactly when some order of its operations explains every \
+             result. In that order, an operation that returned before another was invoked must \
+             come first. (1.12)"
+        };
+        view.text("the verdict", verdict, rule);
     }
 }
 
@@ -53,34 +75,7 @@ impl Side<Call> for Recorder {
                 self.history.ok(self.numbers[*operation], ret);
             }
             Call::Fail { operation } => self.history.fail(self.numbers[*operation]),
-            Call::Check => {
-                let checker = LinearizabilityChecker::new(RegisterModel { initial: 0 });
-                let verdict = checker.check(&self.history);
-                if self.names_the_operation {
-                    let verdict = match verdict {
-                        Verdict::Violation { operation, .. } => {
-                            format!("Violation at operation {operation}")
-                        }
-                        Verdict::Linearizable => "Linearizable".to_owned(),
-                        Verdict::Unknown => "Unknown".to_owned(),
-                    };
-                    let rule = "A violation must name the operation (numbered from 0) at whose return the history stops \
-                         being linearizable. (1.12)";
-                    view.text("the verdict", verdict, rule);
-                    return;
-                }
-                let word = match verdict {
-                    Verdict::Linearizable => "Linearizable",
-                    Verdict::Violation { .. } => "Violation",
-                    Verdict::Unknown => "Unknown",
-                };
-                view.text(
-                    "verdict",
-                    word.to_owned(),
-                    "A history is linearizable exactly when some order of its operations explains every result. \
-                     In that order, an operation that returned before another was invoked must come first. (1.12)",
-                );
-            }
+            Call::Check => self.show_verdict(view),
         }
     }
 }

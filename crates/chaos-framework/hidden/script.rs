@@ -1,40 +1,53 @@
-//! Histories of registers in short, and verdicts in a word.
+//! A short notation for histories of registers, such as `a:w1 b:r1 b. a.`, and for their verdicts.
 
 use std::fmt;
 
 use crate::{History, LinearizabilityChecker, RegisterModel, RegisterOp, RegisterRet, Verdict};
 
-/// What a student has to know to read a script.
-pub(super) const SHORTHAND: &str = "notation: `a:w1` means that client a starts to write 1, `a.` that its operation returns, and `a!` that it \
-     fails; `r1` is a read that returns 1; `c12t` is a compare-and-set from 1 to 2 that returns true (`f` for \
-     false); `@` selects another key; all keys start at 0";
+/// Explains the notation in failure messages.
+pub(super) const SHORTHAND: &str = "notation: `a:w1` means that client a starts to write 1, `a.` \
+    that its operation returns, and `a!` that it fails; `r1` is a read that returns 1; `c12t` is a \
+    compare-and-set from 1 to 2 that returns true (`f` for false); `@` selects another key; all \
+    keys start at 0";
 
 pub(super) type Register = History<RegisterOp, RegisterRet>;
 
-/// Whole histories in short: `w1` write 1, `r1` read that returns 1, `c12` compare 1 and set 2 (`t` or
-/// `f` is what it returns). An item of the script begins (`a:`) or ends (`a.`) the operation of
-/// process a; `a!` says that it failed. Each begin names it: `a:w1`, `b:r1`.
+/// An operation that was invoked, with the result that it has if it returns.
+struct Pending {
+    process: char,
+    number: usize,
+    result: RegisterRet,
+}
+
+/// Records the history that `script` describes in the notation of [`SHORTHAND`].
 pub(super) fn history(script: &str) -> Register {
     let history = History::new();
-    let mut under_way: Vec<(char, usize, RegisterRet)> = Vec::new();
+    let mut pending = Vec::new();
     for item in script.split_whitespace() {
         let mut letters = item.chars();
-        let (process, verb) = (letters.next().unwrap_or(' '), letters.next().unwrap_or(' '));
+        let process = letters.next().unwrap_or(' ');
+        let verb = letters.next().unwrap_or(' ');
         if verb == ':' {
-            let (op, ret) = operation(letters.as_str());
-            under_way.push((process, history.invoke(process as u64, op), ret));
-        } else if let Some(at) = under_way.iter().position(|(of, ..)| *of == process) {
-            let (_, id, ret) = under_way.remove(at);
+            let (op, result) = parse_operation(letters.as_str());
+            let number = history.invoke(process as u64, op);
+            pending.push(Pending {
+                process,
+                number,
+                result,
+            });
+        } else if let Some(index) = pending.iter().position(|op| op.process == process) {
+            let Pending { number, result, .. } = pending.remove(index);
             match verb {
-                '!' => history.fail(id),
-                _ => history.ok(id, ret),
+                '!' => history.fail(number),
+                _ => history.ok(number, result),
             }
         }
     }
     history
 }
 
-fn operation(text: &str) -> (RegisterOp, RegisterRet) {
+/// Parses an operation and its result, such as `w1`, `r1@` or `c12t`.
+fn parse_operation(text: &str) -> (RegisterOp, RegisterRet) {
     let key = if text.contains('@') { "y" } else { "x" }.to_string();
     let digit = |at: usize| {
         text.chars()
@@ -65,10 +78,6 @@ fn operation(text: &str) -> (RegisterOp, RegisterRet) {
 
 pub(super) fn checker() -> LinearizabilityChecker<RegisterModel> {
     LinearizabilityChecker::new(RegisterModel { initial: 0 })
-}
-
-pub(super) fn word(verdict: &Verdict) -> String {
-    kind_of(verdict).to_string()
 }
 
 /// A verdict without the details of a violation.

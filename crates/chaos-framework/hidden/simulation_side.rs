@@ -1,4 +1,4 @@
-// Included in both files that run scenarios on machines, where the side is `api`.
+// The runner that `faults_side.rs` and `machines_side.rs` share. Both include this file.
 
 /// A runner in simulated time, with a network whose messages take 1 ms.
 fn simulation() -> (

@@ -1,5 +1,5 @@
-//! The budget is shared among the keys. The hidden tests let a solution finish one key before it looks
-//! at the next; the reference finds what is cheap first.
+//! The reference finds a cheap violation before it spends its budget on a hard key. The handout
+//! does not ask for that, so no hidden test checks it.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -30,7 +30,7 @@ impl Model for Counting {
     }
 }
 
-/// Reads what nobody wrote; says which operation that is.
+/// Records a read of a value that was never written, and returns its number.
 fn impossible_read(history: &History<RegisterOp, RegisterRet>, key: &str) -> usize {
     let key = key.to_owned();
     let read = history.invoke(99, RegisterOp::Read { key });
