@@ -9,8 +9,8 @@ use crate::{BrokerError, ConsumedMessage, ConsumerGroupId, ConsumerId, MessageBr
 
 impl MessageBroker {
     /// Delivers the next messages of the partitions that are assigned to the consumer, at most
-    /// `max_messages`, and no more than its limit of unacknowledged messages allows. Never waits: no
-    /// producer could publish in the meantime, so `timeout` has no effect.
+    /// `max_messages`, and no more than its limit of unacknowledged messages allows. Never waits:
+    /// no producer could publish in the meantime, so `timeout` has no effect.
     ///
     /// Overdue messages are taken back first, and delivered again.
     ///
@@ -66,7 +66,8 @@ impl MessageBroker {
         }
     }
 
-    /// Delivers up to `limit` messages from the consumer's partitions, one partition after the other.
+    /// Delivers up to `limit` messages from the consumer's partitions, one partition after the
+    /// other.
     fn fetch(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -91,7 +92,8 @@ impl MessageBroker {
             messages.extend(batch);
             next_start = index + 1;
         }
-        // The next poll begins after the last partition that was served, so a busy one cannot starve the others.
+        // The next poll begins after the last partition that was served, so a busy one cannot
+        // starve the others.
         let member = group.member_mut(consumer_id)?;
         member.assignment.rotate_left(next_start);
         Ok(messages)

@@ -10,19 +10,23 @@ use crate::{BrokerError, Offset};
 ///       │     done      │   in flight    │  not delivered  │
 /// ```
 ///
-/// A seek moves only the position, so after a seek the messages in flight need not begin at the committed offset.
+/// A seek moves only the position, so after a seek the messages in flight need not begin at the
+/// committed offset.
 #[derive(Default)]
 pub(crate) struct Cursor {
     /// Where the group continues after a rebalance. It never decreases.
     pub(crate) committed: Option<Offset>,
     /// The next offset to deliver. It is never below the start of the log, and never a dead letter.
     pub(crate) position: Offset,
-    /// Delivered and not yet acknowledged. The offsets ascend up to the position, and only dead letters are missing
-    /// between them: a commit removes from the front, and a failure from the back.
+    /// Delivered and not yet acknowledged. The offsets ascend up to the position, and only dead
+    /// letters are missing between them: a commit removes from the front, and a failure from the
+    /// back.
     in_flight: VecDeque<Delivery>,
-    /// How often each message has failed. The counts survive a rebalance, since every death of a member causes one.
+    /// How often each message has failed. The counts survive a rebalance, since every death of a
+    /// member causes one.
     failures: BTreeMap<Offset, u32>,
-    /// Dead letters that no commit has passed yet. The next owner of the partition must skip them too.
+    /// Dead letters that no commit has passed yet. The next owner of the partition must skip them
+    /// too.
     dead_letters: BTreeSet<Offset>,
 }
 
@@ -59,7 +63,8 @@ impl Cursor {
         self.position = self.skip_dead_letters(offset + 1);
     }
 
-    /// Marks the messages up to and including `last` as done. If none of them is in flight, nothing changes.
+    /// Marks the messages up to and including `last` as done. If none of them is in flight, nothing
+    /// changes.
     pub(crate) fn acknowledge(&mut self, last: Offset) {
         if self.first_unacked() <= last {
             self.commit(last + 1);
@@ -76,7 +81,8 @@ impl Cursor {
         self.dead_letters = self.dead_letters.split_off(&next);
     }
 
-    /// Moves the position back to a message in flight, so that it and all later ones are delivered again.
+    /// Moves the position back to a message in flight, so that it and all later ones are delivered
+    /// again.
     pub(crate) fn rewind(&mut self, offset: Offset) {
         while self
             .in_flight
@@ -95,8 +101,9 @@ impl Cursor {
         *failures
     }
 
-    /// Gives up on the message to which the cursor has just been rewound. It counts as acknowledged, but can be
-    /// committed only when all earlier messages are. They may be in flight, or a seek may have skipped them.
+    /// Gives up on the message to which the cursor has just been rewound. It counts as
+    /// acknowledged, but can be committed only when all earlier messages are. They may be in
+    /// flight, or a seek may have skipped them.
     pub(crate) fn mark_dead_letter(&mut self, offset: Offset) {
         self.dead_letters.insert(offset);
         self.position = self.skip_dead_letters(offset);
@@ -117,7 +124,8 @@ impl Cursor {
         self.seek(self.committed.unwrap_or(0).max(log_start));
     }
 
-    /// Moves past the messages that retention has dropped, whether they were in flight or not yet delivered.
+    /// Moves past the messages that retention has dropped, whether they were in flight or not yet
+    /// delivered.
     pub(crate) fn skip_dropped(&mut self, log_start: Offset) {
         self.remove_in_flight_below(log_start);
         self.position = self.skip_dead_letters(self.position.max(log_start));

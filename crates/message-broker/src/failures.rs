@@ -1,4 +1,5 @@
-//! Failed messages: they are delivered again, until they have failed too often and become dead letters.
+//! Failed messages: they are delivered again, until they have failed too often and become dead
+//! letters.
 
 use std::time::{Duration, Instant};
 
@@ -14,7 +15,8 @@ pub(crate) const NACK: &str = "nack";
 const TIMEOUT: &str = "timeout";
 
 impl MessageBroker {
-    /// In each partition of the consumer, fails the first message in flight if its acknowledgement is overdue.
+    /// In each partition of the consumer, fails the first message in flight if its acknowledgement
+    /// is overdue.
     pub(crate) fn fail_overdue(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -32,7 +34,8 @@ impl MessageBroker {
         self.fail_messages(group_id, overdue, TIMEOUT, now)
     }
 
-    /// Fails the messages that may have made these former members crash. The caller must rebalance afterwards.
+    /// Fails the messages that may have made these former members crash. The caller must rebalance
+    /// afterwards.
     pub(crate) fn fail_suspects(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -47,7 +50,8 @@ impl MessageBroker {
             suspects.extend(member.suspects(&group.cursors));
         }
         for (partition, offset) in suspects {
-            // Since the crash, another member may have finished the message, or retention may have dropped it.
+            // Since the crash, another member may have finished the message, or retention may have
+            // dropped it.
             let cursor = &find_group(&self.groups, group_id)?.cursors[&partition];
             let is_kept = log_of(&self.topics, &partition).get(offset).is_some();
             if is_kept && !cursor.is_settled(offset) {
@@ -57,8 +61,8 @@ impl MessageBroker {
         Ok(())
     }
 
-    /// Rewinds each partition to its failed message, which must be in its log, and counts the failure. The later
-    /// messages are delivered again too, but have not failed.
+    /// Rewinds each partition to its failed message, which must be in its log, and counts the
+    /// failure. The later messages are delivered again too, but have not failed.
     pub(crate) fn fail_messages(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -91,15 +95,16 @@ impl MessageBroker {
             }
             dead_letters.push((topic.clone(), message));
         }
-        // This comes last, because creating a topic can rebalance the group, and then nothing is in flight.
+        // This comes last, because creating a topic can rebalance the group, and then nothing is in
+        // flight.
         for (topic, message) in dead_letters {
             self.store_dead_letter(&topic, message, now)?;
         }
         Ok(())
     }
 
-    /// Appends a message of `topic` to its dead letter topic, which is created if needed. Neither size nor id is
-    /// checked, because a refused dead letter would be lost.
+    /// Appends a message of `topic` to its dead letter topic, which is created if needed. Neither
+    /// size nor id is checked, because a refused dead letter would be lost.
     fn store_dead_letter(
         &mut self,
         topic: &TopicId,

@@ -13,11 +13,13 @@ use crate::{
 impl MessageBroker {
     /// Makes the consumer a member, and begins a new generation. The first join creates the group
     /// and fixes its semantics. A member that joins again starts from scratch, with these topics
-    /// only. It is taken to have crashed, so its first message in flight in each partition has failed.
+    /// only. It is taken to have crashed, so its first message in flight in each partition has
+    /// failed.
     ///
     /// # Errors
     ///
-    /// [`TopicNotFound`](BrokerError::TopicNotFound), for the first of `topics` that does not exist.
+    /// [`TopicNotFound`](BrokerError::TopicNotFound), for the first of `topics` that does not
+    /// exist.
     ///
     /// ```
     /// use message_broker::{BrokerConfig, DeliverySemantics, MessageBroker};
@@ -36,7 +38,8 @@ impl MessageBroker {
         semantics: DeliverySemantics,
     ) -> Result<(), BrokerError> {
         let now = self.clock.now();
-        // A join renews the session of a member even if it is refused. For a new member there is nothing to renew.
+        // A join renews the session of a member even if it is refused. For a new member there is
+        // nothing to renew.
         let _ = self.renew_session(&group_id, &consumer_id, now);
         for topic in &topics {
             if !self.topics.contains_key(topic) {
@@ -83,8 +86,8 @@ impl MessageBroker {
         self.rebalance(group_id)
     }
 
-    /// Begins a new generation: all partitions are assigned anew, and each continues at its committed
-    /// offset. Every join and leave does this too.
+    /// Begins a new generation: all partitions are assigned again, and each continues at its
+    /// committed offset. Every join and leave does this too.
     ///
     /// # Errors
     ///
@@ -191,7 +194,8 @@ impl MessageBroker {
         Ok(find_group(&self.groups, group_id)?.generation)
     }
 
-    /// Notes that a member is still running, so the messages that a rebalance took from it have not made it crash.
+    /// Notes that a member is still running, so the messages that a rebalance took from it have not
+    /// made it crash.
     pub(crate) fn heartbeat(
         &mut self,
         group_id: &ConsumerGroupId,

@@ -7,7 +7,8 @@ use crate::{Message, Offset};
 
 struct Record {
     message: Message,
-    /// By the broker's clock. Retention counts from here, not from the producer's timestamp.
+    /// The time of arrival, by the broker's clock. Retention counts from here, not from the
+    /// producer's timestamp.
     arrived: Instant,
 }
 
@@ -44,7 +45,8 @@ impl Log {
         self.records.get(index).map(|record| &record.message)
     }
 
-    /// Removes the oldest message if it arrived at least `retention` ago, and returns its offset with it.
+    /// Removes the oldest message if it arrived at least `retention` ago, and returns its offset
+    /// with it.
     pub(crate) fn pop_expired(
         &mut self,
         now: Instant,

@@ -13,8 +13,8 @@ enum Target {
 }
 
 impl MessageBroker {
-    /// Makes `offset` the next one to be delivered. Nothing of the partition is in flight after that,
-    /// and the committed offset stays.
+    /// Makes `offset` the next one to be delivered. Nothing of the partition is in flight after
+    /// that, and the committed offset stays.
     ///
     /// # Errors
     ///
@@ -23,7 +23,8 @@ impl MessageBroker {
     /// [`TopicNotFound`](BrokerError::TopicNotFound),
     /// [`PartitionNotFound`](BrokerError::PartitionNotFound), `ConsumerNotRegistered` if the
     /// partition is not assigned to this consumer, and
-    /// [`InvalidOffset`](BrokerError::InvalidOffset) outside of the log, whose end is a valid offset.
+    /// [`InvalidOffset`](BrokerError::InvalidOffset) outside of the log, whose end is a valid
+    /// offset.
     ///
     /// ```
     /// use message_broker::{BrokerConfig, BrokerError, MessageBroker};
