@@ -1,4 +1,4 @@
-//! A broker as comparisons call it: the submission or the reference, on a clock of its own.
+//! One interface to the submission and the reference, so that a comparison can call either.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,6 +15,30 @@ testbed::sides!("brokers_side.rs");
 /// A partition, printed as `t:0`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Place(pub(super) &'static str, pub(super) PartitionId);
+
+impl Place {
+    pub(super) fn topic(self) -> &'static str {
+        self.0
+    }
+
+    pub(super) fn contains(self, message: &Delivered) -> bool {
+        message.topic == self.0 && message.partition == self.1
+    }
+
+    /// The offsets of this partition's messages, in the order of their delivery.
+    pub(super) fn offsets_in(self, polled: &[Delivered]) -> Vec<Offset> {
+        polled
+            .iter()
+            .filter(|message| self.contains(message))
+            .map(|message| message.offset)
+            .collect()
+    }
+
+    /// The partition as the broker's API names it.
+    pub(super) fn to_key(self) -> (String, PartitionId) {
+        (self.0.to_owned(), self.1)
+    }
+}
 
 impl fmt::Debug for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -35,6 +59,7 @@ impl fmt::Debug for Consumer {
     }
 }
 
+/// Where a seek goes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Target {
     Offset(Offset),
@@ -43,7 +68,7 @@ pub(super) enum Target {
 }
 
 impl Target {
-    /// The call that seeks to it.
+    /// Describes the call that seeks to this target.
     pub(super) fn call_text(self, place: Place) -> String {
         match self {
             Target::Offset(offset) => format!("seek({place:?} [{offset}])"),
@@ -53,7 +78,7 @@ impl Target {
     }
 }
 
-/// Which call reports offsets.
+/// The three calls with which a consumer settles messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Report {
     Acknowledge,
@@ -71,6 +96,7 @@ impl fmt::Display for Report {
     }
 }
 
+/// A `ConsumedMessage` of either broker.
 pub(super) struct Delivered {
     pub(super) topic: String,
     pub(super) partition: PartitionId,
@@ -78,12 +104,12 @@ pub(super) struct Delivered {
     pub(super) message: Message,
 }
 
-/// The name of the error, if a call is refused.
+/// The result of a call, in which an error is reduced to its variant's name.
 pub(super) type Answer<T = ()> = Result<T, &'static str>;
 
 pub(super) type Offsets = [(Place, Offset)];
 
-/// The fields of the prototype's type of this name, in an order that can be compared.
+/// The statistics of either broker, with the topics in sorted order.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct BrokerStats {
     pub(super) total_messages: u64,
@@ -94,7 +120,9 @@ pub(super) struct BrokerStats {
     pub(super) messages_per_topic: BTreeMap<String, u64>,
 }
 
+/// The calls of `MessageBroker`, in types that both sides share.
 pub(super) trait Broker {
+    /// Advances the broker's clock.
     fn pass(&self, time: Duration);
     fn create(&mut self, topic: TopicConfig) -> Answer;
     fn delete(&mut self, topic: &str) -> Answer;
@@ -102,7 +130,7 @@ pub(super) trait Broker {
     /// The number of partitions of a topic.
     fn partitions(&self, topic: &str) -> Option<u32>;
     fn publish(&mut self, topic: &str, message: Message) -> Answer<(PartitionId, Offset)>;
-    /// Id, partition and offset of each message.
+    /// Returns the id, partition and offset of each message.
     fn publish_batch(
         &mut self,
         topic: &str,
@@ -120,9 +148,19 @@ pub(super) trait Broker {
     fn generation(&self, group: &str) -> Answer<u64>;
     fn clean_up(&mut self) -> usize;
     fn stats(&self) -> BrokerStats;
+
+    fn owns(&self, by: Consumer, place: Place) -> bool {
+        self.assignment(by)
+            .is_ok_and(|owned| owned.contains(&place.to_key()))
+    }
+
+    fn committed_at(&self, group: &str, place: Place) -> Offset {
+        self.committed(group, &[place])[0]
+    }
 }
 
-/// Makes the same calls on both brokers, and compares what `side` shows of them. `setup` says what `side` begins with.
+/// Makes the same calls on both brokers, and compares what `side` shows of them. `setup` describes
+/// the initial state.
 #[track_caller]
 pub(super) fn compare<C, W>(
     name: &str,
@@ -144,7 +182,7 @@ pub(super) fn compare<C, W>(
     });
 }
 
-/// Adds to a difference what was there before the first call.
+/// Adds a description of the initial state to a failure.
 pub(super) fn with_setup(compared: Result<(), Difference>, setup: &str) -> Result<(), Difference> {
     compared.map_err(|Difference { after, message }| Difference {
         after,
@@ -152,7 +190,7 @@ pub(super) fn with_setup(compared: Result<(), Difference>, setup: &str) -> Resul
     })
 }
 
-/// The reference and the submission, both at the same time.
+/// Creates the reference and the submission, with clocks that start at the same instant.
 pub(super) fn both<W>(config: &BrokerConfig, side: impl Fn(Box<dyn Broker>) -> W) -> (W, W) {
     let now = Instant::now();
     let reference = reference_side::SideBroker::new(config, now);
@@ -167,14 +205,14 @@ pub(super) fn offsets_of(polled: &[Delivered]) -> String {
         let offsets = partitions.entry((&it.topic, it.partition)).or_default();
         offsets.push(it.offset);
     }
-    let named = partitions.iter();
-    let named =
-        named.map(|((topic, partition), offsets)| format!("{topic}:{partition} {offsets:?}"));
-    let named: Vec<String> = named.collect();
-    match named.is_empty() {
-        true => "nothing".to_owned(),
-        false => named.join(", "),
+    if partitions.is_empty() {
+        return "nothing".to_owned();
     }
+    let texts: Vec<String> = partitions
+        .iter()
+        .map(|((topic, partition), offsets)| format!("{topic}:{partition} {offsets:?}"))
+        .collect();
+    texts.join(", ")
 }
 
 /// `Ok`, or the name of the error.
@@ -182,52 +220,30 @@ pub(super) fn text_of(answer: Answer) -> String {
     answer.map_or_else(str::to_owned, |()| "Ok".to_owned())
 }
 
-/// Publishes to partitions of its choice, also if the keys of the submission lead to others than those of the
-/// reference.
+/// Publishes to each partition of a topic. It finds suitable keys by trial, so that a wrong hash
+/// function costs no points in other criteria.
 pub(super) struct Producer {
     published: usize,
-    /// When the test began.
+    /// The timestamp of every message.
     start: Instant,
-    /// By the number of partitions: a key for each of them.
+    /// For each partition count, a key that leads to each of the partitions.
     keys: BTreeMap<u32, Vec<Option<Vec<u8>>>>,
 }
 
 impl Producer {
+    /// Prepares for topics with these numbers of partitions.
     pub(super) fn new(broker: &mut dyn Broker, partitions: &[u32]) -> Self {
-        let start = Instant::now();
-        let mut keys = BTreeMap::new();
-        for &count in partitions {
-            let name = format!("keys for {count}");
-            let for_years = Some(1_000_000_000_000);
-            let _ = broker.create(TopicConfig {
-                retention_ms: for_years,
-                ..topic(&name, count)
-            });
-            let mut found = vec![None; count as usize];
-            for key in 0..100_u8 {
-                let probe = Message {
-                    key: Some(vec![key]),
-                    ..message(&key.to_string())
-                };
-                if let Ok((partition, _)) = broker.publish(&name, probe)
-                    && let Some(place) = found.get_mut(partition as usize)
-                {
-                    *place = Some(vec![key]);
-                }
-                if found.iter().all(Option::is_some) {
-                    break;
-                }
-            }
-            keys.insert(count, found);
-        }
         Self {
             published: 0,
-            start,
-            keys,
+            start: Instant::now(),
+            keys: partitions
+                .iter()
+                .map(|&count| (count, find_keys(broker, count)))
+                .collect(),
         }
     }
 
-    /// Publishes so many messages to each partition of a topic. Returns their offsets.
+    /// Publishes `each` messages to each partition of a topic. Returns their offsets.
     pub(super) fn publish(
         &mut self,
         broker: &mut dyn Broker,
@@ -246,9 +262,38 @@ impl Producer {
                     ..message(&format!("m{}", self.published))
                 };
                 self.published += 1;
-                offsets.push(broker.publish(topic, new).map(|stored| stored.1));
+                offsets.push(broker.publish(topic, new).map(|(_, offset)| offset));
             }
         }
         offsets
     }
+}
+
+/// Publishes to a scratch topic until it has found a key for each partition.
+fn find_keys(broker: &mut dyn Broker, partitions: u32) -> Vec<Option<Vec<u8>>> {
+    const MAX_PROBES: u8 = 100;
+    const DECADES_MS: u64 = 1_000_000_000_000;
+
+    let name = format!("keys for {partitions}");
+    let _ = broker.create(TopicConfig {
+        retention_ms: Some(DECADES_MS),
+        ..topic(&name, partitions)
+    });
+
+    let mut keys = vec![None; partitions as usize];
+    for key in 0..MAX_PROBES {
+        let probe = Message {
+            key: Some(vec![key]),
+            ..message(&key.to_string())
+        };
+        if let Ok((partition, _)) = broker.publish(&name, probe)
+            && let Some(slot) = keys.get_mut(partition as usize)
+        {
+            *slot = Some(vec![key]);
+        }
+        if keys.iter().all(Option::is_some) {
+            break;
+        }
+    }
+    keys
 }

@@ -1,4 +1,5 @@
-// Included once for each side of a comparison, which is `api` there.
+// Implements `Broker`. This file is included twice, with `api` as the reference and as the
+// submission.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -14,7 +15,7 @@ struct SideClock(Mutex<Instant>);
 
 impl Clock for SideClock {
     fn now(&self) -> Instant {
-        *self.0.lock().expect("no call panics while it holds this")
+        *self.0.lock().unwrap()
     }
 }
 
@@ -45,11 +46,7 @@ impl SideBroker {
 
 impl Broker for SideBroker {
     fn pass(&self, time: Duration) {
-        *self
-            .clock
-            .0
-            .lock()
-            .expect("no call panics while it holds this") += time;
+        *self.clock.0.lock().unwrap() += time;
     }
 
     fn create(&mut self, topic: crate::TopicConfig) -> Answer {
@@ -59,11 +56,13 @@ impl Broker for SideBroker {
             retention_ms: topic.retention_ms,
             max_message_size: topic.max_message_size,
         });
-        created.map_err(name)
+        created.map_err(error_name)
     }
 
     fn delete(&mut self, topic: &str) -> Answer {
-        self.broker.delete_topic(&topic.to_owned()).map_err(name)
+        self.broker
+            .delete_topic(&topic.to_owned())
+            .map_err(error_name)
     }
 
     fn topics(&self) -> Vec<String> {
@@ -78,8 +77,12 @@ impl Broker for SideBroker {
     }
 
     fn publish(&mut self, topic: &str, message: crate::Message) -> Answer<(PartitionId, Offset)> {
-        let stored = self.broker.publish(&topic.to_owned(), sent(message));
-        stored.map(|at| (at.partition, at.offset)).map_err(name)
+        let stored = self
+            .broker
+            .publish(&topic.to_owned(), to_api_message(message));
+        stored
+            .map(|at| (at.partition, at.offset))
+            .map_err(error_name)
     }
 
     fn publish_batch(
@@ -87,9 +90,9 @@ impl Broker for SideBroker {
         topic: &str,
         messages: Vec<crate::Message>,
     ) -> Answer<Vec<(String, PartitionId, Offset)>> {
-        let messages = messages.into_iter().map(sent).collect();
+        let messages = messages.into_iter().map(to_api_message).collect();
         let stored = self.broker.publish_batch(&topic.to_owned(), messages);
-        let stored = stored.map_err(name)?.into_iter();
+        let stored = stored.map_err(error_name)?.into_iter();
         Ok(stored
             .map(|at| (at.message_id, at.partition, at.offset))
             .collect())
@@ -107,20 +110,22 @@ impl Broker for SideBroker {
             crate::DeliverySemantics::ExactlyOnce => api::DeliverySemantics::ExactlyOnce,
         };
         let topics = topics.iter().map(|topic| (*topic).to_owned()).collect();
-        let (group, consumer) = names(by);
+        let (group, consumer) = ids_of(by);
         let joined = self.broker.join_group(group, consumer, topics, semantics);
-        joined.map_err(name)
+        joined.map_err(error_name)
     }
 
     fn leave(&mut self, by: Consumer) -> Answer {
-        let (group, consumer) = names(by);
-        self.broker.leave_group(&group, &consumer).map_err(name)
+        let (group, consumer) = ids_of(by);
+        self.broker
+            .leave_group(&group, &consumer)
+            .map_err(error_name)
     }
 
     fn poll(&mut self, by: Consumer, max: usize) -> Answer<Vec<Delivered>> {
-        let (group, consumer) = names(by);
+        let (group, consumer) = ids_of(by);
         let polled = self.broker.poll(&group, &consumer, max, Duration::ZERO);
-        let polled = polled.map_err(name)?.into_iter();
+        let polled = polled.map_err(error_name)?.into_iter();
         let delivered = polled.map(|it| Delivered {
             topic: it.topic,
             partition: it.partition,
@@ -137,49 +142,56 @@ impl Broker for SideBroker {
     }
 
     fn report(&mut self, by: Consumer, report: Report, offsets: &Offsets) -> Answer {
-        let (group, consumer) = names(by);
-        let offsets = offsets.iter();
+        let (group, consumer) = ids_of(by);
         let offsets: HashMap<_, _> = offsets
-            .map(|(place, offset)| ((place.0.to_owned(), place.1), *offset))
+            .iter()
+            .map(|(place, offset)| (place.to_key(), *offset))
             .collect();
-        let done = match report {
+        let result = match report {
             Report::Acknowledge => self.broker.acknowledge(&group, &consumer, offsets),
             Report::Commit => self.broker.commit_offsets(&group, &consumer, offsets),
             Report::Nack => self.broker.nack(&group, &consumer, offsets),
         };
-        done.map_err(name)
+        result.map_err(error_name)
     }
 
     fn seek(&mut self, by: Consumer, place: Place, to: Target) -> Answer {
-        let (group, consumer) = names(by);
-        let (topic, partition) = (place.0.to_owned(), place.1);
+        let (group, consumer) = ids_of(by);
+        let (topic, partition) = place.to_key();
         let broker = &mut self.broker;
-        let done = match to {
+        let result = match to {
             Target::Offset(offset) => broker.seek(&group, &consumer, &topic, partition, offset),
             Target::Beginning => broker.seek_to_beginning(&group, &consumer, &topic, partition),
             Target::End => broker.seek_to_end(&group, &consumer, &topic, partition),
         };
-        done.map_err(name)
+        result.map_err(error_name)
     }
 
     fn rebalance(&mut self, group: &str) -> Answer {
-        self.broker.rebalance_group(&group.to_owned()).map_err(name)
+        self.broker
+            .rebalance_group(&group.to_owned())
+            .map_err(error_name)
     }
 
     fn committed(&self, group: &str, places: &[Place]) -> Vec<Offset> {
         let committed = self.broker.get_committed_offsets(&group.to_owned());
-        let of = |place: &Place| committed.get(&(place.0.to_owned(), place.1));
-        let offsets = places.iter().map(|place| of(place).copied().unwrap_or(0));
-        offsets.collect()
+        places
+            .iter()
+            .map(|place| committed.get(&place.to_key()).copied().unwrap_or(0))
+            .collect()
     }
 
     fn assignment(&self, by: Consumer) -> Answer<Vec<(String, PartitionId)>> {
-        let (group, consumer) = names(by);
-        self.broker.assignment(&group, &consumer).map_err(name)
+        let (group, consumer) = ids_of(by);
+        self.broker
+            .assignment(&group, &consumer)
+            .map_err(error_name)
     }
 
     fn generation(&self, group: &str) -> Answer<u64> {
-        self.broker.generation(&group.to_owned()).map_err(name)
+        self.broker
+            .generation(&group.to_owned())
+            .map_err(error_name)
     }
 
     fn clean_up(&mut self) -> usize {
@@ -199,11 +211,11 @@ impl Broker for SideBroker {
     }
 }
 
-fn names(consumer: Consumer) -> (String, String) {
+fn ids_of(consumer: Consumer) -> (String, String) {
     (consumer.group.to_owned(), consumer.name.to_owned())
 }
 
-fn sent(message: crate::Message) -> api::Message {
+fn to_api_message(message: crate::Message) -> api::Message {
     api::Message {
         id: message.id,
         key: message.key,
@@ -213,7 +225,7 @@ fn sent(message: crate::Message) -> api::Message {
     }
 }
 
-fn name(error: BrokerError) -> &'static str {
+fn error_name(error: BrokerError) -> &'static str {
     match error {
         BrokerError::TopicNotFound(_) => "TopicNotFound",
         BrokerError::TopicAlreadyExists(_) => "TopicAlreadyExists",

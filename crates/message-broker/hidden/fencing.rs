@@ -7,7 +7,9 @@ use std::time::Duration;
 use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 use testbed::{Side, View};
 
-use super::brokers::{Broker, Consumer, Place, Producer, Report, Target, both, with_setup};
+use super::brokers::{
+    Broker, Consumer, Place, Producer, Report, Target, both, compare, with_setup,
+};
 use super::{config, topic};
 use crate::{DeliverySemantics, Offset};
 
@@ -19,16 +21,16 @@ const PLACES: [Place; 5] = [
     Place("u", 0),
     Place("u", 1),
 ];
-const EACH: usize = 3;
-/// More than there ever is to deliver.
+const BATCH_SIZE: usize = 3;
+/// A limit for a poll that exceeds any backlog.
 const ALL: usize = 10_000;
-const SETUP: &str = "topic t has 3 partitions and u has 2, each with 3 messages. ann has joined; every join is for both \
-                     topics.";
+const SETUP: &str = "topic t has 3 partitions and u has 2, each with 3 messages. ann has joined; \
+    every join is for both topics.";
 
 /// The consumers are members of one group, for all topics.
 #[derive(Clone)]
 enum Call {
-    /// Three messages for each partition.
+    /// Publishes `BATCH_SIZE` messages to each partition.
     Publish,
     /// Each member polls everything.
     AllPoll,
@@ -53,7 +55,8 @@ enum Call {
         place: Place,
         to: Target,
     },
-    /// The owner reports its last message after its session has ended. No other call has noticed that yet.
+    /// The owner reports its last message after its session has ended. No other call has noticed
+    /// that yet.
     ByDead {
         call: Report,
         place: Place,
@@ -65,12 +68,12 @@ enum Call {
 
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let stranger = |other: &usize, place: &Place| {
+        let non_owner = |other: &usize, place: &Place| {
             let which = ["first", "second"][*other];
             format!("the {which} of ann, ben and cat that does not own {place:?}")
         };
         match self {
-            Call::Publish => write!(f, "{EACH} x publish() to each partition"),
+            Call::Publish => write!(f, "{BATCH_SIZE} x publish() to each partition"),
             Call::AllPoll => f.write_str("all members poll everything"),
             Call::ByOwner {
                 call,
@@ -97,11 +100,11 @@ impl fmt::Debug for Call {
                 write!(
                     f,
                     "{}: {call}({place:?} [{offset}]{own})",
-                    stranger(other, place)
+                    non_owner(other, place)
                 )
             }
             Call::SeekByOther { other, place, to } => {
-                write!(f, "{}: {}", stranger(other, place), to.call_text(*place))
+                write!(f, "{}: {}", non_owner(other, place), to.call_text(*place))
             }
             Call::ByDead { call, place } => write!(
                 f,
@@ -118,24 +121,40 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     let name = || select(NAMES.to_vec());
     let place = || select(PLACES.to_vec());
     let report = || select(vec![Report::Acknowledge, Report::Commit, Report::Nack]);
-    let done = select(vec![Report::Acknowledge, Report::Commit]);
+    let ack_or_commit = select(vec![Report::Acknowledge, Report::Commit]);
     let to = prop_oneof![
         (0..4_u64).prop_map(Target::Offset),
-        any::<bool>().prop_map(|begins| if begins {
+        any::<bool>().prop_map(|is_beginning| if is_beginning {
             Target::Beginning
         } else {
             Target::End
         }),
     ];
+    let by_owner =
+        (ack_or_commit, place(), 0..3_u64).prop_map(|(call, place, earlier)| Call::ByOwner {
+            call,
+            place,
+            earlier,
+        });
+    let by_other = (0..2_usize, report(), place(), 0..4_u64, any::<bool>()).prop_map(
+        |(other, call, place, offset, with_own)| Call::ByOther {
+            other,
+            with_own,
+            call,
+            place,
+            offset,
+        },
+    );
+    let seek_by_other = (0..2_usize, place(), to)
+        .prop_map(|(other, place, to)| Call::SeekByOther { other, place, to });
+
     let call = prop_oneof![
         2 => select(vec![Call::Publish, Call::Rebalance]),
         4 => select(vec![Call::AllPoll]),
-        4 => (done, place(), 0..3_u64)
-            .prop_map(|(call, place, earlier)| Call::ByOwner { call, place, earlier }),
-        4 => (0..2_usize, report(), place(), 0..4_u64, any::<bool>())
-            .prop_map(|(other, call, place, offset, with_own)| Call::ByOther { other, with_own, call, place, offset }),
+        4 => by_owner,
+        4 => by_other,
         1 => (report(), place()).prop_map(|(call, place)| Call::ByDead { call, place }),
-        2 => (0..2_usize, place(), to).prop_map(|(other, place, to)| Call::SeekByOther { other, place, to }),
+        2 => seek_by_other,
         3 => name().prop_map(Call::Join),
         1 => name().prop_map(Call::Leave),
     ];
@@ -147,7 +166,7 @@ struct World {
     producer: Producer,
     /// Where each partition ends.
     end: Offset,
-    /// The next offset of each partition; none where a new generation has not delivered anything yet.
+    /// The position of each partition that has been polled in this generation.
     next: BTreeMap<Place, Offset>,
 }
 
@@ -180,81 +199,127 @@ impl World {
     fn publish(&mut self) {
         for (topic, partitions) in [("t", 3), ("u", 2)] {
             let broker = &mut *self.broker;
-            self.producer.publish(broker, topic, partitions, EACH);
+            self.producer.publish(broker, topic, partitions, BATCH_SIZE);
         }
-        self.end += EACH as Offset;
+        self.end += BATCH_SIZE as Offset;
     }
 
     fn owns(&self, name: &'static str, place: Place) -> bool {
-        let owned = self.broker.assignment(consumer(name)).unwrap_or_default();
-        owned.iter().any(|it| it.0 == place.0 && it.1 == place.1)
+        self.broker.owns(consumer(name), place)
     }
 
-    fn stranger(&self, other: usize, place: Place) -> Option<Consumer> {
+    fn owner(&self, place: Place) -> Option<Consumer> {
+        NAMES
+            .into_iter()
+            .map(consumer)
+            .find(|by| self.broker.owns(*by, place))
+    }
+
+    fn non_owner(&self, other: usize, place: Place) -> Option<Consumer> {
         let mut others = NAMES.into_iter().filter(|name| !self.owns(name, place));
         others.nth(other).map(consumer)
     }
 
-    /// A call of a consumer that may not make it.
-    fn refuse(
+    /// Checks that a call by a non-owner changes nothing. `call` returns whether it was refused.
+    fn check_refused(
         &mut self,
         place: Place,
         view: &mut View,
         call: impl FnOnce(&mut dyn Broker) -> bool,
     ) {
-        let before = self.broker.committed("g", &[place]);
+        let before = self.broker.committed_at("g", place);
         let is_refused = call(&mut *self.broker);
         view.holds(
             "the call is refused",
             is_refused,
-            "Only the owner of a partition may acknowledge, commit, nack or seek in it. The broker must refuse \
-             any other consumer, including a dead owner. (1.7)",
+            "Only the owner of a partition may acknowledge, commit, nack or seek in it. The broker \
+             must refuse any other consumer, including a dead owner. (1.7)",
         );
         view.holds(
             "the committed offset stays as it was",
-            self.broker.committed("g", &[place]) == before,
-            "A call from a consumer that does not own the partition must not change its committed offset. (1.7)",
+            self.broker.committed_at("g", place) == before,
+            "A call from a consumer that does not own the partition must not change its committed \
+             offset. (1.7)",
         );
     }
 
+    fn report_by_owner(&mut self, call: Report, place: Place, earlier: u64, view: &mut View) {
+        let Some(owner) = self.owner(place) else {
+            return;
+        };
+        let before = self.broker.committed_at("g", place);
+        let delivered = self.next.get(&place).copied();
+        let last = delivered.unwrap_or(self.end).saturating_sub(1 + earlier);
+        let _ = self.broker.report(owner, call, &[(place, last)]);
+        if delivered.is_none() {
+            view.equal(
+                "whether the committed offset is unchanged",
+                self.broker.committed_at("g", place) == before,
+                "Messages that were delivered in an earlier generation cannot be acknowledged or \
+                 committed until they are delivered again. (1.7)",
+            );
+        }
+    }
+
+    fn report_by_dead_owner(&mut self, call: Report, place: Place, view: &mut View) {
+        let by = self.owner(place).unwrap_or(consumer("ann"));
+        let last = self.end - 1;
+        self.broker
+            .pass(Duration::from_millis(2 * config().session_timeout_ms));
+        self.check_refused(place, view, |broker| {
+            broker.report(by, call, &[(place, last)]).is_err()
+        });
+    }
+
+    /// The last offset that the consumer has received in each of its partitions.
+    fn last_deliveries(&self, by: Consumer) -> Vec<(Place, Offset)> {
+        self.next
+            .iter()
+            .filter(|(place, _)| self.broker.owns(by, **place))
+            .map(|(place, next)| (*place, next - 1))
+            .collect()
+    }
+
+    /// Lets every consumer poll, and checks who receives each partition and from which offset.
     fn all_poll(&mut self, view: &mut View) {
         let committed = self.broker.committed("g", &PLACES);
         let mut first: BTreeMap<Place, Offset> = BTreeMap::new();
-        let mut is_served_alone = true;
+        let mut only_owners_receive = true;
         for name in NAMES {
             for it in self.broker.poll(consumer(name), ALL).unwrap_or_default() {
-                let mut places = PLACES.into_iter();
-                let place = places.find(|place| it.topic == place.0 && it.partition == place.1);
-                if let Some(place) = place {
-                    is_served_alone &= self.owns(name, place);
+                if let Some(place) = PLACES.into_iter().find(|place| place.contains(&it)) {
+                    only_owners_receive &= self.owns(name, place);
                     first.entry(place).or_insert(it.offset);
                 }
             }
         }
         view.holds(
             "each message is delivered to the owner of its partition",
-            is_served_alone,
-            "The broker must deliver the messages of a partition only to the member that owns it. (1.7)",
+            only_owners_receive,
+            "The broker must deliver the messages of a partition only to the member that owns it. \
+             (1.7)",
         );
+
         for (place, committed) in PLACES.into_iter().zip(committed) {
             let first = first.get(&place).copied().unwrap_or(self.end);
-            if !NAMES.iter().any(|name| self.owns(name, place)) {
+            if self.owner(place).is_none() {
                 continue;
             }
             match self.next.insert(place, self.end) {
                 Some(next) => view.holds(
                     format!("the owner of {place:?} continues at its position"),
                     first == next,
-                    "A call from a consumer that does not own the partition must not move the position from \
-                     which its owner reads. (1.7)",
+                    "A call from a consumer that does not own the partition must not move the \
+                     position from which its owner reads. (1.7)",
                 ),
                 None => view.equal(
                     format!(
-                        "the first offset of {place:?} delivered in this generation, minus the committed offset,"
+                        "the first offset of {place:?} delivered in this generation, minus the \
+                         committed offset,"
                     ),
                     i128::from(first) - i128::from(committed),
-                    "A new generation must start each partition at its committed offset, with nothing in flight, \
-                     even if the owner stays the same. (1.7)",
+                    "A new generation must start each partition at its committed offset, with \
+                     nothing in flight, even if the owner stays the same. (1.7)",
                 ),
             }
         }
@@ -271,23 +336,7 @@ impl Side<Call> for World {
                 call,
                 place,
                 earlier,
-            } => {
-                let Some(owner) = NAMES.into_iter().find(|name| self.owns(name, place)) else {
-                    return;
-                };
-                let before = self.broker.committed("g", &[place]);
-                let delivered = self.next.get(&place).copied();
-                let last = delivered.unwrap_or(self.end).saturating_sub(1 + earlier);
-                let _ = self.broker.report(consumer(owner), call, &[(place, last)]);
-                if delivered.is_none() {
-                    view.equal(
-                        "whether the committed offset is unchanged",
-                        self.broker.committed("g", &[place]) == before,
-                        "Messages that were delivered in an earlier generation cannot be acknowledged or \
-                         committed until they are delivered again. (1.7)",
-                    );
-                }
-            }
+            } => self.report_by_owner(call, place, earlier, view),
             Call::ByOther {
                 other,
                 with_own,
@@ -295,35 +344,26 @@ impl Side<Call> for World {
                 place,
                 offset,
             } => {
-                let Some(by) = self.stranger(other, place) else {
+                let Some(by) = self.non_owner(other, place) else {
                     return;
                 };
                 let mut offsets = vec![(place, offset)];
-                // A nack that is partly applied would move positions, which is not a matter of fencing.
+                // A nack that is partly applied would move positions, which is not a matter of
+                // fencing.
                 if with_own && call != Report::Nack {
-                    let own = self
-                        .next
-                        .iter()
-                        .filter(|(own, _)| self.owns(by.name, **own));
-                    offsets.extend(own.map(|(own, next)| (*own, next - 1)));
+                    offsets.extend(self.last_deliveries(by));
                 }
-                self.refuse(place, view, |broker| {
+                self.check_refused(place, view, |broker| {
                     broker.report(by, call, &offsets).is_err()
                 });
             }
             Call::ByDead { call, place } => {
-                let owner = NAMES.into_iter().find(|name| self.owns(name, place));
-                let (by, last) = (consumer(owner.unwrap_or("ann")), self.end - 1);
-                self.broker
-                    .pass(Duration::from_millis(2 * config().session_timeout_ms));
-                self.refuse(place, view, |broker| {
-                    broker.report(by, call, &[(place, last)]).is_err()
-                });
+                self.report_by_dead_owner(call, place, view);
                 is_new_generation = self.join("ann");
             }
             Call::SeekByOther { other, place, to } => {
-                if let Some(by) = self.stranger(other, place) {
-                    self.refuse(place, view, |broker| broker.seek(by, place, to).is_err());
+                if let Some(by) = self.non_owner(other, place) {
+                    self.check_refused(place, view, |broker| broker.seek(by, place, to).is_err());
                 }
             }
             Call::Join(name) => is_new_generation = self.join(name),
@@ -351,11 +391,5 @@ fn who_has_lost_a_partition_settles_nothing_in_it() {
 #[test]
 fn a_new_generation_goes_on_at_what_is_committed() {
     let name = "fencing::a_new_generation_goes_on_at_what_is_committed";
-    testbed::compare(name, 60, calls, |calls| {
-        let (mut reference, mut submission) = both(&config(), World::new);
-        with_setup(
-            testbed::lockstep(calls, &mut reference, &mut submission),
-            SETUP,
-        )
-    });
+    compare(name, 60, config(), SETUP, calls, World::new);
 }

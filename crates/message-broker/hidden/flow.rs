@@ -8,8 +8,8 @@ use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{MANY, Side, View};
 
 use super::Call::{Cleanup, Commit, Join, Nack, Poll, Publish, Rebalance, Seek};
-use super::brokers::{Broker, Consumer, Place, Producer, Report, compare};
-use super::{Bench, config, topic};
+use super::brokers::{Broker, Consumer, Delivered, Place, Producer, Report, compare};
+use super::{Bench, config, id, topic};
 use crate::{BrokerConfig, DeliverySemantics, Offset};
 
 const CONSUMER: Consumer = Consumer {
@@ -21,29 +21,30 @@ const OTHER: Consumer = Consumer {
     name: "ben",
     group: "g",
 };
-/// Three partitions, of one consumer.
+/// The partitions that `CONSUMER` owns.
 const PLACES: [Place; 3] = [Place("t", 0), Place("t", 1), Place("u", 0)];
+const ACK_TIMEOUT_MS: u64 = 100;
 
 #[derive(Clone)]
 enum Call {
-    /// So many messages for each partition.
+    /// Publishes `each` messages to each partition.
     Publish {
         each: usize,
     },
     Poll {
         max: usize,
     },
-    /// Another consumer of the group receives so many messages.
+    /// Another consumer of the group receives `count` messages.
     OtherPolls {
         count: usize,
     },
-    /// So many messages are acknowledged, each by a call of its own.
+    /// Acknowledges `count` messages, one at a time.
     Acknowledge {
         count: usize,
     },
     /// The latest message of a partition fails.
     Nack,
-    /// Everything in flight becomes overdue; then a poll.
+    /// Everything in flight becomes overdue, and the consumer polls.
     TimeOutAndPoll {
         max: usize,
     },
@@ -85,8 +86,9 @@ struct World {
     producer: Producer,
     /// The messages in flight, by partition.
     in_flight: BTreeMap<Place, Vec<Offset>>,
-    /// The position of each partition, and where it ends.
+    /// The position of each partition.
     next: BTreeMap<Place, Offset>,
+    /// The end offset, which is the same in all partitions.
     end: Offset,
     /// How many polls each partition has waited for.
     waited: BTreeMap<Place, usize>,
@@ -121,26 +123,30 @@ impl World {
         };
         let rule = match &polled {
             Ok(_) => {
-                "A poll delivers up to `max_messages` waiting messages, but a consumer may have only \
-                 `max_unacked_messages` in flight, here 5. (1.10)"
+                "A poll delivers up to `max_messages` waiting messages, but a consumer may have \
+                 only `max_unacked_messages` in flight, here 5. (1.10)"
             }
             Err(_) => {
-                "A consumer that already has `max_unacked_messages` in flight, here 5, gets `TooManyUnacked` from a poll. (1.10)"
+                "A consumer that already has `max_unacked_messages` in flight, here 5, gets \
+                 `TooManyUnacked` from a poll. (1.10)"
             }
         };
         view.text("the result of poll()", shown, rule);
+
         let polled = polled.unwrap_or_default();
         if max == 0 {
             self.waited.clear();
         }
-        if polled.is_empty() {
-            return;
+        if !polled.is_empty() {
+            self.check_fairness(&polled, view);
         }
+    }
+
+    /// Notes which partitions a poll has served, and checks that no other has waited too long.
+    fn check_fairness(&mut self, polled: &[Delivered], view: &mut View) {
         let mut starving = Vec::new();
         for place in PLACES {
-            let of_it = polled.iter();
-            let of_it = of_it.filter(|it| it.topic == place.0 && it.partition == place.1);
-            let offsets: Vec<Offset> = of_it.map(|it| it.offset).collect();
+            let offsets = place.offsets_in(polled);
             let next = self.next.entry(place).or_default();
             let waited = self.waited.entry(place).or_default();
             let Some(&last) = offsets.last() else {
@@ -150,7 +156,9 @@ impl World {
                 }
                 continue;
             };
-            (*next, *waited) = (last + 1, 0);
+
+            *next = last + 1;
+            *waited = 0;
             let in_flight = self.in_flight.entry(place).or_default();
             in_flight.retain(|offset| *offset < offsets[0]);
             in_flight.extend(offsets);
@@ -158,9 +166,33 @@ impl World {
         view.equal(
             "the list of partitions whose messages have waited through three polls",
             starving,
-            "No partition may starve: if a consumer has three partitions with messages waiting, each must be \
-             served within three polls. (1.10)",
+            "No partition may starve: if a consumer has three partitions with messages waiting, \
+             each must be served within three polls. (1.10)",
         );
+    }
+
+    /// Nacks the latest message in flight of a partition.
+    fn nack(&mut self) {
+        let mut in_flight = self.in_flight.iter_mut();
+        if let Some((place, offsets)) = in_flight.find(|(_, offsets)| !offsets.is_empty())
+            && let Some(latest) = offsets.pop()
+        {
+            let failed = [(*place, latest)];
+            let _ = self.broker.report(CONSUMER, Report::Nack, &failed);
+            self.next.insert(*place, latest);
+        }
+    }
+
+    /// Waits until all messages in flight are overdue.
+    fn time_out(&mut self) {
+        self.broker.pass(Duration::from_millis(2 * ACK_TIMEOUT_MS));
+        for (place, offsets) in &mut self.in_flight {
+            if let Some(oldest) = offsets.first() {
+                self.next.insert(*place, *oldest);
+            }
+            offsets.clear();
+        }
+        self.waited.clear();
     }
 
     /// Acknowledges the oldest message in flight of a partition.
@@ -189,25 +221,9 @@ impl Side<Call> for World {
                 let _ = self.broker.poll(OTHER, count);
             }
             Call::Acknowledge { count } => (0..count).for_each(|_| self.acknowledge()),
-            Call::Nack => {
-                let mut in_flight = self.in_flight.iter_mut();
-                if let Some((place, offsets)) = in_flight.find(|(_, offsets)| !offsets.is_empty())
-                    && let Some(latest) = offsets.pop()
-                {
-                    let failed = [(*place, latest)];
-                    let _ = self.broker.report(CONSUMER, Report::Nack, &failed);
-                    self.next.insert(*place, latest);
-                }
-            }
+            Call::Nack => self.nack(),
             Call::TimeOutAndPoll { max } => {
-                self.broker.pass(Duration::from_millis(200));
-                for (place, offsets) in &mut self.in_flight {
-                    if let Some(oldest) = offsets.first() {
-                        self.next.insert(*place, *oldest);
-                    }
-                    offsets.clear();
-                }
-                self.waited.clear();
+                self.time_out();
                 self.poll(max, view);
             }
         }
@@ -218,7 +234,7 @@ impl Side<Call> for World {
 fn a_poll_delivers_as_many_messages_as_that_of_the_reference() {
     let settings = BrokerConfig {
         max_unacked_messages: 5,
-        ack_timeout_ms: 100,
+        ack_timeout_ms: ACK_TIMEOUT_MS,
         ..config()
     };
     let name = "flow::a_poll_delivers_as_many_messages_as_that_of_the_reference";
@@ -230,16 +246,15 @@ fn a_poll_delivers_as_many_messages_as_that_of_the_reference() {
 fn a_poll_never_waits() {
     let mut bench = Bench::with(config(), 1, &["c"]);
     bench.run(Publish("t", 3));
-    let year = Duration::from_secs(31_536_000);
-    for (timeout, want) in [(Duration::ZERO, 3), (year, 0)] {
-        let polled = bench
-            .broker
-            .poll(&super::id("g"), &super::id("c"), 10, timeout);
+    let year = Duration::from_secs(365 * 86_400);
+    for (timeout, expected) in [(Duration::ZERO, 3), (year, 0)] {
+        let polled = bench.broker.poll(&id("g"), &id("c"), 10, timeout);
         bench.check(
             &format!("the number of messages that a poll with a timeout of {timeout:?} delivers"),
             polled.map_or(0, |polled| polled.len()),
-            want,
-            "A poll never waits, whatever its timeout. The first poll delivers the 3 messages, and the second finds none. (1.5)",
+            expected,
+            "A poll never waits, whatever its timeout. The first poll delivers the 3 messages, and \
+             the second finds none. (1.5)",
         );
     }
 }
@@ -265,34 +280,37 @@ fn messages_that_are_no_longer_in_flight_make_room() {
         bench.run(Poll("c", 10));
         bench.pass(200);
         bench.run(Publish("t", 9));
+
         bench.run(call);
         bench.run(Poll("c", 10));
         bench.check(
             "the number of messages that the last poll delivered",
             bench.polled.len(),
             3,
-            "The earlier messages are no longer in flight, so the poll has room for `max_unacked_messages` \
-             messages, here 3. (1.10)",
+            "The earlier messages are no longer in flight, so the poll has room for \
+             `max_unacked_messages` messages, here 3. (1.10)",
         );
     }
 }
 
 #[test]
 fn a_poll_has_no_limit_but_the_configured_ones() {
+    the_limit_may_be_zero_or_large();
+    hundreds_of_partitions_take_turns();
+}
+
+fn the_limit_may_be_zero_or_large() {
     for limit in [0, MANY] {
-        let mut bench = Bench::with(
-            BrokerConfig {
-                max_unacked_messages: limit,
-                ..config()
-            },
-            1,
-            &["c"],
-        );
+        let settings = BrokerConfig {
+            max_unacked_messages: limit,
+            ..config()
+        };
+        let mut bench = Bench::with(settings, 1, &["c"]);
         bench.run(Publish("t", limit + 1));
         bench.attempt(Poll("c", 2 * MANY));
         let rule = format!(
-            "A consumer may have up to `max_unacked_messages` messages in flight, here {limit}. At that limit, a \
-             poll is refused. (1.10)"
+            "A consumer may have up to `max_unacked_messages` messages in flight, here {limit}. At \
+             that limit, a poll is refused. (1.10)"
         );
         bench.check(
             "the number of messages that the poll delivered",
@@ -302,6 +320,9 @@ fn a_poll_has_no_limit_but_the_configured_ones() {
         );
         bench.expect(Poll("c", 1), "TooManyUnacked", &rule);
     }
+}
+
+fn hundreds_of_partitions_take_turns() {
     let mut bench = Bench::with(config(), 300, &["c"]);
     bench.run(Publish("t", 600));
     for _ in 0..300 {
@@ -311,7 +332,8 @@ fn a_poll_has_no_limit_but_the_configured_ones() {
             "the offset that the last poll delivered",
             offset,
             "Some(0)",
-            "No partition may starve: each of 300 partitions with messages waiting must be served within 300 polls. (1.10)",
+            "No partition may starve: each of 300 partitions with messages waiting must be served \
+             within 300 polls. (1.10)",
         );
     }
 }

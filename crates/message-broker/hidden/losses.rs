@@ -1,4 +1,5 @@
-//! Criterion "promises": rare ways to lose a message. These tests check only that it is delivered in the end.
+//! Criterion "promises": rare ways to lose a message. These tests check only that it is delivered
+//! in the end.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -9,22 +10,21 @@ use super::Call::{Acknowledge, Cleanup, Create, Delete, Join, Leave, Nack, Poll,
 use super::{Bench, WEEKS, config, id, message};
 use crate::{BrokerConfig, DeliverySemantics, Message};
 
-/// Consumer c polls and acknowledges until nothing comes. It must receive the messages with these numbers.
+/// Lets c poll and acknowledge everything, and checks that it receives the messages with these
+/// numbers in their ids.
 #[track_caller]
 fn check_delivered(bench: &mut Bench, numbers: Range<usize>, rule: &str) {
     let mut missing: BTreeSet<String> = numbers.map(|number| format!("m{number}")).collect();
     for _ in 0..MANY {
         bench.attempt(Poll("c", MANY));
         let polled = std::mem::take(&mut bench.polled);
-        for (index, it) in polled.iter().enumerate() {
-            missing.remove(&it.message.id);
-            if polled
-                .get(index + 1)
-                .is_none_or(|next| next.partition != it.partition)
-            {
-                let place = format!("{}:{}", it.topic, it.partition);
-                bench.attempt(Acknowledge("c", &[(&place, it.offset)]));
-            }
+        for delivered in &polled {
+            missing.remove(&delivered.message.id);
+        }
+        for batch in polled.chunk_by(|a, b| a.partition == b.partition) {
+            let last = &batch[batch.len() - 1];
+            let place = format!("{}:{}", last.topic, last.partition);
+            bench.attempt(Acknowledge("c", &[(&place, last.offset)]));
         }
         if polled.is_empty() || missing.is_empty() {
             break;
@@ -49,8 +49,8 @@ fn a_long_backlog_is_kept_and_delivered_again() {
         check_delivered(
             &mut bench,
             0..count + 1,
-            "The broker must redeliver every unacknowledged message, however many there are and however old they \
-             are. Only `cleanup_expired` drops messages. (1.9, 1.12)",
+            "The broker must redeliver every unacknowledged message, however many there are and \
+             however old they are. Only `cleanup_expired` drops messages. (1.9, 1.12)",
         );
     }
 }
@@ -62,49 +62,48 @@ fn a_consumer_that_keeps_polling_gets_its_overdue_messages() {
         DeliverySemantics::ExactlyOnce,
     ] {
         for max_unacked_messages in [4, 100] {
-            let mut bench = Bench::with(
-                BrokerConfig {
-                    max_unacked_messages,
-                    ..config()
-                },
-                1,
-                &[],
-            );
-            bench.semantics = semantics;
-            bench.run(Join("c", &["t"]));
-            bench.run(Publish("t", 5));
-            bench.run(Poll("c", 4));
-            bench.run(Acknowledge("c", &[("t:0", 0)]));
-            let mut deliveries = 0;
-            for _ in 0..60 {
-                bench.pass(20_000);
-                bench.attempt(Poll("c", 10));
-                deliveries += bench.polled.iter().filter(|it| it.offset == 1).count();
-            }
-            bench.check(
-                &testbed::no_progress("whether t:0 [1] was redelivered at least twice"),
-                deliveries >= 2,
-                true,
-                &format!(
-                    "A message that is not acknowledged within 30,000 ms must be redelivered, even with \
-                     {semantics:?} and a `max_unacked_messages` of {max_unacked_messages}. (1.9)"
-                )
-            );
+            polls_do_not_postpone_the_timeout(semantics, max_unacked_messages);
         }
     }
+}
+
+fn polls_do_not_postpone_the_timeout(semantics: DeliverySemantics, max_unacked_messages: usize) {
+    let settings = BrokerConfig {
+        max_unacked_messages,
+        ..config()
+    };
+    let mut bench = Bench::with(settings, 1, &[]);
+    bench.semantics = semantics;
+    bench.run(Join("c", &["t"]));
+    bench.run(Publish("t", 5));
+    bench.run(Poll("c", 4));
+    bench.run(Acknowledge("c", &[("t:0", 0)]));
+
+    let mut deliveries = 0;
+    for _ in 0..60 {
+        bench.pass(20_000);
+        bench.attempt(Poll("c", 10));
+        deliveries += bench.polled.iter().filter(|it| it.offset == 1).count();
+    }
+    bench.check(
+        &testbed::no_progress("whether t:0 [1] was redelivered at least twice"),
+        deliveries >= 2,
+        true,
+        &format!(
+            "A message that is not acknowledged within 30,000 ms must be redelivered, even with \
+             {semantics:?} and a `max_unacked_messages` of {max_unacked_messages}. (1.9)"
+        ),
+    );
 }
 
 #[test]
 fn a_new_topic_of_an_old_name_loses_nothing() {
     for last_call in [Poll("c", 1), Leave("c"), Join("c", &["u"])] {
-        let mut bench = Bench::with(
-            BrokerConfig {
-                max_delivery_attempts: 1,
-                ..config()
-            },
-            1,
-            &["c"],
-        );
+        let settings = BrokerConfig {
+            max_delivery_attempts: 1,
+            ..config()
+        };
+        let mut bench = Bench::with(settings, 1, &["c"]);
         for call in [
             Create("u", 1),
             Publish("t", 4),
@@ -117,14 +116,17 @@ fn a_new_topic_of_an_old_name_loses_nothing() {
         ] {
             bench.attempt(call);
         }
+
+        // The new messages reuse the ids of the old ones.
         bench.published = 0;
         bench.run(Publish("t", 4));
         bench.run(Join("c", &["t"]));
         check_delivered(
             &mut bench,
             0..4,
-            "The broker must forget everything about a deleted topic. A new topic with the same name must \
-             deliver all of its messages, even if their ids or offsets were used before. (1.3)",
+            "The broker must forget everything about a deleted topic. A new topic with the same \
+             name must deliver all of its messages, even if their ids or offsets were used before. \
+             (1.3)",
         );
     }
 }
@@ -134,8 +136,8 @@ fn a_cleanup_loses_nothing_that_is_kept() {
     for (in_flight, joins) in [(1, false), (4, false), (4, true)] {
         let mut bench = Bench::with(config(), 1, &["c"]);
         bench.run(Publish("t", 2));
-        bench.pass(86_400_100);
-        // Their timestamps are a day old.
+        bench.pass(config().retention_ms + 100);
+        // By the broker's clock, the producer's timestamps on these messages are a day old.
         bench.run(Publish("t", 3));
         bench.run(Poll("c", in_flight));
         bench.run(Cleanup);
@@ -146,15 +148,16 @@ fn a_cleanup_loses_nothing_that_is_kept() {
         check_delivered(
             &mut bench,
             2..5,
-            "A message's age counts from its arrival at the broker. Offsets 2 to 4 have just arrived and are \
-             unacknowledged, so they must be delivered. (1.12)",
+            "A message's age counts from its arrival at the broker. Offsets 2 to 4 have just \
+             arrived and are unacknowledged, so they must be delivered. (1.12)",
         );
+
         bench.publish("t", message("m0"));
         check_delivered(
             &mut bench,
             0..1,
-            "A cleanup forgets the ids of the messages that it drops, so the second publish of m0 must be stored \
-             and delivered. (1.12)",
+            "A cleanup forgets the ids of the messages that it drops, so the second publish of m0 \
+             must be stored and delivered. (1.12)",
         );
     }
 }
@@ -162,6 +165,11 @@ fn a_cleanup_loses_nothing_that_is_kept() {
 #[test]
 fn a_refused_call_and_a_seek_lose_nothing() {
     let mut bench = Bench::with(config(), 1, &["c"]);
+    refused_calls_lose_nothing(&mut bench);
+    a_seek_lasts_for_one_generation(&mut bench);
+}
+
+fn refused_calls_lose_nothing(bench: &mut Bench) {
     let large = |name| Message {
         payload: vec![0; 2 << 20],
         ..message(name)
@@ -174,6 +182,7 @@ fn a_refused_call_and_a_seek_lose_nothing() {
         "publish_batch(m0, m1 of 2 MiB), publish(m2 of 2 MiB)",
         "too large",
     );
+
     if batch.is_err() {
         bench.run(Poll("c", 10));
         let has_m0 = bench.polled.iter().any(|it| it.message.id == "m0");
@@ -185,14 +194,20 @@ fn a_refused_call_and_a_seek_lose_nothing() {
         );
         bench.run(Join("c", &["t"]));
     }
+
     bench.run(Publish("t", 3));
     bench.attempt(Create("t", 1));
     bench.attempt(Seek("c", "t:0", 9));
     check_delivered(
-        &mut bench,
+        bench,
         0..3,
-        "A refused call must change nothing, so m0 to m2 must be stored and delivered when they are published again. (1.15)",
+        "A refused call must change nothing, so m0 to m2 must be stored and delivered when they \
+         are published again. (1.15)",
     );
+}
+
+/// Expects offsets 0 to 2 to be acknowledged already.
+fn a_seek_lasts_for_one_generation(bench: &mut Bench) {
     bench.run(Publish("t", 3));
     bench.run(Poll("c", 1));
     bench.attempt(Seek("c", "t:0", 5));
@@ -201,9 +216,10 @@ fn a_refused_call_and_a_seek_lose_nothing() {
     bench.run(Leave("c"));
     bench.run(Join("c", &["t"]));
     check_delivered(
-        &mut bench,
+        bench,
         3..6,
-        "A seek commits nothing, so the next generation must deliver the messages that the seek skipped. (1.13)",
+        "A seek commits nothing, so the next generation must deliver the messages that the seek \
+         skipped. (1.13)",
     );
 }
 
@@ -217,6 +233,7 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
     let mut bench = Bench::with(settings, 1, &["c"]);
     bench.run(Create("t.dlq", 2));
     bench.publish("t.dlq", message("m0"));
+
     for (offset, expected) in [(0, 2), (1, 1)] {
         bench.run(Publish("t", 1));
         bench.run(Poll("c", 10));
@@ -228,8 +245,8 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
             "whether the nacked message was redelivered or added to t.dlq",
             is_back || is_stored,
             true,
-            "The broker must store a dead letter even if the message is too large, its id is a duplicate, or the \
-             dead letter topic has to be created again. (1.11)"
+            "The broker must store a dead letter even if the message is too large, its id is a \
+             duplicate, or the dead letter topic has to be created again. (1.11)",
         );
         bench.attempt(Delete("t.dlq"));
     }
@@ -237,13 +254,19 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
 
 #[test]
 fn timeouts_deaths_and_later_joins_lose_nothing() {
+    a_silent_owner_loses_nothing();
+    a_later_join_does_not_weaken_the_semantics();
+}
+
+fn a_silent_owner_loses_nothing() {
     let settings = BrokerConfig {
         ack_timeout_ms: 100,
         session_timeout_ms: 300,
         max_delivery_attempts: 1,
         ..config()
     };
-    // The owner has a message in flight in each partition, or none. It is late, or dead.
+    // The owner has a message in flight in each partition, or none. After 200 ms of silence its
+    // messages are overdue, and after 400 ms it is dead.
     for (in_flight, silence) in [(3, 200), (3, 400), (0, 400)] {
         let mut bench = Bench::with(settings.clone(), 3, &["c"]);
         bench.run(Publish("t", in_flight));
@@ -252,22 +275,27 @@ fn timeouts_deaths_and_later_joins_lose_nothing() {
         bench.attempt(Poll("c", 10));
         bench.run(Join("c", &["t"]));
         bench.run(Publish("t", 3 - in_flight));
+
         let mut found = bench.dead_letters();
         for _ in 0..3 {
             bench.run(Poll("c", 10));
             found.extend(bench.polled.iter().map(|it| it.message.id.clone()));
         }
-        let lost = ["m0", "m1", "m2"]
+        let lost: Vec<&str> = ["m0", "m1", "m2"]
             .into_iter()
-            .filter(|name| !found.contains(&id(name)));
+            .filter(|name| !found.contains(&id(name)))
+            .collect();
         bench.check(
             "messages that are neither delivered nor in t.dlq",
-            Vec::from_iter(lost).join(", "),
+            lost.join(", "),
             "",
-            "A message that was never acknowledged must either be delivered again or become a dead letter. (1.11, 1.14)",
+            "A message that was never acknowledged must either be delivered again or become a dead \
+             letter. (1.11, 1.14)",
         );
     }
+}
 
+fn a_later_join_does_not_weaken_the_semantics() {
     let mut bench = Bench::with(config(), 1, &["c"]);
     bench.semantics = DeliverySemantics::AtMostOnce;
     bench.attempt(Join("c", &["t"]));
@@ -277,7 +305,7 @@ fn timeouts_deaths_and_later_joins_lose_nothing() {
     check_delivered(
         &mut bench,
         0..2,
-        "The first join sets a group's semantics, here `AtLeastOnce`, so unacknowledged messages are redelivered \
-         even after a join with `AtMostOnce`. (1.6)",
+        "The first join sets a group's semantics, here `AtLeastOnce`, so unacknowledged messages \
+         are redelivered even after a join with `AtMostOnce`. (1.6)",
     );
 }

@@ -4,10 +4,11 @@ use super::Call::{
     Acknowledge, Cleanup, Commit, Create, Delete, Join, Leave, Nack, Poll, Publish, Seek,
 };
 use super::brokers::Report;
+use super::call::Offsets;
 use super::progress::{self, Essential, Scene};
 use super::random_calls;
-use super::{Bench, WEEKS, config};
-use crate::{BrokerConfig, DeliverySemantics};
+use super::{Bench, Call, WEEKS, config};
+use crate::{BrokerConfig, DeliverySemantics, Offset};
 
 #[test]
 fn what_is_committed_never_goes_back() {
@@ -17,7 +18,7 @@ fn what_is_committed_never_goes_back() {
         retention_ms: 500,
         ..config()
     };
-    progress::keeps(name, 60, settings, Essential::NeverBack, || {
+    progress::check_essential(name, 60, settings, Essential::NeverBack, || {
         vec![
             random_calls::pass(1),
             random_calls::clean_up(1),
@@ -30,63 +31,101 @@ fn what_is_committed_never_goes_back() {
             random_calls::join(1),
         ]
     });
-    // Sequences that are too rare for random calls. `None` lets weeks pass.
-    let rare: [&[_]; 4] = [
-        &[
-            Some(Seek("c", "t:0", 0)),
-            Some(Poll("c", 2)),
-            Some(Nack("c", &[("t:0", 0)])),
-            Some(Acknowledge("c", &[("t:0", 1)])),
-        ],
-        &[Some(Leave("c")), None, Some(Cleanup)],
-        &[
-            Some(Create("", 1)),
-            Some(Join("c", &[""])),
-            Some(Delete("")),
-        ],
-        &[None, Some(Poll("c", 1))],
-    ];
+
     for semantics in [
         DeliverySemantics::AtLeastOnce,
         DeliverySemantics::AtMostOnce,
     ] {
-        for calls in rare {
-            let settings = BrokerConfig {
-                max_delivery_attempts: 1,
-                session_timeout_ms: 300,
-                ..config()
-            };
-            let mut bench = Bench::with(settings, 1, &[]);
-            bench.semantics = semantics;
-            for call in [
-                Join("c", &["t"]),
-                Publish("t", 5),
-                Poll("c", 5),
-                Commit("c", &[("t:0", 4)]),
-            ] {
-                bench.attempt(call);
-            }
-            let before = bench.committed(0);
-            for call in calls.iter().chain([&Some(Join("c", &["t"]))]) {
-                match call {
-                    Some(call) => drop(bench.attempt(*call)),
-                    None => bench.pass(WEEKS),
-                }
-                bench.check(
-                    &format!("the committed offset of t:0 with {semantics:?}"),
-                    bench.committed(0).min(before),
-                    before,
-                    "The committed offset must never decrease. (1.8)",
-                );
-            }
-        }
+        a_commit_survives_a_seek_back(semantics);
+        a_commit_survives_an_empty_group(semantics);
+        a_commit_survives_the_deletion_of_another_topic(semantics);
+        a_commit_survives_the_death_of_its_consumer(semantics);
+    }
+}
+
+fn a_commit_survives_a_seek_back(semantics: DeliverySemantics) {
+    Committed::new(semantics)
+        .survives(Seek("c", "t:0", 0))
+        .survives(Poll("c", 2))
+        .survives(Nack("c", &[("t:0", 0)]))
+        .survives(Acknowledge("c", &[("t:0", 1)]))
+        .survives(Join("c", &["t"]));
+}
+
+fn a_commit_survives_an_empty_group(semantics: DeliverySemantics) {
+    Committed::new(semantics)
+        .survives(Leave("c"))
+        .survives_weeks()
+        .survives(Cleanup)
+        .survives(Join("c", &["t"]));
+}
+
+/// The other topic has the empty name, which is a prefix of every name.
+fn a_commit_survives_the_deletion_of_another_topic(semantics: DeliverySemantics) {
+    Committed::new(semantics)
+        .survives(Create("", 1))
+        .survives(Join("c", &[""]))
+        .survives(Delete(""))
+        .survives(Join("c", &["t"]));
+}
+
+fn a_commit_survives_the_death_of_its_consumer(semantics: DeliverySemantics) {
+    Committed::new(semantics)
+        .survives_weeks()
+        .survives(Poll("c", 1))
+        .survives(Join("c", &["t"]));
+}
+
+/// A broker in which c has committed an offset of t:0, which no later event may lower.
+struct Committed {
+    bench: Bench,
+    offset: Offset,
+}
+
+impl Committed {
+    fn new(semantics: DeliverySemantics) -> Self {
+        let settings = BrokerConfig {
+            max_delivery_attempts: 1,
+            session_timeout_ms: 300,
+            ..config()
+        };
+        let mut bench = Bench::with(settings, 1, &[]);
+        bench.semantics = semantics;
+        bench.attempt(Join("c", &["t"]));
+        bench.attempt(Publish("t", 5));
+        bench.attempt(Poll("c", 5));
+        bench.attempt(Commit("c", &[("t:0", 4)]));
+        let offset = bench.committed(0);
+        Self { bench, offset }
+    }
+
+    fn survives(mut self, call: Call<'_>) -> Self {
+        self.bench.attempt(call);
+        self.check();
+        self
+    }
+
+    fn survives_weeks(mut self) -> Self {
+        self.bench.pass(WEEKS);
+        self.check();
+        self
+    }
+
+    fn check(&self) {
+        let semantics = self.bench.semantics;
+        self.bench.check(
+            &format!("the committed offset of t:0 with {semantics:?}"),
+            self.bench.committed(0).min(self.offset),
+            self.offset,
+            "The committed offset must never decrease. (1.8)",
+        );
     }
 }
 
 #[test]
 fn what_was_not_delivered_cannot_be_committed() {
     let name = "offsets::what_was_not_delivered_cannot_be_committed";
-    progress::keeps(name, 60, config(), Essential::NeverAhead, || {
+    progress::check_essential(name, 60, config(), Essential::NeverAhead, || {
         vec![
             random_calls::publish(3),
             random_calls::poll(2),
@@ -103,38 +142,32 @@ fn a_place_that_does_not_exist_is_named() {
     let mut bench = Bench::with(config(), 2, &["c"]);
     bench.run(Publish("t", 10));
     bench.run(Poll("c", 100));
-    let errors = [
-        "TopicNotFound",
+
+    // A broker may return any error that applies.
+    let bad_partition = [
         "PartitionNotFound",
         "ConsumerNotRegistered",
         "InvalidOffset",
     ];
-    for (place, offset, errors, why) in [
-        (
-            "x:0",
-            0,
-            &errors[..],
-            "Topic x does not exist, so the broker must refuse the call. (1.15)",
-        ),
-        (
-            "t:2",
-            0,
-            &errors[1..],
-            "Partition t:2 does not exist, so the broker must refuse the call. (1.15)",
-        ),
-        (
-            "t:0",
-            7,
-            &errors[3..],
-            "A message that was not delivered, such as t:0 [7], cannot be acknowledged, committed or nacked. (1.8, 1.9)",
-        ),
-    ] {
-        bench.expect_one_of(Acknowledge("c", &[(place, offset)]), errors, why);
-        bench.expect_one_of(Nack("c", &[(place, offset)]), errors, why);
-        bench.expect_one_of(Commit("c", &[(place, offset)]), errors, why);
-        if offset == 0 {
-            bench.expect_one_of(Seek("c", place, offset), errors, why);
-        }
+    let bad_topic = [&["TopicNotFound"], &bad_partition[..]].concat();
+
+    let rule = "Topic x does not exist, so the broker must refuse the call. (1.15)";
+    check_reports_refused(&mut bench, &[("x:0", 0)], &bad_topic, rule);
+    bench.expect_one_of(Seek("c", "x:0", 0), &bad_topic, rule);
+
+    let rule = "Partition t:2 does not exist, so the broker must refuse the call. (1.15)";
+    check_reports_refused(&mut bench, &[("t:2", 0)], &bad_partition, rule);
+    bench.expect_one_of(Seek("c", "t:2", 0), &bad_partition, rule);
+
+    let rule = "A message that was not delivered, such as t:0 [7], cannot be acknowledged, \
+                committed or nacked. (1.8, 1.9)";
+    check_reports_refused(&mut bench, &[("t:0", 7)], &["InvalidOffset"], rule);
+}
+
+#[track_caller]
+fn check_reports_refused(bench: &mut Bench, offsets: Offsets<'_>, errors: &[&str], rule: &str) {
+    for report in [Acknowledge, Nack, Commit] {
+        bench.expect_one_of(report("c", offsets), errors, rule);
     }
 }
 
@@ -145,18 +178,14 @@ fn every_report_is_answered_and_committed_as_by_the_reference() {
         compares_committed: true,
         ..Scene::new(config())
     };
-    progress::compare(
-        "offsets::every_report_is_answered_and_committed_as_by_the_reference",
-        150,
-        scene,
-        || {
-            vec![
-                random_calls::publish(3),
-                random_calls::poll(4),
-                random_calls::report(4, Report::Acknowledge, 3),
-                random_calls::report(4, Report::Commit, 3),
-                random_calls::join(1),
-            ]
-        },
-    );
+    let name = "offsets::every_report_is_answered_and_committed_as_by_the_reference";
+    progress::compare(name, 150, scene, || {
+        vec![
+            random_calls::publish(3),
+            random_calls::poll(4),
+            random_calls::report(4, Report::Acknowledge, 3),
+            random_calls::report(4, Report::Commit, 3),
+            random_calls::join(1),
+        ]
+    });
 }

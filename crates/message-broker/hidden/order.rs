@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use super::brokers::Report;
 use super::config;
-use super::history::{World, histories};
+use super::history::{History, World, histories};
 use super::progress::{self, Essential};
 use super::random_calls;
 use crate::{BrokerConfig, ConsumedMessage, DeliverySemantics, Offset, PartitionId};
+
+const IN_ORDER: &str = "A partition must be delivered in order, without gaps. (1.5)";
 
 #[test]
 fn nothing_overtakes_a_message_that_went_back() {
@@ -16,7 +18,7 @@ fn nothing_overtakes_a_message_that_went_back() {
         ..config()
     };
     let name = "order::nothing_overtakes_a_message_that_went_back";
-    progress::keeps(name, 110, settings, Essential::Order, || {
+    progress::check_essential(name, 110, settings, Essential::Order, || {
         vec![
             random_calls::publish(3),
             random_calls::poll(6),
@@ -28,28 +30,30 @@ fn nothing_overtakes_a_message_that_went_back() {
     });
 }
 
-/// Within a poll, the offsets of a partition go up by one. Between polls they may go back, but never leave a gap.
-fn find_gap(
+/// Within a poll, the offsets of a partition go up by one. Between polls they may go back, but
+/// never leave a gap. `next` holds the first offset of each partition that was never delivered.
+fn check_no_gap(
     next: &mut BTreeMap<PartitionId, Offset>,
     polled: &[ConsumedMessage],
 ) -> Result<(), String> {
     let mut last: BTreeMap<PartitionId, Offset> = BTreeMap::new();
     for message in polled {
         let (partition, offset) = (message.partition, message.offset);
-        let new = next.entry(partition).or_insert(0);
-        if offset > *new {
+        let first_new = next.entry(partition).or_insert(0);
+        if offset > *first_new {
             return Err(format!(
-                "A poll delivered t:{partition} [{offset}], expected [{new}] or an earlier offset. A partition \
-                 must be delivered in order, without gaps. (1.5)"
+                "A poll delivered t:{partition} [{offset}], expected [{first_new}] or an earlier \
+                 offset. {IN_ORDER}"
             ));
         }
-        *new = (*new).max(offset + 1);
+        *first_new = (*first_new).max(offset + 1);
+
         if let Some(before) = last.insert(partition, offset)
             && offset != before + 1
         {
             return Err(format!(
-                "One poll delivered t:{partition} [{offset}] right after [{before}], expected [{}]. A partition \
-                 must be delivered in order, without gaps. (1.5)",
+                "One poll delivered t:{partition} [{offset}] right after [{before}], expected \
+                 [{}]. {IN_ORDER}",
                 before + 1
             ));
         }
@@ -66,17 +70,17 @@ fn no_history_leaves_a_gap_in_what_is_delivered() {
             ..config()
         };
         let mut world = World::new(settings, DeliverySemantics::AtLeastOnce);
-        let mut next = BTreeMap::new();
-        let mut run = || {
-            for step in &history.0 {
-                find_gap(&mut next, &world.step(step)?)?;
-            }
-            for message in world.finish()? {
-                find_gap(&mut next, &[message])?;
-            }
-            world.check_nothing_lost()
-        };
-        let outcome = run();
-        outcome.map_err(|rule| world.explain(&rule))
+        run_without_gaps(&mut world, &history).map_err(|rule| world.explain(&rule))
     });
+}
+
+fn run_without_gaps(world: &mut World, History(steps): &History) -> Result<(), String> {
+    let mut next = BTreeMap::new();
+    for step in steps {
+        check_no_gap(&mut next, &world.step(step)?)?;
+    }
+    for message in world.finish()? {
+        check_no_gap(&mut next, &[message])?;
+    }
+    world.check_nothing_lost()
 }

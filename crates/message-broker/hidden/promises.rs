@@ -1,38 +1,37 @@
 //! Criterion "promises": delivery guarantees across crashes, rebalances, timeouts and late calls.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use super::Call::{Acknowledge, Commit, Create, Join, Leave, Poll, Publish, Rebalance, Seek};
-use super::history::{Act, History, NAMES, PARTITIONS, Step, World, histories, hurried};
+use super::Call::{Create, Join, Poll, Publish};
+use super::history::{History, Step, World, histories, short_timeouts};
 use super::progress::{self, Scene};
-use super::random_calls;
-use super::{Bench, config, message};
-use crate::{BrokerConfig, ConsumedMessage, DeliverySemantics, Offset, PartitionId};
+use super::{Bench, config, effects, random_calls};
+use crate::{BrokerConfig, DeliverySemantics};
 
-fn lose_nothing(settings: BrokerConfig, history: History) -> Result<(), String> {
-    let both = [
-        DeliverySemantics::AtLeastOnce,
-        DeliverySemantics::ExactlyOnce,
-    ];
-    let semantics = both[history.0[0].amount % 2];
-    let mut world = World::new(settings, semantics);
-    let mut run = || {
-        for step in &history.0 {
-            world.step(step)?;
-            world.check_committed()?;
-        }
-        world.finish()?;
-        world.check_nothing_lost()
+fn check_no_loss(settings: BrokerConfig, History(steps): History) -> Result<(), String> {
+    // The first step doubles as a coin toss.
+    let semantics = match steps[0].amount % 2 {
+        0 => DeliverySemantics::AtLeastOnce,
+        _ => DeliverySemantics::ExactlyOnce,
     };
-    let outcome = run();
-    outcome.map_err(|rule| world.explain(&rule))
+    let mut world = World::new(settings, semantics);
+    run_at_least_once(&mut world, &steps).map_err(|rule| world.explain(&rule))
+}
+
+fn run_at_least_once(world: &mut World, steps: &[Step]) -> Result<(), String> {
+    for step in steps {
+        world.step(step)?;
+        world.check_committed()?;
+    }
+    world.finish()?;
+    world.check_nothing_lost()
 }
 
 #[test]
 fn at_least_once_loses_nothing() {
     let name = "promises::at_least_once_loses_nothing";
     testbed::property(name, 100, histories(), |history| {
-        lose_nothing(hurried(), history)
+        check_no_loss(short_timeouts(), history)
     });
 }
 
@@ -42,9 +41,9 @@ fn what_is_given_up_is_a_dead_letter_and_so_not_lost() {
     testbed::property(name, 60, histories(), |history| {
         let settings = BrokerConfig {
             max_delivery_attempts: 2,
-            ..hurried()
+            ..short_timeouts()
         };
-        lose_nothing(settings, history)
+        check_no_loss(settings, history)
     });
 }
 
@@ -52,34 +51,34 @@ fn what_is_given_up_is_a_dead_letter_and_so_not_lost() {
 fn at_most_once_repeats_nothing() {
     let name = "promises::at_most_once_repeats_nothing";
     testbed::property(name, 50, histories(), |history| {
-        let mut world = World::new(hurried(), DeliverySemantics::AtMostOnce);
-        let mut delivered = Vec::new();
-        let mut run = || {
-            for step in &history.0 {
-                delivered.extend(world.step(step)?);
-            }
-            delivered.extend(world.finish()?);
-            let mut seen = BTreeSet::new();
-            let again = delivered
-                .iter()
-                .find(|m| !seen.insert(m.message.id.clone()));
-            if let Some(again) = again {
-                return Err(format!(
-                    "{} was delivered twice, but at-most-once must never repeat a message. (1.14)",
-                    again.message.id
-                ));
-            }
-            match world.published().iter().find(|id| !seen.contains(*id)) {
-                Some(missing) => Err(format!(
-                    "{missing} was never delivered. With at-most-once, the broker must still deliver every \
-                     message. A message may be lost only if its consumer crashes after receiving it. (1.14)"
-                )),
-                None => Ok(()),
-            }
-        };
-        let outcome = run();
-        outcome.map_err(|rule| world.explain(&rule))
+        let mut world = World::new(short_timeouts(), DeliverySemantics::AtMostOnce);
+        run_at_most_once(&mut world, &history).map_err(|rule| world.explain(&rule))
     });
+}
+
+fn run_at_most_once(world: &mut World, History(steps): &History) -> Result<(), String> {
+    let mut delivered = Vec::new();
+    for step in steps {
+        delivered.extend(world.step(step)?);
+    }
+    delivered.extend(world.finish()?);
+
+    let mut seen = BTreeSet::new();
+    for id in delivered.iter().map(|consumed| &consumed.message.id) {
+        if !seen.insert(id) {
+            return Err(format!(
+                "{id} was delivered twice, but at-most-once must never repeat a message. (1.14)"
+            ));
+        }
+    }
+    if let Some(missing) = world.published().iter().find(|id| !seen.contains(id)) {
+        return Err(format!(
+            "{missing} was never delivered. With at-most-once, the broker must still deliver every \
+             message. A message may be lost only if its consumer crashes after receiving it. \
+             (1.14)"
+        ));
+    }
+    Ok(())
 }
 
 #[test]
@@ -96,137 +95,18 @@ fn exactly_once_is_delivered_at_least_once() {
         "offsets delivered after c has crashed and joined again",
         delivered,
         "t:0 [0, 1, 2]",
-        "With `ExactlyOnce`, the broker redelivers unacknowledged messages. It is the consumer that makes their \
-         effects happen once. (1.14)",
+        "With `ExactlyOnce`, the broker redelivers unacknowledged messages. It is the consumer \
+         that makes their effects happen once. (1.14)",
     );
-}
-
-/// What a consumer stores in one transaction, so that work and offset change together.
-#[derive(Default)]
-struct Store {
-    /// In the order in which they happened.
-    effects: Vec<String>,
-    next: BTreeMap<PartitionId, Offset>,
-}
-
-/// Consumers that store their offset with their work, and seek to it in each generation.
-#[derive(Default)]
-struct Transactional {
-    store: Store,
-    generations: BTreeMap<&'static str, u64>,
-}
-
-impl Transactional {
-    fn poll(&mut self, bench: &mut Bench, who: &'static str, max: usize) -> Result<(), String> {
-        let generation = bench.generation();
-        if self.generations.insert(who, generation) != Some(generation) {
-            for place in bench.owned(who) {
-                let partition = super::call::place(&place).1;
-                let next = self.store.next.get(&partition).copied().unwrap_or(0);
-                bench.attempt(Seek(who, &place, next));
-            }
-        }
-        bench.attempt(Poll(who, max));
-        let polled = std::mem::take(&mut bench.polled);
-        polled
-            .into_iter()
-            .try_for_each(|message| self.work(message))
-    }
-
-    fn work(&mut self, message: ConsumedMessage) -> Result<(), String> {
-        let (partition, offset) = (message.partition, message.offset);
-        let next = self.store.next.entry(partition).or_default();
-        if offset > *next {
-            return Err(format!(
-                "t:{partition} [{offset}] was delivered, expected [{next}] or an earlier offset. A partition \
-                 must be delivered without gaps. (1.5)"
-            ));
-        }
-        if offset == *next {
-            self.store.effects.push(message.message.id);
-            *next += 1;
-        }
-        Ok(())
-    }
-}
-
-/// Publishes some messages several times, as a producer does that got no answer.
-fn insist(bench: &mut Bench, published: &mut u32, amount: usize) {
-    for _ in 0..=amount {
-        let name = format!("m{published}");
-        *published += 1;
-        for _ in 0..=amount % 3 {
-            bench.publish("t", message(&name));
-        }
-    }
-}
-
-fn act(bench: &mut Bench, step: &Step) {
-    match step.act {
-        Act::Join => drop(bench.run(Join(step.who, &["t"]))),
-        Act::Leave => drop(bench.attempt(Leave(step.who))),
-        Act::Pass => bench.pass(20 * step.amount as u64),
-        Act::Rebalance => drop(bench.attempt(Rebalance)),
-        _ => {}
-    }
-}
-
-fn exactly_once_world() -> Bench {
-    let mut bench = Bench::new(hurried());
-    bench.semantics = DeliverySemantics::ExactlyOnce;
-    bench.run(Create("t", PARTITIONS));
-    bench
-}
-
-/// All consumers leave but one, which never fails.
-fn all_but_a_leave(bench: &mut Bench) {
-    for who in NAMES {
-        bench.attempt(Leave(who));
-    }
-    bench.run(Join("a", &["t"]));
-}
-
-fn check_once_each(effects: &[String], published: u32) -> Result<(), String> {
-    for number in 0..published {
-        let id = format!("m{number}");
-        let times = effects.iter().filter(|effect| **effect == id).count();
-        if times != 1 {
-            return Err(format!(
-                "The effect of {id} happened {times} times, expected once."
-            ));
-        }
-    }
-    Ok(())
 }
 
 #[test]
 fn effects_happen_once_if_the_offset_is_kept_with_the_work() {
     let name = "promises::effects_happen_once_if_the_offset_is_kept_with_the_work";
     testbed::property(name, 20, histories(), |history| {
-        let mut bench = exactly_once_world();
-        let (mut all, mut published) = (Transactional::default(), 0);
-        let mut run = || {
-            for step in &history.0 {
-                match step.act {
-                    Act::Publish => insist(&mut bench, &mut published, step.amount),
-                    // They crash right after their work, before they can acknowledge it.
-                    Act::Poll | Act::Acknowledge => {
-                        all.poll(&mut bench, step.who, step.amount + 1)?;
-                    }
-                    _ => act(&mut bench, step),
-                }
-            }
-            all_but_a_leave(&mut bench);
-            for _ in 0..=published {
-                all.poll(&mut bench, "a", 10)?;
-                for (partition, next) in &all.store.next {
-                    bench.attempt(Commit("a", &[(&format!("t:{partition}"), *next)]));
-                }
-            }
-            check_once_each(&all.store.effects, published)
-        };
-        let outcome = run();
-        outcome.map_err(|rule| format!("{rule}\n{}", bench.story()))
+        let mut bench = effects::new_bench();
+        effects::run_with_stored_offsets(&mut bench, &history)
+            .map_err(|rule| format!("{rule}\n{}", bench.story()))
     });
 }
 
@@ -234,35 +114,9 @@ fn effects_happen_once_if_the_offset_is_kept_with_the_work() {
 fn effects_happen_once_if_known_ids_are_dropped() {
     let name = "promises::effects_happen_once_if_known_ids_are_dropped";
     testbed::property(name, 20, histories(), |history| {
-        let mut bench = exactly_once_world();
-        let (mut seen, mut effects, mut published) = (BTreeSet::new(), Vec::new(), 0);
-        let mut poll = |bench: &mut Bench, who: &str, max: usize, acknowledges: bool| {
-            bench.attempt(Poll(who, max));
-            for message in std::mem::take(&mut bench.polled) {
-                if seen.insert((message.partition, message.message.id.clone())) {
-                    effects.push(message.message.id);
-                }
-                if acknowledges {
-                    let place = format!("t:{}", message.partition);
-                    bench.attempt(Acknowledge(who, &[(&place, message.offset)]));
-                }
-            }
-        };
-        for step in &history.0 {
-            let (who, max) = (step.who, step.amount + 1);
-            match step.act {
-                Act::Publish => insist(&mut bench, &mut published, step.amount),
-                // It crashes before it can acknowledge.
-                Act::Poll => poll(&mut bench, who, max, false),
-                Act::Acknowledge => poll(&mut bench, who, max, true),
-                _ => act(&mut bench, step),
-            }
-        }
-        all_but_a_leave(&mut bench);
-        for _ in 0..=published {
-            poll(&mut bench, "a", 8, true);
-        }
-        check_once_each(&effects, published).map_err(|rule| format!("{rule}\n{}", bench.story()))
+        let mut bench = effects::new_bench();
+        effects::run_with_known_ids(&mut bench, &history)
+            .map_err(|rule| format!("{rule}\n{}", bench.story()))
     });
 }
 
@@ -276,19 +130,15 @@ fn each_guarantee_commits_when_the_reference_does() {
         compares_committed: true,
         ..Scene::new(config())
     };
-    progress::compare(
-        "promises::each_guarantee_commits_when_the_reference_does",
-        50,
-        scene,
-        || {
-            vec![
-                random_calls::publish(3),
-                random_calls::poll(5),
-                random_calls::join(2),
-                random_calls::leave(1),
-                random_calls::seek(1),
-                random_calls::rebalance(1),
-            ]
-        },
-    );
+    let name = "promises::each_guarantee_commits_when_the_reference_does";
+    progress::compare(name, 50, scene, || {
+        vec![
+            random_calls::publish(3),
+            random_calls::poll(5),
+            random_calls::join(2),
+            random_calls::leave(1),
+            random_calls::seek(1),
+            random_calls::rebalance(1),
+        ]
+    });
 }

@@ -10,10 +10,16 @@ use testbed::{MANY, Side, View, check_items};
 use super::Call::{Cleanup, Create, Join, Poll};
 use super::brokers::{Broker, Consumer, compare, text_of};
 use super::{Bench, WEEKS, config, id, message, topic};
-use crate::{BrokerConfig, DeliverySemantics, Message, Offset, PartitionId, TopicConfig};
+use crate::{
+    BrokerConfig, DeliverySemantics, Message, Offset, PartitionId, PublishResult, TopicConfig,
+};
+
+const HASH_RULE: &str = "A message with a key goes to the partition given by the key's 64-bit \
+    FNV-1a hash, modulo the number of partitions. (1.4)";
+const HASH_OF_FOOBAR: u64 = 0x8594_4171_f739_67e8;
 
 /// Keys with their partition among 7 and among 64, computed by another implementation.
-const GOLDEN: [(&[u8], u32, u32); 5] = [
+const KNOWN_PARTITIONS: [(&[u8], u32, u32); 5] = [
     (b"a", 5, 12),
     (b"foobar", 6, 40),
     (b"user123", 3, 6),
@@ -33,7 +39,7 @@ fn a_key_chooses_its_partition_by_its_hash() {
     let mut bench = Bench::new(config());
     bench.run(Create("seven", 7));
     bench.run(Create("many", 64));
-    for (key, of_seven, of_many) in GOLDEN {
+    for (key, of_seven, of_many) in KNOWN_PARTITIONS {
         let name = format!(
             "key {:.12} of {} bytes",
             key.escape_ascii().to_string(),
@@ -45,54 +51,60 @@ fn a_key_chooses_its_partition_by_its_hash() {
             &format!("the partition of {name} in a topic with 7 partitions and in one with 64"),
             format!("{seven}, {many}"),
             format!("{of_seven}, {of_many}"),
-            "A message with a key goes to the partition given by the key's 64-bit FNV-1a hash, modulo the number \
-             of partitions. (1.4)",
+            HASH_RULE,
         );
     }
+
     bench.run(Create("wide", 1_000));
     let partition = bench.publish("wide", keyed("m", b"foobar")).partition;
     bench.check(
         "the partition of key foobar in a topic with 1,000 partitions",
         partition,
-        0x8594_4171_f739_67e8_u64 % 1_000,
-        "A message with a key goes to the partition given by the key's 64-bit FNV-1a hash, modulo the number of partitions. (1.4)",
+        HASH_OF_FOOBAR % 1_000,
+        HASH_RULE,
     );
 }
 
-/// The topic for messages without keys, with three partitions. All others are for messages with keys, or have one
-/// partition: whether a message with a key or a known id takes a turn is open.
-const IN_TURN: &str = "in turn";
+/// The only topic in which messages without keys have several partitions to go to. It gets no keys
+/// or repeated ids, because brokers may differ in whether those use up a turn.
+const ROUND_ROBIN: &str = "in turn";
 /// The size that messages may have in most topics. "small" and "large" have limits of their own.
 const LIMIT: usize = 40;
+const SMALL_LIMIT: usize = 10;
+const LARGE_LIMIT: usize = 100;
+/// The bytes in the headers of a draft that has any.
 const HEADER_SIZE: usize = 6;
 
+/// Describes a message to publish.
 #[derive(Clone)]
 struct Draft {
-    /// One of a few ids, or else a new one.
+    /// One of a few ids, or `None` for a new one.
     id: Option<&'static str>,
     key: Option<&'static str>,
-    /// Of key, payload and headers.
+    /// The bytes in the key, payload and headers together.
     size: usize,
     has_header: bool,
 }
 
 impl Draft {
-    /// What is left of the draft in this topic.
-    fn fitted_to(self, topic: &str) -> Self {
+    /// Adjusts the draft so that the handout specifies the result of publishing it to `topic`.
+    fn adapt_to(self, topic: &str) -> Self {
         let limit = match topic {
-            "small" => 10,
-            "large" => 100,
+            "small" => SMALL_LIMIT,
+            "large" => LARGE_LIMIT,
             _ => LIMIT,
         };
         let key = match topic {
-            IN_TURN => None,
+            ROUND_ROBIN => None,
             "small" | "large" => self.key,
             _ => self.key.or(Some("none")),
         };
         let key_size = key.map_or(0, str::len);
         Self {
-            // Whether a repeated message may be too large is open.
-            id: self.id.filter(|_| topic != IN_TURN && self.size <= limit),
+            // A broker may accept or refuse an oversized message whose id it knows.
+            id: self
+                .id
+                .filter(|_| topic != ROUND_ROBIN && self.size <= limit),
             key,
             size: self.size.max(key_size),
             has_header: self.has_header && self.size >= key_size + HEADER_SIZE,
@@ -137,46 +149,47 @@ impl fmt::Debug for Action {
     }
 }
 
+fn draft() -> impl Strategy<Value = Draft> {
+    let id = option::weighted(0.7, select(vec!["a", "b", "A", "a ", "", "é"]));
+    let key = option::of(select(vec![
+        "a", "", "foobar", "user123", "ü", "\0\u{7f}", "b", " C ",
+    ]));
+    let size = select(vec![
+        0,
+        SMALL_LIMIT - 1,
+        SMALL_LIMIT,
+        SMALL_LIMIT + 1,
+        LIMIT - 1,
+        LIMIT,
+        LIMIT,
+        LIMIT + 1,
+        LARGE_LIMIT,
+        LARGE_LIMIT + 1,
+    ]);
+    (id, key, size, any::<bool>()).prop_map(|(id, key, size, has_header)| Draft {
+        id,
+        key,
+        size,
+        has_header,
+    })
+}
+
 fn actions() -> BoxedStrategy<Vec<Action>> {
     let topics = || {
         select(vec![
-            IN_TURN,
-            IN_TURN,
+            ROUND_ROBIN,
+            ROUND_ROBIN,
             "keys",
             "many keys",
             "small",
             "large",
         ])
     };
-    let draft = || {
-        let id = option::weighted(0.7, select(vec!["a", "b", "A", "a ", "", "é"]));
-        let key = option::of(select(vec![
-            "a", "", "foobar", "user123", "ü", "\0\u{7f}", "b", " C ",
-        ]));
-        let size = select(vec![
-            0,
-            9,
-            10,
-            11,
-            LIMIT - 1,
-            LIMIT,
-            LIMIT,
-            LIMIT + 1,
-            100,
-            101,
-        ]);
-        (id, key, size, any::<bool>()).prop_map(|(id, key, size, has_header)| Draft {
-            id,
-            key,
-            size,
-            has_header,
-        })
-    };
     let one = (topics(), draft())
-        .prop_map(|(topic, draft)| Action::Publish(topic, draft.fitted_to(topic)));
+        .prop_map(|(topic, draft)| Action::Publish(topic, draft.adapt_to(topic)));
     let batch = (topics(), vec(draft(), 0..5));
     let batch = batch.prop_map(|(topic, drafts)| {
-        let drafts = drafts.into_iter().map(|draft| draft.fitted_to(topic));
+        let drafts = drafts.into_iter().map(|draft| draft.adapt_to(topic));
         Action::PublishBatch(topic, drafts.collect())
     });
     let read = topics().prop_map(Action::Read);
@@ -187,18 +200,18 @@ struct World {
     broker: Box<dyn Broker>,
     start: Instant,
     published: usize,
-    /// The partitions that have this offset in the topic for messages without keys.
+    /// For each offset, the partitions of `ROUND_ROBIN` that have a message there.
     in_turn: BTreeMap<Offset, BTreeSet<PartitionId>>,
 }
 
 impl World {
     fn new(mut broker: Box<dyn Broker>) -> Self {
         let topics = [
-            (IN_TURN, 3, None),
+            (ROUND_ROBIN, 3, None),
             ("keys", 7, None),
             ("many keys", 64, None),
-            ("small", 1, Some(10)),
-            ("large", 1, Some(100)),
+            ("small", 1, Some(SMALL_LIMIT)),
+            ("large", 1, Some(LARGE_LIMIT)),
         ];
         for (name, partitions, max_message_size) in topics {
             let _ = broker.create(TopicConfig {
@@ -220,41 +233,60 @@ impl World {
             .id
             .map_or_else(|| format!("new {}", self.published), str::to_owned);
         let key = draft.key.map(|key| key.as_bytes().to_vec());
-        let mut rest = draft.size - key.as_ref().map_or(0, Vec::len);
+        let mut payload_size = draft.size - key.as_ref().map_or(0, Vec::len);
         let mut headers = HashMap::new();
         if draft.has_header {
             headers.insert("É".to_owned(), "ü".to_owned());
             headers.insert("No".to_owned(), String::new());
-            rest -= HEADER_SIZE;
+            payload_size -= HEADER_SIZE;
         }
         Message {
             key,
-            payload: vec![b'p'; rest],
+            payload: vec![b'p'; payload_size],
             headers,
             timestamp: self.start + Duration::from_secs(self.published as u64),
             ..message(&id)
         }
     }
 
-    /// In the topic for messages without keys, the first partition and the order of the turns are open.
-    fn show(&mut self, topic: &str, (partition, offset): (PartitionId, Offset), view: &mut View) {
-        let rule = "Each partition numbers its messages 0, 1, 2 and so on. If a message with the same id is \
-                    already stored, the publish returns the offset of that message. (1.4)";
+    /// Shows where a message was stored. Round-robin may visit the partitions in any order.
+    fn show_location(
+        &mut self,
+        topic: &str,
+        (partition, offset): (PartitionId, Offset),
+        view: &mut View,
+    ) {
+        let rule = "Each partition numbers its messages 0, 1, 2 and so on. If a message with the \
+                    same id is already stored, the publish returns the offset of that message. \
+                    (1.4)";
         view.equal("`offset` of the result", offset, rule);
-        if topic == IN_TURN {
+        if topic == ROUND_ROBIN {
             let is_new = self.in_turn.entry(offset).or_default().insert(partition);
-            let rule =
-                "Messages without a key must go to each partition in turn (round-robin). (1.4)";
+            let rule = "Messages without a key must go to each partition in turn (round-robin). \
+                        (1.4)";
             view.holds(
                 "the message went to a partition whose turn it was",
                 is_new,
                 rule,
             );
         } else {
-            let rule = "A new message goes to the partition given by its key's FNV-1a hash, modulo the number of \
-                        partitions. Publishing an id again returns the partition of the first copy. (1.4)";
+            let rule = "A new message goes to the partition given by its key's FNV-1a hash, modulo \
+                        the number of partitions. Publishing an id again returns the partition of \
+                        the first copy. (1.4)";
             view.equal("`partition` of the result", partition, rule);
         }
+    }
+
+    fn describe(&self, message: &Message) -> String {
+        let text = |bytes: &[u8]| bytes.escape_ascii().to_string();
+        let key = message.key.as_deref().map(text);
+        let sent = message.timestamp.saturating_duration_since(self.start);
+        let payload = text(&message.payload);
+        format!(
+            "{}: key {key:?}, payload {payload}, headers {:?}, timestamp at {sent:?}",
+            message.id,
+            BTreeMap::from_iter(&message.headers)
+        )
     }
 
     fn read(&mut self, topic: &str, view: &mut View) {
@@ -268,54 +300,48 @@ impl World {
         let mut messages: Vec<String> = polled
             .unwrap_or_default()
             .into_iter()
-            .map(|it| {
-                let message = it.message;
-                let text = |bytes: &[u8]| bytes.escape_ascii().to_string();
-                let key = message.key.as_deref().map(text);
-                let sent = message.timestamp.saturating_duration_since(self.start);
-                let payload = text(&message.payload);
-                format!(
-                    "{}: key {key:?}, payload {payload}, headers {:?}, timestamp at {sent:?}",
-                    message.id,
-                    BTreeMap::from_iter(&message.headers)
-                )
-            })
+            .map(|delivered| self.describe(&delivered.message))
             .collect();
         messages.sort_unstable();
-        let rule = "The broker stores each id once per topic, and must deliver each message exactly as it was published. (1.4)";
+        let rule = "The broker stores each id once per topic, and must deliver each message \
+                    exactly as it was published. (1.4)";
         view.text("the list of messages", messages.join("; "), rule);
     }
 }
 
 impl Side<Action> for World {
     fn apply(&mut self, action: &Action, view: &mut View) {
-        let limits = "A message is refused if its key, payload and headers together exceed `max_message_size`: \
-                      10 bytes in `small`, 100 in `large`, and 40 in the other topics. (1.4)";
+        let limits = "A message is refused if its key, payload and headers together exceed \
+                      `max_message_size`: 10 bytes in `small`, 100 in `large`, and 40 in the other \
+                      topics. (1.4)";
         match action {
             Action::Publish(topic, draft) => {
                 let message = self.message(draft);
                 let stored = self.broker.publish(topic, message);
                 view.text("the result", text_of(stored.map(drop)), limits);
                 if let Ok(place) = stored {
-                    self.show(topic, place, view);
+                    self.show_location(topic, place, view);
                 }
             }
             Action::PublishBatch(topic, drafts) => {
-                let drafts = drafts.iter();
-                let batch: Vec<Message> = drafts.map(|it| self.message(it)).collect();
+                let batch: Vec<Message> = drafts.iter().map(|it| self.message(it)).collect();
                 let stored = self.broker.publish_batch(topic, batch);
-                let rule = "A batch is refused if any message's key, payload and headers together exceed \
-                            `max_message_size`: 10 bytes in `small`, 100 in `large`, and 40 in the other topics. (1.4)";
+                let rule = "A batch is refused if any message's key, payload and headers together \
+                            exceed `max_message_size`: 10 bytes in `small`, 100 in `large`, and 40 \
+                            in the other topics. (1.4)";
                 view.text("the result", text_of(stored.clone().map(drop)), rule);
                 for (id, partition, offset) in stored.unwrap_or_default() {
-                    let rule = "`publish_batch` must return one result for each message of the batch, in the same order. (1.4)";
+                    let rule = "`publish_batch` must return one result for each message of the \
+                                batch, in the same order. (1.4)";
                     view.equal("`message_id` of a result", id, rule);
-                    self.show(topic, (partition, offset), view);
+                    self.show_location(topic, (partition, offset), view);
                 }
             }
             Action::Read(topic) => self.read(topic, view),
         }
-        let rule = "The broker stores a batch either whole or not at all, and stores each id only once per topic. (1.4)";
+
+        let rule = "The broker stores a batch either whole or not at all, and stores each id only \
+                    once per topic. (1.4)";
         view.equal(
             "stats().total_messages",
             self.broker.stats().total_messages,
@@ -331,36 +357,42 @@ fn each_message_is_stored_where_the_reference_stores_it() {
         ..config()
     };
     let name = "publishing::each_message_is_stored_where_the_reference_stores_it";
-    let setup = "the topic \"in turn\" has 3 partitions, \"keys\" 7, \"many keys\" 64, \"small\" and \"large\" have one.";
+    let setup = "the topic \"in turn\" has 3 partitions, \"keys\" 7, \"many keys\" 64, \"small\" \
+                 and \"large\" have one.";
     compare(name, 120, settings, setup, actions, World::new);
 }
 
 #[test]
 fn a_large_batch_is_stored_whole_and_once() {
-    let mut bench = Bench::with(
-        BrokerConfig {
-            retention_ms: 2 * WEEKS,
-            ..config()
-        },
-        3,
-        &[],
-    );
+    let settings = BrokerConfig {
+        retention_ms: 2 * WEEKS,
+        ..config()
+    };
+    let mut bench = Bench::with(settings, 3, &[]);
     bench.semantics = DeliverySemantics::AtMostOnce;
     bench.run(Join("c", &["t"]));
     let prefix = "m".repeat(300);
     let batch: Vec<Message> = (0..MANY)
         .map(|number| message(&format!("{prefix}{number}")))
         .collect();
+
+    one_oversized_message_spoils_the_batch(&mut bench, &batch);
+    let stored = publish_round_robin(&mut bench, &batch);
+    ids_are_remembered_for_weeks(&mut bench, &batch, &stored);
+}
+
+fn one_oversized_message_spoils_the_batch(bench: &mut Bench, batch: &[Message]) {
     let large = Message {
         payload: vec![0; 1 << 20],
         ..keyed("large", b"key")
     };
     let refused = bench
         .broker
-        .publish_batch(&id("t"), [&batch[..], &[large]].concat());
+        .publish_batch(&id("t"), [batch, &[large]].concat());
     bench.check(
         &format!(
-            "the error and total_messages after a batch of {MANY} valid messages and one that is too large"
+            "the error and total_messages after a batch of {MANY} valid messages and one that is \
+             too large"
         ),
         format!(
             "{:?}, {}",
@@ -370,9 +402,13 @@ fn a_large_batch_is_stored_whole_and_once() {
         "Some(\"Message too large: 1048579 > 1048576\"), 0",
         "The broker must store a batch either whole or not at all. (1.4)",
     );
+}
+
+/// Publishes the batch, and checks that it is spread evenly over the three partitions.
+fn publish_round_robin(bench: &mut Bench, batch: &[Message]) -> Vec<PublishResult> {
     let stored = bench
         .broker
-        .publish_batch(&id("t"), batch.clone())
+        .publish_batch(&id("t"), batch.to_vec())
         .unwrap_or_default();
     let offsets: Vec<Offset> = stored.iter().map(|it| it.offset).collect();
     let expected: Vec<Offset> = (0..MANY as Offset).map(|number| number / 3).collect();
@@ -380,20 +416,26 @@ fn a_large_batch_is_stored_whole_and_once() {
         "the offsets of a batch with long ids and no keys, in a topic with 3 partitions",
         &offsets,
         &expected,
-        "Messages without a key must go to each partition in turn (round-robin), and each partition numbers its \
-         messages from 0. (1.4)",
+        "Messages without a key must go to each partition in turn (round-robin), and each \
+         partition numbers its messages from 0. (1.4)",
     );
     bench.record(&format!("publish_batch() of {MANY} messages"), "Ok");
+    stored
+}
+
+fn ids_are_remembered_for_weeks(bench: &mut Bench, batch: &[Message], stored: &[PublishResult]) {
     bench.run(Poll("c", MANY));
     bench.pass(WEEKS);
     bench.run(Cleanup);
     for number in [0, MANY / 2, MANY - 1] {
-        let (first, again) = (&stored[number], bench.publish("t", batch[number].clone()));
+        let first = &stored[number];
+        let again = bench.publish("t", batch[number].clone());
         bench.check(
             &format!("the partition and offset returned when message {number} is published again"),
             format!("{}:{} [{}]", again.topic, again.partition, again.offset),
             format!("t:{} [{}]", first.partition, first.offset),
-            "As long as a message is kept, publishing its id again must return the partition and offset of the first copy. (1.4)",
+            "As long as a message is kept, publishing its id again must return the partition and \
+             offset of the first copy. (1.4)",
         );
     }
 }
@@ -417,6 +459,7 @@ fn a_size_limit_may_be_zero_or_large() {
             );
         }
         bench.run(Poll("c", 10));
+
         let sizes: Vec<usize> = bench
             .polled
             .iter()
@@ -424,14 +467,15 @@ fn a_size_limit_may_be_zero_or_large() {
             .collect();
         testbed::check_eq(
             &format!(
-                "the payload sizes that a poll delivers, after publishing {limit}, {} and {limit} bytes",
+                "the payload sizes that a poll delivers, after publishing {limit}, {} and {limit} \
+                 bytes",
                 limit + 1
             ),
             sizes,
             vec![limit; 2],
             &format!(
-                "The broker must accept messages up to the topic's `max_message_size`, here {limit}, and \
-                      refuse larger ones. (1.4)"
+                "The broker must accept messages up to the topic's `max_message_size`, here \
+                 {limit}, and refuse larger ones. (1.4)"
             ),
         );
     }

@@ -1,5 +1,5 @@
-//! Random calls of consumers whose partitions are known: in each group, ann is the only member for the
-//! topics t and v, and ben for u. The module `progress` makes these calls.
+//! Random calls of consumers whose partitions are known: in each group, ann is the only member for
+//! the topics t and v, and ben for u. The module `progress` makes these calls.
 
 use std::fmt;
 
@@ -11,17 +11,30 @@ use super::brokers::{Consumer, Place, Report, Target};
 use crate::Offset;
 
 pub(super) const PLACES: [Place; 4] = [Place("t", 0), Place("t", 1), Place("v", 0), Place("u", 0)];
-/// More than any consumer is ever behind.
+/// The index in `PLACES` of ben's only partition. Those before it are ann's.
+const BENS_PLACE: usize = 3;
+/// A limit for a poll that exceeds any backlog.
 pub(super) const ALL: usize = 10_000;
+
+const HOUR_MS: u64 = 3_600_000;
+/// An offset that becomes 0 if it is truncated to 32 bits.
+const BEYOND_U32: Offset = 1 << 32;
+
+pub(super) const ANN: Consumer = Consumer {
+    name: "ann",
+    group: "g",
+};
+const BEN: Consumer = Consumer { name: "ben", ..ANN };
+const ANN_OF_H: Consumer = Consumer { group: "h", ..ANN };
 
 #[derive(Clone)]
 pub(super) enum Call {
-    /// This many messages for each partition of the topic.
+    /// Publishes `each` messages to each partition of the topic.
     Publish {
         topic: &'static str,
         each: usize,
     },
-    /// One message with one of a few ids.
+    /// Publishes a message with one of a few ids.
     PublishId {
         topic: &'static str,
         id: u8,
@@ -54,7 +67,7 @@ pub(super) enum Call {
         ms: u64,
         silent: Option<Consumer>,
     },
-    /// One message for each partition; time passes, then all consumers poll.
+    /// Each partition gets a message, time passes, and all consumers poll.
     WorkFor {
         ms: u64,
     },
@@ -114,19 +127,7 @@ impl fmt::Debug for Call {
 pub(super) type Weighted = (u32, BoxedStrategy<Call>);
 
 fn consumer() -> BoxedStrategy<Consumer> {
-    let ann = Consumer {
-        name: "ann",
-        group: "g",
-    };
-    let ben = Consumer {
-        name: "ben",
-        group: "g",
-    };
-    let other = Consumer {
-        name: "ann",
-        group: "h",
-    };
-    select(vec![ann, ann, ann, ben, ben, other, other])
+    select(vec![ANN, ANN, ANN, BEN, BEN, ANN_OF_H, ANN_OF_H])
 }
 
 pub(super) fn publish(weight: u32) -> Weighted {
@@ -144,7 +145,8 @@ pub(super) fn publish_id(weight: u32) -> Weighted {
 
 pub(super) fn poll(weight: u32) -> Weighted {
     let call = (consumer(), select(vec![1, 2, 3, ALL, ALL, 0]));
-    // How a poll is shared between several partitions is open, so only ben, who has one, may stop early.
+    // Brokers may divide a limited poll among partitions as they like, so only ben, who owns a
+    // single partition, polls with a limit.
     let call = call.prop_map(|(by, max)| match by.name {
         "ben" => Call::Poll { by, max },
         _ => Call::Poll { by, max: ALL },
@@ -156,33 +158,26 @@ pub(super) fn poll(weight: u32) -> Weighted {
 pub(super) fn report(weight: u32, call: Report, max_places: usize) -> Weighted {
     let offsets = match call {
         Report::Nack => vec![0, 0, 0, 1, 1, 1, 2, 2, 3, u64::MAX],
-        _ => vec![
-            0,
-            0,
-            1,
-            1,
-            2,
-            2,
-            3,
-            3,
-            4,
-            5,
-            6,
-            8,
-            1 << 32,
-            u64::MAX - 1,
-            u64::MAX,
-        ],
+        _ => {
+            let mut offsets = vec![0, 0, 1, 1, 2, 2, 3, 3, 4, 5, 6, 8];
+            offsets.extend([BEYOND_U32, u64::MAX - 1, u64::MAX]);
+            offsets
+        }
     };
     let places = subsequence(vec![0_usize, 1, 2], 1..=max_places);
     let drawn = (consumer(), places, vec(select(offsets), 3), 0..12_u8);
-    let report = drawn.prop_map(move |(by, places, offsets, stranger)| {
-        let places = match (by.name == "ann") == (stranger > 0) {
-            true => places,
-            false => vec![3],
+    let report = drawn.prop_map(move |(by, places, offsets, roll)| {
+        // One call in twelve names partitions of the other member.
+        let is_by_owner = roll > 0;
+        let names_anns_places = (by.name == ANN.name) == is_by_owner;
+        let places = if names_anns_places {
+            places
+        } else {
+            vec![BENS_PLACE]
         };
-        let offsets = places.into_iter().zip(offsets);
-        let offsets = offsets
+        let offsets = places
+            .into_iter()
+            .zip(offsets)
             .map(|(place, offset)| (PLACES[place], offset))
             .collect();
         Call::Report { by, call, offsets }
@@ -192,11 +187,11 @@ pub(super) fn report(weight: u32, call: Report, max_places: usize) -> Weighted {
 
 pub(super) fn seek(weight: u32) -> Weighted {
     let offset =
-        select(vec![0, 1, 2, 3, 3, 4, 5, 6, 7, 1 << 32, u64::MAX]).prop_map(Target::Offset);
+        select(vec![0, 1, 2, 3, 3, 4, 5, 6, 7, BEYOND_U32, u64::MAX]).prop_map(Target::Offset);
     let ends = select(vec![Target::Beginning, Target::End]);
     let to = one_of(vec![(3, offset.boxed()), (1, ends.boxed())]);
-    let call = (consumer(), 0..3_usize, to).prop_map(|(by, place, to)| {
-        let place = if by.name == "ann" { place } else { 3 };
+    let call = (consumer(), 0..BENS_PLACE, to).prop_map(|(by, place, to)| {
+        let place = if by.name == "ann" { place } else { BENS_PLACE };
         let place = PLACES[place];
         Call::Seek { by, place, to }
     });
@@ -216,18 +211,18 @@ pub(super) fn rebalance(weight: u32) -> Weighted {
     (weight, call.boxed())
 }
 
-/// No sum of these times is a time limit: the exact millisecond is open.
+/// Pauses that never add up to exactly a timeout, where brokers may differ.
 fn time() -> BoxedStrategy<u64> {
-    select(vec![40, 40, 80, 120, 200, 360, 3_600_000])
+    select(vec![40, 40, 80, 120, 200, 360, HOUR_MS])
 }
 
 pub(super) fn pass(weight: u32) -> Weighted {
-    let ms = select(vec![40, 120, 360, 360, 3_600_000, 3_600_000]);
+    let ms = select(vec![40, 120, 360, 360, HOUR_MS, HOUR_MS]);
     (weight, ms.prop_map(|ms| Call::Pass { ms }).boxed())
 }
 
 pub(super) fn pass_and_poll(weight: u32) -> Weighted {
-    let time = select(vec![40, 40, 40, 80, 80, 120, 3_600_000]);
+    let time = select(vec![40, 40, 40, 80, 80, 120, HOUR_MS]);
     let call = time.prop_map(|ms| Call::PassAndPoll { ms, silent: None });
     (weight, call.boxed())
 }

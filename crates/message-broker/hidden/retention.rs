@@ -2,17 +2,17 @@
 
 use testbed::MANY;
 
-use super::Call::{Acknowledge, Cleanup, Join, Nack, Poll, Publish};
+use super::Call::{Acknowledge, Cleanup, Create, Join, Nack, Poll, Publish};
 use super::brokers::Report;
 use super::progress::{self, Scene};
 use super::random_calls;
-use super::{Bench, WEEKS, config, id, message, topic};
+use super::{Bench, NEVER_MS, WEEKS, config, id, message, topic};
 use crate::{BrokerConfig, TopicConfig};
 
-fn keeping(retention_ms: u64) -> BrokerConfig {
+fn with_retention(retention_ms: u64) -> BrokerConfig {
     BrokerConfig {
         retention_ms,
-        ack_timeout_ms: 1_000_000_000,
+        ack_timeout_ms: NEVER_MS,
         ..config()
     }
 }
@@ -21,7 +21,7 @@ fn keeping(retention_ms: u64) -> BrokerConfig {
 fn a_dead_letter_is_as_old_as_its_arrival_in_its_own_topic() {
     let settings = BrokerConfig {
         max_delivery_attempts: 1,
-        ..keeping(1_000)
+        ..with_retention(1_000)
     };
     let mut bench = Bench::with(settings, 1, &["c"]);
     bench.run(Publish("t", 1));
@@ -29,6 +29,7 @@ fn a_dead_letter_is_as_old_as_its_arrival_in_its_own_topic() {
     bench.pass(1_100);
     bench.run(Nack("c", &[("t:0", 0)]));
     bench.run(Cleanup);
+
     let kept = bench.broker.stats().messages_per_topic;
     bench.check(
         "the number of messages kept in t.dlq",
@@ -36,11 +37,13 @@ fn a_dead_letter_is_as_old_as_its_arrival_in_its_own_topic() {
         1,
         "The age of a dead letter counts from its arrival in the dead letter topic. (1.11)",
     );
+
     bench.pass(1_100);
     bench.expect(
         Cleanup,
         "1 dropped",
-        "`cleanup_expired` must drop dead letters too, once they are older than the retention time. (1.12)",
+        "`cleanup_expired` must drop dead letters too, once they are older than the retention \
+         time. (1.12)",
     );
 }
 
@@ -49,39 +52,43 @@ fn every_group_goes_on_at_the_first_message_that_is_kept() {
     let settings = BrokerConfig {
         ack_timeout_ms: 100,
         max_delivery_attempts: 1,
-        ..keeping(1_000)
+        ..with_retention(1_000)
     };
     let mut bench = Bench::new(settings);
-    bench.run(super::Call::Create("t", 2));
+    bench.run(Create("t", 2));
     for group in ["g", "h", "i"] {
         bench.group = group;
         bench.run(Join("c", &["t"]));
     }
     bench.run(Publish("t", 4));
-    // Messages that are dropped in flight must not let the next ones time out.
+
+    // Group g reads nothing, h has everything in flight, and i has acknowledged one message. The
+    // timers of dropped messages must not make later ones time out.
     bench.group = "h";
     bench.run(Poll("c", 10));
     bench.group = "i";
     bench.run(Poll("c", 1));
     bench.attempt(Acknowledge("c", &[("t:1", 0)]));
     bench.attempt(Acknowledge("c", &[("t:0", 0)]));
+
     bench.pass(600);
     bench.run(Publish("t", 1));
     bench.pass(600);
     bench.expect(
         Cleanup,
         "4 dropped",
-        "A cleanup drops only messages that are older than the retention time. Here, these are the first two \
-         messages of each partition. (1.12)",
+        "A cleanup drops only messages that are older than the retention time. Here, these are the \
+         first two messages of each partition. (1.12)",
     );
+
     bench.run(Publish("t", 1));
     for group in ["g", "h", "i"] {
         bench.group = group;
         bench.expect(
             Poll("c", 10),
             "t:0 [2], t:1 [2]",
-            "After a cleanup has dropped offsets 0 and 1, every group must continue at the first message that is \
-             kept. Offsets are never reused. (1.12)",
+            "After a cleanup has dropped offsets 0 and 1, every group must continue at the first \
+             message that is kept. Offsets are never reused. (1.12)",
         );
     }
 }
@@ -90,50 +97,50 @@ fn every_group_goes_on_at_the_first_message_that_is_kept() {
 fn what_is_dropped_and_what_comes_next_is_as_for_the_reference() {
     let scene = Scene {
         compares_stored: true,
-        ..Scene::new(keeping(500))
+        ..Scene::new(with_retention(500))
     };
-    progress::compare(
-        "retention::what_is_dropped_and_what_comes_next_is_as_for_the_reference",
-        150,
-        scene,
-        || {
-            vec![
-                random_calls::publish(3),
-                random_calls::publish_id(2),
-                random_calls::pass(4),
-                random_calls::clean_up(4),
-                random_calls::poll(5),
-                random_calls::report(5, Report::Acknowledge, 1),
-                random_calls::join(1),
-            ]
-        },
-    );
+    let name = "retention::what_is_dropped_and_what_comes_next_is_as_for_the_reference";
+    progress::compare(name, 150, scene, || {
+        vec![
+            random_calls::publish(3),
+            random_calls::publish_id(2),
+            random_calls::pass(4),
+            random_calls::clean_up(4),
+            random_calls::poll(5),
+            random_calls::report(5, Report::Acknowledge, 1),
+            random_calls::join(1),
+        ]
+    });
 }
 
 #[test]
 fn one_cleanup_drops_all_that_is_too_old_with_its_ids() {
     for (retention, count) in [(0, 3), (WEEKS, MANY)] {
-        let mut bench = Bench::new(keeping(1_000));
+        let mut bench = Bench::new(with_retention(1_000));
         let _ = bench.broker.create_topic(TopicConfig {
             retention_ms: Some(retention),
             ..topic("t", 1)
         });
         let rule = format!(
-            "A cleanup must drop exactly the messages that are older than the topic's `retention_ms`, here {retention}. (1.12)"
+            "A cleanup must drop exactly the messages that are older than the topic's \
+             `retention_ms`, here {retention}. (1.12)"
         );
         bench.run(Publish("t", count));
         if retention > 0 {
             bench.pass(retention - 10);
             bench.expect(Cleanup, "0 dropped", &rule);
         }
+
         bench.pass(20);
         bench.run(Join("c", &["t"]));
         bench.expect(
             Poll("c", 2),
             "t:0 [0, 1]",
-            "Old messages are still delivered until `cleanup_expired` is called, since nothing else drops messages. (1.12)",
+            "Old messages are still delivered until `cleanup_expired` is called, since nothing \
+             else drops messages. (1.12)",
         );
         bench.expect(Cleanup, &format!("{count} dropped"), &rule);
+
         let offset = bench
             .publish("t", message(&format!("m{}", count - 1)))
             .offset;
@@ -145,8 +152,8 @@ fn one_cleanup_drops_all_that_is_too_old_with_its_ids() {
                 stats.total_messages, stats.messages_per_topic
             ),
             format!("{count}, 1, {{\"t\": 1}}"),
-            "After a message is dropped, publishing its id again stores a new message at a new offset. `stats` \
-             does not count dropped messages. (1.3, 1.12)",
+            "After a message is dropped, publishing its id again stores a new message at a new \
+             offset. `stats` does not count dropped messages. (1.3, 1.12)",
         );
     }
 }

@@ -7,8 +7,10 @@ use super::random_calls;
 use super::{Bench, config};
 use crate::BrokerConfig;
 
-/// Two partitions, of which 0, 1 and 2 were dropped, and 3 to 6 are kept.
-fn trimmed() -> Bench {
+const LONG_AFTER_ACK_TIMEOUT_MS: u64 = 1_000_000;
+
+/// Sets up two partitions in which offsets 0 to 2 have been dropped, and 3 to 6 are kept.
+fn after_cleanup() -> Bench {
     let settings = BrokerConfig {
         retention_ms: 1_000,
         ..config()
@@ -24,13 +26,18 @@ fn trimmed() -> Bench {
 
 #[test]
 fn a_seek_out_of_range_is_refused() {
-    let mut bench = trimmed();
+    let mut bench = after_cleanup();
+    seeks_outside_the_log_change_nothing(&mut bench);
+    both_ends_of_the_log_are_in_range(&mut bench);
+}
+
+fn seeks_outside_the_log_change_nothing(bench: &mut Bench) {
     for to in [2, 8, u64::MAX] {
         bench.expect(
             Seek("c", "t:0", to),
             "InvalidOffset",
-            "A seek may go either to a message that is kept (here offsets 3 to 6) or to the end of the partition \
-             (here offset 7). The broker must refuse any other offset. (1.13)",
+            "A seek may go either to a message that is kept (here offsets 3 to 6) or to the end of \
+             the partition (here offset 7). The broker must refuse any other offset. (1.13)",
         );
     }
     let delivered = bench.drain("c", 100);
@@ -40,6 +47,9 @@ fn a_seek_out_of_range_is_refused() {
         "t:0 [3, 4, 5, 6], t:1 [3, 4, 5, 6]",
         "A refused seek must leave the position unchanged. (1.13)",
     );
+}
+
+fn both_ends_of_the_log_are_in_range(bench: &mut Bench) {
     let [group, consumer, topic] = ["g", "c", "t"].map(super::id);
     let first = bench.broker.seek_to_beginning(&group, &consumer, &topic, 0);
     let end = bench.broker.seek_to_end(&group, &consumer, &topic, 1);
@@ -47,11 +57,13 @@ fn a_seek_out_of_range_is_refused() {
         "c: seek_to_beginning(t:0), seek_to_end(t:1)",
         &format!("{first:?}, {end:?}"),
     );
+
     bench.run(Publish("t", 2));
     bench.expect(
         Poll("c", 100),
         "t:0 [3, 4, 5, 6, 7], t:1 [7]",
-        "`seek_to_beginning` moves to the first message that is kept, and `seek_to_end` moves to the end of the partition. (1.13)",
+        "`seek_to_beginning` moves to the first message that is kept, and `seek_to_end` moves to \
+         the end of the partition. (1.13)",
     );
     bench.expect(
         Seek("c", "t:0", 8),
@@ -62,7 +74,7 @@ fn a_seek_out_of_range_is_refused() {
 
 #[test]
 fn a_seek_concerns_one_partition_and_starts_afresh_there() {
-    let mut bench = trimmed();
+    let mut bench = after_cleanup();
     bench.run(Poll("c", 100));
     bench.run(Seek("c", "t:0", 6));
     bench.run(Acknowledge("c", &[("t:1", 5)]));
@@ -70,35 +82,38 @@ fn a_seek_concerns_one_partition_and_starts_afresh_there() {
         "the committed offset of t:1",
         bench.committed(1),
         6,
-        "A seek affects only one partition. The seek was in t:0, so the messages of t:1 are still in flight and \
-         can be acknowledged. (1.13)",
+        "A seek affects only one partition. The seek was in t:0, so the messages of t:1 are still \
+         in flight and can be acknowledged. (1.13)",
     );
-    bench.pass(1_000_000);
+
+    bench.pass(LONG_AFTER_ACK_TIMEOUT_MS);
     let delivered = bench.drain("c", 100);
     bench.check(
         "offsets delivered after ack_timeout_ms",
         delivered,
         "t:0 [6], t:1 [6]",
-        "After a seek, no message of that partition is in flight, so offsets 3 to 5 of t:0 must not time out. (1.13)",
+        "After a seek, no message of that partition is in flight, so offsets 3 to 5 of t:0 must \
+         not time out. (1.13)",
     );
 }
 
 #[test]
 fn what_is_read_again_after_a_seek_back_is_acknowledged_like_anything_else() {
-    let mut bench = trimmed();
+    let mut bench = after_cleanup();
     bench.run(Poll("c", 100));
     bench.run(Acknowledge("c", &[("t:0", 6), ("t:1", 6)]));
     bench.run(Seek("c", "t:0", 3));
     bench.run(Poll("c", 2));
     bench.run(Acknowledge("c", &[("t:0", 4)]));
-    bench.pass(1_000_000);
+
+    bench.pass(LONG_AFTER_ACK_TIMEOUT_MS);
     let delivered = bench.drain("c", 100);
     bench.check(
         "offsets delivered after ack_timeout_ms",
         delivered,
         "t:0 [5, 6]",
-        "After a seek back, the consumer can acknowledge the messages that it reads again. Offsets 3 and 4 were \
-         acknowledged, so they must not time out. (1.13)",
+        "After a seek back, the consumer can acknowledge the messages that it reads again. Offsets \
+         3 and 4 were acknowledged, so they must not time out. (1.13)",
     );
 }
 
@@ -113,21 +128,17 @@ fn every_seek_ends_where_that_of_the_reference_ends() {
         compares_committed: true,
         ..Scene::new(settings)
     };
-    progress::compare(
-        "seeking::every_seek_ends_where_that_of_the_reference_ends",
-        150,
-        scene,
-        || {
-            vec![
-                random_calls::publish(3),
-                random_calls::poll(4),
-                random_calls::seek(5),
-                random_calls::report(2, Report::Acknowledge, 2),
-                random_calls::report(2, Report::Commit, 2),
-                random_calls::report(1, Report::Nack, 1),
-                random_calls::work(4),
-                random_calls::join(1),
-            ]
-        },
-    );
+    let name = "seeking::every_seek_ends_where_that_of_the_reference_ends";
+    progress::compare(name, 150, scene, || {
+        vec![
+            random_calls::publish(3),
+            random_calls::poll(4),
+            random_calls::seek(5),
+            random_calls::report(2, Report::Acknowledge, 2),
+            random_calls::report(2, Report::Commit, 2),
+            random_calls::report(1, Report::Nack, 1),
+            random_calls::work(4),
+            random_calls::join(1),
+        ]
+    });
 }

@@ -8,8 +8,8 @@ use testbed::{Side, View};
 
 use super::Call::{Acknowledge, Create, Delete, Join, Leave, Nack, Poll, Publish};
 use super::brokers::{self, Broker, Consumer, offsets_of, text_of};
-use super::{Bench, config, message, topic};
-use crate::{BrokerConfig, DeliverySemantics};
+use super::{Bench, config, id, message, topic};
+use crate::{BrokerConfig, DeliverySemantics, TopicConfig};
 
 #[test]
 fn a_deleted_topic_leaves_nothing_behind_in_any_group() {
@@ -31,6 +31,7 @@ fn a_deleted_topic_leaves_nothing_behind_in_any_group() {
                 bench.run(Leave("c"));
             }
         }
+
         bench.run(Delete("t"));
         bench.run(Publish("u", 1));
         for group in ["g", "h"] {
@@ -39,10 +40,12 @@ fn a_deleted_topic_leaves_nothing_behind_in_any_group() {
                 bench.expect(
                     Poll("c", 100),
                     "u:0 [0]",
-                    "Deleting topic t does not remove c from the group, so its polls must still deliver the messages of u. (1.3)",
+                    "Deleting topic t does not remove c from the group, so its polls must still \
+                     deliver the messages of u. (1.3)",
                 );
             }
         }
+
         bench.run(Create("t", 2));
         bench.run(Publish("t", 6));
         for group in ["g", "h"] {
@@ -51,13 +54,14 @@ fn a_deleted_topic_leaves_nothing_behind_in_any_group() {
             bench.expect(
                 Poll("c", 100),
                 "t:0 [0, 1, 2], t:1 [0, 1, 2]",
-                "The committed offsets and dead letters of a deleted topic must not apply to a new topic with \
-                 the same name. (1.3)",
+                "The committed offsets and dead letters of a deleted topic must not apply to a new \
+                 topic with the same name. (1.3)",
             );
         }
     }
 }
 
+/// Names that a broker might confuse, or treat specially.
 const TOPICS: [&str; 5] = ["t", "T", "", "t.dlq", "t:0 é "];
 const DEFAULT_PARTITIONS: u32 = 6;
 
@@ -70,11 +74,12 @@ enum Change {
     Delete {
         topic: &'static str,
     },
-    /// As many messages as the topic has partitions, or one if there is no such topic.
+    /// Publishes as many messages as the topic has partitions, or one if there is no such topic.
     Publish {
         topic: &'static str,
     },
-    /// A consumer of this group joins for the topic and polls everything, which commits it. Then it leaves, or not.
+    /// A consumer of this group joins for the topic and polls everything, which commits it. It may
+    /// then leave.
     Consume {
         group: &'static str,
         topic: &'static str,
@@ -121,9 +126,10 @@ fn partitions_of(broker: &dyn Broker, topic: &str) -> Option<u32> {
 fn changes() -> BoxedStrategy<Vec<Change>> {
     let topic = || select(TOPICS.to_vec());
     let partitions = select(vec![0_u32, 1, 2, 3, 70]);
+    let create = (topic(), partitions);
     let consume = (select(vec!["g", "h", ""]), topic(), any::<bool>());
     let change = prop_oneof![
-        2 => (topic(), partitions).prop_map(|(topic, partitions)| Change::Create { topic, partitions }),
+        2 => create.prop_map(|(topic, partitions)| Change::Create { topic, partitions }),
         2 => topic().prop_map(|topic| Change::Delete { topic }),
         3 => topic().prop_map(|topic| Change::Publish { topic }),
         4 => consume.prop_map(|(group, topic, leaves)| Change::Consume { group, topic, leaves }),
@@ -148,7 +154,8 @@ impl Side<Change> for World {
                 view.text(
                     "the result",
                     answer,
-                    "`create_topic` returns `TopicAlreadyExists` if the name is taken, and succeeds otherwise. (1.3)",
+                    "`create_topic` returns `TopicAlreadyExists` if the name is taken, and \
+                     succeeds otherwise. (1.3)",
                 );
             }
             Change::Delete { topic } => {
@@ -156,7 +163,8 @@ impl Side<Change> for World {
                 view.text(
                     "the result",
                     answer,
-                    "`delete_topic` succeeds if the topic exists, and returns `TopicNotFound` otherwise. (1.3)",
+                    "`delete_topic` succeeds if the topic exists, and returns `TopicNotFound` \
+                     otherwise. (1.3)",
                 );
             }
             Change::Publish { topic } => {
@@ -167,8 +175,8 @@ impl Side<Change> for World {
                     view.text(
                         "the result",
                         answer,
-                        "A publish succeeds while its topic exists. Before the topic is created and after it is \
-                         deleted, the result is `TopicNotFound`. (1.3)",
+                        "A publish succeeds while its topic exists. Before the topic is created \
+                         and after it is deleted, the result is `TopicNotFound`. (1.3)",
                     );
                 }
             }
@@ -181,70 +189,68 @@ impl Side<Change> for World {
                 let joined = broker.join(by, &[topic], DeliverySemantics::AtMostOnce);
                 let polled = joined.and_then(|()| broker.poll(by, 10_000));
                 let shown = polled.map_or_else(str::to_owned, |polled| offsets_of(&polled));
-                let rule = "A group continues where it left off in a topic. If the topic is deleted and created \
-                            again, the group starts at offset 0 of the new topic. (1.3)";
+                let rule = "A group continues where it left off in a topic. If the topic is \
+                            deleted and created again, the group starts at offset 0 of the new \
+                            topic. (1.3)";
                 view.text("the result of poll()", shown, rule);
                 if leaves {
                     let _ = broker.leave(by);
                 }
             }
         }
-        let topics = broker.topics().into_iter();
-        let partitions: BTreeMap<_, _> = topics
-            .map(|topic| (topic.clone(), partitions_of(broker, &topic).unwrap_or(0)))
-            .collect();
-        let rule = "A topic is listed from its creation until it is deleted. A topic that asks for 0 partitions \
-                    gets `default_partitions`. (1.3)";
-        view.equal(
-            "list_topics(), with the partitions of get_topic_config(),",
-            partitions,
-            rule,
-        );
-        let rule = "`stats` counts the existing topics and partitions, all stored messages (read or not), and \
-                    every group that a consumer has ever joined. (1.3)";
-        view.equal("stats()", broker.stats(), rule);
+        show_topics(broker, view);
     }
+}
+
+fn show_topics(broker: &dyn Broker, view: &mut View) {
+    let topics = broker.topics().into_iter();
+    let partitions: BTreeMap<_, _> = topics
+        .map(|topic| (topic.clone(), partitions_of(broker, &topic).unwrap_or(0)))
+        .collect();
+    let rule = "A topic is listed from its creation until it is deleted. A topic that asks for 0 \
+                partitions gets `default_partitions`. (1.3)";
+    view.equal(
+        "list_topics(), with the partitions of get_topic_config(),",
+        partitions,
+        rule,
+    );
+
+    let rule = "`stats` counts the existing topics and partitions, all stored messages (read or \
+                not), and every group that a consumer has ever joined. (1.3)";
+    view.equal("stats()", broker.stats(), rule);
 }
 
 #[test]
 fn defaults_topics_and_counts_are_those_of_the_reference_even_with_many_topics() {
-    let (found, right) = (
-        BrokerConfig::default(),
-        super::reference::BrokerConfig::default(),
-    );
-    let found = (
-        (
-            found.default_partitions,
-            found.retention_ms,
-            found.max_message_size,
-            found.ack_timeout_ms,
-        ),
-        (
-            found.max_unacked_messages,
-            found.session_timeout_ms,
-            found.max_delivery_attempts,
-            found.dead_letter_suffix,
-        ),
-    );
-    let right = (
-        (
-            right.default_partitions,
-            right.retention_ms,
-            right.max_message_size,
-            right.ack_timeout_ms,
-        ),
-        (
-            right.max_unacked_messages,
-            right.session_timeout_ms,
-            right.max_delivery_attempts,
-            right.dead_letter_suffix,
-        ),
-    );
-    assert!(
-        found == right,
-        "BrokerConfig::default() is {found:?} in the order of its fields, expected {right:?}. The prototype \
-         gives each field's default in brackets. (1.2)"
-    );
+    the_defaults_match_the_prototype();
+    topics_and_counts_match_the_reference();
+    over_a_thousand_topics_keep_their_settings();
+}
+
+fn the_defaults_match_the_prototype() {
+    let actual = BrokerConfig::default();
+    let expected = super::reference::BrokerConfig::default();
+    macro_rules! check_default {
+        ($field:ident) => {
+            testbed::check_eq(
+                concat!("BrokerConfig::default().", stringify!($field)),
+                actual.$field,
+                expected.$field,
+                "The prototype gives the default of each field. (1.2)",
+            )
+        };
+    }
+    check_default!(default_partitions);
+    check_default!(retention_ms);
+    check_default!(max_message_size);
+    check_default!(ack_timeout_ms);
+    check_default!(max_unacked_messages);
+    check_default!(session_timeout_ms);
+    check_default!(max_delivery_attempts);
+    check_default!(dead_letter_suffix);
+}
+
+fn topics_and_counts_match_the_reference() {
     let settings = BrokerConfig {
         default_partitions: DEFAULT_PARTITIONS,
         ..config()
@@ -255,32 +261,38 @@ fn defaults_topics_and_counts_are_those_of_the_reference_even_with_many_topics()
         broker,
         published: 0,
     });
+}
+
+fn over_a_thousand_topics_keep_their_settings() {
     let mut bench = Bench::new(BrokerConfig {
         default_partitions: 1,
         ..config()
     });
     for number in 0..1_100 {
-        let _ = bench.broker.create_topic(crate::TopicConfig {
+        let _ = bench.broker.create_topic(TopicConfig {
             retention_ms: Some(5),
             max_message_size: Some(7),
             ..topic(&number.to_string(), 0)
         });
     }
-    let last = bench.broker.get_topic_config(&super::id("1099"));
+
+    let last = bench.broker.get_topic_config(&id("1099"));
     testbed::check_eq(
-        "the length of list_topics() with 1,100 topics, and the name, retention and size limit of the last topic",
+        "the length of list_topics() with 1,100 topics, and the name, retention and size limit of \
+         the last topic",
         (
             bench.broker.list_topics().len(),
             last.map(|it| (it.name, it.retention_ms, it.max_message_size)),
         ),
-        (1_100, Some((super::id("1099"), Some(5), Some(7)))),
-        "The broker must list every topic, and `get_topic_config` must return the settings with which the topic \
-         was created. (1.3)",
+        (1_100, Some((id("1099"), Some(5), Some(7)))),
+        "The broker must list every topic, and `get_topic_config` must return the settings with \
+         which the topic was created. (1.3)",
     );
     testbed::check_eq(
         "stats().total_partitions with 1,100 topics",
         bench.broker.stats().total_partitions,
         1_100,
-        "A topic that asks for 0 partitions, as all of these did, gets `default_partitions`, here 1. (1.3)",
+        "A topic that asks for 0 partitions, as all of these did, gets `default_partitions`, here \
+         1. (1.3)",
     );
 }

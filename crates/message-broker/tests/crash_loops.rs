@@ -1,5 +1,5 @@
-//! A message that crashes its consumer becomes a dead letter, however the consumer is restarted. The grade does not
-//! require this, so these tests are not among the hidden ones.
+//! A message that crashes its consumer becomes a dead letter, however the consumer is restarted.
+//! The grade does not require this, so these tests are not among the hidden ones.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -8,6 +8,9 @@ use std::time::{Duration, Instant};
 use message_broker::{
     BrokerConfig, DeliverySemantics, ManualClock, Message, MessageBroker, Offset, TopicConfig,
 };
+
+/// The default session timeout.
+const SESSION_SECS: u64 = 45;
 
 /// A broker whose topic `orders` has one partition.
 struct Shop {
@@ -53,7 +56,8 @@ impl Shop {
     }
 
     fn join(&mut self, name: &str) {
-        let (topics, semantics) = (vec!["orders".into()], DeliverySemantics::AtLeastOnce);
+        let topics = vec!["orders".into()];
+        let semantics = DeliverySemantics::AtLeastOnce;
         let joined = self
             .broker
             .join_group("g".into(), name.into(), topics, semantics);
@@ -79,7 +83,8 @@ fn a_crash_loop_ends_under_old_and_new_names() {
         for has_new_names in [false, true] {
             let case = format!("restarts after {pause} s, new names: {has_new_names}");
             let mut shop = Shop::new(5);
-            let (mut crashes, mut is_running) = (0, false);
+            let mut crashes = 0;
+            let mut is_running = false;
             for _ in 0..200 {
                 // Later names sort first, so the partition goes to the newest member.
                 let name = format!("worker {}", if has_new_names { 999 - crashes } else { 0 });
@@ -91,10 +96,16 @@ fn a_crash_loop_ends_under_old_and_new_names() {
                 crashes += 1;
                 shop.clock.advance(Duration::from_secs(pause));
             }
+
             assert!(is_running, "offset 1 is still blocked ({case})");
             assert_eq!(shop.dead_letters(), 1, "{case}");
-            // The crash of a worker whose name is not used again shows only after the session timeout.
-            let unnoticed = if has_new_names { 44 / pause } else { 0 };
+            // The crash of a worker whose name is not used again shows only after the session
+            // timeout.
+            let unnoticed = if has_new_names {
+                (SESSION_SECS - 1) / pause
+            } else {
+                0
+            };
             assert_eq!(crashes, 5 + unnoticed, "{case}");
         }
     }

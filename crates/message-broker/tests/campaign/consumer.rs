@@ -24,8 +24,8 @@ pub struct Consumer {
     is_member: bool,
     /// Delivered, and not yet processed.
     held: VecDeque<ConsumedMessage>,
-    /// It does nothing before this time, or else before the faults end.
-    resumes: Duration,
+    /// A stopped consumer resumes at this time, or when the faults end.
+    resumes_at: Duration,
     /// The generation in which it has last sought to its stored offsets.
     generation: u64,
 }
@@ -38,14 +38,15 @@ impl Consumer {
             downtime: 0,
             is_member: false,
             held: VecDeque::new(),
-            resumes: Duration::ZERO,
+            resumes_at: Duration::ZERO,
             generation: 0,
         }
     }
 
     pub fn step(&mut self, world: &mut World<'_>, random: &mut Random) -> Result<(), String> {
         self.downtime = self.downtime.saturating_sub(1);
-        if self.downtime > 0 || !world.has_come(self.resumes) || self.is_stopped_by_a_fault(world) {
+        if self.downtime > 0 || !world.is_due(self.resumes_at) || self.is_stopped_by_a_fault(world)
+        {
             return Ok(());
         }
         let name = self.name.clone();
@@ -54,13 +55,14 @@ impl Consumer {
             self.is_member = world.call(&Call::Join(name))?.is_ok();
             return Ok(());
         }
+
         match random.below(30) {
-            0 if !world.is_calm => {
+            0 if !world.faults_have_ended => {
                 let _ = world.call(&Call::Leave(name))?;
                 self.is_member = false;
             }
-            1 if !world.is_calm && world.semantics != DeliverySemantics::AtMostOnce => {
-                // It settles nothing that it has only looked at, and starts afresh afterwards.
+            1 if !world.faults_have_ended && world.semantics != DeliverySemantics::AtMostOnce => {
+                // It settles nothing that it has only looked at, and joins again afterwards.
                 world.look_ahead(&name, random);
                 self.is_member = false;
             }
@@ -77,7 +79,7 @@ impl Consumer {
             return false;
         };
         self.is_member &= fault.fault == Fault::Pause;
-        self.resumes = world.end_of(fault);
+        self.resumes_at = world.end_of(fault);
         true
     }
 
@@ -88,7 +90,7 @@ impl Consumer {
         match world.poll(&self.name, 1 + random.below(4))? {
             Ok(messages) => {
                 for new in messages {
-                    // A message that comes again replaces all that was received behind it.
+                    // A message that is redelivered replaces all later ones of its partition.
                     let keeps = |old: &ConsumedMessage| {
                         old.partition != new.partition || old.offset < new.offset
                     };
@@ -102,13 +104,15 @@ impl Consumer {
         Ok(())
     }
 
-    /// Processes the oldest message that it holds, even if it has lost the partition: it cannot know.
+    /// Processes the oldest message that it holds, even if it has lost the partition: it cannot
+    /// know.
     fn work(&mut self, world: &mut World<'_>, random: &mut Random) -> Result<(), String> {
         let message = self.held.pop_front().expect("it holds a message");
         let (partition, offset) = (message.partition, message.offset);
         if world.semantics == DeliverySemantics::AtMostOnce {
             return Ok(());
         }
+
         if message.message.id.starts_with("fatal") {
             world.faults.note(format_args!(
                 "{} crashes on {:?}",
@@ -122,6 +126,7 @@ impl Consumer {
             }
             return Ok(());
         }
+
         let is_poison = message.message.id.starts_with("poison");
         let (report, offset) = match random.below(2) {
             _ if is_poison => (Report::Nack, offset),
@@ -136,8 +141,10 @@ impl Consumer {
                 return Ok(());
             }
         }
+
         let call = Call::Report(self.name.clone(), report, partition, offset);
-        // After a refused nack, the position may lie behind the failed message, so the consumer starts afresh.
+        // After a refused nack, the position may lie behind the failed message, so the consumer
+        // joins again.
         if world.call(&call)?.is_err() && is_poison {
             self.is_member = false;
         }

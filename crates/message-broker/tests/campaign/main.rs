@@ -1,4 +1,5 @@
-//! The fault campaign: a producer and a group of consumers that crash and pause, and whose calls are lost, late or repeated.
+//! The fault campaign: a producer and a group of consumers that crash and pause, and whose calls
+//! are lost, late or repeated.
 
 mod consumer;
 mod world;
@@ -13,9 +14,9 @@ use consumer::{Consumer, Restart};
 use world::{Call, World};
 
 const NAMES: [&str; 3] = ["ann", "bob", "cat"];
-const STEPS: u32 = 40;
+const FAULTY_STEPS: u32 = 40;
 /// The steps without faults after which all work must be done.
-const PATIENCE: u32 = 3_000;
+const MAX_RECOVERY_STEPS: u32 = 3_000;
 
 #[test]
 fn the_broker_keeps_its_guarantees() {
@@ -28,9 +29,7 @@ fn pick<T: Copy>(random: &mut Random, choices: &[T]) -> T {
     choices[random.below(choices.len())]
 }
 
-fn run(faults: &Injector) -> Result<(), String> {
-    use DeliverySemantics::{AtLeastOnce, AtMostOnce, ExactlyOnce};
-    let random = &mut Random::from_seed(faults.seed());
+fn random_config(random: &mut Random) -> BrokerConfig {
     let mut config = BrokerConfig::default();
     if random.below(4) > 0 {
         config.session_timeout_ms = pick(random, &[9_500, 16_000, 45_000]);
@@ -39,6 +38,13 @@ fn run(faults: &Injector) -> Result<(), String> {
         config.max_delivery_attempts = pick(random, &[0, 1, 2, 3]);
         config.dead_letter_suffix = pick(random, &[".dlq", "-failed"]).into();
     }
+    config
+}
+
+fn run(faults: &Injector) -> Result<(), String> {
+    use DeliverySemantics::{AtLeastOnce, AtMostOnce, ExactlyOnce};
+    let random = &mut Random::from_seed(faults.seed());
+    let config = random_config(random);
     let topic = TopicConfig {
         name: pick(random, &["orders", "orders", "orders.dlq"]).into(),
         partitions: pick(random, &[0, 1, 1, 2, 7]),
@@ -54,12 +60,16 @@ fn run(faults: &Injector) -> Result<(), String> {
     faults.note(format_args!(
         "{config:?}, {topic:?}, {semantics:?}, {restart:?}"
     ));
+
     let mut world = World::new(faults, config, topic, semantics);
     let names = &NAMES[..1 + random.below(3)];
-    let mut consumers = Vec::from_iter(names.iter().map(|name| Consumer::new(name, restart)));
+    let mut consumers: Vec<_> = names
+        .iter()
+        .map(|name| Consumer::new(name, restart))
+        .collect();
 
-    for step in 0..STEPS + PATIENCE {
-        if step < STEPS && random.below(2) == 0 {
+    for step in 0..FAULTY_STEPS + MAX_RECOVERY_STEPS {
+        if step < FAULTY_STEPS && random.below(2) == 0 {
             // A consumer nacks poison, and crashes on a fatal message.
             let kind = match random.below(10) {
                 0 if has_poison => "poison",
@@ -69,19 +79,20 @@ fn run(faults: &Injector) -> Result<(), String> {
             let id = format!("{kind} {step}");
             let key = pick(random, &[None, Some(b'a'), Some(b'b')]);
             let _ = world.call(&Call::Publish { id, key })?;
-        } else if step == STEPS {
+        } else if step == FAULTY_STEPS {
             world.end_faults();
         }
         for consumer in &mut consumers {
             consumer.step(&mut world, random)?;
         }
         world.tick(Duration::from_secs(2))?;
-        if step >= STEPS && world.unfinished().is_none() {
+        if step >= FAULTY_STEPS && world.unfinished().is_none() {
             return world.check_dead_letters();
         }
     }
     Err(format!(
-        "{:?} is neither processed nor a dead letter, expected that after {PATIENCE} steps without faults (1.11, 1.14)",
+        "{:?} is neither processed nor a dead letter, expected that after {MAX_RECOVERY_STEPS} \
+         steps without faults (1.11, 1.14)",
         world.unfinished()
     ))
 }

@@ -1,4 +1,4 @@
-//! The broker, the way of the calls to it, and the checks of its guarantees.
+//! The broker behind an unreliable network, and the checks of its guarantees.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -32,10 +32,16 @@ pub enum Call {
     Report(String, Report, PartitionId, Offset),
 }
 
+#[derive(Debug)]
+struct Stored {
+    id: String,
+    arrived: Duration,
+}
+
 pub struct World<'a> {
     pub faults: &'a Injector,
     pub semantics: DeliverySemantics,
-    pub is_calm: bool,
+    pub faults_have_ended: bool,
     broker: MessageBroker,
     clock: Arc<ManualClock>,
     now: Duration,
@@ -50,12 +56,11 @@ pub struct World<'a> {
     deliveries: BTreeMap<Place, u32>,
     /// Calls on their way, with the time of their arrival.
     late: Vec<(Duration, Call)>,
-    /// The id and the time of arrival of each message that was stored.
-    stored: BTreeMap<Place, (String, Duration)>,
-    /// Retention may have dropped these.
+    stored: BTreeMap<Place, Stored>,
+    /// The messages that retention may have dropped.
     expired: BTreeSet<Place>,
     dead: BTreeSet<Place>,
-    /// Processed; or delivered, in an at-most-once group.
+    /// The messages that were processed. In an at-most-once group, a delivery counts as that.
     done: BTreeSet<Place>,
     committed: BTreeMap<PartitionId, Offset>,
 }
@@ -73,7 +78,7 @@ impl<'a> World<'a> {
         Self {
             faults,
             semantics,
-            is_calm: false,
+            faults_have_ended: false,
             broker,
             clock,
             now: Duration::ZERO,
@@ -103,14 +108,14 @@ impl<'a> World<'a> {
         time.map_or(Duration::MAX, |time| self.now + time)
     }
 
-    pub fn has_come(&self, time: Duration) -> bool {
-        self.is_calm || time <= self.now
+    pub fn is_due(&self, time: Duration) -> bool {
+        self.faults_have_ended || time <= self.now
     }
 
     pub fn end_faults(&mut self) {
         self.faults.stop();
         self.faults.note("the faults end");
-        self.is_calm = true;
+        self.faults_have_ended = true;
     }
 
     /// Repeats the call until the caller has an answer.
@@ -135,7 +140,8 @@ impl<'a> World<'a> {
     }
 
     fn arrive(&mut self, call: &Call) -> Result<Answer, String> {
-        let (group, topic) = (GROUP.to_owned(), self.topic.clone());
+        let group = GROUP.to_owned();
+        let topic = self.topic.clone();
         let answer = match *call {
             Call::Publish { ref id, key } => self.publish(id, key).map(Ok)?,
             Call::Join(ref name) => {
@@ -156,6 +162,14 @@ impl<'a> World<'a> {
         };
         self.faults
             .note(format_args!("at {:?}, {call:?}: {answer:?}", self.now));
+
+        self.check_answer(call, &answer)?;
+        self.check_group()?;
+        Ok(answer)
+    }
+
+    /// Only the owner may settle messages, and its late calls must succeed.
+    fn check_answer(&self, call: &Call, answer: &Answer) -> Result<(), String> {
         if let Call::Report(ref name, report, partition, offset) = *call {
             let owns = self.partitions_of(name).contains(&partition);
             let next = offset + u64::from(report == Report::Acknowledge);
@@ -171,8 +185,7 @@ impl<'a> World<'a> {
                 ));
             }
         }
-        self.check_group()?;
-        Ok(answer)
+        Ok(())
     }
 
     fn publish(&mut self, id: &str, key: Option<u8>) -> Result<(), String> {
@@ -186,18 +199,26 @@ impl<'a> World<'a> {
         let stored = self.broker.publish(&self.topic, message);
         let stored = stored.map_err(|error| format!("publish of {id:?} is refused: {error}"))?;
         let place = (stored.partition, stored.offset);
-        self.stored.entry(place).or_insert((id.into(), self.now));
-        let mut others = self.stored.iter().filter(|it| !self.expired.contains(it.0));
-        match others.find(|(other, (other_id, _))| (**other == place) != (other_id == id)) {
+        self.stored.entry(place).or_insert(Stored {
+            id: id.into(),
+            arrived: self.now,
+        });
+
+        let mut others = self
+            .stored
+            .iter()
+            .filter(|(place, _)| !self.expired.contains(place));
+        match others.find(|(other, stored)| (**other == place) != (stored.id == id)) {
             Some(other) => Err(format!(
-                "{id:?} is stored at {place:?}, beside {other:?}; expected one place for each id (1.4)"
+                "{id:?} is stored at {place:?}, beside {other:?}; expected one place for each id \
+                 (1.4)"
             )),
             None => Ok(()),
         }
     }
 
     pub fn poll(&mut self, name: &str, max: usize) -> Result<Answer<Vec<ConsumedMessage>>, String> {
-        let answer = self.count_deliveries(name, max);
+        let answer = self.poll_and_count(name, max);
         let count = answer.as_ref().map_or(0, Vec::len);
         let limit = match self.semantics {
             DeliverySemantics::AtMostOnce => max,
@@ -208,13 +229,18 @@ impl<'a> World<'a> {
                 "{name} gets {count} messages, expected at most {limit} (1.5, 1.10)"
             ));
         }
+
         for it in answer.iter().flatten() {
             let (place, id) = ((it.partition, it.offset), &it.message.id);
             self.faults.note(format_args!(
                 "at {:?}, {name} gets {id:?} at {place:?}",
                 self.now
             ));
-            if self.stored.get(&place).is_none_or(|stored| stored.0 != *id) {
+            if self
+                .stored
+                .get(&place)
+                .is_none_or(|stored| stored.id != *id)
+            {
                 return Err(format!(
                     "{name} gets {id:?} at {place:?}, where it was not published (1.14)"
                 ));
@@ -238,7 +264,7 @@ impl<'a> World<'a> {
     }
 
     /// Polls, and counts how often each message has been delivered.
-    fn count_deliveries(&mut self, name: &str, max: usize) -> Answer<Vec<ConsumedMessage>> {
+    fn poll_and_count(&mut self, name: &str, max: usize) -> Answer<Vec<ConsumedMessage>> {
         let polled = self
             .broker
             .poll(&GROUP.into(), &name.into(), max, Duration::ZERO)?;
@@ -253,17 +279,18 @@ impl<'a> World<'a> {
 
     /// Seeks to some later message of one of the consumer's partitions, and polls it.
     pub fn look_ahead(&mut self, name: &str, random: &mut Random) {
-        let (group, consumer, owned) = (GROUP.into(), name.into(), self.partitions_of(name));
-        let open = self
-            .stored
-            .keys()
-            .filter(|it| owned.contains(&it.0) && Some(&it.1) >= self.committed.get(&it.0));
-        let open = Vec::from_iter(open.copied());
+        let group = GROUP.into();
+        let consumer = name.into();
+        let owned = self.partitions_of(name);
+        let open = self.stored.keys().filter(|(partition, offset)| {
+            owned.contains(partition) && Some(offset) >= self.committed.get(partition)
+        });
+        let open: Vec<_> = open.copied().collect();
         if let Some(&(partition, offset)) = open.get(random.below(open.len().max(1))) {
             let sought = self
                 .broker
                 .seek(&group, &consumer, &self.topic, partition, offset);
-            let _ = self.count_deliveries(name, 4);
+            let _ = self.poll_and_count(name, 4);
             self.faults.note(format_args!(
                 "{name} seeks to {:?}, and polls: {sought:?}",
                 (partition, offset)
@@ -271,7 +298,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// In a new generation, an exactly-once consumer continues behind the work that its store has (1.14).
+    /// In a new generation, an exactly-once consumer continues behind the work that its store has
+    /// (1.14).
     pub fn seek_to_stored_offsets(&mut self, name: &str, seen: &mut u64) {
         let generation = self.broker.generation(&GROUP.into()).unwrap_or(0);
         if std::mem::replace(seen, generation) == generation {
@@ -279,8 +307,8 @@ impl<'a> World<'a> {
         }
         for partition in self.partitions_of(name) {
             let last = self.done.range((partition, 0)..(partition + 1, 0)).last();
-            if let Some(&(_, last)) =
-                last.filter(|it| Some(&it.1) >= self.committed.get(&partition))
+            if let Some(&(_, last)) = last
+                && Some(&last) >= self.committed.get(&partition)
             {
                 let _ = self.broker.seek(
                     &GROUP.into(),
@@ -295,9 +323,10 @@ impl<'a> World<'a> {
 
     pub fn process(&mut self, name: &str, message: &ConsumedMessage) -> Result<(), String> {
         let place = (message.partition, message.offset);
-        if let Some(open) = self.first_open((place.0, 0)..place) {
+        if let Some(open) = self.first_unfinished((message.partition, 0)..place) {
             return Err(format!(
-                "{name} reaches {place:?}, expected {open:?} first: a partition is delivered in order (1.5)"
+                "{name} reaches {place:?}, expected {open:?} first: a partition is delivered in \
+                 order (1.5)"
             ));
         }
         self.done.insert(place);
@@ -312,10 +341,11 @@ impl<'a> World<'a> {
         let expired = self
             .stored
             .iter()
-            .filter(|it| it.1.1 + self.retention <= self.now);
-        self.expired.extend(expired.map(|it| *it.0));
+            .filter(|(_, stored)| stored.arrived + self.retention <= self.now);
+        self.expired.extend(expired.map(|(place, _)| *place));
+
         for (due, call) in std::mem::take(&mut self.late) {
-            if self.has_come(due) {
+            if self.is_due(due) {
                 let _ = self.arrive(&call)?;
             } else {
                 self.late.push((due, call));
@@ -334,8 +364,8 @@ impl<'a> World<'a> {
             let is_dropped = |earlier| self.expired.contains(&(partition, earlier));
             if committed <= offset && (committed..offset).all(is_dropped) {
                 return Err(format!(
-                    "partition {partition} has committed {committed}, expected it to pass the \
-                     dead letter at {offset}, since no message is left before it (1.11, 1.12)"
+                    "partition {partition} has committed {committed}, expected it to pass the dead \
+                     letter at {offset}, since no message is left before it (1.11, 1.12)"
                 ));
             }
         }
@@ -343,16 +373,17 @@ impl<'a> World<'a> {
     }
 
     pub fn unfinished(&mut self) -> Option<(Place, String)> {
-        self.first_open((0, 0)..(PartitionId::MAX, 0))
+        self.first_unfinished((0, 0)..(PartitionId::MAX, 0))
     }
 
     /// The first of these messages that is neither done, nor expired, nor in the dead letter topic.
-    fn first_open(&mut self, places: std::ops::Range<Place>) -> Option<(Place, String)> {
+    fn first_unfinished(&mut self, places: std::ops::Range<Place>) -> Option<(Place, String)> {
         let find = |world: &Self| {
             let closed = [&world.done, &world.expired, &world.dead];
             let mut stored = world.stored.range(places.clone());
-            let open = stored.find(|it| !closed.iter().any(|set| set.contains(it.0)))?;
-            Some((*open.0, open.1.0.clone()))
+            let (place, message) =
+                stored.find(|(place, _)| !closed.iter().any(|set| set.contains(place)))?;
+            Some((*place, message.id.clone()))
         };
         find(self)?;
         self.read_dead_letters();
@@ -360,13 +391,15 @@ impl<'a> World<'a> {
     }
 
     fn read_dead_letters(&mut self) {
-        let (reader, topics) = ("reader".to_owned(), vec![self.dead_letter_topic.clone()]);
+        let reader = "reader".to_owned();
+        let topics = vec![self.dead_letter_topic.clone()];
         let _ = self.broker.join_group(
             reader.clone(),
             reader.clone(),
             topics,
             DeliverySemantics::AtMostOnce,
         );
+
         let letters = self.broker.poll(&reader, &reader, 1_000, Duration::ZERO);
         for letter in letters.unwrap_or_default() {
             let number = |name: &str| {
@@ -387,7 +420,8 @@ impl<'a> World<'a> {
             let deliveries = self.deliveries.get(place).copied().unwrap_or(0);
             if limit == 0 || deliveries < limit {
                 return Err(format!(
-                    "{place:?} is a dead letter after {deliveries} deliveries, although max_delivery_attempts is {limit} (1.11)"
+                    "{place:?} is a dead letter after {deliveries} deliveries, although \
+                     max_delivery_attempts is {limit} (1.11)"
                 ));
             }
         }
@@ -396,17 +430,26 @@ impl<'a> World<'a> {
 
     fn partitions_of(&self, name: &str) -> Vec<PartitionId> {
         let owned = self.broker.assignment(&GROUP.into(), &name.into());
-        owned.iter().flatten().map(|it| it.1).collect()
+        owned
+            .iter()
+            .flatten()
+            .map(|(_, partition)| *partition)
+            .collect()
     }
 
     fn check_group(&mut self) -> Result<(), String> {
-        let mut owned = Vec::from_iter(self.names.iter().flat_map(|name| self.partitions_of(name)));
+        let mut owned: Vec<_> = self
+            .names
+            .iter()
+            .flat_map(|name| self.partitions_of(name))
+            .collect();
         owned.sort_unstable();
         if !owned.is_empty() && !owned.iter().copied().eq(0..self.partitions) {
             return Err(format!(
                 "the members own the partitions {owned:?}, expected each once (1.6)"
             ));
         }
+
         for ((_, partition), next) in self.broker.get_committed_offsets(&GROUP.into()) {
             let before = self.committed.insert(partition, next).unwrap_or(0);
             if next < before {
@@ -414,9 +457,10 @@ impl<'a> World<'a> {
                     "partition {partition} has committed {next}, expected at least {before} (1.8)"
                 ));
             }
-            if let Some(open) = self.first_open((partition, before)..(partition, next)) {
+            if let Some(open) = self.first_unfinished((partition, before)..(partition, next)) {
                 return Err(format!(
-                    "partition {partition} has committed {next}, although {open:?} is neither processed nor a dead letter (1.8, 1.14)"
+                    "partition {partition} has committed {next}, although {open:?} is neither \
+                     processed nor a dead letter (1.8, 1.14)"
                 ));
             }
         }

@@ -1,0 +1,10 @@
+// Former names, which the grader adds to this module for older overlays.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use self::bench::TestClock;
+use self::call::{group_by_partition, name_of};
+use crate::{
+    BrokerError, Clock, DeliverySemantics, MessageBroker, Offset, PartitionId, PublishResult,
+};
