@@ -5,7 +5,8 @@ use testbed::MANY;
 use super::hits::{chance, hits, hits_of, point};
 use super::lab::Lab;
 use super::{
-    check, check_eq, fault, id, lasting, latency_rule, ms, quiet_network, scenario, simulated,
+    check, check_eq, fault, give_turns, id, lasting, latency_rule, ms, quiet_network,
+    random_sources, scenario, simulated,
 };
 use crate::{
     ChaosConfig, DropRule, FailpointCondition, FailpointRegistry, FaultSpec, FaultTarget,
@@ -163,7 +164,7 @@ async fn traffic_on_other_links_shifts_nothing() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_failpoints_choices_are_its_own() {
     let registry = FailpointRegistry::with_seed(7);
     registry.register(point("p", chance(50), None)).await;
@@ -230,7 +231,7 @@ async fn crashed_nodes(lab: &Lab, steps: ScenarioBuilder) -> Vec<String> {
     lab.probe_results().split_off(earlier)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_scenario_run_again_is_the_same_again() {
     let lab = six_nodes(0).await;
     let first = crashed_nodes(&lab, crashes_among_other_faults()).await;
@@ -249,6 +250,15 @@ async fn a_scenario_run_again_is_the_same_again() {
          (1.4)",
     );
 
+    lab.run_and_cancel(crashes_alone()).await;
+    give_turns().await;
+    check_eq(
+        "the nodes that random crashes hit after a run whose future was dropped",
+        &crashed_nodes(&lab, crashes_among_other_faults()).await,
+        &first,
+        "A scenario that runs again has the same faults. (1.4)",
+    );
+
     let lab = six_nodes(HIGH_SEED).await;
     let other = crashed_nodes(&lab, crashes_among_other_faults()).await;
     check(
@@ -259,7 +269,7 @@ async fn a_scenario_run_again_is_the_same_again() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_more_fault_shifts_no_other() {
     let lab = six_nodes(5).await;
     let alone = crashed_nodes(&lab, crashes_alone()).await;
@@ -310,10 +320,57 @@ async fn choices(runner_seed: u64, own_seed: Option<u64>) -> Choices {
     Choices { losses, hits }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_runners_seed_is_for_network_and_failpoints() {
     the_runner_passes_its_seed_on().await;
     the_reported_seed_repeats_an_unseeded_run().await;
+    random_sources::each_source_follows_the_seed().await;
+    an_own_seed_decides_the_choices().await;
+    real_time_does_not_change_a_simulated_run().await;
+}
+
+async fn an_own_seed_decides_the_choices() {
+    let first = choices(42, Some(0)).await;
+    let same = choices(42, Some(0)).await;
+    check(
+        first == same,
+        "messages and hits of a network and a registry with their own seed 0, twice",
+        &(&first, &same),
+        SAME_RESULTS,
+    );
+
+    let other = choices(42, Some(HIGH_SEED)).await;
+    check(
+        first.losses != other.losses && first.hits != other.hits,
+        "messages and hits of a network and a registry with their own seeds 0 and 2^40, under a \
+         runner with seed 42",
+        &(&first, &other),
+        "different messages and different hits to fail (marked x), because a different seed gives \
+         different choices (1.4)",
+    );
+}
+
+async fn real_time_does_not_change_a_simulated_run() {
+    let mut runs = Vec::new();
+    for delay in [ms(0), ms(5_000)] {
+        let lab = Lab::with(simulated(42), quiet_network(), 1.0, &["a"]).await;
+        lab.probe_with("compute", delay, |delay| async move {
+            tokio::time::advance(delay).await;
+            String::new()
+        })
+        .await;
+        runs.push(
+            lab.run(scenario().action("compute").wait(ms(1)))
+                .await
+                .duration,
+        );
+    }
+    check(
+        runs[0] == runs[1],
+        "report.duration of two simulated runs, whose action takes 0 s and 5 s of real time",
+        &runs,
+        SAME_RESULTS,
+    );
 }
 
 async fn the_runner_passes_its_seed_on() {
@@ -348,7 +405,8 @@ async fn the_reported_seed_repeats_an_unseeded_run() {
         lab.probe_link("send", "a", "b").await;
         lab.failpoints.register(point("p", chance(50), None)).await;
 
-        let steps = scenario().repeat(30, |round| round.action("send"));
+        let loss = random_fault("loss", FaultType::NetworkDrop(1.0));
+        let steps = scenario().repeat(30, |round| round.inject(loss).action("send"));
         seed = Some(lab.run(steps).await.seed);
         runs.push((lab.notes(), hits(&lab.failpoints, "p", 30).await));
     }
@@ -360,7 +418,7 @@ async fn the_reported_seed_repeats_an_unseeded_run() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seed_of_ones_own_is_kept() {
     let one = choices(42, Some(7)).await;
     let other = choices(43, Some(7)).await;

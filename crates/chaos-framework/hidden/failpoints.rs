@@ -58,12 +58,11 @@ fn with_probability(share: f64) -> Option<FailpointCondition> {
     Some(FailpointCondition::WithProbability(share))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn probabilities_are_met() {
     for (name, action, condition, expected) in [
         ("at 0 %", chance(0), None, 0..=0),
         ("at 30 %", chance(30), None, 70..=170),
-        ("at 100 %", chance(100), None, 400..=400),
         (
             "WithProbability(0.3)",
             failing(),
@@ -80,6 +79,14 @@ async fn probabilities_are_met() {
         );
     }
 
+    let certain = hits_of(point("p", chance(100), None), 2_000).await;
+    check_eq(
+        "how many of 2,000 hits act at 100 %",
+        count_triggered(&certain),
+        2_000,
+        "`Probability` performs its action in the given percentage of the hits. (1.13)",
+    );
+
     let limited = Failpoint {
         count: Some(3),
         ..point("p", failing(), with_probability(0.2))
@@ -93,7 +100,7 @@ async fn probabilities_are_met() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn probabilities_inside_each_other_are_multiplied() {
     let nested = FailpointAction::Probability {
         percent: 50,
@@ -117,7 +124,7 @@ async fn probabilities_inside_each_other_are_multiplied() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn set_gives_a_failpoint_another_action() {
     let registry = FailpointRegistry::new();
     registry
@@ -137,7 +144,7 @@ async fn set_gives_a_failpoint_another_action() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn many_failpoints_are_kept_apart() {
     let registry = FailpointRegistry::new();
     for n in 0..MANY {
@@ -178,7 +185,7 @@ async fn many_failpoints_are_kept_apart() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn registries_share_nothing() {
     let one = FailpointRegistry::new();
     let other = FailpointRegistry::new();

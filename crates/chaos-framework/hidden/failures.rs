@@ -33,7 +33,7 @@ fn invalid_scenarios() -> Vec<ScenarioBuilder> {
     ]
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_scenario_that_cannot_be_run_does_nothing() {
     let lab = Lab::with_actions().await;
     lab.runner.register_condition("known", || true).await;
@@ -61,7 +61,7 @@ async fn a_scenario_that_cannot_be_run_does_nothing() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_endless_scenario_is_given_up() {
     let lab = Lab::with(unobserved(), quiet_network(), 0.0, &[]).await;
     a_run_below_the_limit_finishes(&lab).await;

@@ -1,222 +1,172 @@
 //! Criterion "faults": which nodes they hit, and for how long.
 
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use testbed::{LONG, lock};
+use testbed::{LONG, Random};
 
+use super::fault_model::{KINDS, Plan, is_partition};
 use super::fault_steps::{self, reference_side, submission_side};
-use super::lab::{Lab, check_notes};
+use super::lab::{Lab, Nesting, check_notes};
 use super::partitions::partition;
+use super::symptoms::NODES;
 use super::{
-    act, check, check_eq, describe, fault, give_turns, id, lasting, ms, on, quiet_network,
-    scenario, unobserved,
+    check, check_eq, fault, give_turns, id, interruptions, lasting, latency_rule, ms, on,
+    quiet_network, real_time, scenario, unobserved,
 };
 use crate::{
-    ClockSimulator, FaultSpec, FaultTarget, FaultType, LatencyConfig, NetworkSimulator,
-    PartitionType, ProcessState, ScenarioBuilder, SimNode,
+    DropRule, FaultSpec, FaultTarget, FaultType, LatencyConfig, PartitionType, ProcessState,
+    ScenarioBuilder,
 };
 
 fn nodes(names: &[&str]) -> FaultTarget {
     FaultTarget::Nodes(names.iter().copied().map(id).collect())
 }
 
-/// A part of a node that a fault can affect.
-#[derive(Debug, Clone, Copy, PartialEq)]
-enum Part {
-    Clock,
-    Network,
-    Processor,
-    Disk,
-    Memory,
-}
-
-/// Uses every part of a node, and returns those that fail or are slow.
-async fn affected_parts(
-    node: &SimNode,
-    network: &NetworkSimulator,
-    clock: &ClockSimulator,
-) -> Vec<Part> {
-    let mut found = Vec::new();
-    let skew = node.now().await.abs_diff(clock.now().await);
-    if skew > ms(1_000) {
-        found.push(Part::Clock);
-    }
-
-    let start = clock.now().await;
-    let sent = network.send(node.id(), &id("d"), 1).await.is_ok();
-    let after_send = clock.now().await;
-    if !sent || after_send - start > ms(20) {
-        found.push(Part::Network);
-    }
-
-    let worked = node.work(ms(10)).await.is_ok();
-    let after_work = clock.now().await;
-    if !worked || after_work - after_send > ms(20) {
-        found.push(Part::Processor);
-    }
-
-    let wrote = node.write(&format!("{start:?}"), b"data").await.is_ok();
-    if !wrote || clock.now().await - after_work > ms(20) {
-        found.push(Part::Disk);
-    }
-
-    match node.allocate(1) {
-        Ok(()) => node.free(1),
-        Err(_) => found.push(Part::Memory),
-    }
-    found
-}
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_kind_of_fault_has_its_effect_on_each_target() {
-    let slow = LatencyConfig::Fixed(ms(50));
-    let kinds = [
-        (
-            FaultType::NetworkPartition(PartitionType::Bidirectional),
-            Part::Network,
-        ),
-        (FaultType::NetworkLatency(slow), Part::Network),
-        (FaultType::NetworkDrop(1.0), Part::Network),
-        (FaultType::ProcessCrash, Part::Processor),
-        (FaultType::ProcessPause, Part::Network),
-        (FaultType::DiskFull, Part::Disk),
-        (FaultType::DiskSlow(ms(50)), Part::Disk),
-        (FaultType::MemoryPressure(1 << 30), Part::Memory),
-        (FaultType::CpuThrottle(0.1), Part::Processor),
-        (FaultType::ClockSkew(5_000), Part::Clock),
-    ];
-    for (kind, part) in kinds {
-        let lab = Lab::new(&["a", "b", "c", "d"]).await;
-        let findings = register_examinations(&lab).await;
-        only_targets_are_affected(&lab, &findings, &kind, part).await;
-        a_fault_lasts_until_its_own_end(&lab, &findings, &kind, part).await;
+    let mut random = Random::of("faults::effects");
+    for (kind, nesting) in KINDS.iter().zip(Nesting::ALL.into_iter().cycle()) {
+        only_targets_are_affected(kind, nesting).await;
+        a_fault_lasts_until_its_own_end(kind).await;
+        other_faults_and_calls_do_not_end_it(kind).await;
+        random_faults_overlap(kind, &mut random).await;
     }
     targets_are_found_among_many_nodes().await;
-    a_slow_disk_delays_reads_and_writes().await;
+    interruptions::a_throttle_acts_on_work_in_progress().await;
 }
 
-/// The affected parts of each node, once for each time that it was examined.
-type Findings = Arc<Mutex<BTreeMap<&'static str, Vec<Vec<Part>>>>>;
+async fn only_targets_are_affected(kind: &FaultType, nesting: Nesting) {
+    let spec = |target| fault("f", kind.clone(), target);
+    let mut plan = Plan::default();
+    plan.inject(lasting(spec(nodes(&["n1", "n2", "n1"])), 1_500));
+    plan.examine().examine().examine();
+    plan.inject(spec(FaultTarget::Random { count: 2 }));
+    plan.inject(spec(on("n10"))).examine();
 
-/// Registers the actions `a`, `b` and `c`, which examine the node of that name.
-async fn register_examinations(lab: &Lab) -> Findings {
-    let findings = Findings::default();
-    for name in ["a", "b", "c"] {
-        let shared = (
-            lab.node(name).await,
-            lab.network.clone(),
-            lab.clock.clone(),
-            findings.clone(),
-        );
-        lab.probe_with(
-            name,
-            shared,
-            move |(node, network, clock, findings)| async move {
-                let parts = affected_parts(&node, &network, &clock).await;
-                lock(&findings).entry(name).or_default().push(parts);
-                String::new()
-            },
+    for config in [unobserved(), real_time()] {
+        let setting = format!("in {:?} mode", config.mode);
+        let lab = Lab::with(config, quiet_network(), 1.0, &NODES).await;
+        // The timer of an earlier run's fault must not end a later fault with the same id.
+        let earlier = lasting(spec(on("n1")), 500);
+        lab.run(scenario().inject(earlier)).await;
+        plan.run(
+            &lab,
+            nesting,
+            &format!("{setting}, after a run that injected f for 500 ms"),
         )
         .await;
     }
-    findings
 }
 
-fn pop_finding(findings: &Findings, node: &str) -> Vec<Part> {
-    lock(findings)
-        .get_mut(node)
-        .and_then(Vec::pop)
-        .expect("the action should have run")
-}
-
-async fn only_targets_are_affected(lab: &Lab, findings: &Findings, kind: &FaultType, part: Part) {
-    let examine = || vec![vec![act("a")], vec![act("b")], vec![act("c")]];
-    let spec = lasting(fault("fault", kind.clone(), nodes(&["a", "b"])), 1_000);
-    lab.run(
-        scenario()
-            .inject(spec)
-            .parallel(examine())
-            .wait(ms(2_000))
-            .parallel(examine()),
-    )
-    .await;
-
-    let later = ["a", "b", "c"].map(|node| pop_finding(findings, node));
-    let [a, b, c] = ["a", "b", "c"].map(|node| pop_finding(findings, node));
-    check(
-        a.contains(&part) && b.contains(&part) && c.is_empty(),
-        &format!("the affected parts of a, b and c under {kind:?} on a and b"),
-        &[a, b, c],
-        &format!("{part:?} on a and b, and nothing on c (1.9)"),
-    );
-    check(
-        later.iter().all(Vec::is_empty),
-        &format!("the affected parts of a, b and c after the end of {kind:?}"),
-        &later,
-        "none (1.9)",
-    );
-}
-
-async fn a_fault_lasts_until_its_own_end(
-    lab: &Lab,
-    findings: &Findings,
-    kind: &FaultType,
-    part: Part,
-) {
+async fn a_fault_lasts_until_its_own_end(kind: &FaultType) {
     // Seven weeks, which become 10 ms if the milliseconds are truncated to a `u32`.
     const WEEKS: u64 = (1 << 32) + 10;
-    let on_a = |name, millis| lasting(fault(name, kind.clone(), on("a")), millis);
-    let start = |name, millis| scenario().inject(on_a(name, millis));
+    let spec = |name, millis| lasting(fault(name, kind.clone(), on("n1")), millis);
     let never = FaultSpec {
         probability: 0.0,
-        ..on_a("one", WEEKS)
+        ..spec("f", WEEKS)
     };
-    for (after, steps, is_active) in [
-        (
-            "an overlapping fault has ended",
-            start("one", 10)
-                .inject(on_a("one 2", WEEKS))
-                .inject(on_a("", 10)),
-            true,
-        ),
-        (
-            "the duration of a replaced fault",
-            start("one", 10).inject(on_a("one", WEEKS)),
-            true,
-        ),
-        (
-            "another fault was removed twice",
-            start("one 2", WEEKS)
-                .inject(on_a("one", 10))
-                .remove_fault("one")
-                .remove_fault("one"),
-            true,
-        ),
-        ("its duration of 0", start("one", 0), false),
-        (
-            "its removal",
-            start("one", WEEKS)
-                .inject(on_a("one", WEEKS))
-                .remove_fault("one"),
-            false,
-        ),
-        (
-            "an injection of its id with probability 0",
-            start("one", WEEKS).inject(never),
-            false,
-        ),
+
+    let lab = Lab::new(&NODES).await;
+    for plan in [
+        Plan::default()
+            .inject(spec("f", 10))
+            .inject(spec("f2", WEEKS))
+            .inject(spec("", 10)),
+        Plan::default()
+            .inject(spec("f", 10))
+            .inject(spec("f", WEEKS)),
+        Plan::default()
+            .inject(spec("f2", WEEKS))
+            .inject(spec("f", 10))
+            .remove("f")
+            .remove("f"),
+        Plan::default().inject(spec("f", 0)),
+        Plan::default()
+            .inject(spec("f", WEEKS))
+            .inject(spec("f", WEEKS))
+            .remove("f"),
+        Plan::default().inject(spec("f", WEEKS)).inject(never),
     ] {
-        lab.run(steps.wait(LONG).action("a")).await;
-        check_eq(
-            &format!("whether {kind:?} affects its target an hour after {after}"),
-            pop_finding(findings, "a").contains(&part),
-            is_active,
-            "A fault lasts until it is removed, its duration is over, or a fault with the same id \
-             is injected. Faults with other ids do not end it. (1.9)",
-        );
+        plan.wait(LONG).examine();
+        plan.run(&lab, Nesting::TopLevel, "on a reused runner")
+            .await;
     }
+}
+
+async fn other_faults_and_calls_do_not_end_it(kind: &FaultType) {
+    const NO_OPS: &str = "heal_expired, and add a latency, a drop rate and a skew of 0";
+    let lab = Lab::new(&NODES).await;
+    let shared = (lab.network.clone(), lab.clock.clone());
+    lab.probe_with(NO_OPS, shared, |(network, clock)| async move {
+        network.heal_expired().await;
+        let no_delay = latency_rule(None, None, LatencyConfig::Fixed(ms(0)));
+        network.add_latency(no_delay).await;
+        network.add_drop_rule(drop_everywhere(0.0)).await;
+        clock.set_clock_skew(&id("n1"), 0).await;
+        String::new()
+    })
+    .await;
+    lab.probe_with("heal_all", lab.network.clone(), |network| async move {
+        network.heal_all().await;
+        String::new()
+    })
+    .await;
+
+    let mut plan = Plan::default();
+    plan.examine().action(NO_OPS);
+    plan.inject(fault("f", kind.clone(), on("n1")))
+        .action(NO_OPS);
+    if !is_partition(kind) {
+        plan.action("heal_all");
+    }
+    plan.inject(fault("other", kind.clone(), on("n2")))
+        .examine();
+    plan.inject(fault("other", FaultType::ProcessPause, on("n1")))
+        .examine();
+    for other in KINDS {
+        plan.inject(fault("other", other, on("n1")));
+    }
+    plan.remove("other").examine();
+    // A fault that begins during a crash must still be there afterwards.
+    plan.inject(fault("other", FaultType::ProcessCrash, on("n2")));
+    plan.inject(fault("f", kind.clone(), on("n2")));
+    plan.remove("other").examine();
+    plan.run(&lab, Nesting::TopLevel, "on a new runner").await;
+}
+
+fn drop_everywhere(drop_rate: f64) -> DropRule {
+    DropRule {
+        from: None,
+        to: None,
+        drop_rate,
+        corrupt_rate: 0.0,
+    }
+}
+
+/// Injects random faults, most of which are of the `usual` kind.
+async fn random_faults_overlap(usual: &FaultType, random: &mut Random) {
+    let mut plan = Plan::default();
+    for _ in 0..8 {
+        let other = random.pick(&KINDS);
+        let kind = random.pick(&[usual, usual, &other]).clone();
+        let pair = [random.pick(&NODES), random.pick(&NODES)];
+        let mut targets = vec![on(pair[0]), nodes(&pair)];
+        // A partition with all nodes on one side is unspecified.
+        if !is_partition(&kind) {
+            targets.push(random.pick(&[FaultTarget::All, FaultTarget::Random { count: 3 }]));
+        }
+        plan.inject(FaultSpec {
+            duration: random
+                .pick(&[None, Some(500), Some(1_500), Some(3_500)])
+                .map(ms),
+            ..fault(random.pick(&["f", "f1", "f2"]), kind, random.pick(&targets))
+        })
+        .examine();
+    }
+    let lab = Lab::new(&NODES).await;
+    plan.run(&lab, random.pick(&Nesting::ALL), "on a new runner")
+        .await;
 }
 
 async fn targets_are_found_among_many_nodes() {
@@ -260,34 +210,7 @@ async fn targets_are_found_among_many_nodes() {
     );
 }
 
-async fn a_slow_disk_delays_reads_and_writes() {
-    let lab = Lab::new(&["a"]).await;
-    for (call, writes) in [("write", true), ("read", false)] {
-        let node = lab.node("a").await;
-        lab.probe(call, move || {
-            let node = node.clone();
-            Box::pin(async move {
-                if writes {
-                    describe(node.write("file", b"data").await)
-                } else {
-                    describe(node.read("file").await)
-                }
-            })
-        })
-        .await;
-        let usual = lab.run(scenario().action(call)).await.duration;
-        let slow = scenario().inject(fault("disk", FaultType::DiskSlow(ms(50)), on("a")));
-        let took = lab.run(slow.action(call)).await.duration;
-        check(
-            took.abs_diff(usual + ms(50)) <= ms(10),
-            &format!("the time of a {call} under DiskSlow(50 ms)"),
-            &took,
-            &format!("50 ms more than the usual {usual:?} (1.9)"),
-        );
-    }
-}
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn losses_and_delays_are_around_their_targets() {
     let lab = Lab::new(&["a", "b", "c"]).await;
     for (link, from, to) in [("ab", "a", "b"), ("ba", "b", "a"), ("bc", "b", "c")] {
@@ -359,7 +282,7 @@ async fn each_fault_draws_its_own_losses(lab: &Lab) {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn probability_and_random_targets_are_drawn_each_time() {
     let names = ["a", "b", "c", "d"];
     for (probability, min, max) in [(0.5, 60, 140), (1.0, 200, 200)] {
@@ -406,31 +329,33 @@ async fn probability_and_random_targets_are_drawn_each_time() {
     }
 }
 
-/// Crashes a, cuts it off and skews its clock.
-fn three_faults() -> ScenarioBuilder {
-    let cut = FaultType::NetworkPartition(PartitionType::Bidirectional);
-    scenario()
-        .inject(fault("crash", FaultType::ProcessCrash, on("a")))
-        .inject(lasting(fault("cut", cut, on("a")), 1_000))
-        .inject(fault("skew", FaultType::ClockSkew(500), on("a")))
+/// Injects every kind of fault on n1, once with a duration and once without.
+fn all_faults() -> ScenarioBuilder {
+    let mut steps = scenario();
+    for kind in KINDS {
+        let endless = fault(&format!("{kind:?}"), kind.clone(), on("n1"));
+        let timed = fault(&format!("timed {kind:?}"), kind, on("n1"));
+        steps = steps.inject(endless).inject(lasting(timed, 100_000));
+    }
+    steps
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_run_leaves_nothing_behind_however_it_ends() {
-    let lab = Lab::with(unobserved(), quiet_network(), 0.0, &["a", "b"]).await;
-    lab.run(three_faults()).await;
+    let lab = Lab::with(unobserved(), quiet_network(), 0.0, &NODES).await;
+    lab.run(all_faults()).await;
     check_no_fault_is_left(&lab, "with success").await;
 
     lab.register_failure().await;
-    let _ = lab.try_run(three_faults().action("fail")).await;
+    let _ = lab.try_run(all_faults().action("fail")).await;
     check_no_fault_is_left(&lab, "with an error").await;
 
     let _ = lab
-        .try_run(three_faults().repeat(100_001, |round| round))
+        .try_run(all_faults().repeat(100_001, |round| round))
         .await;
     check_no_fault_is_left(&lab, "with Timeout").await;
 
-    lab.run_and_cancel(three_faults()).await;
+    lab.run_and_cancel(all_faults()).await;
     check_no_fault_is_left(&lab, "when its future was dropped").await;
 
     direct_settings_outlast_a_run(&lab).await;
@@ -439,39 +364,46 @@ async fn a_run_leaves_nothing_behind_however_it_ends() {
 async fn check_no_fault_is_left(lab: &Lab, ending: &str) {
     // A destructor cannot wait for a lock, so it may leave the work to a task.
     give_turns().await;
-    let node = lab.node("a").await;
-    let reaches_b = lab.network.can_communicate(&id("a"), &id("b")).await;
+    let node = lab.node("n1").await;
+    let reaches_n2 = lab.network.can_communicate(&id("n1"), &id("n2")).await;
     let skew = node.now().await.abs_diff(lab.clock.now().await);
+    let setting = format!("after a run with every kind of fault on n1 that ended {ending}");
     check_eq(
-        &format!(
-            "the state of a, whether a reaches b, the skew of a, and the result of a write on a, \
-             after a run with three faults that ended {ending}"
-        ),
-        (
-            node.state(),
-            reaches_b,
-            skew,
-            node.write("file", b"x").await,
-        ),
-        (ProcessState::Running, true, Duration::ZERO, Ok(())),
+        &format!("the state of n1, whether it reaches n2, and its skew, {setting}"),
+        (node.state(), reaches_n2, skew),
+        (ProcessState::Running, true, Duration::ZERO),
         "All faults end with the run, however it ends. (1.9)",
     );
+    Plan::default()
+        .examine()
+        .run(lab, Nesting::TopLevel, &setting)
+        .await;
 }
 
 async fn direct_settings_outlast_a_run(lab: &Lab) {
-    lab.clock.set_clock_skew(&id("a"), 7).await;
-    let cut = partition(&["a"], &["b"], PartitionType::Bidirectional);
+    lab.clock.set_clock_skew(&id("n1"), 7).await;
+    let cut = partition(&["n1"], &["n2"], PartitionType::Bidirectional);
     lab.network.partition(cut).await;
-    lab.run(three_faults()).await;
+    lab.network.add_drop_rule(drop_everywhere(1.0)).await;
+    lab.run(all_faults()).await;
 
-    let reaches_b = lab.network.can_communicate(&id("a"), &id("b")).await;
-    let time_on_a = lab.clock.now_for_node(&id("a")).await;
+    let reaches_n2 = lab.network.can_communicate(&id("n1"), &id("n2")).await;
+    let time_on_n1 = lab.clock.now_for_node(&id("n1")).await;
     check_eq(
-        "whether a reaches b, and its skew, after `partition`, `set_clock_skew` of 7 ms, and a \
-         run with faults on a",
-        (reaches_b, time_on_a.abs_diff(lab.clock.now().await)),
+        "whether n1 reaches n2, and its skew, after `partition`, `set_clock_skew` of 7 ms, and a \
+         run with faults on n1",
+        (reaches_n2, time_on_n1.abs_diff(lab.clock.now().await)),
         (false, ms(7)),
         "The end of a fault must not undo a direct call of `partition` or `set_clock_skew`. (1.9)",
+    );
+
+    lab.probe_link("send", "n1", "n10").await;
+    lab.run(scenario().action("send")).await;
+    check_eq(
+        "whether a message arrives after `add_drop_rule` with a rate of 1, and a run with faults",
+        lab.arrivals(),
+        vec![false],
+        "The end of a fault must not remove a rule that was added directly. (1.9)",
     );
 }
 

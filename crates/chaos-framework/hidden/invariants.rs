@@ -9,13 +9,11 @@ use std::time::Duration;
 use testbed::{LONG, lock};
 use tokio::sync::RwLock;
 
+use super::brief_violations::{AROUND_STEPS, DURING_STEPS, check_reported};
 use super::lab::{Lab, NotNegative};
 use super::played::{self, Topic};
-use super::{check, check_eq, fault, ms, on, quiet_network, real_time, scenario, simulated};
-use crate::{
-    ChaosConfig, ChaosReport, ChaosStep, FaultType, Invariant, InvariantViolation, ProcessState,
-    ScenarioBuilder, SimNode, SimulationMode,
-};
+use super::{check, check_eq, ms, quiet_network, real_time, scenario};
+use crate::{ChaosReport, ChaosStep, Invariant, InvariantViolation, SimulationMode};
 
 /// The number that a `NotNegative` invariant watches.
 type Number = Arc<Mutex<i64>>;
@@ -68,7 +66,7 @@ fn break_during(lab: &Lab, number: &Number, millis: Range<u64>) {
     });
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn check_all_invariants_finds_any_broken_one() {
     for broken in ["a", "b", "c"] {
         let lab = Lab::new(&["a"]).await;
@@ -90,7 +88,7 @@ async fn check_all_invariants_finds_any_broken_one() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_violation_in_the_middle_of_a_wait_is_seen() {
     let lab = Lab::new(&["a"]).await;
     let one = add_invariant(&lab, "one").await;
@@ -111,6 +109,7 @@ async fn a_violation_in_the_middle_of_a_wait_is_seen() {
 
     lab.clock.advance(ms(1)).await;
     a_nanosecond_late_in_a_second_run_is_checked(&lab, one).await;
+    check_reported(SimulationMode::Simulated, &DURING_STEPS).await;
     // A check that comes too early races with the task, so this is tried several times.
     for _ in 0..5 {
         a_violation_late_in_an_instant_is_seen().await;
@@ -186,7 +185,7 @@ async fn a_violation_late_in_an_instant_is_seen() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_violation_between_two_steps_is_seen() {
     let lab = Lab::new(&["a"]).await;
     add_invariant(&lab, "one").await;
@@ -206,60 +205,7 @@ async fn a_violation_between_two_steps_is_seen() {
     );
 
     for mode in [SimulationMode::Simulated, SimulationMode::RealTime] {
-        every_step_boundary_is_checked(mode).await;
-    }
-}
-
-async fn every_step_boundary_is_checked(mode: SimulationMode) {
-    let config = ChaosConfig {
-        mode,
-        enable_tracing: false,
-        ..simulated(1)
-    };
-    let lab = Lab::with(config, quiet_network(), 1.0, &["a"]).await;
-    let number = add_invariant(&lab, "one").await;
-    lab.runner.register_condition("yes", || true).await;
-    lab.runner
-        .register_invariant("up", IsUp(lab.node("a").await))
-        .await;
-
-    let glitch = |steps: ScenarioBuilder| steps.action("break one").action("restore one");
-    for (when, at_start, run) in [
-        (
-            "before the first step",
-            BROKEN,
-            scenario().action("restore one"),
-        ),
-        ("in a scenario without steps", BROKEN, scenario()),
-        ("after the last step", HOLDS, scenario().action("break one")),
-        ("inside a loop", HOLDS, scenario().repeat(1, glitch)),
-        (
-            "inside an `If`",
-            HOLDS,
-            scenario().if_("yes", glitch, |no| no),
-        ),
-        (
-            "inside a branch",
-            HOLDS,
-            scenario().parallel(vec![glitch(scenario()).build().steps]),
-        ),
-        (
-            "between an injection and a removal",
-            HOLDS,
-            scenario()
-                .inject(fault("crash", FaultType::ProcessCrash, on("a")))
-                .remove_fault("crash"),
-        ),
-    ] {
-        set(&number, at_start);
-        let success = lab.run(run).await.success;
-        check(
-            !success,
-            &format!("success in {mode:?} mode without tracing, with a violation only {when}"),
-            &success,
-            "false, because invariants are checked before the first step and after every step \
-             (1.10)",
-        );
+        check_reported(mode, &AROUND_STEPS).await;
     }
 }
 
@@ -277,6 +223,8 @@ async fn real_time_is_watched_too() {
         &(first_success, second_success),
         "true and false, because in real time invariants are checked at least every 10 ms (1.10)",
     );
+
+    check_reported(SimulationMode::RealTime, &DURING_STEPS).await;
 }
 
 /// Blocks on a lock of tokio's, which must not be done on the runtime's thread.
@@ -304,7 +252,7 @@ impl Invariant for Sum {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_invariant_may_block() {
     let lab = Lab::new(&["a"]).await;
     let value = Arc::new(RwLock::new(100));
@@ -341,23 +289,6 @@ fn violations_agree_with_the_reference() {
     played::agrees("invariants", 15, Topic::Violations);
 }
 
-/// Holds unless its node has crashed.
-struct IsUp(SimNode);
-
-impl Invariant for IsUp {
-    fn check(&self) -> Result<(), InvariantViolation> {
-        let number = Number::default();
-        if self.0.state() == ProcessState::Crashed {
-            set(&number, BROKEN);
-        }
-        NotNegative { name: "up", number }.check()
-    }
-
-    fn name(&self) -> &str {
-        "up"
-    }
-}
-
 /// Counts its checks, and fails each of them with a different message.
 struct Counted(Arc<Mutex<i64>>);
 
@@ -377,7 +308,7 @@ impl Invariant for Counted {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_step_is_followed_by_a_check_and_each_violation_is_one_entry() {
     let lab = Lab::new(&["a"]).await;
     let checks = Number::default();

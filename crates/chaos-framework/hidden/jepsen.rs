@@ -147,7 +147,7 @@ async fn test_register(consistency: Consistency) -> Outcome {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_stale_replica_is_found_out() {
     let actual = test_register(Consistency::Local).await;
     check(
@@ -160,7 +160,7 @@ async fn a_stale_replica_is_found_out() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_quorum_withstands_the_same_faults() {
     let first = test_register(Consistency::Quorum).await;
     check(

@@ -3,16 +3,20 @@
 use std::collections::HashMap;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use testbed::lock;
 use tokio::sync::Notify;
 
-use super::{describe, id, quiet_network, simulated, since_start};
+use super::{describe, id, quiet_network, scenario, simulated, since_start};
 use crate::{
     ChaosConfig, ChaosError, ChaosReport, ChaosRunner, ClockSimulator, FailpointRegistry,
     Invariant, InvariantViolation, NetworkConfig, NetworkSimulator, NodeSpec, ProcessState,
     ScenarioBuilder, SimNode,
 };
+
+/// Longer than any scenario. Tokio's clock is paused, so a run that is stuck fails at once.
+const MAX_RUN_TIME: Duration = Duration::from_secs(365 * 86_400);
 
 /// Work whose result becomes a note.
 pub(super) type Boxed = Pin<Box<dyn Future<Output = String> + Send>>;
@@ -209,7 +213,8 @@ impl Lab {
         &self,
         builder: ScenarioBuilder,
     ) -> Result<ChaosReport, ChaosError> {
-        self.runner.run(builder.build()).await
+        let run = self.runner.run(builder.build());
+        testbed::within!(MAX_RUN_TIME, "the end of the scenario", run)
     }
 
     /// Runs a scenario that must return a report.
@@ -275,5 +280,39 @@ impl Invariant for NotNegative {
 
     fn name(&self) -> &str {
         self.name
+    }
+}
+
+/// Where in a scenario some steps are placed.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Nesting {
+    TopLevel,
+    Loop,
+    Then,
+    Else,
+    Parallel,
+}
+
+impl Nesting {
+    pub(super) const ALL: [Self; 5] = [
+        Self::TopLevel,
+        Self::Loop,
+        Self::Then,
+        Self::Else,
+        Self::Parallel,
+    ];
+
+    /// Returns a scenario that runs `steps` once, and registers the conditions that it needs.
+    pub(super) async fn wrap(self, lab: &Lab, steps: ScenarioBuilder) -> ScenarioBuilder {
+        lab.runner.register_condition("true", || true).await;
+        lab.runner.register_condition("false", || false).await;
+        let steps = steps.build();
+        match self {
+            Self::TopLevel => scenario().include(steps),
+            Self::Loop => scenario().repeat(1, |round| round.include(steps)),
+            Self::Then => scenario().if_("true", |yes| yes.include(steps), |no| no),
+            Self::Else => scenario().if_("false", |yes| yes, |no| no.include(steps)),
+            Self::Parallel => scenario().parallel(vec![steps.steps]),
+        }
     }
 }

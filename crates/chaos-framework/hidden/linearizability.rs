@@ -4,7 +4,7 @@ use std::fmt;
 
 use testbed::strategy::{Strategy, any, vec};
 
-use super::orders::{Drawn, agrees, choices};
+use super::orders::{Drawn, accepts, agrees, choices, correct_choices};
 use super::recorded::{Mix, histories, reference_side, submission_side};
 use super::script::VerdictKind::{self, Linearizable, Violation};
 use super::script::{Register, SHORTHAND, checker, history, kind_of};
@@ -13,8 +13,10 @@ use crate::{History, LinearizabilityChecker, Model, RegisterModel, RegisterOp, R
 
 /// Checks that each script gets its verdict.
 fn check_verdicts(cases: &[(&str, VerdictKind)], rule: &str) {
+    // One checker judges all scripts, and must remember nothing between them.
+    let checker = checker();
     for (script, expected) in cases {
-        let verdict = kind_of(&checker().check(&history(script)));
+        let verdict = kind_of(&checker.check(&history(script)));
         let action = format!("the history [{script}] ({SHORTHAND})");
         check(
             verdict == *expected,
@@ -135,6 +137,9 @@ fn what_failed_did_not_happen() {
     let cases = [
         ("a:w1 a! b:r0 b.", Linearizable),
         ("a:w1 b:r1 b. a!", Violation),
+        ("a:w1 b:w2 a! b. a:r2 a.", Linearizable),
+        ("a:w1 b:w2 a! b. a:r0 a.", Violation),
+        ("a:c01t a! b:r1 b.", Violation),
     ];
     check_verdicts(
         &cases,
@@ -147,6 +152,7 @@ fn compare_and_set_is_one_step() {
     let cases = [
         ("a:c01t a. b:r1 b.", Linearizable),
         ("a:c12f a. b:r0 b.", Linearizable),
+        ("a:c00t a. b:c10f b.", Linearizable),
         ("a:c12t a.", Violation),
         ("a:c01f a.", Violation),
         ("a:c01t b:c02t a. b.", Violation),
@@ -198,12 +204,18 @@ fn operation((kind, value, new): (u64, u64, u64)) -> RegisterOp {
 
 #[test]
 fn verdicts_agree_with_trying_all_orders() {
-    let operations = (0..4_u64, 0..3_u64, 0..3_u64).prop_map(operation);
+    let operations = || (0..4_u64, 0..3_u64, 0..3_u64).prop_map(operation);
     testbed::property(
         "linearizability::verdicts_agree_with_trying_all_orders",
         400,
-        choices(operations).prop_map(Drawn),
+        choices(operations()).prop_map(Drawn),
         |Drawn(choices)| agrees(&RegisterModel { initial: 0 }, &choices),
+    );
+    testbed::property(
+        "linearizability::correct_registers",
+        200,
+        correct_choices(operations()).prop_map(Drawn),
+        |Drawn(choices)| accepts(&RegisterModel { initial: 1 }, &choices),
     );
 }
 
@@ -238,12 +250,18 @@ impl Model for TableModel {
 
 #[test]
 fn verdicts_agree_for_machines_of_every_kind() {
-    let machine = vec((0..3_usize, any::<bool>()), 9);
+    let machine = || vec((0..3_usize, any::<bool>()), 9);
     testbed::property(
         "linearizability::verdicts_agree_for_machines_of_every_kind",
         750,
-        (machine, choices(0..3_usize)).prop_map(Drawn),
+        (machine(), choices(0..3_usize)).prop_map(Drawn),
         |Drawn((machine, choices))| agrees(&TableModel(machine), &choices),
+    );
+    testbed::property(
+        "linearizability::correct_machines",
+        200,
+        (machine(), correct_choices(0..3_usize)).prop_map(Drawn),
+        |Drawn((machine, choices))| accepts(&TableModel(machine), &choices),
     );
 }
 

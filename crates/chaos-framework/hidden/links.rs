@@ -45,6 +45,17 @@ async fn count_results(network: &NetworkSimulator, from: &str) -> Counts {
 async fn losses_add_up_and_hit_whom_they_should() {
     each_rule_affects_its_own_sender().await;
     each_rate_is_drawn_independently().await;
+    a_node_reaches_itself().await;
+}
+
+async fn a_node_reaches_itself() {
+    let result = network(quiet_network()).send(&id("a"), &id("a"), 1).await;
+    check(
+        result.is_ok(),
+        "a message from a to a, on a network without rules",
+        &result,
+        "Ok, because nothing loses or corrupts it (1.6)",
+    );
 }
 
 async fn each_rule_affects_its_own_sender() {
@@ -120,6 +131,7 @@ impl Latencies {
 async fn latencies_have_their_distribution() {
     jitter_is_uniform_around_the_base().await;
     each_rule_draws_from_its_distribution().await;
+    a_normal_latency_has_both_tails().await;
     a_negative_draw_does_not_wrap_around().await;
     the_default_network_is_that_of_the_handout();
     // The first size overflows if it is multiplied by 10^9, and the second takes 1.5 ms, which must
@@ -184,6 +196,26 @@ async fn each_rule_draws_from_its_distribution() {
             &format!("about {expected_mean} and {expected_share} (1.6)"),
         );
     }
+}
+
+async fn a_normal_latency_has_both_tails() {
+    let network = network(quiet_network());
+    let normal = LatencyConfig::Normal {
+        mean: ms(5_000),
+        std_dev: ms(1_000),
+    };
+    network.add_latency(latency_rule(None, None, normal)).await;
+
+    let latencies = Latencies::measure(&network, 2_000).await;
+    let tails = [0.0..=3_500.0, 6_500.0..=f64::MAX].map(|tail| latencies.share_within(tail));
+    // These bounds are more than five standard errors away from the expected share.
+    check(
+        tails.iter().all(|share| (0.035..0.1).contains(share)),
+        "the shares of 2,000 latencies below 3.5 s and above 6.5 s, under `Normal` with a mean of \
+         5 s and a deviation of 1 s",
+        &tails,
+        "about 0.067 each (1.6)",
+    );
 }
 
 async fn a_negative_draw_does_not_wrap_around() {

@@ -8,11 +8,15 @@
 //! `spec.json` picks tests from the other criteria's files. The remaining files are helpers:
 //!
 //! - `lab` is the fixture for scripted scenarios, and `hits` the one for failpoints.
+//! - `random_sources`, `fault_model` (with `symptoms`), `interruptions` and `brief_violations`
+//!   check essential rules without the reference. They ask whether an effect is there, and not how
+//!   large it is, so that a lesser mistake does not fail the exercise.
 //! - `script` parses a short notation for histories, and `orders` checks histories by brute force.
 //! - `failpoint_calls`, `fault_steps`, `link_calls`, `machines`, `played` and `recorded` generate
 //!   the inputs of comparisons. The files that end in `_side.rs` apply them to one implementation.
 
 // generated: modules
+mod brief_violations;
 mod checker;
 mod clock;
 mod determinism;
@@ -20,9 +24,11 @@ mod events;
 mod failpoint_calls;
 mod failpoints;
 mod failures;
+mod fault_model;
 mod fault_steps;
 mod faults;
 mod hits;
+mod interruptions;
 mod invariants;
 mod jepsen;
 mod lab;
@@ -34,10 +40,12 @@ mod orders;
 mod partitions;
 mod played;
 mod processes;
+mod random_sources;
 mod recorded;
 mod resources;
 mod scenarios;
 mod script;
+mod symptoms;
 // end generated
 
 use std::pin::Pin;

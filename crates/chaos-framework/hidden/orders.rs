@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Debug};
 
-use testbed::strategy::{BoxedStrategy, Strategy, vec};
+use testbed::strategy::{BoxedStrategy, Strategy, select, vec};
 
 use super::script::{VerdictKind, kind_of};
 use crate::{History, LinearizabilityChecker, Model};
@@ -44,6 +44,23 @@ pub(super) fn choices<O: Clone + Debug + 'static>(
         returns: late > 0,
     });
     vec(choice, 0..28)
+}
+
+/// Generates the choices for up to about 14 operations with correct results, a third of which stay
+/// open.
+pub(super) fn correct_choices<O: Clone + Debug + 'static>(
+    op: impl Strategy<Value = O>,
+) -> BoxedStrategy<Vec<Choice<O>>> {
+    let choice =
+        (0..CLIENTS, op, select(vec![true, true, false])).prop_map(|(client, op, returns)| {
+            Choice {
+                client,
+                op,
+                stale: 0,
+                returns,
+            }
+        });
+    vec(choice, 0..42)
 }
 
 struct Operation<M: Model> {
@@ -122,6 +139,32 @@ impl<M: Model> Recording<M> {
         (0..self.operations.len()).filter(|&number| self.operations[number].result.is_some())
     }
 
+    /// Checks the history with the default budget, and then with one that may run out halfway.
+    fn check_verdict(&self, model: &M, expected: VerdictKind) -> Result<(), String>
+    where
+        M: Clone + Debug,
+    {
+        let mismatch = |actual: VerdictKind, budget: &str| {
+            Err(format!(
+                "got the verdict {actual} with {budget}, but trying all orders gives {expected}, \
+                 for {model:?} and this history, where operations without a return stay open:{}",
+                self.text
+            ))
+        };
+        let checker = LinearizabilityChecker::new(model.clone());
+        let actual = kind_of(&checker.check(&self.history));
+        if actual != expected {
+            return mismatch(actual, "the default budget");
+        }
+
+        let budget = self.operations.len() as u64;
+        let actual = kind_of(&checker.with_budget(budget).check(&self.history));
+        if actual != expected && actual != VerdictKind::Unknown {
+            return mismatch(actual, &format!("a budget of {budget}, in a second check"));
+        }
+        Ok(())
+    }
+
     /// Tries all orders, which takes exponential time.
     fn brute_force(&self, model: &M) -> VerdictKind {
         let mut stack = vec![(model.init(), vec![false; self.operations.len()])];
@@ -151,14 +194,14 @@ pub(super) fn agrees<M: Model + Clone + Debug>(
     choices: &[Choice<M::Op>],
 ) -> Result<(), String> {
     let recording = Recording::new(model, choices);
-    let expected = recording.brute_force(model);
-    let actual = kind_of(&LinearizabilityChecker::new(model.clone()).check(&recording.history));
-    if actual == expected {
-        return Ok(());
-    }
-    Err(format!(
-        "got the verdict {actual}, but trying all orders gives {expected}, for {model:?} and this \
-         history, where operations without a return stay open:{}",
-        recording.text
-    ))
+    recording.check_verdict(model, recording.brute_force(model))
+}
+
+/// Checks that the checker accepts a history without stale results. Such a history needs no
+/// brute-force search, so it may be longer.
+pub(super) fn accepts<M: Model + Clone + Debug>(
+    model: &M,
+    choices: &[Choice<M::Op>],
+) -> Result<(), String> {
+    Recording::new(model, choices).check_verdict(model, VerdictKind::Linearizable)
 }

@@ -3,7 +3,7 @@
 use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 use tokio::time::Instant;
 
-use super::{check, id, network, quiet_network};
+use super::{check, check_eq, id, ms, network, quiet_network};
 use crate::{NetworkPartition, NetworkSimulator, PartitionType};
 
 pub(super) fn partition(a: &[&str], b: &[&str], partition_type: PartitionType) -> NetworkPartition {
@@ -32,6 +32,11 @@ async fn reaches(network: &NetworkSimulator, from: &str, to: &str) -> bool {
 
 #[tokio::test(start_paused = true)]
 async fn each_kind_cuts_its_directions_and_no_others() {
+    one_partition_cuts_its_directions().await;
+    overlapping_partitions_each_last_until_their_end().await;
+}
+
+async fn one_partition_cuts_its_directions() {
     let kinds = [
         (PartitionType::Bidirectional, [false, false]),
         (PartitionType::AsymmetricAtoB, [false, true]),
@@ -53,7 +58,14 @@ async fn each_kind_cuts_its_directions_and_no_others() {
             );
         }
 
-        for (from, to) in [("a1", "a2"), ("b2", "b1"), ("a1", "c"), ("c", "b2")] {
+        for (from, to) in [
+            ("a1", "a2"),
+            ("b2", "b1"),
+            ("a1", "c"),
+            ("c", "a1"),
+            ("b2", "c"),
+            ("c", "b2"),
+        ] {
             let actual = reaches(&network, from, to).await;
             let action = format!("{kind:?} of a1, a2 and b1, b2: {from} reaches {to}");
             check(
@@ -63,6 +75,60 @@ async fn each_kind_cuts_its_directions_and_no_others() {
                 "true, because a partition cuts only the links between its two groups (1.6)",
             );
         }
+    }
+}
+
+async fn overlapping_partitions_each_last_until_their_end() {
+    for calls_heal_expired in [false, true] {
+        let network = network(quiet_network());
+        let partitions = [
+            ("b", PartitionType::AsymmetricAtoB, Some(ms(25_000))),
+            ("b", PartitionType::Bidirectional, Some(ms(15_000))),
+            ("c", PartitionType::AsymmetricAtoB, None),
+        ]
+        .map(|(peer, kind, duration)| NetworkPartition {
+            duration,
+            ..partition(&["a"], &[peer], kind)
+        });
+        // Durations count from `created_at`, and not from the call of `partition`.
+        tokio::time::sleep(ms(10_000)).await;
+        for partition in partitions {
+            network.partition(partition).await;
+        }
+
+        for (second, expected) in [
+            (10, [false, false, false]),
+            (20, [false, true, false]),
+            (30, [true, true, false]),
+        ] {
+            if calls_heal_expired {
+                network.heal_expired().await;
+            }
+            let actual = [
+                reaches(&network, "a", "b").await,
+                reaches(&network, "b", "a").await,
+                reaches(&network, "a", "c").await,
+            ];
+            check_eq(
+                &format!(
+                    "whether a reaches b, b reaches a, and a reaches c, {second} s after the \
+                     `created_at` of partitions from a to b for 25 s, between a and b for 15 s, \
+                     and from a to c without an end (calling heal_expired: {calls_heal_expired})"
+                ),
+                actual,
+                expected,
+                "Each partition cuts its directions until its own duration is over. (1.6)",
+            );
+            tokio::time::sleep(ms(10_000)).await;
+        }
+
+        network.heal_all().await;
+        check_eq(
+            "whether a reaches c after heal_all()",
+            reaches(&network, "a", "c").await,
+            true,
+            "`heal_all` ends every partition. (1.6)",
+        );
     }
 }
 

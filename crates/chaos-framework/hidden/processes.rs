@@ -7,7 +7,9 @@ use testbed::{LONG, lock};
 
 use super::lab::{Boxed, Lab, Noted, check_notes, push_note};
 use super::machines::{self, Topic};
-use super::{act, check, check_eq, describe, fault, give_turns, lasting, ms, on, scenario};
+use super::{
+    check, check_eq, describe, fault, give_turns, interruptions, lasting, ms, on, scenario,
+};
 use crate::{FaultSpec, FaultType, ScenarioBuilder, SimNode};
 
 fn crash(node: &str, millis: u64) -> FaultSpec {
@@ -26,7 +28,7 @@ async fn try_every_call(node: SimNode) -> String {
     results.join(", ")
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_crashed_node_does_nothing() {
     let lab = Lab::new(&["a", "b"]).await;
     calls_fail_only_during_the_crash(&lab).await;
@@ -39,7 +41,7 @@ async fn calls_fail_only_during_the_crash(lab: &Lab) {
             .await;
     }
     let run = scenario().inject(crash("a", 100)).action("a").action("b");
-    lab.run(run.wait(ms(100)).action("a")).await;
+    lab.run(run.wait(ms(101)).action("a")).await;
 
     let actual = lab.probe_results();
     let down = "Node crashed, Node crashed, Node crashed, Node crashed, Node crashed";
@@ -58,8 +60,14 @@ async fn a_crash_frees_memory_and_keeps_files(lab: &Lab) {
     let node = lab.node("a").await;
     let _ = node.write("file", b"kept").await;
     let _ = node.allocate(10);
-    lab.run(scenario().inject(crash("a", 100)).wait(ms(200)))
-        .await;
+    let pause = fault("pause", FaultType::ProcessPause, on("a"));
+    lab.run(
+        scenario()
+            .inject(pause)
+            .inject(crash("a", 100))
+            .wait(ms(200)),
+    )
+    .await;
     check_eq(
         "memory_used() and the file of a node that has allocated 10 bytes, written `kept` and \
          crashed",
@@ -69,46 +77,12 @@ async fn a_crash_frees_memory_and_keeps_files(lab: &Lab) {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_crash_ends_what_is_under_way() {
-    let lab = Lab::new(&["a", "b"]).await;
-    for name in ["a", "b"] {
-        let shared = (lab.node(name).await, lab.clock.clone());
-        lab.probe_with(name, shared, |(node, clock)| async move {
-            let process = async move { clock.sleep(ms(500)).await };
-            let (worked, ran) = tokio::join!(node.work(ms(500)), node.run(process));
-            format!("worked {}, ran {}", describe(worked), describe(ran))
-        })
-        .await;
-    }
-
-    let outage = scenario()
-        .wait(ms(200))
-        .inject(crash("a", 100))
-        .wait(ms(800));
-    let round = vec![vec![act("a")], vec![act("b")], outage.build().steps];
-    lab.run(scenario().repeat(2, |twice| twice.parallel(round)))
-        .await;
-
-    let crashed = "worked Node crashed, ran Node crashed";
-    let finished = "worked ok, ran ok";
-    let expected = [
-        format!("200 ms: {crashed}"),
-        format!("500 ms: {finished}"),
-        format!("1200 ms: {crashed}"),
-        format!("1500 ms: {finished}"),
-    ];
-    check_notes(
-        "work and processes of 500 ms on a and b from 0 and from 1,000 ms; a crashes at 200 and \
-         at 1,200 ms for 100 ms",
-        &lab.notes(),
-        &expected.each_ref().map(String::as_str),
-        "Every crash must immediately end the node's `work` calls and processes. They must not \
-         continue once the crash is over. (1.7)",
-    );
+    interruptions::every_crash_ends_calls_and_frees_memory().await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_crashed_node_neither_sends_nor_receives() {
     let lab = Lab::new(&["a", "b", "c"]).await;
     for (link, from, to) in [("ab", "a", "b"), ("ba", "b", "a"), ("cb", "c", "b")] {
@@ -129,9 +103,11 @@ async fn a_crashed_node_neither_sends_nor_receives() {
         "false for the first two and true for the others, because a node neither sends nor \
          receives while it is down (1.6)",
     );
+
+    interruptions::a_message_in_flight_does_not_reach_a_stopped_node().await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_host_starts_anew_after_each_crash_and_finds_its_disk() {
     let lab = Lab::new(&["a"]).await;
     let node = lab.node("a").await;
@@ -172,11 +148,12 @@ fn work_under_crashes_and_pauses_agrees_with_the_reference() {
     machines::agree("processes", 30, Topic::Processes);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_pause_holds_everything_and_the_briefest_crash_ends_it() {
     for outage in [Outage::Pause, Outage::CrashDuringPause, Outage::Crash] {
         an_outage_reaches_hundreds_of_calls(outage).await;
     }
+    interruptions::a_pause_suspends_calls_and_keeps_memory().await;
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]

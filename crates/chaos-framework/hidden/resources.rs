@@ -11,7 +11,7 @@ fn fault_on_a(name: &str, kind: FaultType) -> FaultSpec {
     fault(name, kind, on("a"))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn memory_pressure_leaves_less() {
     let lab = Lab::new(&[]).await;
     pressures_add_up(&lab).await;
@@ -90,8 +90,8 @@ fn clones_share_their_memory_across_threads(node: &SimNode) {
     );
 }
 
-#[tokio::test]
-async fn a_throttled_processor_is_latency_rule() {
+#[tokio::test(start_paused = true)]
+async fn a_throttled_processor_is_slower() {
     let lab = Lab::new(&["a"]).await;
     shares_multiply_and_change_during_work(&lab).await;
     tiny_shares_are_exact(&lab).await;

@@ -1,13 +1,16 @@
 //! Criterion "scenarios": the order and the timing of steps.
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use testbed::LONG;
 use tokio::time::Instant;
 
-use super::lab::{Lab, check_notes};
+use super::lab::{Lab, NotNegative, check_notes};
 use super::played::{self, Topic};
 use super::{
-    check, check_eq, fault, lasting, ms, on, quiet_network, real_time, scenario, simulated,
+    check, check_eq, describe, fault, lasting, ms, on, quiet_network, real_time, scenario,
+    simulated,
 };
 use crate::{ChaosStep, FaultType};
 
@@ -80,8 +83,52 @@ async fn take_turns(turns: u32) -> String {
     format!("had {turns} turns")
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_time_moves_while_an_action_waits_for_it() {
+    the_time_jumps_only_to_live_deadlines().await;
+    each_check_restarts_the_count_of_idle_turns().await;
+    paused_work_does_not_send_the_clock_to_infinity().await;
+}
+
+async fn each_check_restarts_the_count_of_idle_turns() {
+    let lab = Lab::new(&["a"]).await;
+    let invariant = NotNegative {
+        name: "sum",
+        number: Arc::default(),
+    };
+    lab.runner.register_invariant("sum", invariant).await;
+    lab.probe_with("take turns", 4, take_turns).await;
+
+    let steps = scenario()
+        .inject(lasting(fault("full", FaultType::DiskFull, on("a")), 1_000))
+        .repeat(20, |round| round.action("take turns"));
+    check_eq(
+        "report.duration of 20 actions that each yield four times, with an invariant and a fault \
+         of 1 s",
+        lab.run(steps).await.duration,
+        Duration::ZERO,
+        "The time moves only after 16 turns in which no step has had an effect and no invariant \
+         was checked. (1.8)",
+    );
+}
+
+async fn paused_work_does_not_send_the_clock_to_infinity() {
+    let lab = Lab::new(&["a"]).await;
+    let node = lab.node("a").await;
+    lab.spawn(Box::pin(async move { describe(node.work(ms(10)).await) }));
+    lab.probe_with("take turns", 200, take_turns).await;
+
+    let pause = fault("pause", FaultType::ProcessPause, on("a"));
+    let report = lab.run(scenario().inject(pause).action("take turns")).await;
+    check(
+        report.duration < LONG,
+        "report.duration of an action that yields 200 times, while 10 ms of work are paused",
+        &report.duration,
+        "almost no time, because the time jumps only to the deadlines of sleeps (1.8)",
+    );
+}
+
+async fn the_time_jumps_only_to_live_deadlines() {
     let lab = Lab::new(&["a", "b"]).await;
     lab.probe_link("send", "a", "b").await;
     lab.probe_with("give up", lab.clock.clone(), |clock| async move {

@@ -74,19 +74,12 @@ fn sources() -> Vec<Source> {
     ]
 }
 
-async fn rig_with(source: &Source, seed: u64) -> Rig {
+async fn rig_with(source: &Source, seed: Option<u64>) -> Rig {
     let mut network = NetworkConfig::default();
     if !matches!(source, Source::Jitter) {
         network.jitter = Duration::ZERO;
     }
-    let rig = Rig::with(
-        ChaosConfig {
-            seed: Some(seed),
-            ..CONFIG
-        },
-        network,
-    )
-    .await;
+    let rig = Rig::with(ChaosConfig { seed, ..CONFIG }, network).await;
     let mut point = Failpoint {
         name: "point".to_owned(),
         action: FailpointAction::Return("error".to_owned()),
@@ -136,17 +129,20 @@ async fn record_rounds(rig: &Rig) -> Results<Round> {
     .await
 }
 
+fn scenario(source: &Source) -> ScenarioBuilder {
+    ScenarioBuilder::new("chance").repeat(ROUNDS, |round| match source {
+        Source::Fault(fault) => round.inject(fault.clone()).action("probe"),
+        _ => round.action("probe"),
+    })
+}
+
 /// Runs a scenario this many times on a new runner, and returns the rounds of the last run.
 async fn play(source: &Source, seed: u64, runs: usize) -> Vec<Round> {
-    let rig = rig_with(source, seed).await;
+    let rig = rig_with(source, Some(seed)).await;
     let rounds = record_rounds(&rig).await;
     for _ in 0..runs {
         rounds.take();
-        let scenario = ScenarioBuilder::new("chance").repeat(ROUNDS, |round| match source {
-            Source::Fault(fault) => round.inject(fault.clone()).action("probe"),
-            _ => round.action("probe"),
-        });
-        rig.run(scenario).await;
+        rig.run(scenario(source)).await;
     }
     rounds.take()
 }
@@ -169,11 +165,22 @@ fn each_random_choice_follows_the_seed() {
                 "two runners with seed {seed} should make the same choices for {source:?} (1.4)"
             );
         }
+
+        let unseeded = rig_with(source, None).await;
+        let rounds = record_rounds(&unseeded).await;
+        let drawn = unseeded.run(scenario(source)).await.seed;
+        assert!(
+            play(source, drawn, 1).await == rounds.take(),
+            "`report.seed`, {drawn}, should repeat the choices of a runner without a seed for \
+             {source:?} (1.4)"
+        );
+
         if let Source::Fault(fault) = source {
             for (round, expected) in play(source, seed, 2).await.iter().zip(&first) {
                 assert_eq!(
                     round.states, expected.states,
-                    "with seed {seed}, a second run should make the same choices for {fault:?} (1.4)"
+                    "with seed {seed}, a second run should make the same choices for {fault:?} \
+                     (1.4)"
                 );
             }
         }

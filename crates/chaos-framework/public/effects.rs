@@ -2,8 +2,9 @@
 
 use super::rig::{Rig, SECOND, fault};
 use crate::{
-    ChaosStep, FaultSpec, FaultTarget, FaultType, NetworkError, NodeError, PartitionType,
-    ProcessState, ScenarioBuilder, SimNode,
+    ChaosStep, FaultSpec, FaultTarget, FaultType, LatencyConfig, NetworkConfig, NetworkError,
+    NetworkPartition, NetworkSimulator, NodeError, PartitionType, ProcessState, ScenarioBuilder,
+    SimNode,
 };
 
 /// Probes once while the fault acts, and once after its end.
@@ -129,5 +130,91 @@ async fn a_random_target_is_as_many_nodes_as_it_says() {
             [count; 10],
             "each injection should end the previous crash, and crash {count} of the three nodes"
         );
+    }
+}
+
+/// Runs the probe, and injects a fault on a from 1 s to 21 s.
+fn interrupt_probe(before: ScenarioBuilder, kind: FaultType) -> ScenarioBuilder {
+    let interruption = FaultSpec {
+        id: "interruption".to_owned(),
+        duration: Some(20 * SECOND),
+        ..fault(kind, &["a"])
+    };
+    before.parallel(vec![
+        vec![ChaosStep::Action("probe".to_owned())],
+        vec![
+            ChaosStep::Wait(SECOND),
+            ChaosStep::InjectFault(interruption),
+        ],
+    ])
+}
+
+/// Section 1.7, hints 2 and 4.
+#[tokio::test(start_paused = true)]
+async fn work_that_has_begun_is_slowed_while_a_fault_lasts() {
+    for kind in [FaultType::ProcessPause, FaultType::CpuThrottle(0.01)] {
+        let rig = Rig::new().await;
+        rig.probe(|[a, ..], _| async move { a.work(10 * SECOND).await })
+            .await;
+        let scenario = interrupt_probe(ScenarioBuilder::new("work"), kind.clone());
+        let took = rig.run(scenario).await.duration;
+        assert!(
+            (28..=32).contains(&took.as_secs()),
+            "10 s of work with 20 s of {kind:?} in between should take about 30 s; got {took:?}"
+        );
+    }
+}
+
+/// Section 1.6, no hint.
+#[tokio::test(start_paused = true)]
+async fn a_message_in_flight_does_not_reach_a_crashed_node() {
+    let rig = Rig::new().await;
+    let arrived = rig
+        .probe(|[a, b, _], network| async move { network.send(b.id(), a.id(), ()).await.is_ok() })
+        .await;
+    let latency = FaultType::NetworkLatency(LatencyConfig::Fixed(10 * SECOND));
+    let slow = ScenarioBuilder::new("slow").inject(fault(latency, &["b"]));
+    rig.run(interrupt_probe(slow, FaultType::ProcessCrash))
+        .await;
+    assert_eq!(
+        arrived.take(),
+        [false],
+        "a message that takes 10 s should fail if its receiver is down from 1 s to 21 s"
+    );
+}
+
+/// Section 1.6, hints 1 and 2.
+#[tokio::test(start_paused = true)]
+async fn overlapping_partitions_end_one_by_one() {
+    let network = NetworkSimulator::new(NetworkConfig::default(), Some(42));
+    let [a, b] = ["a", "b"].map(String::from);
+    let created_at = tokio::time::Instant::now().into_std();
+    tokio::time::sleep(2 * SECOND).await;
+    for (partition_type, seconds) in [
+        (PartitionType::AsymmetricAtoB, 5),
+        (PartitionType::Bidirectional, 3),
+    ] {
+        let partition = NetworkPartition {
+            group_a: [a.clone()].into(),
+            group_b: [b.clone()].into(),
+            partition_type,
+            duration: Some(seconds * SECOND),
+            created_at,
+        };
+        network.partition(partition).await;
+    }
+    network.heal_expired().await;
+
+    for (second, expected) in [(2, [false, false]), (4, [false, true]), (6, [true, true])] {
+        assert_eq!(
+            [
+                network.can_communicate(&a, &b).await,
+                network.can_communicate(&b, &a).await
+            ],
+            expected,
+            "whether a reaches b and b reaches a, {second} s after the `created_at` of partitions \
+             from a to b for 5 s, and in both directions for 3 s"
+        );
+        tokio::time::sleep(2 * SECOND).await;
     }
 }

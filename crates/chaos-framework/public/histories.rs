@@ -98,7 +98,8 @@ fn a_refused_write_must_not_be_read() {
     let verdict = checker().check(&history);
     assert!(
         matches!(verdict, Verdict::Violation { operation: 1, .. }),
-        "expected a violation at operation 1, which read the value of a failed write; got {verdict:?}"
+        "expected a violation at operation 1, which read the value of a failed write; got \
+         {verdict:?}"
     );
 }
 
@@ -137,7 +138,8 @@ fn three_calls_cannot_decide_ten_writes() {
     let verdict = checker().with_budget(3).check(&history);
     assert!(
         matches!(verdict, Verdict::Unknown),
-        "expected `Unknown`: ten different writes need more than 3 calls of `apply`; got {verdict:?}"
+        "expected `Unknown`: ten different writes need more than 3 calls of `apply`; got \
+         {verdict:?}"
     );
 }
 
@@ -154,7 +156,7 @@ fn forty_pairs_of_writes_fit_in_the_budget() {
     let verdict = checker().with_budget(350_000).check(&history);
     assert!(
         matches!(verdict, Verdict::Violation { operation: 80, .. }),
-        "expected a violation at operation 80, the stale read; got {verdict:?}. The writes have 2^40 \
-         orders, so the search has to remember where it has been"
+        "expected a violation at operation 80, the stale read; got {verdict:?}. The writes have \
+         2^40 orders, so the search has to remember where it has been"
     );
 }

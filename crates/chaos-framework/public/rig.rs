@@ -55,7 +55,10 @@ impl Rig {
 
     pub(super) async fn run(&self, scenario: ScenarioBuilder) -> ChaosReport {
         let result = in_time(self.runner.run(scenario.build())).await;
-        result.expect("the run should return a report, because the scenario is valid and none of its actions fails")
+        result.expect(
+            "the run should return a report, because the scenario is valid and none of its \
+             actions fails",
+        )
     }
 
     /// Registers `probe` as the action "probe". Its results go into the returned list.

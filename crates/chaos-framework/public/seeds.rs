@@ -1,8 +1,13 @@
 //! The seed decides what happens, and nothing else does.
 
-use super::rig::{Rig, SECOND, fault, in_time};
+use std::sync::Arc;
+
+use super::rig::{CONFIG, Rig, SECOND, fault, in_time};
 use super::syllabus::lost_messages;
-use crate::{FaultSpec, FaultTarget, FaultType, NetworkConfig, NetworkSimulator, ScenarioBuilder};
+use crate::{
+    ChaosRunner, ClockSimulator, Failpoint, FailpointAction, FailpointCondition, FailpointRegistry,
+    FaultSpec, FaultTarget, FaultType, NetworkConfig, NetworkSimulator, ScenarioBuilder,
+};
 
 /// Section 1.4.
 #[tokio::test(start_paused = true)]
@@ -60,5 +65,56 @@ async fn a_second_run_crashes_the_same_nodes() {
         states.take(),
         first,
         "the states of a, b and c in each round should be those of the first run"
+    );
+}
+
+/// Returns which of 50 hits act in a registry that has its own seed, and belongs to a runner.
+async fn hits_with_own_seed(seed: u64) -> Vec<bool> {
+    let registry = Arc::new(FailpointRegistry::with_seed(seed));
+    let network = NetworkSimulator::new(NetworkConfig::default(), None);
+    let clock = ClockSimulator::new(0.0);
+    let _runner = ChaosRunner::new(CONFIG, network.into(), clock.into(), registry.clone());
+    let point = Failpoint {
+        name: "point".to_owned(),
+        action: FailpointAction::Return("error".to_owned()),
+        condition: Some(FailpointCondition::WithProbability(0.5)),
+        count: None,
+    };
+    registry.register(point).await;
+
+    let mut acted = Vec::new();
+    for _ in 0..50 {
+        acted.push(registry.check("point").await.is_err());
+    }
+    acted
+}
+
+/// Section 1.4, hints 2 and 3.
+#[tokio::test(start_paused = true)]
+async fn a_registry_follows_its_own_seed() {
+    let first = hits_with_own_seed(1).await;
+    assert_eq!(
+        hits_with_own_seed(1).await,
+        first,
+        "two registries with the seed 1 should act at the same hits"
+    );
+    assert_ne!(
+        hits_with_own_seed(2).await,
+        first,
+        "registries with the seeds 1 and 2 should act at different hits"
+    );
+}
+
+/// Section 1.4, hint 3.
+#[tokio::test(start_paused = true)]
+async fn a_slow_computer_does_not_change_a_simulated_run() {
+    let rig = Rig::new().await;
+    rig.probe(|_, _| tokio::time::advance(5 * SECOND)).await;
+    let report = rig
+        .run(ScenarioBuilder::new("slow").action("probe").wait(SECOND))
+        .await;
+    assert_eq!(
+        report.duration, SECOND,
+        "the 5 s of real time that the action takes should not move a simulated clock"
     );
 }

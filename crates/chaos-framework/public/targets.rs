@@ -6,15 +6,18 @@ use std::time::Duration;
 use rand::rngs::StdRng;
 
 use super::cases::{pick, simulate};
-use super::rig::{NAMES, Rig, SECOND, fault, in_time};
+use super::rig::{CONFIG, NAMES, Rig, SECOND, fault, in_time};
 use super::symptoms::{Call, Finding, examine};
 use crate::PartitionType::{AsymmetricAtoB, AsymmetricBtoA, Bidirectional};
-use crate::{FaultSpec, FaultTarget, FaultType, LatencyConfig, NetworkPartition, ScenarioBuilder};
+use crate::{
+    ChaosConfig, FaultSpec, FaultTarget, FaultType, LatencyConfig, NetworkConfig, NetworkPartition,
+    ScenarioBuilder, SimulationMode,
+};
 
 const RULE: &str =
     "A fault affects each of its targets, and no other node, as long as it lasts (1.9).";
 const IDS: [&str; 3] = ["f", "f1", "f2"];
-const KINDS: [FaultType; 12] = [
+const KINDS: [FaultType; 13] = [
     FaultType::NetworkPartition(Bidirectional),
     FaultType::NetworkPartition(AsymmetricAtoB),
     FaultType::NetworkPartition(AsymmetricBtoA),
@@ -27,6 +30,7 @@ const KINDS: [FaultType; 12] = [
     FaultType::MemoryPressure(1 << 30),
     FaultType::CpuThrottle(0.1),
     FaultType::ClockSkew(5_000),
+    FaultType::ClockSkew(-70_000),
 ];
 
 fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
@@ -118,13 +122,24 @@ fn random_fault(rng: &mut StdRng, id: &str, fault_type: FaultType) -> FaultSpec 
     }
 }
 
+fn mode_for(seed: usize) -> SimulationMode {
+    if seed < 2 * KINDS.len() {
+        SimulationMode::Simulated
+    } else {
+        SimulationMode::RealTime
+    }
+}
+
 /// Injects or removes a fault every second. Most faults are of one kind, so that they overlap.
 fn random_scenario(seed: usize, rng: &mut StdRng) -> (ScenarioBuilder, Vec<Moment>) {
     let mut scenario = ScenarioBuilder::new("random faults");
     let mut moments = Vec::new();
     let mut injected = Vec::new();
     let mut now = Moment {
-        past: format!("Seed {seed}, with a wait of 1 s after each step:"),
+        past: format!(
+            "Seed {seed}, {:?} mode, with a wait of 1 s after each step:",
+            mode_for(seed)
+        ),
         active: Vec::new(),
     };
     for round in 0..8 {
@@ -160,7 +175,8 @@ fn random_scenario(seed: usize, rng: &mut StdRng) -> (ScenarioBuilder, Vec<Momen
 #[test]
 fn random_faults_disturb_their_targets_while_they_last() {
     simulate(3 * KINDS.len(), async |seed, rng| {
-        let rig = Rig::new().await;
+        let mode = mode_for(seed);
+        let rig = Rig::with(ChaosConfig { mode, ..CONFIG }, NetworkConfig::default()).await;
         let clock = Arc::clone(&rig.clock);
         let probes = rig
             .probe(move |nodes, network| examine(nodes, network, Arc::clone(&clock)))
@@ -253,8 +269,8 @@ fn the_end_of_a_run_undoes_its_faults_and_nothing_else() {
         in_time(rig.clock.advance(SECOND)).await;
         let afterwards = Moment {
             past: format!(
-                "The test called `set_clock_skew` for c, and `partition` from c to a and b. Then a \
-                 run injected every kind of fault on a and c, and ended with {ending:?}."
+                "The test called `set_clock_skew` for c, and `partition` from c to a and b. Then \
+                 a run injected every kind of fault on a and c, and ended with {ending:?}."
             ),
             active: vec![
                 fault(FaultType::ClockSkew(5_000), &["c"]),

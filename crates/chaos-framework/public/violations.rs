@@ -154,6 +154,14 @@ fn a_brief_violation_is_reported_wherever_it_happens() {
         }
         let victim = pick(rng, &invariants);
         register_actions(&rig, &victim, glitch_time).await;
+        let mut expected = BTreeSet::from([victim.name()]);
+        // An invariant that never holds must not hide the violations of another.
+        if seed % 3 == 0
+            && let Some(other) = invariants.iter().find(|it| it.name() != victim.name())
+        {
+            other.set_broken(true);
+            expected.insert(other.name());
+        }
 
         let mut runs = MOMENTS;
         runs.shuffle(rng);
@@ -163,11 +171,11 @@ fn a_brief_violation_is_reported_wherever_it_happens() {
             let violations = report.invariant_violations.iter();
             let names: BTreeSet<_> = violations.map(|it| it.invariant.as_str()).collect();
             assert_eq!(
-                (report.success, names),
-                (false, [victim.name()].into()),
-                "the report should have no success, and name the invariant that was violated \
-                 {when:?} inside the {inside:?}: invariants are checked throughout the run (1.10).\n\
-                 Seed {seed}, {config:?}, earlier runs: {:?}",
+                (report.success, report.verdict().is_ok(), &names),
+                (false, false, &expected),
+                "the report should have no success, an error as its verdict, and each invariant \
+                 that was violated {when:?} inside the {inside:?}: invariants are checked \
+                 throughout the run (1.10).\nSeed {seed}, {config:?}, earlier runs: {:?}",
                 &runs[..index]
             );
         }

@@ -1,0 +1,220 @@
+//! Builds a scenario together with a model of its active faults, and checks that exactly those
+//! faults disturb the nodes.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use testbed::lock;
+
+use super::lab::{Lab, Nesting};
+use super::symptoms::{Call, Cluster, Finding, NODES};
+use super::{act, check_eq, scenario};
+use crate::FaultType::{
+    ClockSkew, CpuThrottle, DiskFull, DiskSlow, MemoryPressure, NetworkDrop, NetworkLatency,
+    ProcessCrash, ProcessPause,
+};
+use crate::PartitionType::{AsymmetricAtoB, AsymmetricBtoA, Bidirectional};
+use crate::{ChaosStep, FaultSpec, FaultTarget, FaultType, LatencyConfig};
+
+const SECOND: Duration = Duration::from_secs(1);
+const EXAMINE: &str = "try every call for 1 s";
+
+/// Every kind of fault, each strong enough to be noticed. A few of them never cancel out.
+pub(super) const KINDS: [FaultType; 13] = [
+    FaultType::NetworkPartition(Bidirectional),
+    FaultType::NetworkPartition(AsymmetricAtoB),
+    FaultType::NetworkPartition(AsymmetricBtoA),
+    NetworkLatency(LatencyConfig::Fixed(SECOND)),
+    NetworkDrop(1.0),
+    ProcessCrash,
+    ProcessPause,
+    DiskFull,
+    DiskSlow(SECOND),
+    MemoryPressure(1 << 30),
+    CpuThrottle(0.1),
+    ClockSkew(5_000),
+    ClockSkew(-70_000),
+];
+
+pub(super) fn is_partition(kind: &FaultType) -> bool {
+    matches!(kind, FaultType::NetworkPartition(_))
+}
+
+fn is_target(fault: &FaultSpec, node: &str) -> bool {
+    match &fault.target {
+        FaultTarget::Node(target) => target == node,
+        FaultTarget::Nodes(targets) => targets.iter().any(|target| target == node),
+        FaultTarget::All => true,
+        FaultTarget::Random { count } => {
+            assert_eq!(*count, NODES.len(), "the model cannot predict a draw");
+            true
+        }
+    }
+}
+
+fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
+    use Call::{
+        Allocate, CanCommunicateWith, Host, Now, Read, Run, SendSizedTo, SendTo, State, Work,
+        WriteLongerFile, WriteNewFile,
+    };
+
+    let hits_node = is_target(fault, node);
+    match (&fault.fault_type, call) {
+        (
+            FaultType::NetworkPartition(kind),
+            SendTo(peer) | SendSizedTo(peer) | CanCommunicateWith(peer),
+        ) => match kind {
+            Bidirectional => hits_node != is_target(fault, peer),
+            AsymmetricAtoB => hits_node && !is_target(fault, peer),
+            AsymmetricBtoA => !hits_node && is_target(fault, peer),
+        },
+        (
+            NetworkLatency(_) | NetworkDrop(_) | ProcessCrash | ProcessPause,
+            SendTo(peer) | SendSizedTo(peer),
+        ) => hits_node || is_target(fault, peer),
+        (ProcessCrash | ProcessPause, State | Work | Run | Host | Read)
+        | (ProcessCrash | ProcessPause | DiskFull | DiskSlow(_), WriteNewFile | WriteLongerFile)
+        | (ProcessCrash | MemoryPressure(_), Allocate)
+        | (DiskSlow(_), Read)
+        | (CpuThrottle(_), Work)
+        | (ClockSkew(_), Now) => hits_node,
+        _ => false,
+    }
+}
+
+/// The model's state at one point of the scenario.
+#[derive(Clone, Default)]
+struct Moment {
+    /// The steps that led here, one on each line.
+    past: String,
+    /// The active faults, each with its remaining duration.
+    active: Vec<FaultSpec>,
+}
+
+impl Moment {
+    fn is_stopped(&self, node: &str) -> bool {
+        self.active
+            .iter()
+            .any(|fault| disturbs(fault, node, Call::State))
+    }
+
+    fn verify(&self, finding: &Finding, setting: &str) {
+        let Finding {
+            node,
+            call,
+            symptom,
+        } = finding;
+        // Calling a stopped node unreachable does not break the essential rule.
+        if let Call::CanCommunicateWith(peer) = call
+            && (self.is_stopped(node) || self.is_stopped(peer))
+        {
+            return;
+        }
+
+        let cause = self
+            .active
+            .iter()
+            .find(|fault| disturbs(fault, node, *call));
+        assert!(
+            symptom.is_some() == cause.is_some(),
+            "{call:?} on node {node} {}, but {} should affect it. A fault affects each of its \
+             targets, and no other node, as long as it lasts. (1.9)\nThe steps, {setting}:{}",
+            symptom.as_deref().unwrap_or("works normally"),
+            cause.map_or("no fault".to_string(), |fault| format!(
+                "{:?}",
+                fault.fault_type
+            )),
+            self.past
+        );
+    }
+}
+
+/// A scenario on the nodes of `NODES`. Its steps run at whole seconds, and faults must end between
+/// them.
+#[derive(Default)]
+pub(super) struct Plan {
+    steps: Vec<ChaosStep>,
+    now: Moment,
+    examinations: Vec<Moment>,
+}
+
+impl Plan {
+    pub(super) fn inject(&mut self, fault: FaultSpec) -> &mut Self {
+        self.now.active.retain(|active| active.id != fault.id);
+        if fault.probability > 0.0 {
+            self.now.active.push(fault.clone());
+        }
+        self.push(ChaosStep::InjectFault(fault))
+    }
+
+    pub(super) fn remove(&mut self, name: &str) -> &mut Self {
+        self.now.active.retain(|active| active.id != name);
+        self.push(ChaosStep::RemoveFault(name.to_string()))
+    }
+
+    /// Adds an action that takes no time, and must not change any fault.
+    pub(super) fn action(&mut self, name: &str) -> &mut Self {
+        self.push(act(name))
+    }
+
+    pub(super) fn wait(&mut self, time: Duration) -> &mut Self {
+        self.pass(time);
+        self.push(ChaosStep::Wait(time))
+    }
+
+    /// Compares all nodes with the model, which takes one second.
+    pub(super) fn examine(&mut self) -> &mut Self {
+        self.examinations.push(self.now.clone());
+        self.pass(SECOND);
+        self.push(act(EXAMINE))
+    }
+
+    fn push(&mut self, step: ChaosStep) -> &mut Self {
+        self.now.past += &format!("\n  {step:?}");
+        self.steps.push(step);
+        self
+    }
+
+    fn pass(&mut self, time: Duration) {
+        self.now.active.retain_mut(|fault| {
+            fault.duration = fault.duration.map(|left| left.saturating_sub(time));
+            fault.duration != Some(Duration::ZERO)
+        });
+    }
+
+    /// Runs the scenario, and checks its examinations. `setting` describes `lab` in a failure
+    /// message.
+    pub(super) async fn run(&self, lab: &Lab, nesting: Nesting, setting: &str) {
+        let findings = Arc::new(Mutex::new(Vec::new()));
+        let shared = (Cluster::new(lab).await, findings.clone());
+        lab.probe_with(EXAMINE, shared, |(cluster, findings)| async move {
+            let found = cluster.examine().await;
+            lock(&findings).push(found);
+            String::new()
+        })
+        .await;
+
+        let mut steps = scenario();
+        for step in &self.steps {
+            let mut single = scenario().build();
+            single.steps.push(step.clone());
+            let nested = nesting.wrap(lab, scenario().include(single)).await;
+            steps = steps.include(nested.build());
+        }
+        lab.run(steps).await;
+
+        let findings = lock(&findings);
+        check_eq(
+            &testbed::in_setup("the number of actions that have run"),
+            findings.len(),
+            self.examinations.len(),
+            "A run executes each step once. (1.8)",
+        );
+        let setting = format!("{setting} (nesting: {nesting:?})");
+        for (moment, findings) in self.examinations.iter().zip(findings.iter()) {
+            for finding in findings {
+                moment.verify(finding, &setting);
+            }
+        }
+    }
+}
