@@ -3,8 +3,9 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use self::bench::TestClock;
 use self::call::{group_by_partition, name_of};
+use self::model::client::TestClock;
 use crate::{
-    BrokerError, Clock, DeliverySemantics, MessageBroker, Offset, PartitionId, PublishResult,
+    BrokerConfig, BrokerError, Clock, DeliverySemantics, MessageBroker, Offset, PartitionId,
+    PublishResult,
 };

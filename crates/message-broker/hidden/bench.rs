@@ -1,13 +1,14 @@
 //! Runs a scenario on the submission, and records each call with its result.
 
-use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Duration;
 
 use super::call::{self, Call, group_by_partition, name_of};
+use super::model::client::TestClock;
 use super::{id, message, topic};
 use crate::{
-    BrokerConfig, BrokerError, Clock, ConsumedMessage, DeliverySemantics, Message, MessageBroker,
-    Offset, PartitionId, PublishResult,
+    BrokerConfig, BrokerError, ConsumedMessage, DeliverySemantics, Message, MessageBroker, Offset,
+    PartitionId, PublishResult,
 };
 
 /// A failure with more calls than this shows only the first and last `EXCERPT_LEN`.
@@ -15,15 +16,6 @@ const MAX_CALLS_SHOWN: usize = 250;
 const EXCERPT_LEN: usize = 10;
 /// Stops a loop of polls if the broker never runs out of messages.
 const MAX_POLLS: usize = 1_000;
-
-/// The clock of the tests, so that they do not depend on the submission's.
-pub(super) struct TestClock(pub(super) Mutex<Instant>);
-
-impl Clock for TestClock {
-    fn now(&self) -> Instant {
-        *self.0.lock().unwrap()
-    }
-}
 
 /// A broker with a test clock, and a record of all calls, which a failing test prints.
 pub(super) struct Bench {
@@ -44,7 +36,7 @@ pub(super) struct Bench {
 
 impl Bench {
     pub(super) fn new(config: BrokerConfig) -> Bench {
-        let clock = Arc::new(TestClock(Mutex::new(Instant::now())));
+        let clock = Arc::new(TestClock::new());
         Bench {
             broker: MessageBroker::with_clock(config, clock.clone()),
             clock,
@@ -161,7 +153,7 @@ impl Bench {
     }
 
     pub(super) fn pass(&mut self, ms: u64) {
-        *self.clock.0.lock().unwrap() += Duration::from_millis(ms);
+        self.clock.advance(Duration::from_millis(ms));
         self.calls.push(format!("  {ms} ms pass"));
     }
 
@@ -238,6 +230,15 @@ impl Bench {
         while let Ok(polled) = self.broker.poll(&group, &reader, 10, Duration::ZERO)
             && !polled.is_empty()
         {
+            assert!(
+                ids.len() < testbed::MANY,
+                "{}\n{}",
+                testbed::no_progress(
+                    "A new group polled t.dlq, waiting for an empty poll, but the messages never \
+                     ran out. A poll must move the position past what it delivers. (1.5)"
+                ),
+                self.story()
+            );
             ids.extend(polled.iter().map(|letter| letter.message.id.clone()));
             self.polled = polled;
         }

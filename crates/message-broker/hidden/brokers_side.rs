@@ -1,13 +1,12 @@
 // Implements `Broker`. This file is included twice, with `api` as the reference and as the
 // submission.
 
-use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use super::{
     Answer, Broker, BrokerStats, Consumer, Delivered, Offset, Offsets, PartitionId, Place, Report,
-    Target,
+    Target, ordered_map,
 };
 use api::{BrokerError, Clock, MessageBroker};
 
@@ -143,10 +142,8 @@ impl Broker for SideBroker {
 
     fn report(&mut self, by: Consumer, report: Report, offsets: &Offsets) -> Answer {
         let (group, consumer) = ids_of(by);
-        let offsets: HashMap<_, _> = offsets
-            .iter()
-            .map(|(place, offset)| (place.to_key(), *offset))
-            .collect();
+        let entries = offsets.iter().map(|(place, at)| (place.to_key(), *at));
+        let offsets = ordered_map(entries.collect());
         let result = match report {
             Report::Acknowledge => self.broker.acknowledge(&group, &consumer, offsets),
             Report::Commit => self.broker.commit_offsets(&group, &consumer, offsets),

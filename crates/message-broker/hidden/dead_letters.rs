@@ -173,8 +173,9 @@ fn nacks_and_timeouts_make_the_dead_letters_of_the_reference() {
     let scene = Scene {
         dead_letters: Some(
             "A nack counts as a failure of its message, and a timeout as a failure of the first \
-             message in flight. After 2 failures, a group skips the message and copies it to the \
-             dead letter topic. (1.11)",
+             message in flight. Each group counts failures over all generations, so a rebalance \
+             does not reset them. After 2 failures, the group skips the message and copies it to \
+             the dead letter topic. (1.11)",
         ),
         ..Scene::new(with_max_attempts(2))
     };
@@ -228,8 +229,9 @@ fn deaths_make_the_dead_letters_of_the_reference() {
     let scene = Scene {
         dead_letters: Some(
             "A nack counts as a failure of its message, and a consumer's death as a failure of the \
-             first message in flight. After 2 failures, a group skips the message and copies it to \
-             the dead letter topic. (1.11)",
+             first message in flight. Each group counts failures over all generations, so a \
+             rebalance does not reset them. After 2 failures, the group skips the message and \
+             copies it to the dead letter topic. (1.11)",
         ),
         ..Scene::new(settings)
     };
@@ -238,7 +240,7 @@ fn deaths_make_the_dead_letters_of_the_reference() {
         vec![
             random_calls::publish(2),
             random_calls::poll(4),
-            random_calls::report(2, Report::Acknowledge, 2),
+            random_calls::report(2, Report::Acknowledge, 1),
             random_calls::report(2, Report::Nack, 1),
             random_calls::fall_silent(4),
             random_calls::pass_and_join(4),

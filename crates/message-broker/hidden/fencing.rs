@@ -10,7 +10,8 @@ use testbed::{Side, View};
 use super::brokers::{
     Broker, Consumer, Place, Producer, Report, Target, both, compare, with_setup,
 };
-use super::{config, topic};
+use super::model::rules;
+use super::{check_rule, config, topic};
 use crate::{DeliverySemantics, Offset};
 
 const NAMES: [&str; 3] = ["ann", "ben", "cat"];
@@ -352,6 +353,8 @@ impl Side<Call> for World {
                 // fencing.
                 if with_own && call != Report::Nack {
                     offsets.extend(self.last_deliveries(by));
+                    // The foreign partition must not always come first.
+                    offsets.sort_unstable();
                 }
                 self.check_refused(place, view, |broker| {
                     broker.report(by, call, &offsets).is_err()
@@ -386,6 +389,7 @@ fn who_has_lost_a_partition_settles_nothing_in_it() {
             SETUP,
         )
     });
+    check_rule(name, &rules::ONE_OWNER);
 }
 
 #[test]

@@ -6,8 +6,11 @@ use std::ops::Range;
 
 use testbed::MANY;
 
-use super::Call::{Acknowledge, Cleanup, Create, Delete, Join, Leave, Nack, Poll, Publish, Seek};
-use super::{Bench, WEEKS, config, id, message};
+use super::Call::{
+    Acknowledge, Cleanup, Create, Delete, Join, Leave, Nack, Poll, Publish, Rebalance, Seek,
+};
+use super::model::{rules, scenarios};
+use super::{Bench, WEEKS, check_rule, config, id, message, require};
 use crate::{BrokerConfig, DeliverySemantics, Message};
 
 /// Lets c poll and acknowledge everything, and checks that it receives the messages with these
@@ -53,6 +56,7 @@ fn a_long_backlog_is_kept_and_delivered_again() {
              however old they are. Only `cleanup_expired` drops messages. (1.9, 1.12)",
         );
     }
+    require(scenarios::similar_messages_all_arrive());
 }
 
 #[test]
@@ -167,6 +171,7 @@ fn a_refused_call_and_a_seek_lose_nothing() {
     let mut bench = Bench::with(config(), 1, &["c"]);
     refused_calls_lose_nothing(&mut bench);
     a_seek_lasts_for_one_generation(&mut bench);
+    require(scenarios::a_large_batch_is_all_or_nothing());
 }
 
 fn refused_calls_lose_nothing(bench: &mut Bench) {
@@ -225,6 +230,11 @@ fn a_seek_lasts_for_one_generation(bench: &mut Bench) {
 
 #[test]
 fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
+    a_dead_letter_is_never_refused();
+    require(scenarios::dead_letters_are_not_lost_either());
+}
+
+fn a_dead_letter_is_never_refused() {
     let settings = BrokerConfig {
         max_message_size: 2,
         max_delivery_attempts: 1,
@@ -256,6 +266,11 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
 fn timeouts_deaths_and_later_joins_lose_nothing() {
     a_silent_owner_loses_nothing();
     a_later_join_does_not_weaken_the_semantics();
+    a_dead_letter_leaves_earlier_messages_unfinished();
+    check_rule(
+        "losses::timeouts_deaths_and_later_joins_lose_nothing",
+        &rules::NO_LOSS,
+    );
 }
 
 fn a_silent_owner_loses_nothing() {
@@ -307,5 +322,26 @@ fn a_later_join_does_not_weaken_the_semantics() {
         0..2,
         "The first join sets a group's semantics, here `AtLeastOnce`, so unacknowledged messages \
          are redelivered even after a join with `AtMostOnce`. (1.6)",
+    );
+}
+
+fn a_dead_letter_leaves_earlier_messages_unfinished() {
+    let settings = BrokerConfig {
+        max_delivery_attempts: 2,
+        ..config()
+    };
+    let mut bench = Bench::with(settings, 1, &["c"]);
+    bench.run(Publish("t", 2));
+    for _ in 0..2 {
+        bench.run(Poll("c", 10));
+        bench.attempt(Nack("c", &[("t:0", 1)]));
+    }
+    bench.run(Rebalance);
+
+    check_delivered(
+        &mut bench,
+        0..1,
+        "Offset 1 became a dead letter while offset 0 was in flight. That does not acknowledge \
+         offset 0, so the next generation must deliver it again. (1.11, 1.14)",
     );
 }

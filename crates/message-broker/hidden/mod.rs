@@ -1,5 +1,5 @@
 //! The hidden tests. Each criterion has a file of its own name, except that `flow` is "flow
-//! control", and that `losses` belongs to "promises". The other files support three kinds of test:
+//! control", and that `losses` belongs to "promises". The other files support four kinds of test:
 //!
 //! - A scenario makes a fixed list of calls (`call`) on a `bench`, which prints them if it fails.
 //! - A comparison makes the same random calls on the submission and the reference (`brokers`).
@@ -9,6 +9,8 @@
 //!   "rebalancing".
 //! - A `history` lets consumers work, crash and retry, and checks the delivery guarantees. The
 //!   consumers in `effects` do so for exactly-once processing.
+//! - The `model` checks the essential rules on runs that mix all features. It is a copy of
+//!   `public/model`, because the grader compiles only this folder.
 //!
 //! In all messages, `t:0 [3, 4]` means the offsets 3 and 4 of partition 0 of topic t.
 
@@ -40,23 +42,25 @@ mod seeking;
 mod topics;
 // end generated
 
+mod model;
+
 use std::collections::HashMap;
 use std::time::Instant;
 
 use ::message_broker as reference;
+use testbed::Random;
 
-use crate::{BrokerConfig, Message, TopicConfig};
+use crate::{Message, TopicConfig};
 use bench::Bench;
 use call::Call;
+use model::client::{config, id};
+use model::search::{Rule, search};
+use model::trace::Trace;
 
 /// A timeout that no random run reaches.
 const NEVER_MS: u64 = 1_000_000_000;
 /// Seven weeks in milliseconds. A broker that truncates this to 32 bits sees only 100 ms.
 const WEEKS: u64 = (1 << 32) + 100;
-
-fn id(name: &str) -> String {
-    name.to_string()
-}
 
 /// A message without a key, of which only the id matters.
 fn message(name: &str) -> Message {
@@ -78,17 +82,20 @@ fn topic(name: &str, partitions: u32) -> TopicConfig {
     }
 }
 
-/// Settings without dead letters, session timeouts or flow control, so that a test can turn on just
-/// the feature that it is about. They do not depend on the submission's defaults.
-fn config() -> BrokerConfig {
-    BrokerConfig {
-        default_partitions: 4,
-        retention_ms: 86_400_000,
-        max_message_size: 1_048_576,
-        ack_timeout_ms: 30_000,
-        max_unacked_messages: 1_000_000,
-        session_timeout_ms: 10_000_000_000,
-        max_delivery_attempts: 0,
-        dead_letter_suffix: id(".dlq"),
+/// Checks an essential rule on the same random runs as the public tests, and on some more.
+#[track_caller]
+fn check_rule(name: &str, rule: &Rule) {
+    const EXTRA_RUNS: u64 = 20;
+
+    let first_extra = rule.runs + Random::of(name).below(1_000_000) as u64;
+    for seeds in [0..rule.runs, first_extra..first_extra + EXTRA_RUNS] {
+        require(search(rule, seeds, &Trace::default()));
+    }
+}
+
+#[track_caller]
+fn require(verdict: Result<(), String>) {
+    if let Err(failure) = verdict {
+        panic!("{failure}");
     }
 }

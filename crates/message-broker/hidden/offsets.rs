@@ -5,9 +5,10 @@ use super::Call::{
 };
 use super::brokers::Report;
 use super::call::Offsets;
+use super::model::rules;
 use super::progress::{self, Essential, Scene};
-use super::random_calls;
-use super::{Bench, Call, WEEKS, config};
+use super::{Bench, Call, WEEKS, check_rule, config};
+use super::{random_calls, reasons};
 use crate::{BrokerConfig, DeliverySemantics, Offset};
 
 #[test]
@@ -135,6 +136,7 @@ fn what_was_not_delivered_cannot_be_committed() {
             random_calls::join(1),
         ]
     });
+    check_rule(name, &rules::COMMITS);
 }
 
 #[test]
@@ -173,6 +175,8 @@ fn check_reports_refused(bench: &mut Bench, offsets: Offsets<'_>, errors: &[&str
 
 #[test]
 fn every_report_is_answered_and_committed_as_by_the_reference() {
+    a_partly_valid_report_changes_nothing();
+
     let scene = Scene {
         compares_answers: true,
         compares_committed: true,
@@ -188,4 +192,42 @@ fn every_report_is_answered_and_committed_as_by_the_reference() {
             random_calls::join(1),
         ]
     });
+}
+
+fn a_partly_valid_report_changes_nothing() {
+    // The broker may copy the offsets into a `HashMap` of its own, whose order is random. It then
+    // meets the valid one first in only half of the calls.
+    const REPETITIONS: usize = 8;
+
+    let valid = ("t:0", 1);
+    let undelivered = ("t:1", 9);
+    let not_owned = ("u:0", 0);
+    let unknown = ("x:0", 0);
+    for invalid in [undelivered, not_owned, unknown] {
+        for offsets in [[valid, invalid], [invalid, valid]].repeat(REPETITIONS) {
+            for report in [Commit, Acknowledge, Nack] {
+                check_changes_nothing(report("c", &offsets));
+            }
+        }
+    }
+}
+
+fn check_changes_nothing(refused: Call<'_>) {
+    let mut bench = Bench::with(config(), 2, &["c"]);
+    bench.run(Create("u", 1));
+    bench.run(Publish("t", 4));
+    bench.drain("c", 10);
+
+    let is_refused = bench.try_call(refused).is_err();
+    let rule = "A call is refused if any of its partitions or offsets is invalid. (1.8, 1.15)";
+    bench.check("whether the last call was refused", is_refused, true, rule);
+
+    let rule = reasons::REFUSAL_CHANGES_NOTHING;
+    bench.check(
+        "the committed offset of t:0 after the refused call",
+        bench.committed(0),
+        0,
+        rule,
+    );
+    bench.expect(Poll("c", 10), "nothing", rule);
 }

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::brokers::Report;
-use super::config;
 use super::history::{History, World, histories};
+use super::model::rules;
 use super::progress::{self, Essential};
 use super::random_calls;
+use super::{check_rule, config};
 use crate::{BrokerConfig, ConsumedMessage, DeliverySemantics, Offset, PartitionId};
 
 const IN_ORDER: &str = "A partition must be delivered in order, without gaps. (1.5)";
@@ -72,6 +73,7 @@ fn no_history_leaves_a_gap_in_what_is_delivered() {
         let mut world = World::new(settings, DeliverySemantics::AtLeastOnce);
         run_without_gaps(&mut world, &history).map_err(|rule| world.explain(&rule))
     });
+    check_rule(name, &rules::ORDER);
 }
 
 fn run_without_gaps(world: &mut World, History(steps): &History) -> Result<(), String> {

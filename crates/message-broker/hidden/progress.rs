@@ -4,6 +4,7 @@
 use testbed::strategy::{BoxedStrategy, one_of, vec};
 use testbed::{Side, Step, View};
 
+use super::NEVER_MS;
 use super::brokers::{Place, Report, both, text_of, with_setup};
 use super::progress_side::World;
 use super::random_calls::{ALL, ANN};
@@ -24,15 +25,41 @@ pub(super) fn compare(
     let calls = || sequences_of(kinds());
     testbed::compare(name, sequences, calls, move |calls: &[Call]| {
         let (mut reference, mut submission) = worlds(&scene);
+        let mut refused = Vec::new();
         let compared = testbed::lockstep_with(calls, |call, expected, actual| {
-            if !reference.leaves_open(call) {
-                reference.apply(call, expected);
-                submission.apply(call, actual);
+            if reference.leaves_open(call) {
+                return Step::Compare;
+            }
+            reference.apply(call, expected);
+            if reference.refusal.is_some() && skips_if_refused(&scene, call) {
+                *expected = View::default();
+                return Step::Compare;
+            }
+            submission.apply(call, actual);
+            if let Some(error) = submission.refusal {
+                refused.push((call.clone(), error));
             }
             Step::Compare
         });
+
+        let compared = compared.map_err(|mut difference| {
+            for (call, error) in refused {
+                difference.message += &format!(
+                    "\n  Refused with {error}, so it must change nothing (1.15): {call:?}"
+                );
+            }
+            difference
+        });
         with_setup(compared, &scene.setup())
     });
+}
+
+/// A refused report of several partitions may be partly valid. `offsets` tests that case directly,
+/// because here it would be blamed on a later call. Skipping the report makes no difference to a
+/// correct broker, unless it renews a session that could time out.
+fn skips_if_refused(scene: &Scene, call: &Call) -> bool {
+    matches!(call, Call::Report { offsets, .. } if offsets.len() > 1)
+        && scene.config.session_timeout_ms >= NEVER_MS
 }
 
 /// Checks one essential rule over random calls, and ignores all other differences.

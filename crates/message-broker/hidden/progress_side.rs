@@ -22,6 +22,8 @@ type Group = &'static str;
 
 pub(super) struct World {
     pub(super) broker: Box<dyn Broker>,
+    /// The error of the latest call, if that was a refused report or seek.
+    pub(super) refusal: Option<&'static str>,
     scene: Scene,
     start: Instant,
     producer: Producer,
@@ -35,8 +37,10 @@ pub(super) struct World {
 
 impl Side<Call> for World {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        self.note_event(call);
-        let mut is_refused = false;
+        if !matches!(call, Call::Report { .. } | Call::Seek { .. }) {
+            self.note_event(call);
+        }
+        self.refusal = None;
         match *call {
             Call::Publish { topic, each } => self.show_publish(topic, each, view),
             Call::PublishId { topic, id } => self.show_publish_id(topic, id, view),
@@ -47,12 +51,13 @@ impl Side<Call> for World {
                 ref offsets,
             } => {
                 let answer = self.report(by, report, offsets);
-                is_refused = answer.is_err();
+                self.note_answer(call, answer);
                 let places: Vec<Place> = offsets.iter().map(|(place, _)| *place).collect();
                 self.show_answer(call, by, &places, answer, view);
             }
             Call::Seek { by, place, to } => {
                 let answer = self.seek(by, place, to);
+                self.note_answer(call, answer);
                 self.show_answer(call, by, &[place], answer, view);
             }
             Call::Join(by) => self.join(by),
@@ -77,7 +82,11 @@ impl Side<Call> for World {
         self.follow_generations();
         if self.scene.essential.is_some() || self.scene.compares_committed {
             for group in GROUPS {
-                let rule = reasons::for_committed(call, is_refused, self.scene.semantics_of(group));
+                let rule = reasons::for_committed(
+                    call,
+                    self.refusal.is_some(),
+                    self.scene.semantics_of(group),
+                );
                 self.show_committed(group, rule, view);
             }
         }
@@ -97,6 +106,7 @@ impl World {
 
         let mut world = Self {
             broker,
+            refusal: None,
             scene,
             start: Instant::now(),
             producer,
@@ -172,6 +182,13 @@ impl World {
                     let _ = self.broker.poll(by, 0);
                 }
             }
+        }
+    }
+
+    fn note_answer(&mut self, call: &Call, answer: Answer) {
+        self.refusal = answer.err();
+        if answer.is_ok() {
+            self.note_event(call);
         }
     }
 

@@ -5,6 +5,9 @@ use super::brokers::{Answer, Report};
 use super::random_calls::Call;
 use crate::DeliverySemantics::{self, AtMostOnce};
 
+pub(super) const REFUSAL_CHANGES_NOTHING: &str =
+    "A refused call changes nothing, not even in one of several partitions that it names. (1.15)";
+
 /// The rule for what a poll delivers. `event` is the latest call that could move the group's
 /// position, other than a poll.
 pub(super) fn for_poll(event: Option<&Call>, semantics: DeliverySemantics) -> &'static str {
@@ -83,10 +86,7 @@ pub(super) fn for_committed(
     semantics: DeliverySemantics,
 ) -> &'static str {
     match call {
-        _ if is_refused => {
-            "A refused call changes nothing, not even in one of several partitions that it names. \
-             (1.15)"
-        }
+        _ if is_refused => REFUSAL_CHANGES_NOTHING,
         Call::Report {
             call: Report::Acknowledge,
             ..

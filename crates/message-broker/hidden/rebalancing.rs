@@ -18,6 +18,7 @@ fn settings() -> BrokerConfig {
 #[test]
 fn each_partition_has_exactly_one_owner() {
     members_come_and_go();
+    a_leave_gives_nothing_to_a_dead_member();
     a_large_group_shares_hundreds_of_partitions();
 }
 
@@ -31,6 +32,23 @@ fn members_come_and_go() {
             SETUP,
         )
     });
+}
+
+fn a_leave_gives_nothing_to_a_dead_member() {
+    let mut bench = Bench::with(settings(), 3, &["a", "b", "c"]);
+    bench.pass(200);
+    bench.run(Poll("a", 1));
+    bench.run(Poll("b", 1));
+    bench.pass(200);
+    bench.run(Leave("a"));
+
+    bench.check(
+        "the assignment of b",
+        bench.owned("b").join(", "),
+        "t:0, t:1, t:2",
+        "Every partition needs a live owner, and `leave_group` checks for dead members too. Member \
+         c has made no call for `session_timeout_ms`, here 300. (1.6)",
+    );
 }
 
 fn a_large_group_shares_hundreds_of_partitions() {
@@ -190,7 +208,7 @@ fn refused_calls_keep_a_member_alive(bench: &mut Bench) {
     bench.run(Poll("a", 2));
     let generation = bench.generation();
 
-    let offsets = [("t:0", 1), ("x:0", 0)];
+    let offsets = [("x:0", 0)];
     for call in [
         Poll("a", 1),
         Join("a", &["t", "x"]),

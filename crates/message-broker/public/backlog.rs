@@ -4,8 +4,9 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::driver::read_all;
-use super::watchdog::{Trace, watch};
+use super::model::client::read_all;
+use super::model::trace::Trace;
+use super::watchdog::watch;
 use super::{join, poll, publish, topic};
 use crate::{BrokerConfig, ManualClock, MessageBroker};
 

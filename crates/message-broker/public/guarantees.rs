@@ -1,204 +1,40 @@
 //! The essential rules, checked after every call of random runs that use all of the broker.
 
-use super::calls::{ACK_TIMEOUT_SECS, Action, Call, Offsets, PARTITIONS, Record};
-use super::search::{Step, search};
-use crate::DeliverySemantics::{self, AtLeastOnce, AtMostOnce, ExactlyOnce};
-
-const ALL_SEMANTICS: &[DeliverySemantics] = &[AtLeastOnce, ExactlyOnce, AtMostOnce];
+use super::model::search::{Rule, search};
+use super::model::{rules, scenarios};
+use super::watchdog::watch;
 
 /// Section 1.7, hint 3.
 #[test]
 fn one_live_member_controls_each_partition() {
-    search(60, ALL_SEMANTICS, &[check_fencing, check_owners]);
+    check(&rules::ONE_OWNER);
 }
 
 /// Section 1.8, hint 3.
 #[test]
 fn commits_only_move_forward_over_delivered_messages() {
-    search(80, ALL_SEMANTICS, &[check_commits]);
+    check(&rules::COMMITS);
 }
 
 /// Section 1.5.
 #[test]
 fn polls_never_skip_or_reorder_messages() {
-    search(80, ALL_SEMANTICS, &[check_order]);
+    check(&rules::ORDER);
 }
 
 /// Section 1.14, hints 2 and 3.
 #[test]
 fn accepted_messages_arrive_and_refused_ones_do_not() {
-    search(
-        320,
-        &[AtLeastOnce, ExactlyOnce],
-        &[check_refused, check_unfinished, check_due],
-    );
+    check(&rules::NO_LOSS);
+    watch(|trace| {
+        trace.push("Scenarios with similar messages, a large batch, and dead letters that fail");
+        scenarios::similar_messages_all_arrive()?;
+        scenarios::a_large_batch_is_all_or_nothing()?;
+        scenarios::dead_letters_are_not_lost_either()
+    });
 }
 
-/// A consumer can use only the partitions that it owns.
-fn check_fencing(step: &Step<'_>) -> Result<(), String> {
-    let (Call::By(consumer, action), Ok(delivered)) = (step.call, step.outcome) else {
-        return Ok(());
-    };
-    let used = match action {
-        Action::Acknowledge(offsets) | Action::Commit(offsets) | Action::Nack(offsets) => {
-            offsets.keys().copied().collect()
-        }
-        Action::Seek(at, _) | Action::SeekToBeginning(at) | Action::SeekToEnd(at) => vec![*at],
-        _ => delivered.iter().map(|record| record.partition).collect(),
-    };
-    for partition in used {
-        let owners = step.after.status.owners(partition);
-        if !owners.contains(consumer) {
-            return Err(format!(
-                "only the owner should be able to read, settle or seek in {partition:?}, but \
-                 {consumer} did while it was assigned to {owners:?} (1.7)"
-            ));
-        }
-    }
-    Ok(())
-}
-
-/// After a call that names the group, each partition that it reads has one live owner.
-fn check_owners(step: &Step<'_>) -> Result<(), String> {
-    if !matches!(step.call, Call::By(..) | Call::Rebalance) {
-        return Ok(());
-    }
-    let live = &step.after.live_members;
-    for partition in PARTITIONS {
-        let owners = step.after.status.owners(partition);
-        if let Some(gone) = owners.iter().find(|&owner| !live.contains_key(owner)) {
-            return Err(format!(
-                "{gone} has left or is dead, and should no longer own {partition:?} (1.6)"
-            ));
-        }
-        let is_read = live.values().any(|it| it.topics.contains(&partition.topic));
-        if is_read && owners.len() != 1 {
-            return Err(format!(
-                "{partition:?} should have exactly one owner, but is assigned to {owners:?} (1.6)"
-            ));
-        }
-    }
-    Ok(())
-}
-
-/// The committed offset stays between its previous value and the first undelivered message.
-fn check_commits(step: &Step<'_>) -> Result<(), String> {
-    for partition in PARTITIONS {
-        let previous = step.before.status.committed(partition);
-        let actual = step.after.status.committed(partition);
-        let is_new = matches!(step.call, Call::DeleteAndCreate(it) if *it == partition.topic);
-        if actual < previous && !is_new {
-            return Err(format!(
-                "the committed offset of {partition:?} should never go back, but went from \
-                 {previous} to {actual} (1.8)"
-            ));
-        }
-        let mut entries = step.after.entries.iter();
-        let undelivered = entries.find(|it| !it.was_reached && it.record.partition == partition);
-        let limit = undelivered.map_or(step.after.end(partition), |it| it.record.offset);
-        if actual > limit {
-            return Err(format!(
-                "the committed offset of {partition:?} is {actual}, but should be at most \
-                 {limit}, or it covers a message that was not delivered (1.8)"
-            ));
-        }
-    }
-    Ok(())
-}
-
-/// Offsets ascend within a poll, and no delivery passes over an unfinished message.
-fn check_order(step: &Step<'_>) -> Result<(), String> {
-    let mut next_offsets = Offsets::new();
-    for actual in step.delivered() {
-        let reading = step.before.reading(actual.partition);
-        let from = match next_offsets.insert(actual.partition, actual.offset + 1) {
-            Some(next) if actual.offset < next => {
-                return Err(format!(
-                    "offsets should ascend, but {actual:?} was delivered after offset {} (1.5)",
-                    next - 1
-                ));
-            }
-            Some(next) => next,
-            // After a timeout, the redelivery begins with the first message in flight.
-            None if actual.offset < reading.next => reading.last_seek.unwrap_or(0),
-            None => reading.next,
-        };
-        if let Some(expected) = step.before.unfinished(actual.partition, from).next()
-            && expected.offset < actual.offset
-        {
-            return Err(format!(
-                "the last call should deliver {expected:?} before {actual:?}: a partition is \
-                 delivered in order and without gaps (1.5)"
-            ));
-        }
-    }
-    Ok(())
-}
-
-/// No message of a refused publish is delivered.
-fn check_refused(step: &Step<'_>) -> Result<(), String> {
-    for record in step.delivered() {
-        if !step.after.accepted.contains(&record.serial) {
-            return Err(format!(
-                "{record:?} should not have been stored, because its publish was refused (1.4)"
-            ));
-        }
-    }
-    Ok(())
-}
-
-/// The committed offset covers no unfinished message, because the next generation would skip it.
-fn check_unfinished(step: &Step<'_>) -> Result<(), String> {
-    for partition in PARTITIONS {
-        let committed = step.after.status.committed(partition);
-        if let Some(lost) = step
-            .after
-            .unfinished(partition, 0)
-            .find(|it| it.offset < committed)
-        {
-            return Err(format!(
-                "the message last published as {lost:?} is lost: it is neither acknowledged nor in \
-                 the dead letter topic, so the committed offset should be at most {}, but is \
-                 {committed} (1.14)",
-                lost.offset
-            ));
-        }
-    }
-    Ok(())
-}
-
-/// A consumer that polls until nothing arrives has received every waiting or overdue message.
-fn check_due(step: &Step<'_>) -> Result<(), String> {
-    let consumer = match step.call {
-        Call::By(consumer, Action::PollAndAcknowledgeAll) => consumer,
-        Call::By(consumer, Action::Poll(_)) if step.delivered().is_empty() => consumer,
-        _ => return Ok(()),
-    };
-    let ledger = step.before;
-    let is_overdue = |it| ledger.now - ledger.reading(it).last_delivery_at > ACK_TIMEOUT_SECS;
-
-    // Flow control may refuse the poll as long as any message can still be in flight.
-    let may_be_in_flight = |it| !is_overdue(it) || ledger.reading(it).last_seek.is_some();
-    if step.outcome.is_err() && PARTITIONS.into_iter().any(may_be_in_flight) {
-        return Ok(());
-    }
-
-    for partition in PARTITIONS {
-        let reading = ledger.reading(partition);
-        let from = if is_overdue(partition) {
-            reading.last_seek.unwrap_or(0)
-        } else {
-            reading.next
-        };
-        let is_missing = |due: &Record| step.delivered().iter().all(|it| it.serial != due.serial);
-        if step.after.status.owners(partition).contains(consumer)
-            && let Some(lost) = ledger.unfinished(partition, from).find(is_missing)
-        {
-            return Err(format!(
-                "the last call should deliver the message last published as {lost:?}: it is \
-                 waiting or overdue, and is not in the dead letter topic (1.9, 1.14)"
-            ));
-        }
-    }
-    Ok(())
+#[track_caller]
+fn check(rule: &'static Rule) {
+    watch(|trace| search(rule, 0..rule.runs, trace));
 }

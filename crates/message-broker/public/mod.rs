@@ -1,22 +1,18 @@
 //! The tests that come with the exercise: the scenarios of the lesson, and the essential rules.
 //!
-//! `guarantees` checks those rules on random runs. In each run of a `search`, the `generator`
-//! chooses `calls`, the `driver` makes them on your broker, and the `ledger` notes the answers.
+//! `guarantees` checks those rules with the random runs in `model`.
 
 // generated: modules
 mod backlog;
-mod calls;
 mod delivery;
-mod driver;
-mod generator;
 mod groups;
 mod guarantees;
-mod ledger;
-mod search;
 mod syllabus;
 mod topics;
 mod watchdog;
 // end generated
+
+mod model;
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};

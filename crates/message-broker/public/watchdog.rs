@@ -1,30 +1,13 @@
 //! Runs a test on its own thread, so that a call that never returns fails the test.
 
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use std::{panic, thread};
 
+use super::model::trace::Trace;
+
 /// A call hangs if the trace stays the same for this many seconds.
 const MAX_IDLE_SECS: u32 = 20;
-
-/// The calls of the current run, as a failure shows them.
-#[derive(Clone, Default)]
-pub struct Trace(Arc<Mutex<String>>);
-
-impl Trace {
-    pub fn restart(&self, heading: String) {
-        *self.0.lock().unwrap() = heading;
-    }
-
-    pub fn push(&self, text: &str) {
-        self.0.lock().unwrap().push_str(text);
-    }
-
-    pub fn text(&self) -> String {
-        self.0.lock().unwrap().clone()
-    }
-}
 
 /// Fails if `test` returns an error, panics, or stops adding to its trace.
 #[track_caller]

@@ -1,11 +1,11 @@
 //! What the broker's clients know from their calls and its answers. Wherever the handout leaves a
 //! choice, the ledger gives the broker the benefit of the doubt.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::calls::{
     Action, Call, Consumer, Offsets, Partition, RETENTION_SECS, Record, SESSION_SECS, Serial,
-    Settings, Status, Topic,
+    Settings, Status, T2_RETENTION_SECS, Topic,
 };
 use crate::{DeliverySemantics, Offset};
 
@@ -13,8 +13,7 @@ use crate::{DeliverySemantics, Offset};
 #[derive(Clone, Copy)]
 pub struct Entry {
     pub record: Record,
-    id: u64,
-    published_at: u64,
+    expires_at: u64,
     /// Whether the message was ever delivered, or skipped by a seek.
     pub was_reached: bool,
     was_skipped: bool,
@@ -28,7 +27,10 @@ pub struct Reading {
     pub last_seek: Option<Offset>,
     /// Where the consumer expects to continue, unless a message times out.
     pub next: Offset,
-    pub last_delivery_at: u64,
+    /// The time of the latest call that may have restarted the timer.
+    pub last_used_at: u64,
+    /// Whether a refused nack may have moved the position back since the last delivery.
+    pub refused_nack: bool,
 }
 
 #[derive(Clone)]
@@ -46,6 +48,7 @@ pub struct Ledger {
     /// The messages of all publishes that succeeded.
     pub accepted: Vec<Serial>,
     pub live_members: BTreeMap<Consumer, Session>,
+    pub ever_joined: BTreeSet<(Consumer, Topic)>,
     readings: BTreeMap<Partition, Reading>,
     ends: Offsets,
 }
@@ -62,7 +65,7 @@ impl Ledger {
     pub fn has_id(&self, topic: Topic, id: u64) -> bool {
         self.entries
             .iter()
-            .any(|it| it.id == id && it.record.partition.topic == topic)
+            .any(|it| it.record.id == id && it.record.partition.topic == topic)
     }
 
     /// The messages from offset `from` on that are neither acknowledged nor dead letters.
@@ -82,7 +85,12 @@ impl Ledger {
             session.last_call_at = self.now;
         }
         if status.generation != self.status.generation {
-            self.readings.clear();
+            for reading in self.readings.values_mut() {
+                *reading = Reading {
+                    last_used_at: reading.last_used_at,
+                    ..Reading::default()
+                };
+            }
         }
         for &serial in &status.dead_letters {
             let Some(entry) = self.entry_mut(serial) else {
@@ -99,11 +107,7 @@ impl Ledger {
 
     pub fn note_success(&mut self, call: &Call, records: &[Record], settings: Settings) {
         match call {
-            Call::Publish { ids, .. } => {
-                for (&id, &record) in ids.iter().zip(records) {
-                    self.note_publish(id, record);
-                }
-            }
+            Call::Publish { .. } => records.iter().for_each(|&record| self.note_publish(record)),
             Call::By(consumer, action) => {
                 self.note_action(consumer, action);
                 let acknowledges = settings.semantics == DeliverySemantics::AtMostOnce
@@ -120,9 +124,7 @@ impl Ledger {
                 self.live_members
                     .retain(|_, it| self.now - it.last_call_at < SESSION_SECS);
             }
-            Call::Cleanup => self
-                .entries
-                .retain(|it| self.now - it.published_at < RETENTION_SECS),
+            Call::Cleanup => self.entries.retain(|it| self.now < it.expires_at),
             Call::DeleteAndCreate(topic) => {
                 self.entries
                     .retain(|it| it.record.partition.topic != *topic);
@@ -136,15 +138,42 @@ impl Ledger {
         }
     }
 
-    fn note_publish(&mut self, id: u64, record: Record) {
+    /// A broker that applies the valid part of a refused call breaks a lesser rule (1.15), and
+    /// loses nothing, because the owner did finish those messages.
+    pub fn note_refusal(&mut self, call: &Call) {
+        let Call::By(
+            consumer,
+            action @ (Action::Acknowledge(offsets)
+            | Action::Commit(offsets)
+            | Action::Nack(offsets)),
+        ) = call
+        else {
+            return;
+        };
+        for (&partition, &offset) in offsets {
+            if offsets.len() == 1 || !self.status.owners(partition).contains(consumer) {
+                continue;
+            }
+            match action {
+                Action::Acknowledge(_) => self.note_commit(partition, offset + 1),
+                Action::Commit(_) => self.note_commit(partition, offset),
+                _ => self.readings.entry(partition).or_default().refused_nack = true,
+            }
+        }
+    }
+
+    fn note_publish(&mut self, record: Record) {
         self.accepted.push(record.serial);
         let end = self.end(record.partition).max(record.offset + 1);
         self.ends.insert(record.partition, end);
-        if !self.has_id(record.partition.topic, id) {
+        if !self.has_id(record.partition.topic, record.id) {
+            let retention = match record.partition.topic {
+                "t2" => T2_RETENTION_SECS,
+                _ => RETENTION_SECS,
+            };
             self.entries.push(Entry {
                 record,
-                id,
-                published_at: self.now,
+                expires_at: self.now + retention,
                 was_reached: false,
                 was_skipped: false,
                 is_acknowledged: false,
@@ -156,6 +185,8 @@ impl Ledger {
     fn note_action(&mut self, consumer: Consumer, action: &Action) {
         match action {
             Action::Join(topics, _) => {
+                self.ever_joined
+                    .extend(topics.iter().map(|&topic| (consumer, topic)));
                 let session = Session {
                     topics: topics.to_vec(),
                     last_call_at: self.now,
@@ -188,13 +219,15 @@ impl Ledger {
     fn note_delivery(&mut self, record: Record) {
         let reading = self.readings.entry(record.partition).or_default();
         reading.next = record.offset + 1;
-        reading.last_delivery_at = self.now;
+        reading.last_used_at = self.now;
+        reading.refused_nack = false;
         if let Some(entry) = self.entry_mut(record.serial) {
             entry.was_reached = true;
         }
     }
 
     fn note_commit(&mut self, partition: Partition, next: Offset) {
+        self.readings.entry(partition).or_default().last_used_at = self.now;
         for entry in self.entries_below(partition, next) {
             entry.is_acknowledged |= entry.was_reached;
         }

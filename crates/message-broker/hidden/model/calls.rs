@@ -8,18 +8,20 @@ use crate::{DeliverySemantics, Offset, PartitionId};
 // Time passes in multiples of 10 seconds, so no call arrives exactly at one of these limits.
 pub const ACK_TIMEOUT_SECS: u64 = 25;
 pub const RETENTION_SECS: u64 = 45;
+/// Topic t2 overrides the broker's retention.
+pub const T2_RETENTION_SECS: u64 = 85;
 pub const SESSION_SECS: u64 = 105;
 
 pub const CONSUMERS: [Consumer; 3] = ["ann", "bob", "cat"];
-pub const TOPICS: &[Topic] = &['t', 'u'];
+pub const TOPICS: &[Topic] = &["t", "t2"];
 pub const PARTITIONS: [Partition; 3] = [
-    Partition::new('t', 0),
-    Partition::new('t', 1),
-    Partition::new('u', 0),
+    Partition::new("t", 0),
+    Partition::new("t", 1),
+    Partition::new("t2", 0),
 ];
 
 pub type Consumer = &'static str;
-pub type Topic = char;
+pub type Topic = &'static str;
 pub type Offsets = BTreeMap<Partition, Offset>;
 /// A number in the payload that identifies a message even if its id is used again.
 pub type Serial = u32;
@@ -55,7 +57,8 @@ pub enum Call {
     Publish {
         topic: Topic,
         ids: Vec<u64>,
-        last_is_too_large: bool,
+        /// The index of a message that exceeds the size limit.
+        too_large: Option<usize>,
     },
     By(Consumer, Action),
     Rebalance,
@@ -67,6 +70,8 @@ pub enum Call {
     DeleteAndCreate(Topic),
     DeleteDeadLetterTopic(Topic),
     AnotherGroupReads(Topic),
+    /// Another group nacks one message until it is a dead letter.
+    AnotherGroupGivesUp(Topic),
 }
 
 /// A call by a consumer of the group under test.
@@ -89,6 +94,7 @@ pub enum Action {
 #[derive(Clone, Copy)]
 pub struct Record {
     pub serial: Serial,
+    pub id: u64,
     pub partition: Partition,
     pub offset: Offset,
 }
@@ -104,6 +110,7 @@ impl fmt::Debug for Record {
 pub struct Status {
     pub generation: u64,
     pub committed: Offsets,
+    pub members: Vec<Consumer>,
     pub assignments: Vec<(Consumer, Partition)>,
     /// The messages that the call has added to a dead letter topic.
     pub dead_letters: Vec<Serial>,

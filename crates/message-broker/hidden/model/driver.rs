@@ -1,35 +1,35 @@
-//! Makes the calls of a random run on your broker.
+//! Makes the calls of a random run on the broker.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::calls::{
     ACK_TIMEOUT_SECS, Action, CONSUMERS, Call, Offsets, PARTITIONS, Partition, RETENTION_SECS,
-    Record, SESSION_SECS, Serial, Settings, Status, TOPICS, Topic,
+    Record, SESSION_SECS, Serial, Settings, Status, T2_RETENTION_SECS, TOPICS, Topic,
 };
-use super::{id, topic};
+use super::client::{POLL_TIMEOUT, TestClock, config, id, join, ordered_map, read_all};
 use crate::{
-    BrokerConfig, BrokerError, Clock, ConsumedMessage, DeliverySemantics, ManualClock, Message,
-    MessageBroker, Offset, PartitionId, TopicId,
+    BrokerConfig, BrokerError, Clock, ConsumedMessage, Message, MessageBroker, Offset, PartitionId,
+    TopicConfig, TopicId,
 };
 
 const MAX_MESSAGE_SIZE: usize = 32;
-/// More messages than any test publishes.
-const MAX_DELIVERIES: usize = 10_000;
-const POLL_TIMEOUT: Duration = Duration::from_millis(1);
+/// Topic t2 overrides the broker's size limit.
+const T2_MAX_MESSAGE_SIZE: usize = 16;
 
 /// The messages that a call has published or delivered, if any.
 pub type Outcome = Result<Vec<Record>, BrokerError>;
 
 pub struct Driver {
     broker: MessageBroker,
-    clock: Arc<ManualClock>,
+    clock: Arc<TestClock>,
     /// The producer's timestamp on every message.
     start: Instant,
     next_serial: Serial,
-    /// The number of messages in each topic after the previous call.
-    sizes: HashMap<TopicId, u64>,
+    max_delivery_attempts: u32,
+    /// The dead letters that have appeared since the last call of `status`.
+    dead_letters: Vec<Serial>,
 }
 
 impl Driver {
@@ -41,15 +41,16 @@ impl Driver {
             max_message_size: MAX_MESSAGE_SIZE,
             max_delivery_attempts: settings.max_delivery_attempts,
             max_unacked_messages: settings.max_unacked_messages,
-            ..Default::default()
+            ..config()
         };
-        let clock = Arc::new(ManualClock::new());
+        let clock = Arc::new(TestClock::new());
         let mut driver = Self {
             broker: MessageBroker::with_clock(config, clock.clone()),
             start: clock.now(),
             clock,
             next_serial: 0,
-            sizes: HashMap::new(),
+            max_delivery_attempts: settings.max_delivery_attempts,
+            dead_letters: Vec::new(),
         };
         for &name in TOPICS {
             driver
@@ -64,8 +65,8 @@ impl Driver {
             Call::Publish {
                 topic,
                 ids,
-                last_is_too_large,
-            } => return self.publish(*topic, ids, *last_is_too_large),
+                too_large,
+            } => return self.publish(topic, ids, *too_large),
             Call::By(consumer, action) => {
                 let delivered = self.act(id(consumer), action)?;
                 return Ok(delivered.iter().map(to_record).collect());
@@ -73,40 +74,40 @@ impl Driver {
             Call::Rebalance => self.broker.rebalance_group(&id("group"))?,
             Call::Wait { seconds } => self.clock.advance(Duration::from_secs(*seconds)),
             Call::Cleanup => _ = self.broker.cleanup_expired(),
-            Call::CreateExisting(name) => self.create(*name)?,
+            Call::CreateExisting(name) => self.create(name)?,
             Call::DeleteAndCreate(name) => {
                 self.broker.delete_topic(&name.to_string())?;
-                self.create(*name)?;
+                self.create(name)?;
             }
             Call::DeleteDeadLetterTopic(name) => {
                 self.broker.delete_topic(&format!("{name}.dlq"))?
             }
-            Call::AnotherGroupReads(name) => _ = self.read_in_another_group(name.to_string())?,
+            Call::AnotherGroupReads(name) => {
+                join(&mut self.broker, "other", name)?;
+                read_all(&mut self.broker, "other", "ann")?;
+            }
+            Call::AnotherGroupGivesUp(name) => self.give_up_in_another_group(name)?,
         }
         Ok(Vec::new())
     }
 
     pub fn status(&mut self) -> Status {
-        let mut status = Status::default();
-        let sizes = self.broker.stats().messages_per_topic;
-        for name in ["t.dlq", "u.dlq"] {
-            if sizes.get(name) > self.sizes.get(name) {
-                let copies = self.read_in_another_group(id(name));
-                status
-                    .dead_letters
-                    .extend(copies.expect("a dead letter topic should be readable"));
-            }
-        }
-        self.sizes = sizes;
-
+        self.read_dead_letters();
         let group = id("group");
-        status.generation = self.broker.generation(&group).unwrap_or(0);
+        let mut status = Status {
+            generation: self.broker.generation(&group).unwrap_or(0),
+            dead_letters: std::mem::take(&mut self.dead_letters),
+            ..Status::default()
+        };
         for ((name, number), offset) in self.broker.get_committed_offsets(&group) {
             status.committed.insert(to_partition(&name, number), offset);
         }
         for consumer in CONSUMERS {
-            let owned = self.broker.assignment(&group, &id(consumer));
-            for (name, number) in owned.unwrap_or_default() {
+            let Ok(owned) = self.broker.assignment(&group, &id(consumer)) else {
+                continue;
+            };
+            status.members.push(consumer);
+            for (name, number) in owned {
                 status
                     .assignments
                     .push((consumer, to_partition(&name, number)));
@@ -115,26 +116,54 @@ impl Driver {
         status
     }
 
-    fn create(&mut self, name: Topic) -> Result<(), BrokerError> {
-        let partitions = PARTITIONS.iter().filter(|it| it.topic == name).count();
-        self.broker
-            .create_topic(topic(&name.to_string(), partitions as u32))
+    /// The number of messages that the broker keeps, not counting dead letters.
+    pub fn message_count(&self) -> u64 {
+        let counts = self.broker.stats().messages_per_topic;
+        TOPICS.iter().filter_map(|&name| counts.get(name)).sum()
     }
 
-    fn publish(&mut self, name: Topic, ids: &[u64], last_is_too_large: bool) -> Outcome {
+    fn create(&mut self, name: Topic) -> Result<(), BrokerError> {
+        let partitions = PARTITIONS.iter().filter(|it| it.topic == name).count();
+        self.broker.create_topic(TopicConfig {
+            name: id(name),
+            partitions: partitions as u32,
+            retention_ms: (name == "t2").then_some(T2_RETENTION_SECS * 1_000),
+            max_message_size: (name == "t2").then_some(T2_MAX_MESSAGE_SIZE),
+        })
+    }
+
+    fn publish(&mut self, name: Topic, ids: &[u64], too_large: Option<usize>) -> Outcome {
         let serials = self.next_serial..;
         let mut batch: Vec<Message> = ids.iter().map(|&id| self.new_message(id)).collect();
-        if last_is_too_large {
-            batch[ids.len() - 1].payload.resize(2 * MAX_MESSAGE_SIZE, 0);
+        if let Some(index) = too_large {
+            let limit = match name {
+                "t2" => T2_MAX_MESSAGE_SIZE,
+                _ => MAX_MESSAGE_SIZE,
+            };
+            let message = &mut batch[index];
+            match self.next_serial % 3 {
+                0 => message.payload.resize(limit + 1, 0),
+                1 => message.key = Some(vec![0; limit]),
+                _ => _ = message.headers.insert(id("padding"), "x".repeat(limit)),
+            }
         }
-        let results = match ids {
+
+        let mut results = match ids {
             [_] => vec![self.broker.publish(&name.to_string(), batch.remove(0))?],
             _ => self.broker.publish_batch(&name.to_string(), batch)?,
         };
-        let records = serials.zip(results).map(|(serial, result)| Record {
-            serial,
-            partition: Partition::new(name, result.partition),
-            offset: result.offset,
+
+        let records = serials.zip(ids).filter_map(|(serial, &id)| {
+            let index = results
+                .iter()
+                .position(|it| it.message_id == id.to_string())?;
+            let result = results.remove(index);
+            Some(Record {
+                serial,
+                id,
+                partition: Partition::new(name, result.partition),
+                offset: result.offset,
+            })
         });
         Ok(records.collect())
     }
@@ -144,7 +173,7 @@ impl Driver {
         self.next_serial += 1;
         Message {
             id: id.to_string(),
-            key: (id % 3 == 2).then(|| vec![id as u8]),
+            key: (id % 3 == 2).then(|| vec![id as u8 % 4]),
             payload,
             headers: HashMap::new(),
             timestamp: self.start,
@@ -178,59 +207,59 @@ impl Driver {
         Ok(Vec::new())
     }
 
-    fn read_in_another_group(&mut self, name: TopicId) -> Result<Vec<Serial>, BrokerError> {
-        let semantics = DeliverySemantics::AtLeastOnce;
-        self.broker
-            .join_group(id("other"), id("ann"), vec![name], semantics)?;
-        let delivered = read_all(&mut self.broker, "other", "ann")?;
-        self.broker.leave_group(&id("other"), &id("ann"))?;
-        Ok(delivered.iter().map(|it| to_record(it).serial).collect())
+    fn give_up_in_another_group(&mut self, name: Topic) -> Result<(), BrokerError> {
+        let [group, consumer] = ["other", "ann"].map(id);
+        join(&mut self.broker, &group, name)?;
+        self.read_dead_letters();
+        let own_letters = self.dead_letters.len();
+
+        for _ in 0..self.max_delivery_attempts {
+            let polled = self.broker.poll(&group, &consumer, 2, POLL_TIMEOUT);
+            if let Some(last) = polled.unwrap_or_default().pop() {
+                let failed = HashMap::from([((last.topic, last.partition), last.offset)]);
+                _ = self.broker.nack(&group, &consumer, failed);
+            }
+        }
+
+        // The group under test must still receive what the other group has given up.
+        self.read_dead_letters();
+        self.dead_letters.truncate(own_letters);
+        self.broker.leave_group(&group, &consumer)
+    }
+
+    /// Reads each dead letter topic that exists, in a group that is named after it.
+    fn read_dead_letters(&mut self) {
+        for name in ["t.dlq", "t2.dlq"] {
+            if join(&mut self.broker, name, name).is_ok() {
+                let letters = read_all(&mut self.broker, name, "ann").unwrap_or_default();
+                self.dead_letters
+                    .extend(letters.iter().map(|it| to_record(it).serial));
+            }
+        }
     }
 }
 
-/// Polls and acknowledges until no new message arrives. Fails if the first poll is refused.
-pub fn read_all(
-    broker: &mut MessageBroker,
-    group: &str,
-    consumer: &str,
-) -> Result<Vec<ConsumedMessage>, BrokerError> {
-    let group = id(group);
-    let consumer = id(consumer);
-    let mut delivered = Vec::new();
-    let mut seen = BTreeSet::new();
-    let mut is_new =
-        |it: &ConsumedMessage| seen.insert((it.topic.clone(), it.partition, it.offset));
-    let mut polled = broker.poll(&group, &consumer, 1_000, POLL_TIMEOUT)?;
-    while delivered.len() < MAX_DELIVERIES && polled.iter().any(&mut is_new) {
-        let offsets = polled
-            .iter()
-            .map(|it| ((it.topic.clone(), it.partition), it.offset));
-        _ = broker.acknowledge(&group, &consumer, offsets.collect());
-        delivered.extend(polled);
-        polled = broker
-            .poll(&group, &consumer, 1_000, POLL_TIMEOUT)
-            .unwrap_or_default();
-    }
-    Ok(delivered)
-}
-
-/// Turns any name other than a single letter into `?`.
+/// Turns an unknown topic name into `?`.
 fn to_partition(name: &str, number: PartitionId) -> Partition {
-    Partition::new(name.parse().unwrap_or('?'), number)
+    let topic = TOPICS.iter().copied().find(|&topic| topic == name);
+    Partition::new(topic.unwrap_or("?"), number)
 }
 
 fn to_record(consumed: &ConsumedMessage) -> Record {
     let bytes = consumed.message.payload.first_chunk();
     Record {
         serial: Serial::from_be_bytes(*bytes.expect("a message should keep its payload")),
+        id: consumed.message.id.parse().unwrap_or_default(),
         partition: to_partition(&consumed.topic, consumed.partition),
         offset: consumed.offset,
     }
 }
 
 fn to_map(offsets: &Offsets) -> HashMap<(TopicId, PartitionId), Offset> {
-    offsets
-        .iter()
-        .map(|(at, &offset)| ((at.topic.to_string(), at.number), offset))
-        .collect()
+    ordered_map(
+        offsets
+            .iter()
+            .map(|(at, &offset)| ((id(at.topic), at.number), offset))
+            .collect(),
+    )
 }

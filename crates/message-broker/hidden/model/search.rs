@@ -1,13 +1,15 @@
 //! Searches random runs for one that breaks a rule, and shortens it.
 
+use std::ops::Range;
+
 use super::calls::{
     ACK_TIMEOUT_SECS, Action, Call, PARTITIONS, RETENTION_SECS, Record, SESSION_SECS, Settings,
-    TOPICS,
+    T2_RETENTION_SECS, TOPICS,
 };
 use super::driver::{Driver, Outcome};
 use super::generator::Generator;
 use super::ledger::Ledger;
-use super::watchdog::{Trace, watch};
+use super::trace::Trace;
 use crate::DeliverySemantics;
 
 const CALLS_PER_RUN: usize = 60;
@@ -33,21 +35,26 @@ impl Step<'_> {
 /// Returns an explanation if the step breaks a rule.
 pub type Check = fn(&Step<'_>) -> Result<(), String>;
 
-/// Applies `checks` to every step of `runs` runs, each of which uses one of the `semantics`.
-#[track_caller]
-pub fn search(runs: u64, semantics: &'static [DeliverySemantics], checks: &'static [Check]) {
-    watch(move |trace| {
-        for seed in 0..runs {
-            let mut generator = Generator::new(seed);
-            let settings = generator.settings(semantics);
-            let new_run = || Run::new(seed, settings, checks, trace);
-            let mut run = new_run();
-            if let Err(failure) = run.explore(&mut generator) {
-                return Err(shorten(run.calls, failure, new_run));
-            }
+pub struct Rule {
+    /// The public tests try the seeds below this number.
+    pub runs: u64,
+    /// The semantics under which the rule holds. Each run uses one of them.
+    pub semantics: &'static [DeliverySemantics],
+    pub checks: &'static [Check],
+}
+
+/// Makes one run for each seed, and checks the rule after every call.
+pub fn search(rule: &Rule, seeds: Range<u64>, trace: &Trace) -> Result<(), String> {
+    for seed in seeds {
+        let mut generator = Generator::new(seed);
+        let settings = generator.settings(rule.semantics);
+        let new_run = || Run::new(seed, settings, rule.checks, trace);
+        let mut run = new_run();
+        if let Err(failure) = run.explore(&mut generator) {
+            return Err(shorten(run.calls, failure, new_run));
         }
-        Ok(())
-    });
+    }
+    Ok(())
 }
 
 /// Removes calls for as long as the run still fails, and returns the last failure.
@@ -75,14 +82,18 @@ struct Run<'a> {
     driver: Driver,
     ledger: Ledger,
     calls: Vec<Call>,
+    /// Whether a cleanup has left old messages behind. That breaks no essential rule, but the
+    /// ledger no longer knows which ids are free, so the remaining calls are skipped.
+    is_abandoned: bool,
 }
 
 impl<'a> Run<'a> {
     fn new(seed: u64, settings: Settings, checks: &'a [Check], trace: &'a Trace) -> Self {
         trace.restart(format!(
             "Seed {seed}, {settings:?}\nAcknowledgements time out after {ACK_TIMEOUT_SECS} s and \
-             sessions after {SESSION_SECS} s. Retention is {RETENTION_SECS} s.\nThe partitions \
-             are {PARTITIONS:?}, and t:0[3] means offset 3 of t:0. The calls were:"
+             sessions after {SESSION_SECS} s. Retention is {RETENTION_SECS} s, or \
+             {T2_RETENTION_SECS} s in t2.\nThe partitions are {PARTITIONS:?}, and t:0[3] means \
+             offset 3 of t:0. The calls were:"
         ));
         Self {
             settings,
@@ -91,6 +102,7 @@ impl<'a> Run<'a> {
             driver: Driver::new(settings),
             ledger: Ledger::default(),
             calls: Vec::new(),
+            is_abandoned: false,
         }
     }
 
@@ -109,6 +121,10 @@ impl<'a> Run<'a> {
     }
 
     fn step(&mut self, mut call: Call) -> Result<(), String> {
+        if self.is_abandoned {
+            return Ok(());
+        }
+
         // Only later members may ask for other semantics, because the first member decides.
         if let Call::By(consumer, Action::Join(_, semantics)) = &mut call
             && self.ledger.live_members.keys().all(|it| it == consumer)
@@ -128,8 +144,12 @@ impl<'a> Run<'a> {
         self.ledger.note_side_effects(&call, &status);
         let before = self.ledger.clone();
         self.ledger.status = status;
-        if let Ok(records) = &outcome {
-            self.ledger.note_success(&call, records, self.settings);
+        match &outcome {
+            Ok(records) => self.ledger.note_success(&call, records, self.settings),
+            Err(_) => self.ledger.note_refusal(&call),
+        }
+        if matches!(call, Call::Cleanup) {
+            self.is_abandoned = self.driver.message_count() > self.ledger.entries.len() as u64;
         }
 
         let step = Step {

@@ -1,0 +1,18 @@
+//! Checks the essential rules, without comparing the broker with any other.
+//!
+//! In each run of a `search`, the `generator` chooses `calls`, the `driver` makes them, the
+//! `ledger` notes the answers, and the checks in `rules` judge every step. `scenarios` covers what
+//! these runs cannot reach.
+//!
+//! The public and the hidden tests each have an identical copy of this folder, so a broker that
+//! fails here also fails the grade.
+
+mod calls;
+pub mod client;
+mod driver;
+mod generator;
+mod ledger;
+pub mod rules;
+pub mod scenarios;
+pub mod search;
+pub mod trace;

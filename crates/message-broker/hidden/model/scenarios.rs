@@ -1,0 +1,123 @@
+//! Ways to lose a message that the random runs do not reach.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::client::{POLL_TIMEOUT, TestClock, config, id, join, read_all};
+use crate::{BrokerConfig, Message, MessageBroker, TopicConfig};
+
+/// Only an equal id makes a message a duplicate.
+pub fn similar_messages_all_arrive() -> Result<(), String> {
+    let long = "x".repeat(300);
+    let ids = ["a", "A", "a ", "", "ab", "ba", "1", "01", &long, &long[1..]];
+    let mut broker = new_broker();
+    for name in ids {
+        let keyed = Message {
+            key: Some(Vec::new()),
+            ..empty_message(name)
+        };
+        _ = broker.publish(&id("t"), keyed);
+    }
+
+    let delivered = read_ids(&mut broker, "t");
+    match ids.iter().find(|name| !delivered.contains(&id(name))) {
+        Some(lost) => Err(format!(
+            "messages with empty keys and payloads, and with similar but distinct ids, should all \
+             be delivered, but the one with id {lost:?} is lost (1.4, 1.14)"
+        )),
+        None => Ok(()),
+    }
+}
+
+pub fn a_large_batch_is_all_or_nothing() -> Result<(), String> {
+    const COUNT: usize = 1_100;
+
+    for last_size in [0, 2 * config().max_message_size] {
+        let mut broker = new_broker();
+        let mut batch: Vec<_> = (0..COUNT).map(|n| empty_message(&n.to_string())).collect();
+        batch[COUNT - 1].payload = vec![0; last_size];
+        let result = broker.publish_batch(&id("t"), batch).map(drop);
+
+        let expected = if result.is_ok() { COUNT } else { 0 };
+        let actual = read_ids(&mut broker, "t").len();
+        if actual != expected {
+            return Err(format!(
+                "a batch of {COUNT} messages, the last with {last_size} bytes, returned \
+                 {result:?}, so {expected} of them should be delivered, but {actual} were (1.4)"
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Dead letters outlast later ones, the deletion of their original topic, and their own failures.
+pub fn dead_letters_are_not_lost_either() -> Result<(), String> {
+    let ids = ["m0", "m1", "m2"];
+    let mut broker = new_broker();
+    _ = broker.publish_batch(&id("t"), ids.map(empty_message).to_vec());
+
+    let mut found = Vec::new();
+    for topic in ["t", "t.dlq"] {
+        _ = join(&mut broker, "group", topic);
+        for _ in ids {
+            poll_and_nack_one(&mut broker);
+        }
+        found.extend(read_ids(&mut broker, topic));
+        _ = broker.delete_topic(&id(topic));
+    }
+    found.extend(read_ids(&mut broker, "t.dlq.dlq"));
+
+    match ids.iter().find(|name| !found.contains(&id(name))) {
+        Some(lost) => Err(format!(
+            "{lost} should be delivered again or end up in t.dlq.dlq, but is lost (1.11, \
+             1.14)\nWith `max_delivery_attempts` at 1, ann nacked {ids:?} in t, read what was \
+             left, and deleted t. She then did the same in t.dlq."
+        )),
+        None => Ok(()),
+    }
+}
+
+/// Creates a broker with one topic, t, in which a single failure makes a dead letter.
+fn new_broker() -> MessageBroker {
+    let config = BrokerConfig {
+        max_delivery_attempts: 1,
+        ..config()
+    };
+    let mut broker = MessageBroker::with_clock(config, Arc::new(TestClock::new()));
+    let topic = TopicConfig {
+        name: id("t"),
+        partitions: 2,
+        retention_ms: None,
+        max_message_size: None,
+    };
+    broker
+        .create_topic(topic)
+        .expect("creating a topic with a new name should succeed");
+    broker
+}
+
+fn empty_message(name: &str) -> Message {
+    Message {
+        id: id(name),
+        key: None,
+        payload: Vec::new(),
+        headers: HashMap::new(),
+        timestamp: Instant::now(),
+    }
+}
+
+fn poll_and_nack_one(broker: &mut MessageBroker) {
+    let polled = broker.poll(&id("group"), &id("ann"), 1, POLL_TIMEOUT);
+    for consumed in polled.unwrap_or_default() {
+        let failed = HashMap::from([((consumed.topic, consumed.partition), consumed.offset)]);
+        _ = broker.nack(&id("group"), &id("ann"), failed);
+    }
+}
+
+/// Begins a generation, and returns the ids of all messages that the group receives in it.
+fn read_ids(broker: &mut MessageBroker, topic: &str) -> Vec<String> {
+    _ = join(broker, "group", topic);
+    let delivered = read_all(broker, "group", "ann").unwrap_or_default();
+    delivered.into_iter().map(|it| it.message.id).collect()
+}

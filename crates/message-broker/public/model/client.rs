@@ -1,0 +1,104 @@
+//! Helpers for calling a broker. They use neither its defaults nor its `ManualClock`, because a
+//! mistake in those breaks no essential rule.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use crate::{
+    BrokerConfig, BrokerError, Clock, ConsumedMessage, DeliverySemantics, MessageBroker, Offset,
+    PartitionId, TopicId,
+};
+
+/// More messages than any test publishes.
+const MAX_DELIVERIES: usize = 10_000;
+pub const POLL_TIMEOUT: Duration = Duration::from_millis(1);
+
+pub struct TestClock(pub Mutex<Instant>);
+
+impl TestClock {
+    pub fn new() -> Self {
+        Self(Mutex::new(Instant::now()))
+    }
+
+    pub fn advance(&self, by: Duration) {
+        *self.0.lock().unwrap() += by;
+    }
+}
+
+impl Clock for TestClock {
+    fn now(&self) -> Instant {
+        *self.0.lock().unwrap()
+    }
+}
+
+pub fn id(name: &str) -> String {
+    name.to_string()
+}
+
+/// Settings without dead letters, session timeouts or flow control, so that a test can turn on just
+/// the features that it is about.
+pub fn config() -> BrokerConfig {
+    BrokerConfig {
+        default_partitions: 4,
+        retention_ms: 86_400_000,
+        max_message_size: 1_048_576,
+        ack_timeout_ms: 30_000,
+        max_unacked_messages: 1_000_000,
+        session_timeout_ms: 10_000_000_000,
+        max_delivery_attempts: 0,
+        dead_letter_suffix: id(".dlq"),
+    }
+}
+
+/// Lets ann join `group` with at-least-once delivery.
+pub fn join(broker: &mut MessageBroker, group: &str, topic: &str) -> Result<(), BrokerError> {
+    let semantics = DeliverySemantics::AtLeastOnce;
+    broker.join_group(id(group), id("ann"), vec![id(topic)], semantics)
+}
+
+/// Polls and acknowledges until no new message arrives. Fails if the first poll is refused.
+pub fn read_all(
+    broker: &mut MessageBroker,
+    group: &str,
+    consumer: &str,
+) -> Result<Vec<ConsumedMessage>, BrokerError> {
+    let group = id(group);
+    let consumer = id(consumer);
+    let mut delivered = Vec::new();
+    let mut seen = BTreeSet::new();
+    let mut is_new =
+        |it: &ConsumedMessage| seen.insert((it.topic.clone(), it.partition, it.offset));
+    let mut polled = broker.poll(&group, &consumer, 1_000, POLL_TIMEOUT)?;
+    while delivered.len() < MAX_DELIVERIES && polled.iter().any(&mut is_new) {
+        // Either call should be enough. With both, a lesser mistake in one cannot block the reader.
+        let last_offsets: BTreeMap<_, _> = polled
+            .iter()
+            .map(|it| ((it.topic.clone(), it.partition), it.offset))
+            .collect();
+        for (partition, last) in last_offsets {
+            _ = broker.acknowledge(&group, &consumer, [(partition.clone(), last)].into());
+            _ = broker.commit_offsets(&group, &consumer, [(partition, last + 1)].into());
+        }
+        delivered.extend(polled);
+        polled = broker
+            .poll(&group, &consumer, 1_000, POLL_TIMEOUT)
+            .unwrap_or_default();
+    }
+    Ok(delivered)
+}
+
+/// Builds a map whose iteration starts with the first two entries. Every `HashMap` has its own
+/// random order, so a mistake that depends on the order would otherwise come and go.
+pub fn ordered_map(
+    entries: Vec<((TopicId, PartitionId), Offset)>,
+) -> HashMap<(TopicId, PartitionId), Offset> {
+    loop {
+        let map: HashMap<_, _> = entries.iter().cloned().collect();
+        let has_duplicates = map.len() < entries.len();
+        let expected = entries.iter().map(|(key, _)| key);
+        if has_duplicates || map.keys().take(2).eq(expected.take(2)) {
+            return map;
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! Searches random runs for one that breaks a rule, and shortens it.
+
+use std::ops::Range;
+
+use super::calls::{
+    ACK_TIMEOUT_SECS, Action, Call, PARTITIONS, RETENTION_SECS, Record, SESSION_SECS, Settings,
+    T2_RETENTION_SECS, TOPICS,
+};
+use super::driver::{Driver, Outcome};
+use super::generator::Generator;
+use super::ledger::Ledger;
+use super::trace::Trace;
+use crate::DeliverySemantics;
+
+const CALLS_PER_RUN: usize = 60;
+
+/// One call, with everything that is needed to judge it.
+pub struct Step<'a> {
+    pub call: &'a Call,
+    pub outcome: &'a Outcome,
+    /// The ledger before the call, except that it knows of any rebalance and new dead letters.
+    pub before: &'a Ledger,
+    pub after: &'a Ledger,
+}
+
+impl Step<'_> {
+    pub fn delivered(&self) -> &[Record] {
+        match (self.call, self.outcome) {
+            (Call::By(..), Ok(records)) => records,
+            _ => &[],
+        }
+    }
+}
+
+/// Returns an explanation if the step breaks a rule.
+pub type Check = fn(&Step<'_>) -> Result<(), String>;
+
+pub struct Rule {
+    /// The public tests try the seeds below this number.
+    pub runs: u64,
+    /// The semantics under which the rule holds. Each run uses one of them.
+    pub semantics: &'static [DeliverySemantics],
+    pub checks: &'static [Check],
+}
+
+/// Makes one run for each seed, and checks the rule after every call.
+pub fn search(rule: &Rule, seeds: Range<u64>, trace: &Trace) -> Result<(), String> {
+    for seed in seeds {
+        let mut generator = Generator::new(seed);
+        let settings = generator.settings(rule.semantics);
+        let new_run = || Run::new(seed, settings, rule.checks, trace);
+        let mut run = new_run();
+        if let Err(failure) = run.explore(&mut generator) {
+            return Err(shorten(run.calls, failure, new_run));
+        }
+    }
+    Ok(())
+}
+
+/// Removes calls for as long as the run still fails, and returns the last failure.
+fn shorten<'a>(mut calls: Vec<Call>, mut failure: String, new_run: impl Fn() -> Run<'a>) -> String {
+    for count in [8, 4, 1, 1] {
+        for start in (0..calls.len()).step_by(count).rev() {
+            let mut fewer = calls
+                .iter()
+                .take(start)
+                .chain(calls.iter().skip(start + count));
+            let mut run = new_run();
+            if let Err(shorter) = fewer.try_for_each(|call| run.step(call.clone())) {
+                calls = run.calls;
+                failure = shorter;
+            }
+        }
+    }
+    failure
+}
+
+struct Run<'a> {
+    settings: Settings,
+    checks: &'a [Check],
+    trace: &'a Trace,
+    driver: Driver,
+    ledger: Ledger,
+    calls: Vec<Call>,
+    /// Whether a cleanup has left old messages behind. That breaks no essential rule, but the
+    /// ledger no longer knows which ids are free, so the remaining calls are skipped.
+    is_abandoned: bool,
+}
+
+impl<'a> Run<'a> {
+    fn new(seed: u64, settings: Settings, checks: &'a [Check], trace: &'a Trace) -> Self {
+        trace.restart(format!(
+            "Seed {seed}, {settings:?}\nAcknowledgements time out after {ACK_TIMEOUT_SECS} s and \
+             sessions after {SESSION_SECS} s. Retention is {RETENTION_SECS} s, or \
+             {T2_RETENTION_SECS} s in t2.\nThe partitions are {PARTITIONS:?}, and t:0[3] means \
+             offset 3 of t:0. The calls were:"
+        ));
+        Self {
+            settings,
+            checks,
+            trace,
+            driver: Driver::new(settings),
+            ledger: Ledger::default(),
+            calls: Vec::new(),
+            is_abandoned: false,
+        }
+    }
+
+    /// Makes random calls, and then lets ann read everything that is left.
+    fn explore(&mut self, generator: &mut Generator) -> Result<(), String> {
+        for _ in 0..CALLS_PER_RUN {
+            self.step(generator.call(&self.ledger, self.settings))?;
+        }
+        self.step(Call::By("bob", Action::Leave))?;
+        self.step(Call::By("cat", Action::Leave))?;
+        self.step(Call::By(
+            "ann",
+            Action::Join(TOPICS, self.settings.semantics),
+        ))?;
+        self.step(Call::By("ann", Action::PollAndAcknowledgeAll))
+    }
+
+    fn step(&mut self, mut call: Call) -> Result<(), String> {
+        if self.is_abandoned {
+            return Ok(());
+        }
+
+        // Only later members may ask for other semantics, because the first member decides.
+        if let Call::By(consumer, Action::Join(_, semantics)) = &mut call
+            && self.ledger.live_members.keys().all(|it| it == consumer)
+        {
+            *semantics = self.settings.semantics;
+        }
+        self.calls.push(call.clone());
+        self.trace.push(&format!("\n  {call:?}"));
+        let outcome = self.driver.perform(&call);
+        match &outcome {
+            Ok(records) if records.is_empty() => self.trace.push(" -> Ok"),
+            Ok(records) => self.trace.push(&format!(" -> {records:?}")),
+            Err(error) => self.trace.push(&format!(" -> {error:?}")),
+        }
+
+        let status = self.driver.status();
+        self.ledger.note_side_effects(&call, &status);
+        let before = self.ledger.clone();
+        self.ledger.status = status;
+        match &outcome {
+            Ok(records) => self.ledger.note_success(&call, records, self.settings),
+            Err(_) => self.ledger.note_refusal(&call),
+        }
+        if matches!(call, Call::Cleanup) {
+            self.is_abandoned = self.driver.message_count() > self.ledger.entries.len() as u64;
+        }
+
+        let step = Step {
+            call: &call,
+            outcome: &outcome,
+            before: &before,
+            after: &self.ledger,
+        };
+        let verdict = self.checks.iter().try_for_each(|check| check(&step));
+        verdict.map_err(|reason| format!("{reason}\n{}", self.trace.text()))
+    }
+}
