@@ -9,7 +9,7 @@ use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, vec};
 use testbed::{check, check_eq};
 use tokio::sync::RwLock;
 
-use super::overlaps::{self, Demand};
+use super::average_races::{self, sum_of_estimates};
 use super::poll::{now, try_to_finish};
 use super::rules::CALLS_RETURN;
 use crate::AggregateGossip;
@@ -103,12 +103,16 @@ fn the_mean_of_the_largest_numbers_is_finite() {
     }
 }
 
+fn nodes_for_locking() -> [AggregateGossip; 2] {
+    two_nodes([10.0, 20.0], [1.0, 0.0])
+}
+
 /// Runs `scenario` once for each way to hold an estimate or a weight of two nodes. The scenario
 /// gets new nodes, and the guard of the lock that is held.
 fn with_each_lock(scenario: impl Fn(&[AggregateGossip; 2], Box<dyn Any>)) {
     for index in 0..4 {
         for is_exclusive in [false, true] {
-            let nodes = two_nodes([10.0, 20.0], [1.0, 0.0]);
+            let nodes = nodes_for_locking();
             let [a, b] = &nodes;
             let lock = Arc::clone([&a.estimate, &a.weight, &b.estimate, &b.weight][index]);
             if is_exclusive {
@@ -122,50 +126,67 @@ fn with_each_lock(scenario: impl Fn(&[AggregateGossip; 2], Box<dyn Any>)) {
 
 #[test]
 fn no_exchange_changes_the_sum() {
-    overlaps::of_averages(Demand::Result);
-    for (values, weights) in [
-        ([1e-30, 2e-30], [1.0, 1.0]),
-        ([-3.0, 1e12], [0.0, 0.0]),
-        ([0.0, 0.1], [0.25, 3.0]),
-    ] {
-        let [a, b] = two_nodes(values, weights);
-        now(a.exchange(&b));
-        let sum = *now(a.estimate.read()) + *now(b.estimate.read());
-        let action = format!(
-            "the sum of the estimates {values:?}, with the weights {weights:?}, after an exchange"
-        );
-        check(
-            (sum / (values[0] + values[1]) - 1.0).abs() < 1e-13,
-            &action,
-            &sum,
-            "the same sum as before the exchange (1.6)",
-        );
-    }
+    an_exchange_keeps_the_sum([1e-30, 2e-30], [1.0, 1.0]);
+    an_exchange_keeps_the_sum([-3.0, 1e12], [0.0, 0.0]);
+    an_exchange_keeps_the_sum([0.0, 0.1], [0.25, 3.0]);
+    an_exchange_keeps_the_sum([1.0, 1.0 + 1e-10], [1.0, 1.0]);
+    a_dropped_exchange_keeps_the_sum();
+    average_races::the_sum_is_kept();
+    an_exchange_has_an_effect();
+}
+
+fn an_exchange_keeps_the_sum(values: [f64; 2], weights: [f64; 2]) {
+    let nodes = two_nodes(values, weights);
+    let expected = sum_of_estimates(&nodes);
+
+    now(nodes[0].exchange(&nodes[1]));
+
+    let action = format!(
+        "the sum of the estimates {values:?}, with the weights {weights:?}, after an exchange"
+    );
+    check_sum(&action, &nodes, expected);
+}
+
+fn a_dropped_exchange_keeps_the_sum() {
+    let expected = sum_of_estimates(&nodes_for_locking());
     with_each_lock(|nodes, guard| {
-        let [one, other] = nodes;
-        let was_dropped = try_to_finish(&mut pin!(one.exchange(other))).is_none();
+        let [a, b] = nodes;
+        try_to_finish(&mut pin!(a.exchange(b)));
         drop(guard);
-        let estimates = || nodes.each_ref().map(|node| *now(node.estimate.read()));
-        let rule = "An exchange gives both nodes the mean of their two estimates. (1.6)";
-        let action = "the estimates of two nodes that started with 10 and 20, after an exchange \
-                      that the caller dropped early";
-        let actual = estimates();
-        check(
-            !was_dropped || actual.iter().sum::<f64>() == 30.0,
-            action,
-            &actual,
-            "a sum of 30, because an exchange must change both nodes or neither (1.6)",
-        );
-        now(other.exchange(one));
-        let action = "the estimates of two nodes that started with 10 and 20, after an exchange";
-        check(
-            estimates() != [10.0, 20.0],
-            &testbed::no_progress(action),
-            &estimates(),
-            "the mean, 15, at both nodes (1.6)",
-        );
-        check_eq(action, estimates(), [15.0, 15.0], rule);
+        let action = "the sum of the estimates 10 and 20, after an exchange that the caller \
+                      dropped while it waited for a lock";
+        check_sum(action, nodes, expected);
+
+        now(b.exchange(a));
+        check_sum(&format!("{action}, and another exchange"), nodes, expected);
     });
+}
+
+#[track_caller]
+fn check_sum(action: &str, nodes: &[AggregateGossip], expected: f64) {
+    let actual = sum_of_estimates(nodes);
+    check(
+        (actual - expected).abs() <= 1e-13 * expected.abs(),
+        action,
+        &actual,
+        &format!("{expected:?}, because no exchange may change the sum (1.6)"),
+    );
+}
+
+/// An `exchange` that does nothing would pass the checks of the sum without being tested.
+fn an_exchange_has_an_effect() {
+    let nodes = two_nodes([10.0, 20.0], [1.0, 1.0]);
+    let estimates = || nodes.each_ref().map(|node| *now(node.estimate.read()));
+    let before = estimates();
+
+    now(nodes[0].exchange(&nodes[1]));
+
+    check(
+        estimates() != before,
+        &testbed::no_progress("the estimates 10 and 20 after an exchange"),
+        &estimates(),
+        "the mean, 15, at both nodes (1.6)",
+    );
 }
 
 #[test]
@@ -189,7 +210,11 @@ fn an_exchange_that_was_given_up_changes_nothing() {
 
 #[test]
 fn exchanges_that_cross_end() {
-    overlaps::of_averages(Demand::End);
+    two_nodes_exchange_with_each_other_and_themselves();
+    average_races::all_calls_return();
+}
+
+fn two_nodes_exchange_with_each_other_and_themselves() {
     with_each_lock(|[one, other], guard| {
         let mut calls = pin!(async { tokio::join!(one.exchange(other), other.exchange(one)) });
         let returned = try_to_finish(&mut calls).is_some();

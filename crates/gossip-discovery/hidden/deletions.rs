@@ -10,8 +10,9 @@ use super::key_nodes::{
     ask, catch_up, copied_keys, count_changes, pull, set, set_keys, snapshot, start,
 };
 use super::poll::now;
-use super::rules::STAYS_DELETED;
-use crate::{ChitchatCluster, Digest};
+use super::rules::{Guarantee, STAYS_DELETED};
+use super::{key_races, late_deltas, random_runs};
+use crate::{ChitchatCluster, Delta, Digest};
 
 /// Ends a search even if a wrong solution keeps producing new states.
 const MAX_STATES: usize = 5_000;
@@ -26,11 +27,15 @@ fn no_order_of_messages_brings_a_deleted_key_back() {
     check_every_order(
         &[Set("y"), Set("x"), Set("z"), Delete("x"), ForgetTombstones],
         MAX_STATES,
-        |owner, copy| copy.keys().any(|key| !owner.contains_key(key)),
+        |owner, copy| !Guarantee::StaysDeleted.holds(owner, copy),
         STAYS_DELETED,
     );
     copies_catch_up("deleted keys", true);
     merging_an_old_state_does_not_undo_a_deletion();
+    a_relay_passes_on_the_deletion_of_a_key_that_it_never_had();
+    late_deltas::copies_keep(Guarantee::StaysDeleted);
+    random_runs::copies_keep(Guarantee::StaysDeleted);
+    key_races::copies_keep(Guarantee::StaysDeleted);
 
     // The owner purges no tombstone, exactly those that the copies have, or all of them.
     deletions_pass_through_a_relay(MANY, 0);
@@ -49,6 +54,26 @@ fn merging_an_old_state_does_not_undo_a_deletion() {
 
     check_eq(
         "x in a copy that has its deletion, after a `merge` of a state from before the deletion",
+        copied_keys(&copy, &owner).get("x"),
+        None,
+        STAYS_DELETED,
+    );
+}
+
+fn a_relay_passes_on_the_deletion_of_a_key_that_it_never_had() {
+    let [owner, relay, copy] = ["a", "b", "c"].map(start);
+    set(&owner, "x", "value");
+    catch_up(&copy, &owner, ALL);
+    now(owner.delete("x", 1));
+    set(&owner, "y", "value");
+
+    catch_up(&relay, &owner, ALL);
+    catch_up(&copy, &relay, ALL);
+    catch_up(&copy, &owner, ALL);
+
+    check_eq(
+        "the deleted key x in a copy that has caught up, first with a node that received only the \
+         tombstone of x, and then with the owner",
         copied_keys(&copy, &owner).get("x"),
         None,
         STAYS_DELETED,
@@ -91,6 +116,41 @@ fn deletions_pass_through_a_relay(count: usize, purge_before: u64) {
 #[test]
 fn nothing_is_kept_of_keys_that_were_deleted_long_ago() {
     a_purge_frees_the_owner_and_its_copy();
+    a_late_delta_does_not_restore_a_purged_tombstone();
+}
+
+/// Returns a copy whose `version` and `purged` are both 4, and a late delta with `purged` 0. That
+/// delta has the purged tombstone of "key 2" as change 4, and sets "port" as change 5.
+fn copy_that_ends_at_its_purge() -> (ChitchatCluster, Delta) {
+    let [owner, copy] = ["a", "b"].map(start);
+    let first_digest = now(copy.digest());
+    set_keys(&owner, 3);
+    now(owner.delete("key 2", 1));
+    catch_up(&copy, &owner, ALL);
+    set(&owner, "port", "80");
+    let late = now(owner.delta(&first_digest, ALL));
+
+    // A short answer to the old digest announces the purge, but brings no newer change.
+    now(owner.purge(2));
+    now(copy.apply(now(owner.delta(&first_digest, 1))));
+    (copy, late)
+}
+
+fn a_late_delta_does_not_restore_a_purged_tombstone() {
+    let (copy, late) = copy_that_ends_at_its_purge();
+
+    now(copy.apply(late));
+
+    let delta = now(copy.delta(&Digest::new(), ALL));
+    let changes = delta.iter().flat_map(|part| &part.changes);
+    check_eq(
+        "the number of tombstones in a copy with version 4, after a delta with `version` 1 and \
+         `purged` 4, and a late delta that repeats the deletion with version 4",
+        changes.filter(|change| change.value.is_none()).count(),
+        0,
+        "A copy forgets its tombstones up to a delta's `purged`, and applies only the changes \
+         whose version is greater than its own. (1.3, 1.4)",
+    );
 }
 
 fn a_purge_frees_the_owner_and_its_copy() {
@@ -140,6 +200,7 @@ fn a_purge_frees_the_owner_and_its_copy() {
 fn a_copy_that_starts_anew_gets_its_state_in_parts() {
     a_delta_with_a_gap_does_not_reset_a_copy();
     each_delta_continues_the_reset();
+    a_copy_is_complete_once_it_reaches_its_purge();
 }
 
 /// Node b sends its digest, restarts, and learns an older state before the answer arrives.
@@ -185,5 +246,20 @@ fn each_delta_continues_the_reset() {
         expected,
         "A copy that has missed a purged deletion is reset only once. After that, each delta must \
          continue where the previous one ended. (1.4)",
+    );
+}
+
+fn a_copy_is_complete_once_it_reaches_its_purge() {
+    let (copy, late) = copy_that_ends_at_its_purge();
+
+    now(copy.apply(late));
+
+    check_eq(
+        "the version of a copy whose `version` and `purged` were both 4, after a delta with \
+         `version` 5 and `purged` 0",
+        now(copy.node_states()).get("a").map(|copy| copy.version),
+        Some(5),
+        "A copy ignores a delta with a smaller `purged` only while its `version` is smaller than \
+         its own `purged`. (1.4)",
     );
 }

@@ -9,9 +9,9 @@ use super::explore::Event::{self, Restart, Set};
 use super::key_nodes::{
     ask, catch_up, copied_keys, count_changes, pull, set, set_keys, snapshot, start,
 };
-use super::overlaps::{self, Demand};
 use super::poll::now;
-use super::rules::NOTHING_SKIPPED;
+use super::rules::{Guarantee, NOTHING_SKIPPED};
+use super::{delta_sizes, key_races, late_deltas, random_runs};
 use crate::{ChitchatCluster, Digest};
 
 /// Ends a search even if a wrong solution keeps producing new states.
@@ -65,37 +65,84 @@ fn no_order_of_messages_hides_a_change() {
 
 #[test]
 fn changes_of_many_nodes_arrive_in_parts() {
-    four_owners_share_small_deltas();
+    for max_changes in [1, 2, 4, usize::MAX] {
+        four_owners_share_each_delta(max_changes);
+    }
+    an_ignored_part_does_not_hide_the_rest_of_a_delta();
     a_key_that_was_set_again_survives_a_purge();
+    tombstones_do_not_outlive_their_generation();
     copies_catch_up("present keys", false);
-    overlaps::of_keys(Demand::Result);
+    late_deltas::copies_keep(Guarantee::NothingSkipped);
+    random_runs::copies_keep(Guarantee::NothingSkipped);
+    key_races::copies_keep(Guarantee::NothingSkipped);
     a_large_state_arrives_whole();
 }
 
-fn four_owners_share_small_deltas() {
-    let owners = ["a", "b", "c", "d"].map(start);
-    let hub = &owners[0];
-    for owner in &owners {
-        for key in ["x", "y", "z"] {
-            set(owner, key, &format!("of {}", owner.node_id));
+/// All owners make the same calls, so it does not matter which of them comes first in a delta.
+fn four_owners_share_each_delta(max_changes: usize) {
+    let mut owners = ["a", "b", "c", "d"].map(start);
+    let [hub, copy] = ["hub", "copy"].map(start);
+    let mut check_after = |calls: &str, perform: fn(&mut ChitchatCluster)| {
+        for owner in &mut owners {
+            perform(owner);
+            catch_up(&hub, owner, ALL);
         }
-        now(hub.merge(&snapshot(owner)));
-    }
+        catch_up(&copy, &hub, max_changes);
 
-    for max_changes in [1, 2, 4] {
-        let newcomer = start("new");
-        for _ in 0..20 {
-            pull(&newcomer, hub, max_changes);
+        for owner in &owners {
+            let expected = copied_keys(owner, owner);
+            let mut actual = copied_keys(&copy, owner);
+            // Surplus keys break the rule about deletions instead.
+            actual.retain(|key, _| expected.contains_key(key));
+            check_eq(
+                &format!(
+                    "the keys in a copy, after each of four owners has {calls}, and a relay has \
+                     sent deltas of up to {max_changes} changes until they brought nothing new"
+                ),
+                actual,
+                expected,
+                NOTHING_SKIPPED,
+            );
         }
+    };
+
+    check_after("set five keys", |owner| set_keys(owner, 5));
+    check_after("deleted one key and changed another", |owner| {
+        now(owner.delete("key 0", 1));
+        set(owner, "key 1", &owner.node_id);
+    });
+    check_after("deleted and purged a key, which forces a reset", |owner| {
+        now(owner.delete("key 2", 2));
+        now(owner.purge(3));
+    });
+    check_after("restarted and set three keys", |owner| {
+        *owner = ChitchatCluster::with_generation(owner.node_id.clone(), 2);
+        set_keys(owner, 3);
+    });
+}
+
+/// Each answer of the owner includes an outdated copy of a third node, which the receiver ignores.
+fn an_ignored_part_does_not_hide_the_rest_of_a_delta() {
+    // Try both orders of the names, and many orders of the hash maps.
+    for ids in [["a", "b", "c"], ["b", "a", "c"]].repeat(10) {
+        let [stopped, owner, copy] = ids.map(start);
+        set_keys(&stopped, 3);
+        pull(&owner, &stopped, ALL);
+        now(stopped.delete("key 2", 1));
+        now(stopped.purge(2));
+        pull(&copy, &stopped, 1);
+        set(&owner, "x", "value");
+
+        // A solution may shuffle its deltas, so one useless answer does not end the attempt.
+        for _ in 0..15 {
+            pull(&copy, &owner, ALL);
+        }
+
         check_eq(
-            &format!(
-                "how many keys a new node has from each of four nodes with three keys, after 20 \
-                 deltas of up to {max_changes} changes"
-            ),
-            owners
-                .each_ref()
-                .map(|owner| copied_keys(&newcomer, owner).len()),
-            [3; 4],
+            "x in a copy, after answers of its owner that also had a `NodeDelta` about another \
+             node, which the receiver must ignore",
+            copied_keys(&copy, &owner).remove("x").as_deref(),
+            Some("value"),
             NOTHING_SKIPPED,
         );
     }
@@ -120,9 +167,34 @@ fn a_key_that_was_set_again_survives_a_purge() {
     );
 }
 
+/// After the restart, a live key has both the name and the version of an old tombstone.
+fn tombstones_do_not_outlive_their_generation() {
+    let [owner, relay, copy] = ["a", "b", "c"].map(start);
+    set(&owner, "key 1", "old");
+    now(owner.delete("key 1", 1));
+    catch_up(&relay, &owner, ALL);
+
+    let owner = ChitchatCluster::with_generation("a".into(), 2);
+    set_keys(&owner, 3);
+    now(owner.delete("key 2", 2));
+    catch_up(&relay, &owner, ALL);
+    now(owner.purge(3));
+    catch_up(&relay, &owner, ALL);
+    catch_up(&copy, &relay, ALL);
+    catch_up(&copy, &owner, ALL);
+
+    check_eq(
+        "a key in a new copy of a copy, after its owner has deleted it, restarted, set it again, \
+         and purged another key",
+        copied_keys(&copy, &owner).remove("key 1").as_deref(),
+        Some("value"),
+        NOTHING_SKIPPED,
+    );
+}
+
 fn a_large_state_arrives_whole() {
     let owner = start("b");
-    let large_value = "é".repeat(600_000);
+    let large_value = "é".repeat(1_000_000);
     set_keys(&owner, 3);
     set(&owner, "large", &large_value);
     set_empty_values(&owner, MANY);
@@ -146,30 +218,10 @@ fn a_large_state_arrives_whole() {
 
 #[test]
 fn a_delta_does_not_repeat_the_whole_state() {
-    let [copy, owner] = ["a", "b"].map(start);
-    set_keys(&owner, 1_000);
-    catch_up(&copy, &owner, ALL);
-
-    for lacking in [0, 1] {
-        if lacking == 1 {
-            set(&owner, "port", "81");
-        }
-        let mut delta = ask(&copy, &owner, ALL);
-        delta.retain(|part| part.id == owner.node_id);
-        let changes = count_changes(&delta);
-        check(
-            changes < 100,
-            &format!(
-                "the number of changes that the owner of 1,000 keys sends to a copy that lacks \
-                 {lacking} of its changes"
-            ),
-            &changes,
-            &format!(
-                "{lacking}, because a delta has only the changes that are newer than the digest \
-                 (1.3)"
-            ),
-        );
-    }
+    delta_sizes::after_catching_up();
+    delta_sizes::after_merging();
+    delta_sizes::after_a_restart();
+    delta_sizes::after_a_reset();
 }
 
 #[test]

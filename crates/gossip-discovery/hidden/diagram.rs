@@ -96,7 +96,7 @@ fn describe_event(event: Event) -> String {
     }
 }
 
-fn describe_delta(delta: &Delta) -> String {
+pub(super) fn describe_delta(delta: &Delta) -> String {
     let Some(delta) = delta.first() else {
         return "no changes".to_owned();
     };

@@ -27,6 +27,13 @@ pub(super) fn snapshot(node: &ChitchatCluster) -> ClusterState {
     now(node.state.read()).clone()
 }
 
+/// Creates an independent node with the same id and state.
+pub(super) fn clone_node(node: &ChitchatCluster) -> ChitchatCluster {
+    let clone = start(&node.node_id);
+    *now(clone.state.write()) = snapshot(node);
+    clone
+}
+
 /// Returns the answer of `peer` to the digest of `node`, without applying it.
 pub(super) fn ask(node: &ChitchatCluster, peer: &ChitchatCluster, max_changes: usize) -> Delta {
     now(peer.delta(&now(node.digest()), max_changes))

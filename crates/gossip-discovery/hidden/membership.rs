@@ -6,8 +6,8 @@ use std::time::UNIX_EPOCH;
 use testbed::{MANY, check, check_eq, check_items};
 
 use super::member_nodes::{self, exchange, look_up, push_to, select_peer_ids};
+use super::member_races;
 use super::members::{Scope, compare_with_reference};
-use super::overlaps::{self, Demand};
 use super::poll::now;
 use super::rules::SAME_SEED;
 use crate::{ChitchatCluster, GossipMessage, GossipMode, GossipProtocol, MemberState};
@@ -15,7 +15,7 @@ use crate::{ChitchatCluster, GossipMessage, GossipMode, GossipProtocol, MemberSt
 #[test]
 fn members_agree_with_the_reference_and_overlapping_calls_lose_nothing() {
     compare_with_reference("membership", Scope::FailureDetection);
-    overlaps::of_members(Demand::Result);
+    member_races::no_heartbeat_is_lost();
 }
 
 fn start(id: &str, generation: u64, address: &str) -> GossipProtocol {

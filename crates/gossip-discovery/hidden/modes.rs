@@ -7,9 +7,9 @@ use testbed::{Random, check, check_eq, seed_for};
 
 use super::member_nodes::{MODES, exchange, push_to, record, select_peer_ids};
 use super::members::{Scope, compare_with_reference};
-use super::overlaps::{self, Demand};
 use super::poll::{now, try_to_finish};
 use super::rules::{CALLS_RETURN, SAME_SEED};
+use super::{key_races, member_races};
 use crate::{GossipMessage, GossipMode, GossipProtocol, MemberInfo};
 
 const COVERS_ALL_MEMBERS: &str = "The message from `open_exchange` must cover every member that \
@@ -261,9 +261,9 @@ fn the_seed_decides_the_choices(seed: u64) {
 
 #[test]
 fn comparisons_that_cross_end() {
-    overlaps::of_members(Demand::End);
-    overlaps::of_keys(Demand::End);
     two_nodes_compare_while_both_announce();
+    member_races::all_calls_return();
+    key_races::all_calls_return();
 }
 
 fn two_nodes_compare_while_both_announce() {

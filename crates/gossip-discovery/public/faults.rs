@@ -22,6 +22,60 @@ fn deleted_keys_stay_deleted_despite_faults() {
     for_seeds(500, |random| check(random_steps(random)));
 }
 
+/// Section 1.4.
+#[test]
+fn deleted_keys_stay_deleted_however_late_deltas_arrive() {
+    for_seeds(100, |random| {
+        let mut steps = Vec::new();
+        for key in KEYS {
+            push(&mut steps, "api", Action::Set { key, value: "0" });
+        }
+        add_requests(&mut steps);
+        for _ in 0..2 {
+            let key = pick(random, &KEYS);
+            push(&mut steps, "api", Action::Delete { key });
+            add_requests(&mut steps);
+            let before = next_time(&steps);
+            push(&mut steps, "api", Action::Purge { before });
+            add_requests(&mut steps);
+        }
+
+        // After each restart, `web` receives some of those deltas again, and then catches up.
+        let deltas = delta_times(&steps);
+        for _ in 0..10 {
+            push(&mut steps, "web", Action::Restart);
+            for _ in 0..6 {
+                let sent_at = pick(random, &deltas);
+                push(&mut steps, "web", Action::Receive { sent_at });
+            }
+            ask_api(&mut steps, ROOM_FOR_ALL);
+        }
+        check(steps)
+    });
+}
+
+/// Lets `web` fetch the latest changes, and then, after restarts, a part and all of the state.
+fn add_requests(steps: &mut Vec<Step>) {
+    ask_api(steps, ROOM_FOR_ALL);
+    for room in [1, ROOM_FOR_ALL] {
+        push(steps, "web", Action::Restart);
+        ask_api(steps, room);
+    }
+}
+
+fn ask_api(steps: &mut Vec<Step>, room: usize) {
+    push(steps, "web", Action::Ask { peer: "api", room });
+}
+
+/// Returns the times at which deltas were sent.
+fn delta_times(steps: &[Step]) -> Vec<u64> {
+    steps
+        .iter()
+        .filter(|step| matches!(step.action, Action::Ask { .. }))
+        .map(|step| step.time)
+        .collect()
+}
+
 /// Alternates between changes and gossip, so that the copies fall behind by different amounts.
 fn random_steps(random: &mut SmallRng) -> Vec<Step> {
     let mut steps = Vec::new();
@@ -78,11 +132,7 @@ fn add_gossip(steps: &mut Vec<Step>, random: &mut SmallRng) {
     let node = pick(random, &["api", "web", "web", "web", "db", "db"]);
     let peer = pick(random, &peers_of(node));
     let room = pick(random, &[1, 1, 2, ROOM_FOR_ALL]);
-    let deltas: Vec<u64> = steps
-        .iter()
-        .filter(|step| matches!(step.action, Action::Ask { .. }))
-        .map(|step| step.time)
-        .collect();
+    let deltas = delta_times(steps);
     match random.random_range(0..11) {
         0 | 1 => push(steps, node, Action::Merge { peer }),
         2 | 3 if !deltas.is_empty() => {

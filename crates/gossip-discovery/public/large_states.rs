@@ -38,6 +38,14 @@ impl Chain {
         self.expected.remove(&key.to_string());
     }
 
+    /// Restarts `api`, which publishes the same keys again.
+    fn restart(&mut self) {
+        self.nodes[0] = ChitchatCluster::with_generation("api".into(), 2);
+        for key in 0..self.expected.len() {
+            self.set(key, "up");
+        }
+    }
+
     fn purge(&self, before: u64) {
         finish(self.nodes[0].purge(before));
     }
@@ -46,7 +54,8 @@ impl Chain {
     fn spread(&self, room: usize) -> usize {
         let [api, web, db] = &self.nodes;
         let mut largest = 0;
-        for (node, peer) in [(web, api), (db, web)] {
+        // `web` also asks `db`, which is behind and should have nothing to add.
+        for (node, peer) in [(web, api), (web, db), (db, web)] {
             for _ in 0..200 {
                 let before = finish(node.digest());
                 let delta = ask(node, peer, room);
@@ -115,13 +124,33 @@ fn many_deletions_arrive() {
     });
 }
 
+/// Section 1.4, hint 2.
+#[test]
+fn a_reset_arrives_in_parts() {
+    for_seeds(20, |random| {
+        let mut chain = Chain::with_keys(12);
+        chain.spread(usize::MAX);
+        let key = random.random_range(0..12);
+        chain.delete(key, 1);
+        chain.purge(2);
+        let history =
+            format!("all nodes have the 12 keys of api, which deletes \"{key}\" and purges it");
+        chain.check_catching_up(random.random_range(1..5), &history, NOTHING_SKIPPED)
+    });
+}
+
 /// Section 1.3, hint 4.
 #[test]
 fn a_small_change_needs_only_a_small_delta() {
-    for_seeds(3, |random| {
+    for_seeds(6, |random| {
         let mut chain = Chain::with_keys(200);
         chain.spread(1_000);
         let mut calls = Vec::new();
+        if random.random_bool(0.5) {
+            chain.restart();
+            chain.spread(1_000);
+            calls.push("a restart with the same keys".to_owned());
+        }
         for time in 0..15 {
             let key = random.random_range(0..200);
             match random.random_range(0..3) {
@@ -134,6 +163,12 @@ fn a_small_change_needs_only_a_small_delta() {
                     calls.push(format!("delete(\"{key}\", {time})"));
                 }
                 _ => {
+                    if random.random_bool(0.5) {
+                        chain.set(key, "idle");
+                        calls.push(format!(
+                            "set(\"{key}\", \"idle\") together with the next call"
+                        ));
+                    }
                     chain.purge(time);
                     calls.push(format!("purge({time})"));
                 }

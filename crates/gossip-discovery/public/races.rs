@@ -9,7 +9,7 @@ use super::AVERAGING;
 use super::network::{NOTHING_SKIPPED, ROOM_FOR_ALL, ask};
 use super::runner::{Outcome, finish, for_seeds, pick};
 use super::scheduler::{Race, cancel_after};
-use crate::{AggregateGossip, ChitchatCluster, Digest, GossipMode, GossipProtocol};
+use crate::{AggregateGossip, ChitchatCluster, Digest, GossipMessage, GossipMode, GossipProtocol};
 
 /// Section 1.6.
 #[test]
@@ -93,8 +93,20 @@ fn race_members(random: &mut SmallRng) -> Outcome {
         &[GossipMode::Push, GossipMode::Pull, GossipMode::PushPull],
     );
     let [a, b, c] = ["a", "b", "c"].map(|id| GossipProtocol::with_seed(id.into(), mode, 1, 7));
-    finish(a.announce("old:80".into()));
+    if random.random_bool(0.8) {
+        finish(a.announce("old:80".into()));
+    }
     finish(c.announce("c:80".into()));
+
+    // Sometimes a and c have met before, and c has since been silent for a while.
+    if random.random_bool(0.5) {
+        finish(a.handle_data(GossipMessage::Push(finish(c.members()))));
+        finish(c.handle_data(GossipMessage::Push(finish(a.members()))));
+        for _ in 0..pick(random, &[0, 9, 29, 30]) {
+            finish(a.gossip_round());
+        }
+        finish(c.gossip_round());
+    }
     let message = finish(c.open_exchange());
 
     let mut race = Race::default();

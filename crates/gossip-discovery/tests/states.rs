@@ -6,7 +6,6 @@ use gossip_discovery::{ChitchatCluster, ClusterState, Delta, Digest};
 mod diagram;
 #[path = "../hidden/explore.rs"]
 mod explore;
-#[allow(dead_code, reason = "the hidden tests use the rest")]
 #[path = "../hidden/poll.rs"]
 mod poll;
 

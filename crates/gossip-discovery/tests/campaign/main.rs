@@ -4,7 +4,6 @@ mod averages;
 mod keys;
 mod members;
 mod network;
-#[allow(dead_code, reason = "the hidden tests use the rest")]
 #[path = "../../hidden/poll.rs"]
 mod poll;
 
