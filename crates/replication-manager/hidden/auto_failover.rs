@@ -8,7 +8,7 @@ use super::calls::Topic;
 use super::messages::agree;
 use super::{
     Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, Link, Must, THREE_VOTERS, Watch, append, check,
-    config, heartbeat_from, log_entry, record, response,
+    config, durability, heartbeat_from, in_time, log_entry, record, response, takeovers,
 };
 use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationManager, ReplicationMode};
 
@@ -16,6 +16,10 @@ use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationManager, Re
 async fn a_dead_primary_is_replaced_without_anybody_asking() {
     two_primaries_crash_in_a_row().await;
     a_newer_log_takes_over_from_a_longer_one().await;
+    takeovers::any_bare_majority_takes_over().await;
+    takeovers::a_primary_that_never_starts_is_replaced().await;
+    takeovers::lost_elections_are_repeated().await;
+    takeovers::a_demoted_primary_returns_if_no_other_node_can_win().await;
 }
 
 async fn two_primaries_crash_in_a_row() {
@@ -74,6 +78,8 @@ async fn the_replica_with_the_acknowledged_records_takes_over() {
 
         cluster.logs_read(&[2, 3], &["a", "b"]).await;
     }
+
+    durability::no_call_elects_a_node_that_is_behind().await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -98,8 +104,8 @@ async fn failovers_in_a_row_lose_nothing_that_was_acknowledged() {
         // The old primary writes at the LSN that its successor will use next.
         let node = cluster.node(primary);
         let next = node.current_lsn().await.0 + 1;
-        let outcome = node.replicate_sync(record(next, "lost")).await;
         let action = format!("replicate_sync(LSN {next}) on node {primary}, cut off");
+        let outcome = in_time(&action, node.replicate_sync(record(next, "lost"))).await;
         check(
             outcome.is_err(),
             &action,
@@ -115,6 +121,8 @@ async fn failovers_in_a_row_lose_nothing_that_was_acknowledged() {
         let expected: Vec<&str> = expected.iter().map(String::as_str).collect();
         cluster.logs_read(&[1, 2, 3], &expected).await;
     }
+
+    durability::a_restarted_primary_loses_no_record().await;
 }
 
 #[tokio::test(start_paused = true)]

@@ -27,11 +27,34 @@ pub(crate) enum Link {
     AnswersLate,
 }
 
+/// A kind of call, to which a fault can be limited.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum Message {
+    Heartbeat,
+    /// An append without entries.
+    Probe,
+    /// An append with entries.
+    Records,
+    Ballot,
+    Nomination,
+}
+
+/// A ballot that was granted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Vote {
+    pub(super) epoch: u64,
+    pub(super) voter: u64,
+    pub(super) candidate: u64,
+}
+
 /// The network, which connects the nodes' calls like a switchboard.
 #[derive(Default)]
 pub(crate) struct Board {
     pub(super) nodes: Mutex<BTreeMap<u64, Arc<ReplicationManager>>>,
     pub(super) links: Mutex<HashMap<(u64, u64), Link>>,
+    /// Faults that affect one kind of call to one receiver.
+    message_faults: Mutex<HashMap<(Message, u64), Link>>,
+    votes: Mutex<Vec<Vote>>,
     /// The LSN of every record that was carried, by sender and receiver.
     carried: Mutex<HashMap<(u64, u64), Vec<u64>>>,
     /// The most record data, in bytes, that one append has carried.
@@ -66,9 +89,25 @@ impl Board {
         }
     }
 
+    /// Gives one kind of call to the `receivers` this fault, whichever node makes it.
+    pub(super) fn set_for(&self, message: Message, receivers: &[u64], link: Link) {
+        for &to in receivers {
+            lock(&self.message_faults).insert((message, to), link);
+        }
+    }
+
     /// Restores every link.
     pub(crate) fn heal(&self) {
         lock(&self.links).clear();
+        lock(&self.message_faults).clear();
+    }
+
+    pub(super) fn record_vote(&self, vote: Vote) {
+        lock(&self.votes).push(vote);
+    }
+
+    pub(super) fn votes(&self) -> Vec<Vote> {
+        lock(&self.votes).clone()
     }
 
     /// The LSNs of the records carried from `from` to `to` since the last `forget_traffic`.
@@ -95,39 +134,6 @@ impl Board {
             .or_default()
             .extend(lsns);
     }
-
-    fn link(&self, from: u64, to: u64) -> Option<Link> {
-        lock(&self.links).get(&(from, to)).copied()
-    }
-
-    /// The node at the other end, after the latency, if the link lets the call through.
-    async fn reach(&self, from: u64, to: u64) -> Result<Arc<ReplicationManager>, ReplicationError> {
-        sleep(LATENCY).await;
-        match self.link(from, to) {
-            Some(Link::Cut) => return Err(ReplicationError::NodeUnreachable(NodeId(to))),
-            Some(Link::Silent) => std::future::pending::<()>().await,
-            Some(Link::LosesAnswers | Link::AnswersLate) | None => {}
-        }
-        let node = lock(&self.nodes).get(&to).cloned();
-        node.ok_or(ReplicationError::NodeUnreachable(NodeId(to)))
-    }
-
-    /// Returns the answer to a call from `from`, unless the link loses it.
-    async fn deliver_answer<T>(
-        &self,
-        from: u64,
-        to: u64,
-        answer: T,
-    ) -> Result<T, ReplicationError> {
-        match self.link(from, to) {
-            None => Ok(answer),
-            Some(Link::AnswersLate) => {
-                sleep(LATE).await;
-                Ok(answer)
-            }
-            Some(_) => Err(ReplicationError::NodeUnreachable(NodeId(to))),
-        }
-    }
 }
 
 /// The client of one node on the board.
@@ -136,19 +142,60 @@ pub(super) struct Line {
     pub(super) board: Arc<Board>,
 }
 
+impl Line {
+    fn fault(&self, message: Message, to: NodeId) -> Option<Link> {
+        let of_link = lock(&self.board.links).get(&(self.from, to.0)).copied();
+        let message_faults = lock(&self.board.message_faults);
+        of_link.or(message_faults.get(&(message, to.0)).copied())
+    }
+
+    /// Returns the receiver after the latency, if the request gets through.
+    async fn reach(
+        &self,
+        message: Message,
+        to: NodeId,
+    ) -> Result<Arc<ReplicationManager>, ReplicationError> {
+        sleep(LATENCY).await;
+        match self.fault(message, to) {
+            Some(Link::Cut) => return Err(ReplicationError::NodeUnreachable(to)),
+            Some(Link::Silent) => std::future::pending::<()>().await,
+            Some(Link::LosesAnswers | Link::AnswersLate) | None => {}
+        }
+        let node = lock(&self.board.nodes).get(&to.0).cloned();
+        node.ok_or(ReplicationError::NodeUnreachable(to))
+    }
+
+    /// Returns the receiver's answer, unless the link loses it.
+    async fn deliver_answer<T>(
+        &self,
+        message: Message,
+        to: NodeId,
+        answer: T,
+    ) -> Result<T, ReplicationError> {
+        match self.fault(message, to) {
+            None => Ok(answer),
+            Some(Link::AnswersLate) => {
+                sleep(LATE).await;
+                Ok(answer)
+            }
+            Some(_) => Err(ReplicationError::NodeUnreachable(to)),
+        }
+    }
+}
+
 #[async_trait::async_trait]
 impl ReplicationClient for Line {
     async fn send_record(&self, node: NodeId, record: &WalRecord) -> Result<(), ReplicationError> {
-        let other = self.board.reach(self.from, node.0).await?;
+        let other = self.reach(Message::Records, node).await?;
         let answer = other.apply(record.clone()).await;
-        self.board.deliver_answer(self.from, node.0, answer).await?
+        self.deliver_answer(Message::Records, node, answer).await?
     }
 
     async fn send_heartbeat(&self, node: NodeId) -> Result<HeartbeatResponse, ReplicationError> {
-        let other = self.board.reach(self.from, node.0).await?;
+        let other = self.reach(Message::Heartbeat, node).await?;
         let request = heartbeat_from(self.from, NodeRole::Replica, 0);
         let answer = other.on_heartbeat(request).await.response;
-        self.board.deliver_answer(self.from, node.0, answer).await
+        self.deliver_answer(Message::Heartbeat, node, answer).await
     }
 
     async fn request_vote(
@@ -157,9 +204,9 @@ impl ReplicationClient for Line {
         candidate: NodeId,
         lsn: Lsn,
     ) -> Result<bool, ReplicationError> {
-        let other = self.board.reach(self.from, node.0).await?;
+        let other = self.reach(Message::Ballot, node).await?;
         let answer = other.vote(candidate, lsn).await;
-        self.board.deliver_answer(self.from, node.0, answer).await
+        self.deliver_answer(Message::Ballot, node, answer).await
     }
 
     async fn append(
@@ -167,7 +214,12 @@ impl ReplicationClient for Line {
         node: NodeId,
         request: AppendRequest,
     ) -> Result<AppendReply, ReplicationError> {
-        let other = self.board.reach(self.from, node.0).await?;
+        let message = if request.entries.is_empty() {
+            Message::Probe
+        } else {
+            Message::Records
+        };
+        let other = self.reach(message, node).await?;
         self.board
             .record_traffic(self.from, node.0, &request.entries);
 
@@ -184,7 +236,7 @@ impl ReplicationClient for Line {
             writes,
             accepted,
         });
-        self.board.deliver_answer(self.from, node.0, answer).await
+        self.deliver_answer(message, node, answer).await
     }
 
     async fn heartbeat(
@@ -192,9 +244,9 @@ impl ReplicationClient for Line {
         node: NodeId,
         request: HeartbeatRequest,
     ) -> Result<HeartbeatReply, ReplicationError> {
-        let other = self.board.reach(self.from, node.0).await?;
+        let other = self.reach(Message::Heartbeat, node).await?;
         let answer = other.on_heartbeat(request).await;
-        self.board.deliver_answer(self.from, node.0, answer).await
+        self.deliver_answer(Message::Heartbeat, node, answer).await
     }
 
     async fn ballot(
@@ -202,7 +254,7 @@ impl ReplicationClient for Line {
         node: NodeId,
         request: BallotRequest,
     ) -> Result<BallotReply, ReplicationError> {
-        let other = self.board.reach(self.from, node.0).await?;
+        let other = self.reach(Message::Ballot, node).await?;
         let (from, to) = (self.from, node.0);
         let epoch = request.epoch.0;
         let last_lsn = request.last_lsn.0;
@@ -210,6 +262,13 @@ impl ReplicationClient for Line {
 
         let answer = other.on_ballot(request).await;
         let granted = answer.granted;
+        if granted {
+            self.board.record_vote(Vote {
+                epoch,
+                voter: to,
+                candidate: from,
+            });
+        }
         journal.add(|| Event::Ballot {
             from,
             to,
@@ -218,7 +277,7 @@ impl ReplicationClient for Line {
             granted,
         });
 
-        let answer = self.board.deliver_answer(from, to, answer).await?;
+        let answer = self.deliver_answer(Message::Ballot, node, answer).await?;
         if granted {
             journal.add(|| Event::Vote {
                 from: to,
@@ -230,8 +289,8 @@ impl ReplicationClient for Line {
     }
 
     async fn nominate(&self, node: NodeId) -> Result<Option<NodeId>, ReplicationError> {
-        let other = self.board.reach(self.from, node.0).await?;
+        let other = self.reach(Message::Nomination, node).await?;
         let answer = other.on_nominate().await;
-        self.board.deliver_answer(self.from, node.0, answer).await
+        self.deliver_answer(Message::Nomination, node, answer).await
     }
 }

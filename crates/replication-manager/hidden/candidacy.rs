@@ -5,8 +5,8 @@ use std::sync::Arc;
 use tokio::time::sleep;
 
 use super::{
-    Cluster, LATENCY, Link, Must, THREE_VOTERS, append, ballot, check, config, heartbeat_from,
-    log_entry, record, response, texts, wait_briefly_for,
+    Cluster, LATENCY, Link, Must, THREE_VOTERS, append, ballot, check, config, durability,
+    heartbeat_from, log_entry, record, response, texts, voter, wait_briefly_for,
 };
 use crate::{
     BallotReply, BallotRequest, Epoch, HeartbeatResponse, Lsn, NodeId, NodeRole, ReplicationClient,
@@ -64,6 +64,32 @@ async fn a_node_is_a_candidate_while_it_waits_for_votes() {
     let action = "role() of a node that is waiting for the answers to its ballots";
     let rule = "Candidate, because the node is standing for election (1.7)";
     check(role == NodeRole::Candidate, action, &role, rule);
+
+    no_ballot_is_sent_for_an_adopted_epoch().await;
+}
+
+async fn no_ballot_is_sent_for_an_adopted_epoch() {
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
+    cluster.board.part(&[2], &[1, 3], Link::AnswersLate);
+    let node = cluster.node(2);
+    let meanwhile = async {
+        sleep(LATENCY * 10).await;
+        node.on_heartbeat(heartbeat_from(3, NodeRole::Replica, 7))
+            .await
+    };
+    let _ = tokio::join!(node.start_election(), meanwhile);
+
+    let votes = cluster.board.votes();
+    let action = "the votes for a node that learned of epoch 7 while start_election() was waiting \
+                  for its heartbeats";
+    let rule =
+        "none in epoch 7: a node stands in the epoch after the highest that it has seen (1.7)";
+    check(
+        votes.iter().all(|vote| vote.epoch != 7),
+        action,
+        &votes,
+        rule,
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -94,9 +120,8 @@ async fn records_from_before_the_election_belong_to_the_new_epoch() {
     let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::Asynchronous).await;
     cluster.board.part(&[1], &[2, 3], Link::Cut);
     let node = cluster.node(1);
-    for (lsn, text) in [(1, "a"), (2, "b")] {
-        let outcome = node.replicate(record(lsn, text)).await;
-        outcome.must("replicate() on the first primary, before its election");
+    for text in ["a", "b"] {
+        cluster.begin_write(1, text).await;
     }
 
     cluster.board.heal();
@@ -110,6 +135,8 @@ async fn records_from_before_the_election_belong_to_the_new_epoch() {
     let rule = "`last_epoch` equal to `epoch`. Records that a primary accepted before its \
                 election belong to the epoch in which it is elected. (1.4)";
     check(reply.last_epoch == reply.epoch, action, &reply, rule);
+
+    durability::inherited_records_keep_their_epoch().await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -155,4 +182,6 @@ async fn an_unelected_primary_yields_to_the_primary_of_its_own_epoch() {
                 another node leads. It then drops the records that it had accepted as primary. \
                 (1.4)";
     check(log == ["sent", "sent"], action, &log, rule);
+
+    voter::only_unelected_writes_are_dropped().await;
 }

@@ -185,6 +185,10 @@ async fn observe_new_node<N: Subject>(configuration: &Configuration, view: &mut 
         rule,
     );
 
+    let has_records = node.knows().await.iter().any(|known| known.applied > 0);
+    let rule = "Every node starts with an empty log, for which the LSN is 0. (1.3, 1.13)";
+    view.equal("whether any applied_lsn is above 0", has_records, rule);
+
     if role == "Observer" {
         let results = (
             node.make_primary().await.is_ok(),
@@ -210,6 +214,9 @@ async fn observe_new_node<N: Subject>(configuration: &Configuration, view: &mut 
         let rule = "The only voter of a cluster elects itself, and its writes succeed without \
                     waiting for another node. (1.13)";
         view.equal("the result of replicate_sync()", written, rule);
+
+        let rule = "A node stands in the epoch after the highest that it has seen. (1.7)";
+        view.equal("epoch()", node.shows().await.epoch, rule);
     }
 }
 

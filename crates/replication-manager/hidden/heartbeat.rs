@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::time::Instant;
+use tokio::time::{Duration, Instant, timeout};
 
 use super::calls::Topic;
 use super::messages::agree;
@@ -146,15 +146,20 @@ async fn calls_to_an_unreachable_node_fail() {
     );
 }
 
-/// A client that implements only the three required methods. Its nodes accept every record.
+/// A client that implements only the three required methods.
 #[derive(Default)]
 struct PlainClient {
     received: Mutex<Vec<u64>>,
+    /// The LSN for which `send_record` fails.
+    failing_lsn: Option<Lsn>,
 }
 
 #[async_trait::async_trait]
 impl ReplicationClient for PlainClient {
     async fn send_record(&self, _: NodeId, record: &WalRecord) -> Result<(), ReplicationError> {
+        if self.failing_lsn == Some(record.lsn) {
+            return Err(ReplicationError::Network("the record is lost".into()));
+        }
         self.received.lock().unwrap().push(record.lsn.0);
         Ok(())
     }
@@ -172,6 +177,8 @@ impl ReplicationClient for PlainClient {
 #[tokio::test(start_paused = true)]
 async fn without_epochs_a_node_acknowledges_only_what_it_holds() {
     the_default_append_sends_what_it_acknowledges().await;
+    the_default_append_stops_at_a_failed_record().await;
+    the_default_probe_acknowledges_no_later_record().await;
     apply_refuses_a_gap().await;
 }
 
@@ -198,6 +205,35 @@ async fn the_default_append_sends_what_it_acknowledges() {
             rule,
         );
     }
+}
+
+async fn the_default_append_stops_at_a_failed_record() {
+    for failing in 1..=3 {
+        let client = PlainClient {
+            failing_lsn: Some(Lsn(failing)),
+            ..PlainClient::default()
+        };
+        let entries = (1..=3).map(|lsn| log_entry(1, lsn, "a")).collect();
+        let request = append((1, 1), (0, 0), entries);
+        let reply = client.append(NodeId(2), request).await;
+        let is_acknowledged =
+            matches!(&reply, Ok(reply) if reply.accepted && reply.lsn.0 >= failing);
+        let action =
+            format!("the default append() of LSN 1 to 3, if send_record() fails for LSN {failing}");
+        let rule = "no acknowledgement of that record (1.5, 1.12)";
+        check(!is_acknowledged, &action, &reply, rule);
+    }
+}
+
+async fn the_default_probe_acknowledges_no_later_record() {
+    let client = PlainClient::default();
+    client.received.lock().unwrap().push(4);
+    let probe = append((1, 1), (1, 2), Vec::new());
+    let reply = client.append(NodeId(2), probe).await;
+    let is_beyond_end = matches!(&reply, Ok(reply) if reply.accepted && reply.lsn > Lsn(2));
+    let action = "the default append() without entries after LSN 2, to a node at LSN 4";
+    let rule = "no acknowledgement beyond LSN 2, where the append ends (1.3, 1.5)";
+    check(!is_beyond_end, action, &reply, rule);
 }
 
 async fn apply_refuses_a_gap() {
@@ -309,6 +345,8 @@ const BAD_FRAMES: [BadFrame; 5] = [
 
 /// Enough connections to exhaust a server that leaks a slot for each.
 const MANY_CONNECTIONS: usize = 300;
+/// How long a node may take to close a connection, in real time.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(8);
 const PRIMARY_PORT: u16 = 5301;
 const REPLICA_PORT: u16 = PRIMARY_PORT + 1;
 
@@ -329,7 +367,13 @@ async fn check_connection_is_closed(frame: &BadFrame) {
 
     let mut rest = Vec::new();
     // The end of the stream or a reset: either way the other side closed it.
-    let closed = stream.read_to_end(&mut rest).await;
+    let Ok(closed) = timeout(CLOSE_TIMEOUT, stream.read_to_end(&mut rest)).await else {
+        let message = format!(
+            "the connection {CLOSE_TIMEOUT:?} after {what}: got an open one, expected the node to \
+             close it (1.12)"
+        );
+        panic!("{}", testbed::no_progress(message));
+    };
     let action = format!("(bytes received, end of the stream) after {what}");
     let rule = "0 bytes: the node closes the connection without an answer";
     check(rest.is_empty(), &action, &(rest.len(), closed), rule);

@@ -5,7 +5,8 @@
 //! and `split_brain` with `faults`. The other files support two kinds of test:
 //!
 //! - **Scenarios** run a `cluster` of the submission's nodes on a faulty network, the `board`. If a
-//!   random run fails, its `journal` becomes a `diagram`.
+//!   random run fails, its `journal` becomes a `diagram`. `waiting_writes`, `majorities`, `voter`,
+//!   `takeovers` and `durability` combine the essential rules with each call and message.
 //! - **Comparisons** give one submitted node and one reference node the same inputs, among passive
 //!   peers (`nodes`). `leading` compares started primaries on random `rounds` of faults and writes.
 //!   `messages` compares nodes that are not started: it draws `calls`, lets a `script` turn them
@@ -20,6 +21,7 @@ mod candidacy;
 mod cluster;
 mod create;
 mod diagram;
+mod durability;
 mod election;
 mod failure_detection;
 mod faults;
@@ -27,6 +29,7 @@ mod heartbeat;
 mod journal;
 mod lag;
 mod leading;
+mod majorities;
 mod messages;
 mod nodes;
 mod outcomes;
@@ -36,6 +39,9 @@ mod replicate_sync;
 mod rounds;
 mod script;
 mod split_brain;
+mod takeovers;
+mod voter;
+mod waiting_writes;
 // end generated
 
 use std::net::Ipv4Addr;
@@ -117,6 +123,19 @@ async fn wait_briefly_for(condition: impl AsyncFn() -> bool) {
         }
         tokio::time::sleep(LATENCY).await;
     }
+}
+
+/// Awaits a call that must return, and names it if it does not.
+async fn in_time<T>(action: &str, call: impl Future<Output = T>) -> T {
+    let limit = PATIENCE * 3;
+    let Ok(outcome) = tokio::time::timeout(limit, call).await else {
+        let message = format!(
+            "{action}: got no result in {limit:?}, expected one, because every wait must have a \
+             deadline (1.5, 1.9)"
+        );
+        panic!("{}", testbed::not_returned(message));
+    };
+    outcome
 }
 
 /// A record with `text` as its data.

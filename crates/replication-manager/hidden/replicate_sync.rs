@@ -10,7 +10,8 @@ use super::messages::agree;
 use super::nodes::{ASYNCHRONOUS, SEMI_SYNC, SYNCHRONOUS};
 use super::{
     Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, Run as _, SYNC,
-    THREE_VOTERS, append, check, config, heartbeat_from, log_entry, record, texts,
+    THREE_VOTERS, append, check, config, heartbeat_from, in_time, log_entry, record, texts,
+    waiting_writes,
 };
 use crate::{Lsn, NodeRole, ReplicationError, ReplicationMode};
 
@@ -30,8 +31,8 @@ async fn a_replica_counts_once_however_often_it_acknowledges() {
     let primary = cluster.node(1);
     let second = tokio::spawn(async move { primary.replicate(record(2, "b")).await });
     for (lsn, write) in [(1, first), (2, second)] {
-        let outcome = write.await.unwrap();
         let action = format!("replicate(LSN {lsn}) while node 3 is cut off");
+        let outcome = in_time(&action, write).await.unwrap();
         let rule = "an error: node 2 acknowledged twice, but is only one of two replicas";
         check(outcome.is_err(), &action, &outcome, rule);
     }
@@ -60,11 +61,16 @@ async fn a_write_does_not_succeed_in_a_later_lead() {
     // Node 1 leads again. The others hold LSN 1, but not the record that node 1 first wrote there.
     cluster.hand_over_to(1).await;
     cluster.write(1, "more").await;
-    let outcome = write.await.unwrap();
+
     let action = "replicate_sync(LSN 1) of a record that was replaced after a failover";
     let rule = "an error. After the failover, another record has LSN 1, so acknowledgements of \
                 that LSN do not count for this write. (1.5)";
-    check(outcome.is_err(), action, &outcome, rule);
+    if let Ok(outcome) = tokio::time::timeout(SYNC, write).await {
+        let outcome = outcome.expect("replicate_sync() must not panic");
+        check(outcome.is_err(), action, &outcome, rule);
+    }
+
+    waiting_writes::every_loss_of_the_lead_fails_waiting_writes().await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -72,6 +78,7 @@ async fn an_acknowledgement_counts_only_in_the_lead_in_which_it_was_given() {
     an_old_acknowledgement_is_discarded(2, Arrival::BeforeElection).await;
     an_old_acknowledgement_is_discarded(2, Arrival::AfterElection).await;
     an_old_acknowledgement_is_discarded(3, Arrival::BeforeElection).await;
+    waiting_writes::a_diverged_log_acknowledges_nothing().await;
 }
 
 /// When an acknowledgement reaches a primary that is elected a second time.
@@ -159,13 +166,18 @@ async fn an_acknowledgement_covers_no_more_than_what_was_sent() {
     let old = append((1, 1), (0, 0), old.collect());
     replica.on_append(old).await;
 
-    for (sent, entries) in [(1, vec![]), (2, vec![log_entry(1, 2, "b")])] {
-        let reply = replica.on_append(append((3, 2), (1, 1), entries)).await;
+    // The appends come first from the primary that wrote the log, and then from its successor.
+    for (primary, epoch, sent) in [(1, 1, 1), (1, 1, 2), (3, 2, 1), (3, 2, 2)] {
+        let entries = (2..=sent).map(|lsn| log_entry(1, lsn, "b")).collect();
+        let reply = replica
+            .on_append(append((primary, epoch), (1, 1), entries))
+            .await;
         let actual = (reply.accepted, reply.lsn.0);
-        let action = format!("(accepted, lsn) of a new primary's append that ends at LSN {sent}");
+        let action =
+            format!("(accepted, lsn) of an append of epoch {epoch} that ends at LSN {sent}");
         let rule = format!(
             "(true, {sent}). A replica acknowledges only up to the end of the append, because its \
-             later entries may differ from the new primary's. (1.5)"
+             later entries may differ from the primary's. (1.5)"
         );
         check(actual == (true, sent), &action, &actual, &rule);
     }
@@ -177,8 +189,8 @@ async fn a_primary_that_nobody_elected_acknowledges_nothing() {
     cluster.board.part(&[1, 2], &[3, 4, 5], Link::Cut);
     cluster.node(1).start().await.must("start() on node 1");
     cluster.node(2).start().await.must("start() on node 2");
-    let outcome = cluster.node(1).replicate_sync(record(1, "a")).await;
     let action = "replicate_sync(LSN 1) on the first primary, which reaches one of four others";
+    let outcome = in_time(action, cluster.node(1).replicate_sync(record(1, "a"))).await;
     let rule = "an error: no majority has elected it, and the others may elect another primary";
     check(outcome.is_err(), action, &outcome, rule);
 
@@ -200,6 +212,17 @@ async fn a_primary_that_nobody_elected_acknowledges_nothing() {
 #[test]
 fn answers_to_appends_agree_with_the_reference() {
     agree("answers to appends", Topic::Answers);
+    testbed::paused_runtime!().run(a_conflict_is_answered_with_a_lower_lsn());
+}
+
+async fn a_conflict_is_answered_with_a_lower_lsn() {
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
+    cluster.give_log(2, 1, &[1, 1, 1]).await;
+    let probe = append((1, 2), (2, 2), Vec::new());
+    let reply = cluster.node(2).on_append(probe).await;
+    let action = "a probe for LSN 2 of epoch 2, at a replica with three entries of epoch 1";
+    let rule = "a refusal with an `lsn` below 2, as the next `prev_lsn` to try (1.3)";
+    check(reply.lsn < Lsn(2), action, &reply, rule);
 }
 
 #[test]
@@ -219,6 +242,8 @@ fn a_write_succeeds_only_if_enough_replicas_hold_it() {
     );
 
     testbed::paused_runtime!().run(many_writes_wait_and_fail());
+    testbed::paused_runtime!().run(waiting_writes::each_call_waits_for_its_replicas());
+    testbed::paused_runtime!().run(waiting_writes::replicas_of_any_id_and_priority_acknowledge());
 }
 
 /// The result of a write, or `Elapsed` if its caller has cancelled it.

@@ -8,7 +8,8 @@ use super::calls::Topic;
 use super::messages::agree;
 use super::{
     Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, THREE_VOTERS, Watch,
-    append, check, config, heartbeat_from, log_entry, record, response, wait_briefly_for,
+    append, check, config, durability, heartbeat_from, in_time, log_entry, majorities, record,
+    response, voter, wait_briefly_for,
 };
 use crate::{
     AppendReply, AppendRequest, Epoch, HeartbeatResponse, Lsn, MockReplicationClient, NodeId,
@@ -26,9 +27,10 @@ async fn neither_half_of_an_even_cluster_takes_writes() {
         watch.over(&cluster, ELECTION * 10).await;
 
         for &id in &ids {
-            let outcome = cluster.node(id).replicate_sync(record(1, "mine")).await;
             let action =
                 format!("replicate_sync(LSN 1) on node {id}, {left:?} cut off from {right:?}");
+            let outcome =
+                in_time(&action, cluster.node(id).replicate_sync(record(1, "mine"))).await;
             let rule = "an error, because half of the voters are not a majority. If both halves \
                         accepted writes, one of the two logs would be lost. (1.9)";
             check(outcome.is_err(), &action, &outcome, rule);
@@ -39,6 +41,8 @@ async fn neither_half_of_an_even_cluster_takes_writes() {
         cluster.write(primary, "a").await;
         cluster.logs_read(&ids, &["a"]).await;
     }
+
+    majorities::a_minority_stops_acknowledging_every_time().await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -67,6 +71,8 @@ async fn an_older_epoch_is_refused() {
         let follows = reply.primary == Some(NodeId(new));
         check(follows, &action, &reply.primary, &rule);
     }
+
+    voter::a_vote_fences_off_the_old_primary().await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -120,6 +126,7 @@ async fn a_newer_epoch_ends_the_lead() {
     a_heartbeat_deposes_the_primary().await;
     a_heartbeat_reply_deposes_the_primary().await;
     an_append_reply_deposes_the_primary().await;
+    durability::any_message_deposes_a_running_primary().await;
 }
 
 /// Elects node 1 without starting any node, so that it receives only what the test sends.
@@ -249,7 +256,11 @@ async fn what_it_wrote_by_itself_makes_no_log_longer() {
     sleep(ELECTION * 2).await;
     let isolated = cluster.node(2);
     let _ = isolated.promote().await;
-    let _ = isolated.replicate(record(2, "never elected")).await;
+    let _ = in_time(
+        "replicate() on node 2",
+        isolated.replicate(record(2, "never elected")),
+    )
+    .await;
 
     cluster.crash(1).await;
     sleep(ELECTION).await;

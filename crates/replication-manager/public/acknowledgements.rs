@@ -1,14 +1,16 @@
 //! A write succeeds if, and only if, enough replicas have acknowledged its record.
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use super::basics::{answer, record};
 use super::cluster::{Cluster, Writes};
 use super::fencing::heartbeat;
 use super::logs::append;
-use super::network::{Fate, Kind};
+use super::network::{Fate, Kind, config};
 use super::seeded::{Run, for_seeds};
-use crate::NodeRole;
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
+use crate::{MockReplicationClient, NodeId, NodeRole, ReplicationManager};
 
 /// Section 1.5, hint 1.
 #[test]
@@ -56,6 +58,33 @@ async fn write_without(run: &Run, cluster: &Cluster, missing: Vec<u64>) {
         is_complete,
         "wait_for_sync({lsn:?}) should succeed exactly if all voters get appends (1.5){run}"
     );
+}
+
+/// Section 1.5, no hint.
+#[test]
+fn overlapping_writes_wait_for_replicas_of_any_id_and_priority() {
+    for_seeds(8, async |run| {
+        let mut config = config(1, &[100, 90, run.pick(&[90, 1])], Synchronous);
+        config.nodes[2].id = NodeId(run.pick(&[0, u64::MAX]));
+        run.note(format!("{:?}", config.nodes));
+        let mock = Arc::new(MockReplicationClient::new());
+        for node in &config.nodes[1..] {
+            answer(&mock, node.id.0, NodeRole::Replica, 0);
+        }
+        let primary = ReplicationManager::with_client(config, mock).await;
+        let primary = primary.expect("the configuration is valid");
+        primary.start().await.expect("`start` should succeed");
+
+        let second = async {
+            run.wait(1).await;
+            primary.replicate(record(2)).await
+        };
+        let outcomes = tokio::join!(primary.replicate(record(1)), second);
+        assert!(
+            matches!(outcomes, (Ok(()), Ok(()))),
+            "both writes should succeed, since all replicas answer; got {outcomes:?} (1.5){run}"
+        );
+    });
 }
 
 /// Section 1.5, hint 2. `Cluster` checks each write that succeeds.

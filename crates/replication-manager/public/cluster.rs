@@ -42,7 +42,7 @@ impl Cluster {
         }
     }
 
-    pub(super) fn node(&self, id: u64) -> &ReplicationManager {
+    pub(super) fn node(&self, id: u64) -> Arc<ReplicationManager> {
         self.network.node(id)
     }
 

@@ -65,6 +65,20 @@ fn overlapping_elections_end_and_are_won_only_by_a_majority() {
     });
 }
 
+/// Section 1.9, hint 1.
+#[test]
+fn no_call_elects_an_isolated_observer() {
+    for_seeds(16, async |run| {
+        let cluster = Cluster::new(run, 1, 1, SemiSync).await;
+        cluster.network.cut_off(&[2]);
+        disturb(run.clone(), cluster.clone(), 2).await;
+        assert!(
+            !cluster.node(2).is_confirmed().await,
+            "node 2 should not lead: the only voter has not voted for it (1.9){run}"
+        );
+    });
+}
+
 /// Section 1.8.
 #[test]
 fn each_majority_finds_a_primary_with_the_acknowledged_records() {
@@ -117,10 +131,15 @@ fn each_majority_finds_a_primary_with_the_acknowledged_records() {
 #[test]
 fn a_newer_epoch_in_an_answer_deposes_the_primary() {
     for_seeds(8, async |run| {
-        let cluster = Cluster::new(run, 4, 0, Asynchronous).await;
+        let cluster = Cluster::new(run, 4, 1, Asynchronous).await;
         cluster.start_up_to(1).await;
-        let witness = run.draw(3..=4);
+
         let channel = run.pick(&[Kind::Append, Kind::Heartbeat]);
+        // Node 5 is an observer.
+        let witness = match channel {
+            Kind::Heartbeat => run.draw(4..=5),
+            _ => run.draw(3..=4),
+        };
         let newer = cluster.node(1).epoch().await.0 + run.draw(1..=2);
         run.note(format!(
             "node {witness} is in epoch {newer}, and answers only {channel:?} calls"

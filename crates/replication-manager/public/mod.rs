@@ -10,6 +10,7 @@ mod fencing;
 mod history;
 mod leadership;
 mod logs;
+mod lost_leadership;
 mod network;
 mod plain_client;
 mod requests;

@@ -1,7 +1,8 @@
 //! Managers that talk to each other in memory, for the other tests.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
 use super::history::{History, Lead, Vote};
@@ -63,7 +64,8 @@ type Fates = Box<dyn Fn(Kind, u64) -> Fate + Send>;
 
 #[derive(Default)]
 pub(super) struct Network {
-    nodes: OnceLock<Vec<ReplicationManager>>,
+    configs: Vec<ReplicationConfig>,
+    nodes: Mutex<BTreeMap<u64, Arc<ReplicationManager>>>,
     /// Bit n says on which side of the partition node n is.
     sides: AtomicU64,
     fates: Mutex<Option<Fates>>,
@@ -73,25 +75,41 @@ pub(super) struct Network {
 impl Network {
     /// Creates the nodes without starting them.
     pub(super) async fn new(priorities: &[u32], mode: ReplicationMode) -> Arc<Self> {
-        let network = Arc::new(Self::default());
-        let mut nodes = Vec::new();
-        for id in 1..=priorities.len() as u64 {
-            let client = Client {
-                id,
-                network: Arc::downgrade(&network),
-            };
-            let node =
-                ReplicationManager::with_client(config(id, priorities, mode), Arc::new(client));
-            nodes.push(node.await.expect("the configuration is valid"));
+        let ids = 1..=priorities.len() as u64;
+        let network = Arc::new(Self {
+            configs: ids.clone().map(|id| config(id, priorities, mode)).collect(),
+            ..Self::default()
+        });
+        for id in ids {
+            network.create(id).await;
         }
-        network.nodes.get_or_init(|| nodes);
         network
+    }
+
+    async fn create(self: &Arc<Self>, id: u64) {
+        let client = Arc::new(Client {
+            id,
+            network: Arc::downgrade(self),
+        });
+        let config = self.configs[id as usize - 1].clone();
+        let node = ReplicationManager::with_client(config, client).await;
+        let node = Arc::new(node.expect("the configuration is valid"));
+        self.nodes.lock().unwrap().insert(id, node);
+    }
+
+    /// Replaces node `id` with one that has an empty log and remembers no vote.
+    pub(super) async fn restart(self: &Arc<Self>, id: u64) {
+        let old = self.node(id);
+        old.shutdown().await.expect("`shutdown` should succeed");
+        self.create(id).await;
+        self.node(id).start().await.expect("`start` should succeed");
     }
 
     /// Starts all nodes, and gives node 1 the time to be elected.
     pub(super) async fn start(priorities: &[u32], mode: ReplicationMode) -> Arc<Self> {
         let network = Self::new(priorities, mode).await;
-        for node in network.nodes.get().into_iter().flatten() {
+        for id in 1..=priorities.len() as u64 {
+            let node = network.node(id);
             in_time(node.start()).await.expect("`start` should succeed");
         }
         tokio::time::sleep(2 * ELECTION_TIMEOUT).await;
@@ -102,8 +120,8 @@ impl Network {
         network
     }
 
-    pub(super) fn node(&self, id: u64) -> &ReplicationManager {
-        &self.nodes.get().expect("no node sends before `start`")[id as usize - 1]
+    pub(super) fn node(&self, id: u64) -> Arc<ReplicationManager> {
+        Arc::clone(&self.nodes.lock().unwrap()[&id])
     }
 
     /// Separates these nodes from the others, and heals any earlier partition.

@@ -60,10 +60,10 @@ fn the_default_append_acknowledges_what_the_replica_has_applied() {
                 prev <= before,
                 "the append should be accepted exactly if it leaves no gap (1.6, 1.12){run}"
             );
-            let held = client.replica.current_lsn().await;
+            let limit = client.replica.current_lsn().await.min(Lsn(prev + count));
             assert!(
-                acknowledged.is_none_or(|lsn| lsn <= held),
-                "the reply should acknowledge at most {held:?}; got {acknowledged:?} (1.5){run}"
+                acknowledged.is_none_or(|lsn| lsn <= limit),
+                "the reply should acknowledge at most {limit:?}; got {acknowledged:?} (1.5){run}"
             );
         }
     });

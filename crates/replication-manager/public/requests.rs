@@ -193,8 +193,8 @@ impl Voter {
             run.note("the vote is granted");
             assert!(
                 epoch >= own_epoch && self.spent.insert(epoch),
-                "the vote should be refused: the node has already voted in epoch {epoch}, followed \
-                 its primary, or seen a newer epoch (1.7){run}"
+                "the vote should be refused: the node has already voted in epoch {epoch}, \
+                 followed its primary, or seen a newer epoch (1.7){run}"
             );
             assert!(
                 (last_epoch, last_lsn.0) >= own_end,
@@ -206,7 +206,7 @@ impl Voter {
     /// Does something that must neither cost the node a record nor give it another vote.
     async fn disturb(&mut self, run: &Run) {
         let before = self.replicated_log().await;
-        match run.draw(1..=6) {
+        match run.draw(1..=7) {
             1 | 2 => {
                 let epoch = self.draw_epoch(run).await;
                 let role = run.pick(&[NodeRole::Primary, NodeRole::Replica]);
@@ -228,6 +228,10 @@ impl Voter {
             4 => {
                 run.note("demote()");
                 let _ = self.node.demote().await;
+            }
+            5 if !before.is_empty() => {
+                run.note("apply() of the first record again");
+                let _ = self.node.apply(entry(1, before[0]).record).await;
             }
             _ => run.wait(600).await,
         }

@@ -1,0 +1,104 @@
+//! Scenarios for the essential rule that a connected majority gets a primary in time (1.8).
+
+use testbed::no_progress;
+use tokio::time::{Duration, Instant, sleep};
+
+use super::board::Message;
+use super::cluster::priorities;
+use super::{Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, config};
+use crate::ReplicationConfig;
+use crate::ReplicationMode::SemiSync;
+
+/// Shifts the nodes' timers against each other. On paused time, voters of equal priority could
+/// otherwise split the vote forever, which no real clock would let them do.
+const SKEW: Duration = Duration::from_millis(130);
+
+async fn check_takeover(
+    cluster: &Cluster,
+    majority: &[u64],
+    election_timeout: Duration,
+    situation: &str,
+) {
+    let limit = election_timeout * 10;
+    let deadline = Instant::now() + limit;
+    while Instant::now() < deadline {
+        sleep(HEARTBEAT / 5).await;
+        for &id in majority {
+            if cluster.node(id).is_confirmed().await {
+                return;
+            }
+        }
+    }
+    let message = format!(
+        "is_confirmed() on the nodes {majority:?} for {limit:?} after {situation}: got false on \
+         all of them, expected true on one. A connected majority must have a primary within ten \
+         election timeouts. (1.8)"
+    );
+    panic!("{}", no_progress(message));
+}
+
+pub(super) async fn any_bare_majority_takes_over() {
+    fail_all_voters_but(&[2, 3], &priorities(3, 2), ELECTION).await;
+    fail_all_voters_but(&[2, 3], &[100, 50, 50], ELECTION).await;
+    fail_all_voters_but(&[4, 5, 6, 7], &priorities(7, 0), HEARTBEAT * 2).await;
+}
+
+/// The voters that fail, and any observers, have a longer log than the `survivors`.
+async fn fail_all_voters_but(survivors: &[u64], priorities: &[u32], election_timeout: Duration) {
+    let config_of = |id| ReplicationConfig {
+        election_timeout,
+        ..config(id, priorities, SemiSync)
+    };
+    let cluster = Cluster::with(priorities, config_of).await;
+    for id in cluster.ids() {
+        cluster.node(id).start().await.must("start() on a node");
+        sleep(SKEW / 10).await;
+    }
+    cluster.confirmed(&cluster.ids()).await;
+    cluster
+        .board
+        .set_for(Message::Records, survivors, Link::Cut);
+    cluster.begin_write(1, "a").await;
+    sleep(HEARTBEAT * 2).await;
+
+    let failed: Vec<u64> = (1..survivors[0]).collect();
+    for id in cluster.ids() {
+        if !failed.contains(&id) {
+            sleep(SKEW).await;
+            cluster.board.part(&failed, &[id], Link::Silent);
+        }
+    }
+    let situation = format!(
+        "the nodes {failed:?} went silent, in a cluster with the priorities {priorities:?} whose \
+         last record only they and any observers hold"
+    );
+    check_takeover(&cluster, survivors, election_timeout, &situation).await;
+}
+
+pub(super) async fn a_primary_that_never_starts_is_replaced() {
+    let cluster = Cluster::of(&THREE_VOTERS, SemiSync).await;
+    cluster.crash(1).await;
+    cluster.start().await;
+    check_takeover(&cluster, &[2, 3], ELECTION, "a start without node 1").await;
+}
+
+pub(super) async fn lost_elections_are_repeated() {
+    for fault in [Link::Cut, Link::LosesAnswers] {
+        let cluster = Cluster::three(SemiSync).await;
+        cluster.board.set_for(Message::Ballot, &[2, 3], fault);
+        cluster.crash(1).await;
+        sleep(ELECTION * 6).await;
+        cluster.board.heal();
+        check_takeover(&cluster, &[2, 3], ELECTION, "3 s of failed ballots").await;
+    }
+}
+
+pub(super) async fn a_demoted_primary_returns_if_no_other_node_can_win() {
+    let cluster = Cluster::running(&priorities(2, 0), SemiSync).await;
+    cluster.board.set_for(Message::Records, &[2], Link::Cut);
+    cluster.begin_write(1, "a").await;
+    sleep(HEARTBEAT * 2).await;
+    let _ = cluster.node(1).demote().await;
+    let situation = "demote() on node 1, which has the longer log";
+    check_takeover(&cluster, &[1, 2], ELECTION, situation).await;
+}

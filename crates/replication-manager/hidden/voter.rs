@@ -1,0 +1,203 @@
+//! Scenarios in which one voter must keep its vote and its log through any two events (1.4, 1.7).
+
+use std::sync::Arc;
+
+use testbed::check_eq;
+use tokio::time::{sleep, timeout};
+
+use super::cluster::ElectionCall;
+use super::{
+    ELECTION, LATENCY, Must, THREE_VOTERS, append, ballot, config, heartbeat_from, log_entry,
+    record, response, texts,
+};
+use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationManager, ReplicationMode};
+
+/// The epoch and LSN at which the voter's log ends.
+const LOG_END: (u64, u64) = (1, 2);
+/// The epoch in which the voter uses its vote.
+const EPOCH: u64 = 2;
+
+/// A way to use up the vote of an epoch (1.14).
+#[derive(Debug, Clone, Copy)]
+enum VoteUse {
+    OnBallot,
+    Vote,
+    PrimaryHeartbeat,
+    PrimaryAppend,
+    LostElection,
+    WonElection,
+}
+
+const VOTE_USES: [VoteUse; 6] = [
+    VoteUse::OnBallot,
+    VoteUse::Vote,
+    VoteUse::PrimaryHeartbeat,
+    VoteUse::PrimaryAppend,
+    VoteUse::LostElection,
+    VoteUse::WonElection,
+];
+
+/// Something that happens to the voter while no other node answers it.
+#[derive(Debug, Clone, Copy)]
+enum Event {
+    Start,
+    Demote,
+    PromoteAndWrite,
+    StartElection,
+    ReplicaHeartbeat,
+    OldHeartbeat,
+    OldBallot,
+    DuplicateApply,
+}
+
+fn event_pairs() -> impl Iterator<Item = [Event; 2]> {
+    let events = [
+        Event::Start,
+        Event::Demote,
+        Event::PromoteAndWrite,
+        Event::StartElection,
+        Event::ReplicaHeartbeat,
+        Event::OldHeartbeat,
+        Event::OldBallot,
+        Event::DuplicateApply,
+    ];
+    let pairs = events
+        .into_iter()
+        .flat_map(move |first| events.map(|second| [first, second]));
+    // The handout does not specify a second `start`.
+    pairs.filter(|pair| !matches!(pair, [Event::Start, Event::Start]))
+}
+
+/// Node 2 of three, which holds "a" and "b" from epoch 1, and has lost its primary.
+struct Voter {
+    node: ReplicationManager,
+    peers: Arc<MockReplicationClient>,
+}
+
+impl Voter {
+    async fn new() -> Self {
+        let peers = Arc::new(MockReplicationClient::new());
+        let config = config(2, &THREE_VOTERS, ReplicationMode::Asynchronous);
+        let node = ReplicationManager::with_client(config, Arc::clone(&peers) as _).await;
+        let node = node.must("with_client()");
+        let entries = vec![log_entry(1, 1, "a"), log_entry(1, 2, "b")];
+        node.on_append(append((1, 1), (0, 0), entries)).await;
+        sleep(ELECTION * 2).await;
+        Self { node, peers }
+    }
+
+    /// Returns whether the node has used its vote in `EPOCH`. A refusal breaks no essential rule.
+    async fn use_vote(&self, how: VoteUse) -> bool {
+        let node = &self.node;
+        match how {
+            VoteUse::OnBallot => node.on_ballot(ballot(1, EPOCH, LOG_END)).await.granted,
+            VoteUse::Vote => node.vote(NodeId(1), Lsn(2)).await,
+            VoteUse::PrimaryHeartbeat => {
+                self.hear(NodeRole::Primary, EPOCH).await;
+                true
+            }
+            VoteUse::PrimaryAppend => self.accepts_probe(EPOCH).await,
+            VoteUse::LostElection => self.stand_against_log_of(9).await,
+            VoteUse::WonElection => self.stand_against_log_of(0).await,
+        }
+    }
+
+    /// Stands for election while only node 3 answers, which has `length` records.
+    async fn stand_against_log_of(&self, length: u64) -> bool {
+        let answer = response(3, NodeRole::Replica, length);
+        self.peers.set_response(NodeId(3), answer);
+        ElectionCall::StartElection.make(&self.node).await;
+        self.peers.set_unreachable(NodeId(3));
+        self.node.epoch().await.0 == EPOCH
+    }
+
+    async fn hear(&self, role: NodeRole, epoch: u64) {
+        self.node.on_heartbeat(heartbeat_from(1, role, epoch)).await;
+    }
+
+    async fn accepts_probe(&self, epoch: u64) -> bool {
+        let probe = append((1, epoch), LOG_END, Vec::new());
+        self.node.on_append(probe).await.accepted
+    }
+
+    async fn undergo(&self, events: [Event; 2]) {
+        let node = &self.node;
+        for event in events {
+            match event {
+                Event::Start => drop(node.start().await),
+                Event::Demote => drop(node.demote().await),
+                Event::PromoteAndWrite => {
+                    ElectionCall::Promote.make(node).await;
+                    let lsn = node.current_lsn().await.0 + 1;
+                    let _ = timeout(LATENCY, node.replicate(record(lsn, "own"))).await;
+                }
+                Event::StartElection => ElectionCall::StartElection.make(node).await,
+                Event::ReplicaHeartbeat => self.hear(NodeRole::Replica, EPOCH).await,
+                Event::OldHeartbeat => self.hear(NodeRole::Primary, 1).await,
+                Event::OldBallot => drop(node.on_ballot(ballot(3, 1, (0, 0))).await),
+                Event::DuplicateApply => drop(node.apply(record(1, "a")).await),
+            }
+            sleep(ELECTION * 3 / 2).await;
+        }
+    }
+}
+
+pub(super) async fn no_event_allows_a_forbidden_vote() {
+    for how in VOTE_USES {
+        for events in event_pairs() {
+            let voter = Voter::new().await;
+            if !voter.use_vote(how).await {
+                continue;
+            }
+            voter.undergo(events).await;
+            let history = format!(
+                "a voter with 2 records, after it used its vote in epoch {EPOCH} ({how:?}), and \
+                 after the events {events:?}"
+            );
+
+            let reply = voter.node.on_ballot(ballot(3, EPOCH, (1, 9))).await;
+            let action = format!("`granted` for another ballot of that epoch, at {history}");
+            let rule = "Only a newer epoch gives a voter another vote. (1.7, 1.14)";
+            check_eq(&action, reply.granted, false, rule);
+
+            let granted = voter.node.vote(NodeId(3), Lsn(1)).await;
+            let action = format!("vote(NodeId(3), Lsn(1)) at {history}");
+            let rule = "A voter refuses a candidate whose log is behind its own. (1.7)";
+            check_eq(&action, granted, false, rule);
+        }
+    }
+}
+
+pub(super) async fn a_vote_fences_off_the_old_primary() {
+    for how in VOTE_USES {
+        let voter = Voter::new().await;
+        if voter.use_vote(how).await {
+            let action = format!(
+                "`accepted` for an append of epoch 1, at a node that has used its vote in epoch \
+                 {EPOCH} ({how:?})"
+            );
+            let rule = "A node refuses an append from an older epoch. (1.4)";
+            check_eq(&action, voter.accepts_probe(1).await, false, rule);
+        }
+    }
+}
+
+pub(super) async fn only_unelected_writes_are_dropped() {
+    for events in event_pairs() {
+        for epochs_ahead in [0, 1] {
+            let voter = Voter::new().await;
+            voter.undergo(events).await;
+            let epoch = voter.node.epoch().await.0 + epochs_ahead;
+            voter.accepts_probe(epoch).await;
+
+            let action = format!(
+                "the log of an isolated replica after the events {events:?}, and a matching probe \
+                 of epoch {epoch}"
+            );
+            let rule = "A node keeps the records that a primary has sent it, and drops those that \
+                        it wrote without being elected. (1.4)";
+            let expected = vec!["a".to_owned(), "b".to_owned()];
+            check_eq(&action, texts(&voter.node).await, expected, rule);
+        }
+    }
+}
