@@ -4,13 +4,14 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use serde_json::json;
 use testbed::check_eq;
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 use super::backend::EXPORTED_OR_COUNTED;
 use super::numbered_spans::{describe_names, describe_range, end_all, tracer};
 use super::otlp_json::span_names;
-use super::receiver::{DISCONNECT, OK, listen, receiver};
+use super::receiver::{DISCONNECT, OK, REDIRECT, listen, receiver};
 use super::unusual_success::UnusualSuccess;
 use crate::{JaegerExporter, Span, SpanBuilder, SpanExporter};
 
@@ -82,10 +83,25 @@ fn only_an_answer_of_2xx_is_success() {
         testbed::lockstep(answers, &mut reference, &mut submission)
     });
     a_redirect_is_a_failure();
+    a_long_partial_success_is_counted();
+}
+
+fn a_long_partial_success_is_counted() {
+    let message = "x".repeat(50_000);
+    let body = json!({ "partialSuccess": { "errorMessage": message, "rejectedSpans": "1" } });
+    let (endpoint, _) = receiver(&[("200 OK", body.to_string().leak())]);
+    let jaeger = JaegerExporter::new(endpoint);
+    let _ = jaeger.export(one_span());
+    check_eq(
+        "rejected() after a partial success whose error message has 50,000 bytes",
+        jaeger.rejected(),
+        1,
+        "A partial success adds its `rejectedSpans` to `rejected()`. (1.14)",
+    );
 }
 
 fn a_redirect_is_a_failure() {
-    let (endpoint, _) = receiver(&[("302 Found\r\nLocation: /login", ""), OK]);
+    let (endpoint, _) = receiver(&[REDIRECT, OK]);
     check_eq(
         "whether export() is Ok after a redirect to a page that answers 200",
         JaegerExporter::new(endpoint).export(one_span()).is_ok(),

@@ -4,8 +4,11 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::thread::{self, ThreadId};
 use std::time::{Duration, Instant};
 
+use testbed::{check_eq, no_progress};
+
 use super::numbered_spans::describe_names;
-use crate::{ExportError, Span, SpanExporter};
+use super::scheduling::{PATIENCE, POLL_INTERVAL};
+use crate::{ExportError, Span, SpanExporter, Tracer};
 
 // The rules that several tests of exports quote.
 pub(super) const FULL_BATCH: &str =
@@ -14,6 +17,8 @@ pub(super) const FLUSH: &str =
     "A flush must export every sampled span that has ended before it. (1.12)";
 pub(super) const EXPORTED_OR_COUNTED: &str =
     "Every sampled span that has ended must be either exported or counted in `dropped()`. (1.13)";
+pub(super) const FAILED_SHUTDOWN: &str =
+    "A shutdown that loses spans must return `Err`. (1.13, 1.15)";
 pub(super) const NO_DUPLICATES: &str = "The tracer must never export a span twice. (1.12)";
 
 /// The length of a pause is not graded, but a retry within this time counts as immediate.
@@ -73,6 +78,19 @@ impl Backend {
         self.state().is_down = is_down;
     }
 
+    /// Goes down for 300 flushes, or for a second if they are slow. Returns the number of flushes.
+    pub(super) fn fail_many_flushes(&self, tracer: &Tracer) -> usize {
+        self.set_down(true);
+        let started = Instant::now();
+        let mut flushes = 0;
+        while flushes < 300 && started.elapsed() < Duration::from_secs(1) {
+            tracer.flush();
+            flushes += 1;
+        }
+        self.set_down(false);
+        flushes
+    }
+
     /// From now on, no export() or shutdown() returns, unless it is on the test's own thread.
     pub(super) fn stick(&self) -> Stuck<'_> {
         self.state().is_stuck = true;
@@ -90,22 +108,32 @@ impl Backend {
         self.await_count("exported spans", &spans, count, rule);
     }
 
-    /// If the count is never reached, the test ends at its deadline, and its output says what was
-    /// missing.
+    /// Gives the tracer's thread a moment to begin export number `call`, and returns whether it
+    /// has. Tests of essential rules must not insist on that, since automatic exports are a lesser
+    /// rule.
+    pub(super) fn begins_call_soon(&self, call: usize) -> bool {
+        self.wait_until(25, &|state| state.calls >= call)
+    }
+
     fn await_count(&self, what: &str, count: &dyn Fn(&State) -> usize, least: usize, rule: &str) {
-        let few = |state: &mut State| count(state) < least;
-        let usual = Duration::from_millis(300);
-        let (state, wait) = self
-            .changed
-            .wait_timeout_while(self.state(), usual, few)
-            .unwrap();
-        if wait.timed_out() {
-            println!(
-                "{what} so far: {}, waiting for {least}. {rule}",
-                count(&state)
+        if !self.wait_until(PATIENCE, &|state| count(state) >= least) {
+            let actual = count(&self.state());
+            let action = format!(
+                "the number of {what}, after waiting {:?} for it to reach {least}",
+                POLL_INTERVAL * PATIENCE
             );
+            check_eq(&no_progress(action), actual.min(least), least, rule);
         }
-        drop(self.changed.wait_while(state, few).unwrap());
+    }
+
+    fn wait_until(&self, polls: u32, condition: &dyn Fn(&State) -> bool) -> bool {
+        (0..polls).any(|_| {
+            let (state, _) = self
+                .changed
+                .wait_timeout_while(self.state(), POLL_INTERVAL, |state| !condition(state))
+                .unwrap();
+            condition(&state)
+        })
     }
 
     pub(super) fn spans(&self) -> Vec<Span> {

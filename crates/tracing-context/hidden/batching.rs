@@ -1,80 +1,109 @@
 //! Batches: their size, when they are exported, and on which thread.
 
-use std::thread;
+use std::sync::Arc;
+use std::{mem, thread};
 
 use testbed::{MANY, check, check_eq};
 
-use super::backend::{Backend, FLUSH, FULL_BATCH};
-use super::numbered_spans::{describe_range, end_all, tracer};
-use super::scheduling::{begin_call, drop_in_a_panic, let_other_threads_run};
+use super::backend::{Backend, FLUSH, FULL_BATCH, Stuck};
+use super::numbered_spans::{describe_range, end_all, end_varied, tracer};
+use super::overlaps::Trigger;
+use super::scheduling::{PATIENCE, begin_call, drop_in_a_panic, join, let_other_threads_run, poll};
 use crate::Tracer;
+
+const NEVER_WAITS: &str = "Ending a span must never call the exporter or wait for it, because a \
+    slow backend must not slow down requests. (1.11)";
 
 #[test]
 fn ending_a_span_never_waits_for_the_exporter() {
     spans_end_during_an_export();
-    spans_end_during_a_flush();
-    spans_end_during_a_shutdown();
+    spans_end_during_a_retry();
+    for trigger in [Trigger::Flush, Trigger::Shutdown, Trigger::Drop] {
+        // With nothing to export, a shutdown gets stuck in the exporter's shutdown() instead.
+        for waiting in [0, 1, 0, 1] {
+            spans_end_during(trigger, waiting);
+        }
+    }
+}
+
+/// Checks that `end_spans` returns while the exporter is stuck, and then releases the exporter.
+fn check_returns(stuck: Stuck<'_>, situation: &str, end_spans: impl FnOnce() + Send) {
+    thread::scope(|scope| {
+        let request = scope.spawn(end_spans);
+        let has_returned = poll(PATIENCE, || request.is_finished());
+        drop(stuck);
+        check_eq(
+            &format!("whether spans can end while the exporter is stuck {situation}"),
+            has_returned,
+            true,
+            NEVER_WAITS,
+        );
+        join(request);
+    });
 }
 
 fn spans_end_during_an_export() {
     let backend = Backend::new();
-    let small_batches = tracer(backend.clone()).with_batching(2, 100);
+    let tracer = tracer(backend.clone()).with_batching(2, 100);
     let stuck = backend.stick();
-    // The exporter does not return. If the end of a span waits for it, the test ends at its
-    // deadline.
-    println!(
-        "More spans than the buffer holds now end while the exporter is stuck. Ending them \
-        must not wait. (1.11)"
-    );
-    end_all(&small_batches, 0..MANY);
-    let mut failed = small_batches.span("failed").start();
-    failed.set_error("broken");
-    failed.end();
-    drop_in_a_panic(small_batches.span("crash").start());
-    let held = backend.state().held_the_test;
-    drop(stuck);
+    end_all(&tracer, 0..2);
+    let was_called_here = backend.state().held_the_test;
     check_eq(
-        "whether the exporter was called on the thread that ends spans",
-        held,
+        "whether the exporter was called on the thread that filled a batch",
+        was_called_here,
         false,
-        "Ending a span must never call the exporter or wait for it, because a slow backend must \
-         not slow down requests. (1.11)",
+        NEVER_WAITS,
     );
-}
 
-fn spans_end_during_a_flush() {
-    let backend = Backend::new();
-    let tracer = tracer(backend.clone());
-    thread::scope(|scope| {
-        let stuck = backend.stick();
-        end_all(&tracer, 0..1);
-        scope.spawn(|| tracer.flush());
-        backend.await_calls(1, FLUSH);
-        println!(
-            "Spans now end while another thread's flush waits for the exporter. Ending them \
-            must not wait. (1.11)"
-        );
-        end_all(&tracer, 1..50);
-        drop(stuck);
+    backend.begins_call_soon(1);
+    check_returns(stuck, "and the buffer fills up and overflows", || {
+        drop_in_a_panic(tracer.span("crash").start());
+        end_varied(&tracer, 2..MANY);
     });
 }
 
-fn spans_end_during_a_shutdown() {
-    // A shutdown waits in export() if there is a span, and else in the exporter's shutdown().
-    for spans in [0, 1, 0, 1] {
-        let backend = Backend::new();
-        let tracer = tracer(backend.clone());
-        thread::scope(|scope| {
-            let _stuck = backend.stick();
-            end_all(&tracer, 0..spans);
-            begin_call(scope, || tracer.shutdown());
-            println!(
-                "Spans now end while a shutdown waits for the exporter. Ending them must not \
-                wait. (1.11)"
-            );
-            end_all(&tracer, 1..3);
+fn spans_end_during_a_retry() {
+    let backend = Backend::new();
+    let tracer = tracer(backend.clone()).with_batching(2, 100);
+    backend.set_down(true);
+    end_all(&tracer, 0..2);
+    tracer.flush();
+    check_returns(backend.stick(), "after a failed export", || {
+        end_varied(&tracer, 2..200)
+    });
+
+    tracer.flush();
+    backend.set_down(false);
+    thread::scope(|scope| {
+        let stuck = backend.stick();
+        begin_call(scope, || tracer.flush());
+        check_returns(stuck, "in a flush that retries a batch", || {
+            end_varied(&tracer, 200..210)
         });
-    }
+    });
+    // Leak the tracer, because dropping it might wait out the pause after the failure.
+    mem::forget(tracer);
+}
+
+fn spans_end_during(trigger: Trigger, waiting: usize) {
+    let backend = Backend::new();
+    let tracer = Arc::new(tracer(backend.clone()).with_batching(10, 20));
+    let open = tracer.span("open").start();
+    end_all(&tracer, 0..waiting);
+    // A second handle would prevent the drop.
+    let handle = (!matches!(trigger, Trigger::Drop)).then(|| tracer.clone());
+
+    thread::scope(|scope| {
+        let stuck = backend.stick();
+        begin_call(scope, || drop(trigger.apply(tracer)));
+        backend.begins_call_soon(waiting);
+        check_returns(stuck, &format!("during {trigger}"), || {
+            drop(open);
+            if let Some(tracer) = &handle {
+                end_varied(tracer, 1..50);
+            }
+        });
+    });
 }
 
 #[test]

@@ -7,11 +7,12 @@ use std::time::{Duration, Instant, SystemTime};
 
 use testbed::check_eq;
 
-use super::backend::{Backend, EXPORTED_OR_COUNTED, FULL_BATCH};
+use super::accounting;
+use super::backend::{Backend, EXPORTED_OR_COUNTED, FAILED_SHUTDOWN, FLUSH, FULL_BATCH};
 use super::header_inputs::{context, parent_header};
 use super::numbered_spans::{end_all, tracer};
-use super::scheduling::{ROUNDS, begin_call};
-use crate::{AlwaysOnSampler, Clock, Tracer};
+use super::scheduling::{ROUNDS, begin_call, join};
+use crate::{ActiveSpan, AlwaysOnSampler, Clock, Tracer};
 
 const DURING_SHUTDOWN: &str =
     "A span that ends during a shutdown must be either exported or counted in `dropped()`. (1.13)";
@@ -91,6 +92,11 @@ impl Clock for SlowClock {
 
 #[test]
 fn a_span_that_ends_as_slowly_as_a_shutdown_is_exported_or_counted() {
+    shut_down_while_a_span_ends(drop);
+    shut_down_while_a_span_ends(|span| drop(span.end()));
+}
+
+fn shut_down_while_a_span_ends(end_span: fn(ActiveSpan)) {
     let backend = Backend::new();
     let clock = Arc::new(SlowClock::default());
     let always = Arc::new(AlwaysOnSampler);
@@ -99,7 +105,7 @@ fn a_span_that_ends_as_slowly_as_a_shutdown_is_exported_or_counted() {
 
     clock.is_slow.store(true, Ordering::SeqCst);
     thread::scope(|scope| {
-        let end = scope.spawn(|| drop(span));
+        let end = scope.spawn(|| end_span(span));
         spin_until(|| clock.is_asked.load(Ordering::SeqCst) || end.is_finished());
         let _ = tracer.shutdown();
         clock.is_shut_down.store(true, Ordering::SeqCst);
@@ -113,6 +119,27 @@ fn a_span_that_ends_as_slowly_as_a_shutdown_is_exported_or_counted() {
 
 #[test]
 fn what_ends_around_a_shutdown_is_exported_or_counted() {
+    an_open_span_is_counted_when_it_ends();
+    accounting::check_random_runs();
+    spans_race_with_a_shutdown();
+}
+
+fn an_open_span_is_counted_when_it_ends() {
+    let backend = Backend::new();
+    let tracer = tracer(backend.clone());
+    let [ended, dropped] = ["ended", "dropped"].map(|name| tracer.span(name).start());
+    let _ = tracer.shutdown();
+    ended.end();
+    drop(dropped);
+    check_eq(
+        "exported spans plus dropped(), when 2 spans start before a shutdown and end after it",
+        backend.span_count() as u64 + tracer.dropped(),
+        2,
+        EXPORTED_OR_COUNTED,
+    );
+}
+
+fn spans_race_with_a_shutdown() {
     // A large attribute widens the race in solutions that copy a span when it ends.
     let large = vec!["x".to_string(); 4000];
     for round in 0..40 {
@@ -127,7 +154,11 @@ fn what_ends_around_a_shutdown_is_exported_or_counted() {
                 scope.spawn(move || {
                     together.wait();
                     about_to_end.fetch_add(1, Ordering::SeqCst);
-                    drop(span);
+                    if round % 4 < 2 {
+                        drop(span);
+                    } else {
+                        span.end();
+                    }
                 });
             }
             together.wait();
@@ -175,24 +206,65 @@ fn two_shutdowns_at_a_time_end_the_exporter_once() {
 #[test]
 fn a_batch_that_fails_during_a_shutdown_is_exported_or_counted() {
     for spans in [2, 9].repeat(ROUNDS / 2) {
-        let backend = Backend::new();
-        let tracer = tracer(backend.clone()).with_batching(2, 4);
-        thread::scope(|scope| {
-            let _stuck = backend.stick();
-            backend.set_down(true);
-            end_all(&tracer, 0..2);
-            backend.await_calls(1, FULL_BATCH);
-            backend.set_down(false);
-            end_all(&tracer, 2..spans);
-            begin_call(scope, || tracer.shutdown());
-            end_all(&tracer, spans..spans + 1);
-        });
+        shut_down_behind_an_export(spans, Outage::FirstExport);
+        shut_down_behind_an_export(spans, Outage::None);
+    }
+    for spans in [2, 9] {
+        shut_down_behind_an_export(spans, Outage::AllExports);
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Outage {
+    None,
+    FirstExport,
+    AllExports,
+}
+
+/// Ends `spans` spans while the first batch is stuck, and one more while a shutdown waits for it.
+fn shut_down_behind_an_export(spans: usize, outage: Outage) {
+    let backend = Backend::new();
+    let tracer = tracer(backend.clone()).with_batching(2, 4);
+    let result = thread::scope(|scope| {
+        let stuck = backend.stick();
+        backend.set_down(outage != Outage::None);
+        end_all(&tracer, 0..2);
+        if !backend.begins_call_soon(1) {
+            scope.spawn(|| tracer.flush());
+            backend.await_calls(1, FLUSH);
+        }
+
+        backend.set_down(outage == Outage::AllExports);
+        end_all(&tracer, 2..spans);
+        let shutdown = begin_call(scope, || tracer.shutdown());
+        end_all(&tracer, spans..spans + 1);
+        drop(stuck);
+        join(shutdown)
+    });
+
+    let outcome = match outage {
+        Outage::None => "succeeds",
+        Outage::FirstExport => "fails",
+        Outage::AllExports => "fails, like all later ones",
+    };
+    let situation = format!(
+        "with room for 4 spans, when {} end and a shutdown begins during a slow export that \
+         {outcome}",
+        spans + 1
+    );
+    check_eq(
+        &format!("exported spans plus dropped(), {situation}"),
+        backend.span_count() + tracer.dropped() as usize,
+        spans + 1,
+        EXPORTED_OR_COUNTED,
+    );
+    // If spans were waiting behind the first batch, the shutdown itself has failed to export them.
+    if outage == Outage::AllExports && spans > 2 {
         check_eq(
-            "exported spans plus dropped(), if a batch fails and a span ends while a shutdown \
-             waits",
-            backend.span_count() + tracer.dropped() as usize,
-            spans + 1,
-            EXPORTED_OR_COUNTED,
+            &format!("whether shutdown() is Ok, {situation}"),
+            result.is_ok(),
+            false,
+            FAILED_SHUTDOWN,
         );
     }
 }

@@ -1,108 +1,114 @@
 //! Every sampled span that has ended is exported, and none twice.
 
 use std::collections::HashSet;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
-use std::time::Instant;
+use std::time::Duration;
 
 use testbed::strategy::prop_oneof;
 use testbed::{MANY, check, check_eq};
 
-use super::backend::{Backend, FLUSH, NO_DUPLICATES};
+use super::backend::{Backend, EXPORTED_OR_COUNTED, FLUSH, NO_DUPLICATES};
 use super::doubles::submission_side::Backend as ScriptedBackend;
 use super::exporting::{reference_side, submission_side, until_closed, with_outages};
-use super::numbered_spans::{describe_range, end_all, tracer};
-use super::receiver::receiver;
-use super::scheduling::{ROUNDS, begin_call, drop_in_a_panic, let_other_threads_run};
-use crate::{JaegerExporter, SpanBuilder, SpanExporter};
+use super::jaeger_losses;
+use super::numbered_spans::{end_all, tracer};
+use super::overlaps::{Overlap, Rival, Trigger};
+use super::scheduling::{ROUNDS, join};
+use crate::Tracer;
 
-/// Something that makes a tracer export all spans that have ended.
-#[derive(Clone, Copy)]
-enum Trigger {
-    Flush,
-    Shutdown,
-    Drop,
-    Panic,
-}
+const EXPORTS_ALL: &str = "Flushing, shutting down or dropping the tracer must export every span \
+    that has ended, as long as the buffer had room and the exporter works. (1.12)";
+/// Long enough for a typical pause or timeout in a tracer to expire.
+const OVER_A_SECOND: Duration = Duration::from_millis(1_100);
 
 #[test]
 fn all_spans_are_exported_and_none_twice() {
     let calls = || prop_oneof![until_closed(), with_outages(false)];
     testbed::compare_bounds!("delivery", 45, calls, Service::default());
-    each_trigger_exports_what_has_ended();
-    a_flush_works_after_a_pause();
-}
-
-fn each_trigger_exports_what_has_ended() {
-    for (trigger, how) in [
-        (Trigger::Flush, "flush()"),
-        (Trigger::Shutdown, "shutdown()"),
-        (Trigger::Drop, "a drop"),
-        (Trigger::Panic, "a drop during a panic"),
-    ] {
-        for (spans, has_failed) in [(MANY, false), (3, true)] {
-            let backend = Backend::new();
-            let tracer = tracer(backend.clone()).with_batching(4, MANY);
-            let _open = (tracer.span("open").start(), tracer.span("not started"));
-            let stuck = backend.stick();
-            end_all(&tracer, 0..spans);
-            drop(stuck);
-            let mut counted = 0;
-            if has_failed {
-                backend.set_down(true);
-                tracer.flush();
-                backend.set_down(false);
-                // Whether a failed batch may be dropped is another rule. Here it must not vanish.
-                counted = tracer.dropped() as usize;
-            }
-            let mut tracer = Some(tracer);
-            match (trigger, &tracer) {
-                (Trigger::Flush, Some(tracer)) => tracer.flush(),
-                (Trigger::Shutdown, Some(tracer)) => drop(tracer.shutdown()),
-                (Trigger::Drop, _) => drop(tracer.take()),
-                _ => drop_in_a_panic(tracer.take()),
-            }
-            let before = if has_failed {
-                " and a flush has failed"
-            } else {
-                ""
-            };
-            check_eq(
-                &format!(
-                    "the number of exported spans after {how}, when {spans} spans have \
-                    ended{before}, and one is still open"
-                ),
-                backend.span_count(),
-                spans.saturating_sub(counted),
-                "Flushing, shutting down or dropping the tracer must export every span that has \
-                 ended, as long as the buffer had room and the exporter works. (1.12)",
-            );
-        }
+    for trigger in Trigger::ALL {
+        a_backlog_is_exported(trigger);
+        a_failed_batch_is_exported(trigger);
     }
+
+    // These scenarios mostly sleep, so they run side by side.
+    thread::scope(|scope| {
+        let slow_exports = Trigger::ALL.map(|trigger| {
+            let overlap = Overlap::new(Rival::TracerThread, trigger).with_delay(OVER_A_SECOND);
+            scope.spawn(|| overlap.check())
+        });
+        let pauses = [1, 5].map(|spans| scope.spawn(move || a_flush_works_after_a_pause(spans)));
+        slow_exports.into_iter().chain(pauses).for_each(join);
+    });
 }
 
-fn a_flush_works_after_a_pause() {
+/// Counts the exported spans right after `trigger`, while an open span and a builder keep the
+/// tracer's shared state alive.
+fn exported_after(trigger: Trigger, tracer: Tracer, backend: &Backend) -> usize {
+    let _open = tracer.span("open").start();
+    let _builder = tracer.span("not started");
+    let _tracer = trigger.apply(Arc::new(tracer));
+    backend.span_count()
+}
+
+fn a_backlog_is_exported(trigger: Trigger) {
     let backend = Backend::new();
-    let tracer = tracer(backend.clone()).with_batching(2, 10);
-    end_all(&tracer, 0..1);
+    let tracer = tracer(backend.clone()).with_batching(4, MANY);
+    let stuck = backend.stick();
+    end_all(&tracer, 0..MANY);
+    drop(stuck);
+    check_eq(
+        &format!(
+            "the number of exported spans after {trigger}, when {MANY} have ended and one is \
+            still open"
+        ),
+        exported_after(trigger, tracer, &backend),
+        MANY,
+        EXPORTS_ALL,
+    );
+}
+
+fn a_failed_batch_is_exported(trigger: Trigger) {
+    let backend = Backend::new();
+    let tracer = tracer(backend.clone()).with_batching(4, MANY);
+    end_all(&tracer, 0..3);
     backend.set_down(true);
     tracer.flush();
     backend.set_down(false);
-    // The length of a pause is open. One of up to a second expires here.
-    let started = Instant::now();
-    while backend.names().is_empty() && started.elapsed() < testbed::ms(1_100) {
-        thread::sleep(testbed::ms(5));
-    }
-    println!("A flush now follows about a second after one that failed. It must return. (1.12)");
-    end_all(&tracer, 1..2);
+
+    // Dropping a failed batch breaks a lesser rule, as long as the batch is counted.
+    let dropped = tracer.dropped() as usize;
+    check_eq(
+        &format!(
+            "exported spans plus dropped() after {trigger}, when a flush of 3 spans has \
+            failed and one span is still open"
+        ),
+        exported_after(trigger, tracer, &backend) + dropped,
+        3,
+        EXPORTS_ALL,
+    );
+}
+
+/// Gives the tracer's thread time to retry by itself, which must not lose or repeat a span.
+fn a_flush_works_after_a_pause(spans: usize) {
+    let backend = Backend::new();
+    let tracer = tracer(backend.clone()).with_batching(2, 10);
+    backend.set_down(true);
+    end_all(&tracer, 0..spans);
+    tracer.flush();
+    backend.set_down(false);
+
+    thread::sleep(OVER_A_SECOND);
+    end_all(&tracer, spans..spans + 1);
     tracer.flush();
     check_eq(
-        "exported spans plus dropped(), after 2 spans have ended with a failed flush, a pause and \
-         another flush",
-        backend.span_count() as u64 + tracer.dropped(),
-        2,
+        &format!(
+            "exported spans plus dropped(), after a failed flush of {spans} spans, a pause, \
+            one more span and another flush"
+        ),
+        backend.span_count() + tracer.dropped() as usize,
+        spans + 1,
         FLUSH,
     );
 }
@@ -110,11 +116,18 @@ fn a_flush_works_after_a_pause() {
 #[test]
 fn a_span_that_is_lost_is_never_reported_as_exported() {
     a_failed_shutdown_reports_its_losses();
-    jaeger_reports_failures();
+    a_batch_that_keeps_failing_does_not_vanish();
+    jaeger_losses::check_all();
 }
 
 fn a_failed_shutdown_reports_its_losses() {
-    for (accepts, refuses) in [(0, usize::MAX), (1, usize::MAX), (2, usize::MAX), (1, 1)] {
+    for (accepts, refuses) in [
+        (0, usize::MAX),
+        (1, usize::MAX),
+        (2, usize::MAX),
+        (0, 1),
+        (1, 1),
+    ] {
         let backend = Arc::<ScriptedBackend>::default();
         let tracer = tracer(backend.clone()).with_batching(2, 100);
         backend.follow(0, usize::MAX);
@@ -137,37 +150,21 @@ fn a_failed_shutdown_reports_its_losses() {
     }
 }
 
-fn jaeger_reports_failures() {
-    let partial = r#"{"partialSuccess":{"rejectedSpans":"1"}}"#;
-    for (status, body, is_stored) in [
-        ("200 OK", partial, true),
-        ("300 Multiple Choices", "", false),
-        ("400 Bad Request", "", false),
-        ("429 Too Many Requests", "", false),
-        ("500 Internal Server Error", "", false),
-        ("503 Service Unavailable", "", false),
-        ("", "", false),
-    ] {
-        let (endpoint, arrivals) = receiver(&[(status, body); 20]);
-        let spans = ["a", "b"].map(|name| SpanBuilder::new(name).start().end());
-        // An exporter that panics or sends nothing loses its points in other tests.
-        let export = AssertUnwindSafe(|| JaegerExporter::new(endpoint).export(spans.into()));
-        let Ok(result) = catch_unwind(export) else {
-            continue;
-        };
-        let answer = if status.is_empty() {
-            "closes the connection".to_string()
-        } else {
-            format!("answers {status} with {body:?}")
-        };
-        check_eq(
-            &format!("whether export() of `JaegerExporter` is Ok, if the receiver {answer}"),
-            result.is_ok(),
-            is_stored && arrivals.try_recv().is_ok(),
-            "`export` must return `Ok` if the receiver has answered 2xx, and `Err` otherwise. The \
-             tracer forgets the spans after `Ok`, and sends them again after `Err`. (1.14)",
-        );
-    }
+fn a_batch_that_keeps_failing_does_not_vanish() {
+    let backend = Backend::new();
+    let tracer = tracer(backend.clone());
+    end_all(&tracer, 0..3);
+    let flushes = backend.fail_many_flushes(&tracer);
+    tracer.flush();
+    check_eq(
+        &format!(
+            "exported spans plus dropped(), after {flushes} flushes that failed and one that \
+            succeeded"
+        ),
+        backend.span_count() as u64 + tracer.dropped(),
+        3,
+        EXPORTED_OR_COUNTED,
+    );
 }
 
 #[test]
@@ -177,89 +174,40 @@ fn tracers_shut_down_as_those_of_the_reference() {
 
 #[test]
 fn a_shutdown_waits_for_the_batch_that_is_on_its_way() {
-    // A full batch is exported by the tracer's thread, and a smaller one by the flush.
-    for batch in [2, 3].repeat(ROUNDS) {
-        let backend = Backend::new();
-        let tracer = tracer(backend.clone()).with_batching(batch, 10);
-        thread::scope(|scope| {
-            let stuck = backend.stick();
-            end_all(&tracer, 0..2);
-            scope.spawn(|| tracer.flush());
-            backend.await_calls(1, FLUSH);
-            begin_call(scope, || tracer.shutdown());
-            drop(stuck);
-        });
-        let cut_off = backend.state().was_cut_off;
-        let rule = "`shutdown` must export all spans that have ended, and call the exporter's \
-            `shutdown` only after the last export has returned. (1.12)";
-        check_eq(
-            "whether the exporter's shutdown() was called while its export() was running",
-            cut_off,
-            false,
-            rule,
-        );
-        check_eq(
-            "exported spans, after a shutdown during the export of spans 0 and 1",
-            backend.taken(),
-            describe_range(0..2),
-            rule,
-        );
+    for later_spans in [0, 0, 1, 7].repeat(ROUNDS / 2) {
+        for (rival, call) in [
+            (Rival::TracerThread, Trigger::Shutdown),
+            (Rival::TracerThread, Trigger::Drop),
+            (Rival::Call(Trigger::Flush), Trigger::Shutdown),
+        ] {
+            Overlap::new(rival, call)
+                .with_later_spans(later_spans)
+                .check();
+        }
     }
-}
-
-/// What is already exporting the spans when a flush begins.
-#[derive(Clone, Copy, PartialEq)]
-enum Rival {
-    Flush,
-    Shutdown,
-    Thread,
 }
 
 #[test]
 fn a_flush_waits_for_spans_that_another_flush_exports() {
-    for (rival, other) in [
-        (Rival::Flush, "another flush"),
-        (Rival::Shutdown, "a shutdown"),
-        (Rival::Thread, "the tracer's thread"),
-    ]
-    .repeat(ROUNDS)
-    {
-        let backend = Backend::new();
-        let batch = if rival == Rival::Thread { 3 } else { 10 };
-        let tracer = tracer(backend.clone()).with_batching(batch, 10);
-        let exported = thread::scope(|scope| {
-            let stuck = backend.stick();
-            end_all(&tracer, 0..3);
-            match rival {
-                Rival::Flush => {
-                    scope.spawn(|| tracer.flush());
-                    backend.await_calls(1, FLUSH);
-                }
-                Rival::Shutdown => drop(begin_call(scope, || tracer.shutdown())),
-                Rival::Thread => let_other_threads_run(8),
-            }
-            let second = begin_call(scope, || {
-                tracer.flush();
-                backend.taken()
-            });
-            drop(stuck);
-            second.join().expect("the flush should not panic")
-        });
-        check_eq(
-            &format!(
-                "the spans exported by the time a flush returned, when it began during an \
-                export by {other}"
-            ),
-            exported,
-            describe_range(0..3),
-            "When `flush` returns, every span that had ended must have been exported once, even \
-             if another thread was exporting it. (1.12)",
-        );
+    for later_spans in [0, 0, 1, 7].repeat(ROUNDS / 2) {
+        for rival in [Rival::Call(Trigger::Flush), Rival::TracerThread] {
+            Overlap::new(rival, Trigger::Flush)
+                .with_later_spans(later_spans)
+                .check();
+        }
+    }
+    for _ in 0..ROUNDS {
+        Overlap::new(Rival::Call(Trigger::Shutdown), Trigger::Flush).check();
     }
 }
 
 #[test]
 fn concurrent_flushes_export_everything_once() {
+    each_thread_finds_its_span_after_its_flush();
+    contention_loses_no_span();
+}
+
+fn each_thread_finds_its_span_after_its_flush() {
     let backend = Backend::new();
     backend.state().yields = 4;
     let tracer = tracer(backend.clone()).with_batching(3, 1_000);
@@ -297,5 +245,24 @@ fn concurrent_flushes_export_everything_once() {
         0,
         "When `flush` returns, every span that had ended must have been exported, even if another \
          thread was exporting it. (1.12)",
+    );
+}
+
+fn contention_loses_no_span() {
+    const SPANS_PER_THREAD: usize = MANY / 4;
+    let backend = Backend::new();
+    let tracer = &tracer(backend.clone()).with_batching(3, MANY);
+    thread::scope(|scope| {
+        for first in (0..MANY).step_by(SPANS_PER_THREAD) {
+            scope.spawn(move || end_all(tracer, first..first + SPANS_PER_THREAD));
+        }
+    });
+    tracer.flush();
+    check_eq(
+        "the number of exported spans, after 4 threads have ended spans at once and the tracer \
+         was flushed",
+        backend.span_count(),
+        MANY,
+        EXPORTS_ALL,
     );
 }

@@ -4,7 +4,7 @@ use testbed::strategy::{
     BoxedStrategy, Index, Just, Strategy, any, option, prop_oneof, select, vec,
 };
 
-use crate::TraceContext;
+use crate::{SpanId, TraceContext, TraceFlags, TraceId};
 
 // The ids of the example in W3C Trace Context.
 pub(super) const TRACE: &str = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -24,6 +24,17 @@ pub(super) fn context(header: &str) -> TraceContext {
             "from_traceparent({header:?}): got None, expected a context: the header is \
             valid (1.4)"
         ),
+    }
+}
+
+/// The context of a span in another service, built without the submission's parser.
+pub(super) fn remote_context(flags: u8) -> TraceContext {
+    TraceContext {
+        trace_id: TraceId(0xabc0 + u128::from(flags)),
+        span_id: SpanId(0xdef0 + u64::from(flags)),
+        parent_span_id: None,
+        flags: TraceFlags::from_bits(flags),
+        trace_state: "rojo=1,congo=2".to_string(),
     }
 }
 

@@ -4,15 +4,21 @@
 //!
 //! | Criteria | Their helpers |
 //! |---|---|
-//! | `ids`, `traceparent`, `trace_state`, `propagation`, `baggage`, `hostile` | `header_inputs` |
-//! | `spans`, `sampling` | `doubles` |
-//! | `batching`, `delivery`, `outage`, `closing` | `backend`, `exporting`, `scheduling` |
+//! | `ids`, `traceparent`, `trace_state`, `propagation`, `baggage` | `header_inputs` |
+//! | `hostile` | `hostile_texts` |
+//! | `spans`, `sampling` | `doubles`, `lineage` |
+//! | `batching`, `outage`, `closing` | `backend`, `exporting`, `scheduling`, `accounting` |
+//! | `delivery` | the same, and `overlaps`, `jaeger_losses` |
 //! | `jaeger`, `answers` | `receiver`, `otlp_json`, `unusual_success` |
 //!
 //! `numbered_spans` makes the spans for tests of exports. A file `x_side.rs` performs the calls
 //! that `x.rs` generates, once on the reference and once on the submission.
+//!
+//! `spec.json` lists the tests of the essential rules. Each combines its rule with the other
+//! features of the library, and tolerates mistakes that leave the rule intact.
 
 // generated: modules
+mod accounting;
 mod answers;
 mod backend;
 mod baggage;
@@ -23,11 +29,15 @@ mod doubles;
 mod exporting;
 mod header_inputs;
 mod hostile;
+mod hostile_texts;
 mod ids;
 mod jaeger;
+mod jaeger_losses;
+mod lineage;
 mod numbered_spans;
 mod otlp_json;
 mod outage;
+mod overlaps;
 mod propagation;
 mod receiver;
 mod sampling;

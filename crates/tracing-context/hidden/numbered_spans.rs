@@ -3,7 +3,16 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::{AlwaysOnSampler, SpanExporter, Tracer};
+use super::header_inputs::remote_context;
+use crate::{AlwaysOnSampler, Severity, SpanExporter, SpanKind, SpanStatus, TraceFlags, Tracer};
+
+pub(super) const ALL_KINDS: [SpanKind; 5] = [
+    SpanKind::Internal,
+    SpanKind::Server,
+    SpanKind::Client,
+    SpanKind::Producer,
+    SpanKind::Consumer,
+];
 
 /// A tracer that samples everything.
 pub(super) fn tracer(exporter: Arc<dyn SpanExporter>) -> Tracer {
@@ -14,6 +23,34 @@ pub(super) fn tracer(exporter: Arc<dyn SpanExporter>) -> Tracer {
 pub(super) fn end_all(tracer: &Tracer, names: Range<usize>) {
     for name in names {
         drop(tracer.span(name.to_string()).start());
+    }
+}
+
+/// Like `end_all`, but varies everything that a tracer might wrongly treat as a special case. The
+/// periods are coprime, so that all combinations occur.
+pub(super) fn end_varied(tracer: &Tracer, numbers: Range<usize>) {
+    for number in numbers {
+        let builder = tracer
+            .span(number.to_string())
+            .with_kind(ALL_KINDS[number % 5]);
+        let mut span = match number % 3 {
+            0 => builder.start(),
+            1 => builder
+                .with_parent(&remote_context(TraceFlags::SAMPLED))
+                .start(),
+            _ => builder.with_link(remote_context(0)).start(),
+        };
+        match number % 7 {
+            1 => span.set_error("broken"),
+            2 => span.add_event_with_severity("crash", Severity::Fatal),
+            3 => span.set_status(SpanStatus::Ok),
+            4 => span.set_attribute("items", 3),
+            5 => span.add_event("retry"),
+            _ => {}
+        }
+        if number % 2 == 0 {
+            span.end();
+        }
     }
 }
 

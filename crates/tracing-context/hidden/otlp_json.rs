@@ -140,7 +140,7 @@ fn observe_status(status: &Value, view: &mut View) {
 }
 
 /// OTLP reads hexadecimal digits in either case.
-fn id(id: &Value) -> String {
+pub(super) fn id(id: &Value) -> String {
     id.to_string().to_ascii_lowercase()
 }
 

@@ -1,7 +1,6 @@
 //! A backend that is down: which spans are kept, which are dropped, and how that is reported.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use testbed::{check, check_eq};
 
@@ -25,17 +24,7 @@ fn a_batch_survives_many_failures() {
     let backend = Backend::new();
     let tracer = tracer(backend.clone()).with_batching(8, 8);
     end_all(&tracer, 0..3);
-    backend.set_down(true);
-
-    // A flush may take its time when the backend is down.
-    let started = Instant::now();
-    let mut flushes = 0;
-    while flushes < 300 && started.elapsed().as_secs() < 1 {
-        tracer.flush();
-        flushes += 1;
-    }
-
-    backend.set_down(false);
+    let flushes = backend.fail_many_flushes(&tracer);
     tracer.flush();
     check_eq(
         &format!("exported spans after {flushes} flushes that failed and one that succeeded"),

@@ -1,56 +1,132 @@
 //! Injecting contexts into carriers, and extracting them.
 
+use std::sync::Arc;
+
 use testbed::check_eq;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence, vec};
 
-use super::header_inputs::{Headers, context, damaged, digits, parent_header, tracestates};
+use super::header_inputs::{Headers, damaged, digits, parent_header, remote_context, tracestates};
 use super::reference;
-use crate::{Propagator, SpanId, TraceFlags, TraceId, W3CTraceContextPropagator};
+use crate::{
+    Carrier, CompositePropagator, Propagator, SpanId, TraceContext, TraceFlags, TraceId,
+    W3CTraceContextPropagator,
+};
+
+const ROUND_TRIP: &str = "The next service must extract exactly the context that was injected \
+    last, even if the carrier is reused. (1.6)";
+
+/// Stands for another header format, which the caller does not use.
+struct Unused;
+
+impl Propagator for Unused {
+    fn inject(&self, _: &TraceContext, _: &mut dyn Carrier) {}
+
+    fn extract(&self, _: &dyn Carrier) -> Option<TraceContext> {
+        None
+    }
+}
 
 #[test]
 fn what_is_injected_is_extracted() {
-    let full: Vec<String> = (0..32).map(|number| format!("m{number}=Aa")).collect();
-    let others: Vec<_> = (0..300)
-        .map(|number| (format!("h{number}"), String::new()))
-        .collect();
-    for (trace, span, state) in [
-        (1, 1, ""),
-        (1 << 64, 1 << 32, "t@v=a b,a_-*/1=~"),
-        (u128::MAX, u64::MAX, &full.join(",")),
-    ] {
-        // The carrier is used again, as for a request that is retried.
-        let mut headers = Headers(others.clone());
-        for flags in 0..4 {
-            let mut sent = context(&parent_header("01"));
-            (sent.trace_id, sent.span_id, sent.parent_span_id) =
-                (TraceId(trace), SpanId(span), Some(SpanId(7)));
-            (sent.flags, sent.trace_state) = (TraceFlags::from_bits(flags), state.to_string());
-            W3CTraceContextPropagator.inject(&sent, &mut headers);
-            let read = W3CTraceContextPropagator.extract(&headers);
-            check_eq(
-                &format!(
-                    "the ids, sampled flag and state extracted from {:?}, which follow 300 other \
-                     headers",
-                    &headers.0[others.len()..]
-                ),
-                read.map(|read| {
-                    (
-                        read.trace_id,
-                        read.span_id,
-                        read.flags.is_sampled(),
-                        read.trace_state.replace(", ", ","),
-                    )
-                }),
-                Some((
-                    sent.trace_id,
-                    sent.span_id,
-                    flags % 2 == 1,
-                    sent.trace_state,
-                )),
-                "The next service must extract exactly the context that was injected last, even \
-                 if the carrier is reused. (1.6)",
-            );
+    contexts_survive_a_round_trip("W3CTraceContextPropagator", &W3CTraceContextPropagator);
+    let composite = CompositePropagator::new(vec![
+        Arc::new(Unused),
+        Arc::new(W3CTraceContextPropagator),
+        Arc::new(Unused),
+    ]);
+    contexts_survive_a_round_trip("a composite of W3C between two other formats", &composite);
+    a_malformed_state_does_not_end_the_trace();
+}
+
+/// The parts of a context that travel to the next service.
+#[derive(Debug, PartialEq)]
+struct Propagated {
+    trace_id: TraceId,
+    span_id: SpanId,
+    is_sampled: bool,
+    is_random: bool,
+    state: String,
+}
+
+impl Propagated {
+    fn of(context: TraceContext) -> Self {
+        Self {
+            trace_id: context.trace_id,
+            span_id: context.span_id,
+            is_sampled: context.flags.is_sampled(),
+            is_random: context.flags.bits() & 0x02 != 0,
+            // W3C allows a space between members.
+            state: context.trace_state.replace(", ", ","),
         }
+    }
+}
+
+/// Valid states, starting with the empty one. All are short, since long ones may be truncated.
+fn valid_states() -> [String; 5] {
+    let full: Vec<String> = (0..32).map(|number| format!("m{number}=Aa")).collect();
+    let printable: String = ('!'..='~').filter(|c| !",=".contains(*c)).collect();
+    [
+        String::new(),
+        "t@v=a b,a_-*/1=~".to_string(),
+        "zz=%41,z=a+b".to_string(),
+        format!("all={printable}"),
+        full.join(","),
+    ]
+}
+
+fn contexts_survive_a_round_trip(name: &str, propagator: &dyn Propagator) {
+    const OTHER_HEADERS: usize = 300;
+    for (trace, span) in [(1, 1), (1 << 64, 1 << 32), (u128::MAX, u64::MAX - 3)] {
+        // The carrier is used again, as it is when a request is retried.
+        let others = (0..OTHER_HEADERS).map(|number| (format!("h{number}"), String::new()));
+        let mut headers = Headers(others.collect());
+        // The first service of a trace gets no context, which must not make it panic.
+        let _ = propagator.extract(&headers);
+
+        for state in valid_states() {
+            for flags in 0..4 {
+                let sent = TraceContext {
+                    trace_id: TraceId(trace),
+                    span_id: SpanId(span + u64::from(flags)),
+                    parent_span_id: Some(SpanId(7)),
+                    flags: TraceFlags::from_bits(flags),
+                    trace_state: state.clone(),
+                };
+                propagator.inject(&sent, &mut headers);
+                let expected = Propagated {
+                    is_sampled: flags & 0x01 != 0,
+                    is_random: flags & 0x02 != 0,
+                    ..Propagated::of(sent)
+                };
+                let injected = &headers.0[OTHER_HEADERS..];
+                check_eq(
+                    &format!(
+                        "what {name} extracts from {injected:?}, which follow {OTHER_HEADERS} \
+                         other headers"
+                    ),
+                    propagator.extract(&headers).map(Propagated::of),
+                    Some(expected),
+                    ROUND_TRIP,
+                );
+            }
+        }
+    }
+}
+
+fn a_malformed_state_does_not_end_the_trace() {
+    for state in ["rojo", "rojo=é", "rojo=1\r\n"] {
+        let mut sent = remote_context(TraceFlags::SAMPLED);
+        sent.trace_state = state.to_string();
+        let mut headers = Headers(Vec::new());
+        W3CTraceContextPropagator.inject(&sent, &mut headers);
+        let received = W3CTraceContextPropagator.extract(&headers);
+        check_eq(
+            &format!("the ids that arrive from a context whose `trace_state` is {state:?}"),
+            received.map(|context| (context.trace_id, context.span_id)),
+            Some((sent.trace_id, sent.span_id)),
+            "`inject` leaves out a malformed state, but the rest of the context must still reach \
+             the next service. (1.6, 1.8)",
+        );
     }
 }
 

@@ -8,10 +8,27 @@ use testbed::strategy::{BoxedStrategy, Strategy, any, bool, prop_oneof, select, 
 
 use super::backend::Backend;
 use super::header_inputs::{context, parent_header};
+use super::lineage::for_each_child;
 use crate::{AlwaysOffSampler, AlwaysOnSampler, Sampler, Tracer};
+
+const INHERITS: &str = "A child span must inherit its parent's sampling decision, whatever the \
+    child's sampler would say, so that the trace has no gaps. (1.10)";
 
 #[test]
 fn a_child_is_sampled_exactly_if_its_parent_is() {
+    the_flag_in_a_header_overrides_the_sampler();
+    for_each_child(|origin, child, parent| {
+        let flags = parent.flags.bits();
+        check_eq(
+            &format!("is_sampled() of {origin}, whose parent has the flags {flags:02x}"),
+            child.flags.is_sampled(),
+            flags & 0x01 != 0,
+            INHERITS,
+        );
+    });
+}
+
+fn the_flag_in_a_header_overrides_the_sampler() {
     for (flags, sampled) in [
         ("01", true),
         ("00", false),
@@ -23,7 +40,8 @@ fn a_child_is_sampled_exactly_if_its_parent_is() {
             true => Arc::new(AlwaysOffSampler),
             false => Arc::new(AlwaysOnSampler),
         };
-        let tracer = Tracer::new("test", sampler, Backend::new());
+        let backend = Backend::new();
+        let tracer = Tracer::new("test", sampler, backend.clone());
         let parent = context(&parent_header(flags));
         let child = tracer.span_with_parent("0", &parent).start();
         let grandchild = tracer.span("1").with_parent(child.context()).start();
@@ -41,9 +59,20 @@ fn a_child_is_sampled_exactly_if_its_parent_is() {
                 grandchild.context().flags.is_sampled(),
             ),
             (sampled, sampled),
-            "A child span must inherit its parent's sampling decision, whatever the child's \
-             sampler would say, so that the trace has no gaps. (1.10)",
+            INHERITS,
         );
+
+        if sampled {
+            grandchild.end();
+            drop(child);
+            tracer.flush();
+            check_eq(
+                &format!("the number of exported spans below a parent with flags {flags}"),
+                backend.span_count(),
+                2,
+                INHERITS,
+            );
+        }
     }
 }
 

@@ -1,9 +1,15 @@
-//! Helpers that make a call at an awkward moment: beside another thread, or during a panic.
+//! Helpers for ordering threads, waiting for their effects, and making a call during a panic.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, Scope, ScopedJoinHandle};
+use std::time::Duration;
+
+/// A wait consists of many short ones, so that it stretches when the machine is busy.
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(2);
+/// How many polls a test waits for something that should happen at once.
+pub(super) const PATIENCE: u32 = 1_000;
 
 /// How often a test begins a call while an export is stuck. The call's thread misses its chance
 /// only if it is preempted within the first microseconds of the call, and it would have to do so in
@@ -34,6 +40,22 @@ pub(super) fn begin_call<'scope, T: Send + 'scope>(
     }
     let_other_threads_run(16);
     thread
+}
+
+/// Waits for `condition`, and returns whether it came true within this many polls.
+pub(super) fn poll(polls: u32, condition: impl Fn() -> bool) -> bool {
+    for _ in 0..polls {
+        if condition() {
+            return true;
+        }
+        thread::sleep(POLL_INTERVAL);
+    }
+    condition()
+}
+
+/// Waits for a thread, and passes its panic on.
+pub(super) fn join<T>(thread: ScopedJoinHandle<'_, T>) -> T {
+    thread.join().unwrap_or_else(|panic| resume_unwind(panic))
 }
 
 /// Drops `value` while the thread is unwinding from a panic.

@@ -2,21 +2,31 @@
 
 use std::fmt;
 use std::ops::Range;
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, SystemTime};
 
 use testbed::strategy::{
     BoxedStrategy, Just, Strategy, any, edge, option, prop_oneof, select, vec,
 };
 use testbed::{MANY, check_eq};
 
-use super::backend::Backend;
+use super::backend::{Backend, FLUSH};
+use super::doubles::submission_side::Wall;
 use super::header_inputs::{context, parent_header};
+use super::jaeger_losses::can_export;
+use super::lineage::{check_parents_reach_jaeger, for_each_child};
 use super::numbered_spans::tracer;
 use super::scheduling::drop_in_a_panic;
 use super::{KINDS, SEVERITIES};
-use crate::{AttributeValue, TraceContext, TraceFlags};
+use crate::{AlwaysOnSampler, AttributeValue, TraceFlags, Tracer};
 
 #[test]
 fn a_span_is_exported_once_however_it_ends() {
+    each_way_of_ending_exports_once();
+    similar_spans_are_all_exported();
+}
+
+fn each_way_of_ending_exports_once() {
     let backend = Backend::new();
     let tracer = tracer(backend.clone());
     drop(tracer.span("0").start());
@@ -49,54 +59,66 @@ fn a_span_is_exported_once_however_it_ends() {
     );
 }
 
+/// Ends spans that a tracer might mistake for duplicates, or for invalid ones.
+fn similar_spans_are_all_exported() {
+    let start = SystemTime::UNIX_EPOCH + Duration::from_secs(1_000_000);
+    let day = Duration::from_secs(86_400);
+    for (change, end) in [
+        ("stands still", start),
+        ("is set back", start - day),
+        ("advances by a day", start + day),
+    ] {
+        let backend = Backend::new();
+        let clock = Arc::new(Wall(Mutex::new(start)));
+        let tracer = Tracer::with_clock(
+            "test",
+            Arc::new(AlwaysOnSampler),
+            backend.clone(),
+            clock.clone(),
+        );
+        let root = tracer.span("").start();
+        let [first, second, late] =
+            [(); 3].map(|()| tracer.span_with_parent("query", root.context()).start());
+        let check_exported = |what: &str, expected: usize| {
+            tracer.flush();
+            check_eq(
+                &format!("the number of exported spans after {what}, on a clock that {change}"),
+                backend.span_count(),
+                expected,
+                FLUSH,
+            );
+        };
+
+        *clock.0.lock().unwrap() = end;
+        first.end();
+        drop(second);
+        check_exported("two children with the same name have ended", 2);
+        drop(root);
+        check_exported("two children and their unnamed root have ended", 3);
+        drop(late);
+        check_exported("two children, their root and a third child have ended", 4);
+    }
+}
+
 #[test]
 fn each_span_is_recorded_directly_below_its_parent() {
-    let check_child = |what: &str, child: &TraceContext, parent: &TraceContext| {
+    for_each_child(|origin, child, parent| {
         check_eq(
-            &format!("the trace id and the parent span id of {what}"),
+            &format!("the trace id and the parent span id of {origin}"),
             (child.trace_id, child.parent_span_id),
             (parent.trace_id, Some(parent.span_id)),
             "A child must keep its parent's trace id, and must have the parent's own `span_id` as \
              its `parent_span_id`. (1.4)",
         );
         check_eq(
-            &format!("whether {what} has its parent's span id as its own"),
-            child.span_id == parent.span_id,
-            false,
-            "A child must get a new span id. (1.4)",
+            &format!("the flags and the state of {origin}"),
+            (child.flags.bits(), &child.trace_state),
+            (parent.flags.bits(), &parent.trace_state),
+            "A child must have the same flags and state as its parent. (1.4)",
         );
-    };
-    let backend = Backend::new();
-    let tracer = tracer(backend.clone());
-    let root = tracer.span("root").start();
-    for (top, mut parent) in [
-        ("a root span", root.context().clone()),
-        ("a received context", context(&parent_header("01"))),
-    ] {
-        for depth in 1..=5 {
-            let place = format!("at depth {depth} below {top}");
-            check_child(&format!("child() {place}"), &parent.child(), &parent);
-            let sibling = tracer.span("sibling").with_parent(&parent).start();
-            let span = tracer.span_with_parent(place.clone(), &parent).start();
-            let own = span.context().clone();
-            check_child(
-                &format!("with_parent() {place}"),
-                sibling.context(),
-                &parent,
-            );
-            check_child(&format!("span_with_parent() {place}"), &own, &parent);
-            drop(span);
-            tracer.flush();
-            // A span that is not exported at all breaks another rule.
-            for exported in backend.spans().iter().filter(|span| span.name == place) {
-                check_child(
-                    &format!("the exported span {place}"),
-                    &exported.context,
-                    &parent,
-                );
-            }
-            parent = own;
-        }
+    });
+    if can_export() {
+        check_parents_reach_jaeger();
     }
 }
 

@@ -3,9 +3,10 @@
 use std::collections::HashSet;
 use std::ops::Range;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
+use std::time::Duration;
 
 use super::runs::Run;
-use crate::{AlwaysOnSampler, ExportError, Span, SpanExporter, Tracer};
+use crate::{AlwaysOnSampler, ExportError, Severity, Span, SpanExporter, Tracer};
 
 #[derive(Default)]
 pub struct Backend {
@@ -53,6 +54,15 @@ impl Backend {
     pub fn hang(self: &Arc<Self>) -> Hang {
         self.state().is_hanging = true;
         Hang(self.clone())
+    }
+
+    pub fn begins_export_within(&self, timeout: Duration) -> bool {
+        let is_idle = |state: &mut State| !state.has_begun_export;
+        let (state, _) = self
+            .changed
+            .wait_timeout_while(self.state(), timeout, is_idle)
+            .unwrap();
+        state.has_begun_export
     }
 
     pub fn wait_for_first_export(&self) {
@@ -127,6 +137,9 @@ pub fn end_spans(tracer: &Tracer, numbers: Range<usize>) {
         let mut span = tracer.span(number.to_string()).start();
         if number % 3 == 2 {
             span.set_error("out of tea");
+        }
+        if number % 5 == 4 {
+            span.add_event_with_severity("out of water", Severity::Fatal);
         }
         if number % 2 == 0 {
             span.end();

@@ -2,9 +2,28 @@
 
 use std::collections::HashMap;
 
-use crate::{Baggage, Propagator, TraceContext, TraceState, W3CTraceContextPropagator};
+use crate::{Baggage, Propagator, TraceContext, TraceFlags, TraceState, W3CTraceContextPropagator};
 
 const HEADER: &str = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+
+/// Section 1.4, no hint.
+#[test]
+fn each_flag_is_a_bit_of_its_own() {
+    for (bits, expected) in [
+        (0x00, (false, false)),
+        (0x01, (true, false)),
+        (0x02, (false, true)),
+        (0x03, (true, true)),
+    ] {
+        let flags = TraceFlags::from_bits(bits);
+        assert_eq!(
+            (flags.is_sampled(), flags.is_random()),
+            expected,
+            "for the flags {bits:02x}, `is_sampled` should test only bit 0x01, and `is_random` \
+             only bit 0x02"
+        );
+    }
+}
 
 /// Section 1.4.
 #[test]
@@ -133,6 +152,10 @@ fn a_line_break_never_reaches_a_header() {
     context.trace_state = format!("lang={text}");
     let mut headers = HashMap::new();
     W3CTraceContextPropagator.inject(&context, &mut headers);
+    assert!(
+        W3CTraceContextPropagator.extract(&headers).is_some(),
+        "only the malformed state should be left out, and not the whole context; got {headers:?}"
+    );
 
     let mut baggage = Baggage::new();
     baggage.set("value", text);

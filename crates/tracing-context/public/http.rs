@@ -7,9 +7,11 @@ use std::thread;
 use std::time::Duration;
 
 use super::runs::{LONG, run_once};
-use crate::{JaegerExporter, SpanBuilder, SpanExporter};
+use crate::{JaegerExporter, SpanBuilder, SpanExporter, SpanId, TraceContext};
 
 const SHORT_TIMEOUT: Duration = Duration::from_millis(50);
+const REDIRECT: &str =
+    "HTTP/1.1 302 Found\r\nLocation: /login\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
 
 struct Request {
     head: String,
@@ -18,7 +20,14 @@ struct Request {
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Answer {
-    Http { status: u16, body: &'static str },
+    Http {
+        status: u16,
+        body: &'static str,
+    },
+    /// Status 200, with a body that is shorter than announced.
+    Truncated,
+    /// Status 302, pointing to a login page that answers 200.
+    Redirect,
     Disconnect,
     Silence,
 }
@@ -41,13 +50,18 @@ fn read_request(stream: &TcpStream) -> io::Result<Request> {
     let mut body = vec![0; length];
     reader.read_exact(&mut body)?;
     // A body without a length comes in chunks, the last of which is empty.
-    while length == 0 && !body.ends_with(b"0\r\n\r\n") {
+    while length == 0 && head.starts_with("POST") && !body.ends_with(b"0\r\n\r\n") {
         if reader.read_until(b'\n', &mut body)? == 0 {
             return Err(ErrorKind::UnexpectedEof.into());
         }
     }
     let body = String::from_utf8_lossy(&body).into_owned();
     Ok(Request { head, body })
+}
+
+fn response(status: u16, length: usize, body: &str) -> String {
+    let headers = format!("Content-Length: {length}\r\nConnection: close");
+    format!("HTTP/1.1 {status} Status\r\n{headers}\r\n\r\n{body}")
 }
 
 /// Starts a server that always gives this answer. Returns its endpoint and the requests it gets.
@@ -60,16 +74,20 @@ fn serve(answer: Answer) -> (String, Receiver<Request>) {
             let Ok(request) = read_request(&stream) else {
                 continue;
             };
+            let is_login = request.head.contains(" /login ");
             let _ = sender.send(request);
-            match answer {
-                Answer::Http { status, body } => {
-                    let headers = format!("Content-Length: {}\r\nConnection: close", body.len());
-                    let text = format!("HTTP/1.1 {status} Status\r\n{headers}\r\n\r\n{body}");
-                    let _ = stream.write_all(text.as_bytes());
+            let text = match answer {
+                Answer::Http { status, body } => response(status, body.len(), body),
+                Answer::Truncated => response(200, 100, "{"),
+                Answer::Redirect if is_login => response(200, 0, ""),
+                Answer::Redirect => REDIRECT.to_string(),
+                Answer::Disconnect => continue,
+                Answer::Silence => {
+                    thread::sleep(10 * SHORT_TIMEOUT);
+                    continue;
                 }
-                Answer::Disconnect => {}
-                Answer::Silence => thread::sleep(10 * SHORT_TIMEOUT),
-            }
+            };
+            let _ = stream.write_all(text.as_bytes());
         }
     });
     (endpoint, requests)
@@ -82,7 +100,14 @@ fn a_span_is_posted_to_jaeger() {
         status: 200,
         body: "{}",
     });
-    let span = SpanBuilder::new("GET /carts").start().end();
+    let parent = TraceContext {
+        span_id: SpanId(0x1234),
+        ..TraceContext::new_root()
+    };
+    let span = SpanBuilder::new("GET /carts")
+        .with_parent(&parent)
+        .start()
+        .end();
     JaegerExporter::new(endpoint)
         .export(vec![span])
         .expect("the export should succeed: the receiver answers 200");
@@ -97,19 +122,30 @@ fn a_span_is_posted_to_jaeger() {
         body.contains(r#""GET /carts""#),
         "the body should be JSON with the name of the span; got {body}"
     );
+    assert!(
+        body.contains(r#""0000000000001234""#),
+        "the body should have the id of the span's parent, 0000000000001234; got {body}"
+    );
 }
 
 /// Section 1.14, hint 2.
 #[test]
 fn the_status_decides_whether_an_export_has_succeeded() {
-    const PARTIAL: [&str; 2] = [
+    const BODIES: [&str; 4] = [
+        "",
+        "thanks",
         r#"{"partialSuccess": {"rejectedSpans": "1"}}"#,
         r#"{"partialSuccess": {"rejectedSpans": "2", "errorMessage": "too old"}}"#,
     ];
     run_once(|run| {
-        let mut answers = vec![Answer::Disconnect, Answer::Silence];
-        answers.extend(PARTIAL.map(|body| Answer::Http { status: 200, body }));
-        for status in [300, 400, 404, 429, 500, 503] {
+        let mut answers = vec![
+            Answer::Disconnect,
+            Answer::Silence,
+            Answer::Redirect,
+            Answer::Truncated,
+        ];
+        answers.extend(BODIES.map(|body| Answer::Http { status: 200, body }));
+        for status in [202, 300, 400, 404, 413, 429, 500, 503] {
             answers.push(Answer::Http { status, body: "{}" });
         }
         for answer in answers {
@@ -125,7 +161,13 @@ fn the_status_decides_whether_an_export_has_succeeded() {
             let result = exporter.export(spans.into());
             assert_eq!(
                 result.is_ok(),
-                matches!(answer, Answer::Http { status: 200, .. }),
+                matches!(
+                    answer,
+                    Answer::Http {
+                        status: 200..=299,
+                        ..
+                    } | Answer::Truncated
+                ),
                 "`export` should return `Ok` exactly if the status is 2xx (1.14); got {result:?}"
             );
         }

@@ -1,12 +1,13 @@
 //! No span vanishes or is exported twice, whatever the order of flushes and outages.
 
 use std::panic::resume_unwind;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::thread;
+use std::time::{Duration, SystemTime};
 
 use super::backend::{Backend, end_spans};
-use super::runs::{Run, for_each_seed};
-use crate::Tracer;
+use super::runs::{Run, for_each_seed, run_once};
+use crate::{AlwaysOnSampler, Clock, Tracer};
 
 #[derive(Default)]
 struct Counts {
@@ -146,4 +147,53 @@ fn dropping_the_tracer_exports_what_is_left() {
         }
         service.backend.check_total(dropped, service.ended);
     });
+}
+
+/// Section 1.13, hint 1.
+#[test]
+fn no_span_vanishes_in_a_long_outage() {
+    run_once(|run| {
+        let backend = Arc::new(Backend::default());
+        let tracer = backend.tracer(run, 4, 10);
+        run.step("3 spans end, 20 exports fail, and the tracer is flushed 21 times");
+        backend.plan_outage(0, 20);
+        end_spans(&tracer, 0..3);
+        (0..21).for_each(|_| tracer.flush());
+        backend.check_total(tracer.dropped(), 3);
+    });
+}
+
+struct ManualClock(Mutex<SystemTime>);
+
+impl Clock for ManualClock {
+    fn now(&self) -> SystemTime {
+        *self.0.lock().unwrap()
+    }
+}
+
+/// Section 1.9, no hint.
+#[test]
+fn spans_are_exported_whatever_the_clock_does() {
+    for seconds in [0, 60] {
+        let backend = Arc::new(Backend::default());
+        let clock = Arc::new(ManualClock(Mutex::new(SystemTime::now())));
+        let tracer = Tracer::with_clock(
+            "test",
+            Arc::new(AlwaysOnSampler),
+            backend.clone(),
+            clock.clone(),
+        );
+        let parent = tracer.span("order").start();
+        let child = tracer.span_with_parent("order", parent.context()).start();
+
+        *clock.0.lock().unwrap() -= Duration::from_secs(seconds);
+        parent.end();
+        drop(child);
+        tracer.flush();
+        assert_eq!(
+            backend.spans().len(),
+            2,
+            "both spans should be exported, although the clock went back by {seconds} s"
+        );
+    }
 }

@@ -6,7 +6,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, SystemTime};
 
 use super::backend::{Backend, Hang, end_spans};
-use super::runs::{Run, for_each_seed, join};
+use super::runs::{Run, for_each_seed, join, run_once};
 use crate::{AlwaysOnSampler, Clock, Tracer};
 
 const MAX_BATCH: usize = 3;
@@ -49,7 +49,11 @@ impl Stalled {
         };
         let count = run.number(MAX_BATCH - 1..=MAX_BATCH);
         stalled.end_spans(run, count);
-        if count < MAX_BATCH {
+        if count < MAX_BATCH
+            || !stalled
+                .backend
+                .begins_export_within(Duration::from_millis(20))
+        {
             stalled.start_call(run);
         }
         run.step("the tracer should now call `export` (1.11, 1.12), which will hang");
@@ -110,6 +114,54 @@ fn flushes_and_shutdowns_wait_for_a_slow_export() {
                  exported (1.12); got {exported}"
             );
         }
+    });
+}
+
+/// Section 1.12, hints 1 and 3.
+#[test]
+fn no_call_gives_up_on_a_slow_export() {
+    run_once(|run| {
+        run.step("three tracers are flushed, shut down or dropped while an export takes 300 ms");
+        let backend = Arc::new(Backend::default());
+        let [flushed, shut_down, dropped] = [(); 3].map(|()| backend.tracer(run, 1, 10));
+        let hang = backend.hang();
+        end_spans(&flushed, 0..1);
+        end_spans(&shut_down, 1..2);
+        end_spans(&dropped, 2..3);
+        thread::sleep(Duration::from_millis(10));
+
+        thread::scope(|scope| {
+            let _hang = hang;
+            let calls = [
+                ("flush()", scope.spawn(|| flushed.flush())),
+                ("shutdown()", scope.spawn(|| drop(shut_down.shutdown()))),
+                ("a drop", scope.spawn(|| drop(dropped))),
+            ];
+            thread::sleep(Duration::from_millis(300));
+            for (call, thread) in calls {
+                assert!(
+                    !thread.is_finished(),
+                    "{call} should wait until the export has returned (1.12)"
+                );
+            }
+        });
+    });
+}
+
+/// Section 1.13, hint 4.
+#[test]
+fn the_retry_of_a_failed_batch_delays_no_span() {
+    run_once(|run| {
+        let backend = Arc::new(Backend::default());
+        let tracer = backend.tracer(run, MAX_BATCH, 10);
+        run.step("a span ends, and a flush fails");
+        backend.plan_outage(0, 1);
+        end_spans(&tracer, 0..1);
+        tracer.flush();
+
+        run.step("the backend hangs, and 20 spans end, which should never wait for it (1.11)");
+        let _hang = backend.hang();
+        end_spans(&tracer, 1..21);
     });
 }
 

@@ -110,7 +110,8 @@ fn a_grandchild_is_below_the_child_and_not_below_the_root() {
             Some(order.context().span_id),
             Some(charge.context().span_id)
         ),
-        "the parent of \"charge\" should be \"order\", and the parent of \"query\" should be \"charge\""
+        "the parent of \"charge\" should be \"order\", and the parent of \"query\" should be \
+         \"charge\""
     );
 }
 

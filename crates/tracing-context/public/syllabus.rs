@@ -83,7 +83,8 @@ fn a_traceparent_comes_back() {
     assert_eq!(
         received.as_ref().map(fields),
         Some(fields(&sent)),
-        "the trace id, the context's own span id and the sampled flag should come back from the header"
+        "the trace id, the context's own span id and the sampled flag should come back from the \
+         header"
     );
 }
 
@@ -98,7 +99,8 @@ fn a_traceparent_has_four_fields() {
     assert_eq!(
         header.split('-').map(str::len).collect::<Vec<_>>(),
         [2, 32, 16, 2],
-        "version, trace id, span id and flags should have these lengths, leading zeros included; got {header:?}"
+        "version, trace id, span id and flags should have these lengths, leading zeros included; \
+         got {header:?}"
     );
 }
 

@@ -6,8 +6,9 @@ use std::sync::Arc;
 use super::backend::Backend;
 use super::runs::{Run, for_each_seed};
 use crate::{
-    ActiveSpan, CompositePropagator, Propagator, Sampler, SpanId, SpanKind, TraceContext,
-    TraceFlags, TraceId, Tracer, W3CTraceContextPropagator,
+    ActiveSpan, AlwaysOffSampler, AlwaysOnSampler, Carrier, CompositePropagator, Propagator,
+    Sampler, SpanBuilder, SpanId, SpanKind, TraceContext, TraceFlags, TraceId, Tracer,
+    W3CTraceContextPropagator,
 };
 
 /// What all the spans of a trace have in common.
@@ -23,7 +24,7 @@ fn trace_of(context: &TraceContext) -> Trace {
     Trace {
         id: context.trace_id,
         is_sampled: context.flags.is_sampled(),
-        is_random: context.flags.is_random(),
+        is_random: context.flags.bits() & TraceFlags::RANDOM != 0,
         // W3C allows a space between members.
         state: context.trace_state.replace(", ", ","),
     }
@@ -46,17 +47,33 @@ fn random_context(run: &mut Run) -> TraceContext {
     }
 }
 
+/// A propagator for headers that these services do not use.
+struct OtherFormat;
+
+impl Propagator for OtherFormat {
+    fn inject(&self, _: &TraceContext, _: &mut dyn Carrier) {}
+
+    fn extract(&self, _: &dyn Carrier) -> Option<TraceContext> {
+        None
+    }
+}
+
 /// Section 1.6, hint 3. The carrier is used twice, as it is when a request is retried.
 #[test]
 fn any_context_reaches_the_next_service_unchanged() {
     for_each_seed(80, |run| {
         let w3c: Arc<dyn Propagator> = Arc::new(W3CTraceContextPropagator);
-        let composite = Arc::new(CompositePropagator::new(vec![w3c.clone()]));
+        let composite = Arc::new(CompositePropagator::new(vec![
+            Arc::new(OtherFormat),
+            w3c.clone(),
+            Arc::new(OtherFormat),
+        ]));
         let (name, propagator) = run.pick(&[("W3C", w3c), ("composite", composite)]);
         let mut headers = HashMap::from([("host".to_string(), "bank".to_string())]);
         let first = random_context(run);
         let retry = TraceContext {
             span_id: SpanId(9),
+            trace_state: "retry=1".to_string(),
             ..first.clone()
         };
         for sent in [first, retry] {
@@ -74,21 +91,25 @@ fn any_context_reaches_the_next_service_unchanged() {
     });
 }
 
-struct NeverAsked;
-
-impl Sampler for NeverAsked {
-    fn should_sample(&self, _: &TraceContext, name: &str) -> bool {
-        panic!("span {name} has a parent, so no sampler should be asked about it (1.10)")
-    }
-}
-
 fn start_child(run: &mut Run, tracer: &Tracer, name: &str, parent: &TraceContext) -> ActiveSpan {
-    let (method, builder) = if run.pick(&[false, true]) {
-        ("span_with_parent", tracer.span_with_parent(name, parent))
-    } else {
-        ("with_parent", tracer.span(name).with_parent(parent))
+    let (method, builder) = match run.number(0..=2) {
+        0 => ("span_with_parent", tracer.span_with_parent(name, parent)),
+        1 => ("with_parent", tracer.span(name).with_parent(parent)),
+        _ => {
+            let builder = tracer.span_with_parent(name, &random_context(run));
+            (
+                "span_with_parent(another).with_parent",
+                builder.with_parent(parent),
+            )
+        }
     };
-    let kind = run.pick(&[SpanKind::Internal, SpanKind::Server, SpanKind::Consumer]);
+    let kind = run.pick(&[
+        SpanKind::Internal,
+        SpanKind::Server,
+        SpanKind::Client,
+        SpanKind::Producer,
+        SpanKind::Consumer,
+    ]);
     run.step(format!(
         "{kind:?} span {name} starts below {:?} by `{method}`, and has a link",
         parent.span_id
@@ -104,8 +125,13 @@ fn start_child(run: &mut Run, tracer: &Tracer, name: &str, parent: &TraceContext
 fn every_span_of_a_tree_follows_its_own_parent() {
     for_each_seed(40, |run| {
         let backend = Arc::new(Backend::default());
-        let tracer = Tracer::new("bank", Arc::new(NeverAsked), backend.clone());
         let mut tree = vec![random_context(run)];
+        let contrary: Arc<dyn Sampler> = if tree[0].flags.is_sampled() {
+            Arc::new(AlwaysOffSampler)
+        } else {
+            Arc::new(AlwaysOnSampler)
+        };
+        let tracer = Tracer::new("bank", contrary, backend.clone());
         run.step(format!("a caller sends {:?}", tree[0]));
         for name in ["a", "b", "c", "d"] {
             let parent = run.pick(&tree);
@@ -134,5 +160,13 @@ fn every_span_of_a_tree_follows_its_own_parent() {
             }
             tree.push(child);
         }
+
+        let parent = run.pick(&tree);
+        let span = SpanBuilder::new("e").with_parent(&parent).start();
+        assert_eq!(
+            (span.context().parent_span_id, trace_of(span.context())),
+            (Some(parent.span_id), trace_of(&parent)),
+            "a span without a tracer should follow its parent too (1.4)"
+        );
     });
 }

@@ -5,13 +5,17 @@
 /// ```
 /// use tracing_context::Carrier;
 ///
+/// // The headers of a single request.
 /// struct Headers(Vec<(String, String)>);
 /// impl Carrier for Headers {
 ///     fn get(&self, key: &str) -> Option<&str> {
 ///         self.0.iter().find(|(name, _)| name == key).map(|(_, value)| value.as_str())
 ///     }
 ///     fn set(&mut self, key: &str, value: String) {
-///         self.0.push((key.to_string(), value));
+///         match self.0.iter_mut().find(|(name, _)| name == key) {
+///             Some((_, list)) => *list = format!("{list},{value}"),
+///             None => self.0.push((key.to_string(), value)),
+///         }
 ///     }
 ///     fn keys(&self) -> Vec<&str> {
 ///         self.0.iter().map(|(name, _)| name.as_str()).collect()
@@ -19,17 +23,19 @@
 /// }
 ///
 /// let mut headers = Headers(Vec::new());
-/// headers.set("host", "localhost".to_string());
-/// assert_eq!(headers.get("host"), Some("localhost"));
+/// headers.set("accept", "text/html".to_string());
+/// headers.set("accept", "text/plain".to_string());
+/// assert_eq!(headers.get("accept"), Some("text/html,text/plain"));
 /// ```
 pub trait Carrier {
-    /// The value of the header with exactly this name, upper and lower case included.
+    /// The value of the header with exactly this name, upper and lower case included. If several
+    /// headers have that spelling, the carrier must join their values with commas.
     fn get(&self, key: &str) -> Option<&str>;
 
-    /// Sets a header.
+    /// Sets a header. A carrier that is reused for several injections must replace the old value.
     fn set(&mut self, key: &str, value: String);
 
-    /// The names of all headers, in their original case.
+    /// The names of all headers, in their original case. Each spelling is listed once.
     fn keys(&self) -> Vec<&str>;
 }
 

@@ -38,3 +38,10 @@ fn the_smallest_share_is_one_id() {
     check_threshold(2.0 * ratio, 0xff_ffff_ffff_fffe);
     assert!(!is_sampled(ratio / 4.0, 0xff_ffff_ffff_ffff));
 }
+
+#[test]
+fn a_ratio_outside_0_to_1_is_clamped() {
+    assert!(is_sampled(1.5, 0));
+    assert!(!is_sampled(-0.5, 0xff_ffff_ffff_ffff));
+    assert!(!is_sampled(f64::NAN, 0xff_ffff_ffff_ffff));
+}

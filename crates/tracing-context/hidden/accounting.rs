@@ -1,0 +1,165 @@
+//! Checks that every span is either exported once or counted, over random mixes of outages,
+//! overflows and flushes that end with a shutdown.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use testbed::{Random, check_eq};
+
+use super::backend::{EXPORTED_OR_COUNTED, NO_DUPLICATES};
+use super::doubles::submission_side::Backend;
+use super::numbered_spans::{end_varied, tracer};
+use crate::Tracer;
+
+const RUNS: usize = 300;
+/// A tracer that waits out its pause when it shuts down gets fewer runs, rather than a timeout.
+const TIME_BUDGET: Duration = Duration::from_secs(2);
+const FOREVER: usize = usize::MAX;
+
+pub(super) fn check_random_runs() {
+    let mut seeds = Random::of("accounting");
+    let started = Instant::now();
+    for _ in 0..RUNS {
+        if started.elapsed() > TIME_BUDGET {
+            break;
+        }
+        check_run(seeds.next());
+    }
+}
+
+fn check_run(seed: u64) {
+    let mut random = Random::from_seed(seed);
+    let max_batch = random.pick(&[1, 2, 2, 3, 4, 20]);
+    let max_buffer = max_batch + random.below(4 * max_batch + 1);
+    let mut service = Service::new(seed, max_batch, max_buffer);
+
+    for _ in 0..=random.below(4) {
+        service.plan_outage(
+            random.pick(&[0, 0, 1, 2]),
+            random.pick(&[0, 0, 1, 2, FOREVER]),
+        );
+        let some = random.below(max_buffer);
+        service.end_spans(random.pick(&[some, some, max_buffer, 2 * max_buffer + 1]));
+        match random.below(3) {
+            0 => service.recover(),
+            1 => service.flush(),
+            _ => {}
+        }
+    }
+
+    service.shut_down();
+    service.end_spans(2);
+    service.check_totals();
+    service.flush();
+    service.shut_down();
+}
+
+/// What has happened since the buffer was last known to be empty.
+#[derive(Default)]
+struct Backlog {
+    spans: usize,
+    has_outage: bool,
+    dropped_before: u64,
+}
+
+struct Service {
+    tracer: Tracer,
+    backend: Arc<Backend>,
+    max_buffer: usize,
+    ended: usize,
+    backlog: Backlog,
+    seed: u64,
+    steps: Vec<String>,
+}
+
+impl Service {
+    fn new(seed: u64, max_batch: usize, max_buffer: usize) -> Self {
+        let backend = Arc::<Backend>::default();
+        Self {
+            tracer: tracer(backend.clone()).with_batching(max_batch, max_buffer),
+            backend,
+            max_buffer,
+            ended: 0,
+            backlog: Backlog::default(),
+            seed,
+            steps: vec![format!("with_batching({max_batch}, {max_buffer})")],
+        }
+    }
+
+    fn plan_outage(&mut self, accepts: usize, refuses: usize) {
+        self.steps.push(match refuses {
+            0 => "the backend is up".to_string(),
+            FOREVER => format!("the backend goes down after {accepts} batches"),
+            _ => format!("the backend accepts {accepts} batches and then refuses {refuses}"),
+        });
+        self.backend.follow(accepts, refuses);
+        self.backlog.has_outage |= refuses > 0;
+    }
+
+    fn end_spans(&mut self, count: usize) {
+        self.steps.push(format!("{count} spans end"));
+        end_varied(&self.tracer, self.ended..self.ended + count);
+        self.ended += count;
+        self.backlog.spans += count;
+    }
+
+    fn flush(&mut self) {
+        self.steps.push("flush()".to_string());
+        self.tracer.flush();
+    }
+
+    /// Ends any outage, and empties the buffer.
+    fn recover(&mut self) {
+        if self.backlog.has_outage {
+            // This flush may do no more than wait for an export that has already failed.
+            self.plan_outage(0, 0);
+            self.flush();
+        }
+        self.flush();
+        self.check_totals();
+
+        let dropped = self.tracer.dropped();
+        if self.backlog.spans <= self.max_buffer && !self.backlog.has_outage {
+            check_eq(
+                &self.describe("dropped()"),
+                dropped,
+                self.backlog.dropped_before,
+                "While the buffer has room and the exporter works, no span may be dropped. \
+                 Exported spans no longer take up room. (1.12, 1.13)",
+            );
+        }
+        self.backlog = Backlog {
+            dropped_before: dropped,
+            ..Backlog::default()
+        };
+    }
+
+    fn shut_down(&mut self) {
+        self.steps.push("shutdown()".to_string());
+        let _ = self.tracer.shutdown();
+        self.check_totals();
+    }
+
+    fn check_totals(&self) {
+        let exported = self.backend.state().taken.clone();
+        let distinct: HashSet<&String> = exported.iter().map(|span| &span.name).collect();
+        check_eq(
+            &self.describe("the number of repeated exports of a span"),
+            exported.len() - distinct.len(),
+            0,
+            NO_DUPLICATES,
+        );
+        check_eq(
+            &self.describe("exported spans plus dropped()"),
+            exported.len() + self.tracer.dropped() as usize,
+            self.ended,
+            EXPORTED_OR_COUNTED,
+        );
+    }
+
+    fn describe(&self, value: &str) -> String {
+        let steps = self.steps.join("; ");
+        format!("{value}, after {steps} (seed {:#x})", self.seed)
+    }
+}

@@ -1,0 +1,179 @@
+//! Builds trees of spans, for the tests of what a child inherits from its parent.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use testbed::{Random, check_eq, check_text};
+
+use super::backend::Backend;
+use super::header_inputs::remote_context;
+use super::numbered_spans::ALL_KINDS;
+use super::otlp_json::{id, spans};
+use super::receiver::{OK, receiver};
+use crate::{
+    AlwaysOffSampler, AlwaysOnSampler, JaegerExporter, Sampler, Span, SpanBuilder, SpanExporter,
+    TraceContext, TraceFlags, Tracer,
+};
+
+const SPANS_PER_TREE: usize = 200;
+
+/// Checks a child's context against its parent's. `origin` says how the child was made.
+type Check = fn(origin: &str, child: &TraceContext, parent: &TraceContext);
+
+/// Calls `check` for many children, on tracers that are healthy, overloaded or shut down.
+pub(super) fn for_each_child(check: Check) {
+    let samplers: [Arc<dyn Sampler>; 2] = [Arc::new(AlwaysOnSampler), Arc::new(AlwaysOffSampler)];
+    let mut random = Random::of("lineage");
+    for sampler in samplers {
+        let backend = Backend::new();
+        let tracer = Tracer::new("test", sampler, backend.clone()).with_batching(4, 8);
+        let mut tree = Tree {
+            tracer: &tracer,
+            random: &mut random,
+            check,
+        };
+
+        let children = tree.grow("", || tracer.flush());
+        // A span that is not exported at all breaks another rule.
+        for span in backend.spans() {
+            if let Ok(index) = span.name.parse::<usize>() {
+                let child = &children[index];
+                let origin = format!("the exported form of {}", child.origin);
+                check(&origin, &span.context, &child.parent);
+                check_eq(
+                    &format!("the span id of {origin}"),
+                    span.context.span_id,
+                    child.context.span_id,
+                    "A span must be exported with the id that its children have as their parent. \
+                     (1.4)",
+                );
+            }
+        }
+
+        let stuck = backend.stick();
+        tree.grow(" while the buffer overflows", || {});
+        drop(stuck);
+        let _ = tracer.shutdown();
+        tree.grow(" after a shutdown", || {});
+    }
+}
+
+struct Child {
+    origin: String,
+    context: TraceContext,
+    parent: TraceContext,
+}
+
+struct Tree<'a> {
+    tracer: &'a Tracer,
+    random: &'a mut Random,
+    check: Check,
+}
+
+impl Tree<'_> {
+    /// Adds spans below a local root, and below remote parents with each combination of flags.
+    fn grow(&mut self, situation: &str, after_each: impl Fn()) -> Vec<Child> {
+        let root = self.tracer.span("root").start();
+        let mut branches: Vec<_> = (0..4).map(|flags| vec![remote_context(flags)]).collect();
+        branches.push(vec![root.context().clone()]);
+        let mut ids: HashSet<_> = branches.iter().map(|branch| branch[0].span_id).collect();
+
+        let mut children = Vec::new();
+        for (number, branch) in (0..SPANS_PER_TREE).zip((0..branches.len()).cycle()) {
+            let parent = self.random.pick(&branches[branch]);
+            let child = self.add_child(number.to_string(), parent, situation);
+            check_eq(
+                &format!("whether {} has a new span id", child.origin),
+                ids.insert(child.context.span_id),
+                true,
+                "A child must get a span id that neither its parent nor any other span has. (1.4)",
+            );
+            branches[branch].push(child.context.clone());
+            children.push(child);
+            after_each();
+        }
+        children
+    }
+
+    fn add_child(&mut self, name: String, parent: TraceContext, situation: &str) -> Child {
+        (self.check)("the result of child()", &parent.child(), &parent);
+
+        let other = remote_context(self.random.pick(&[0, 1]));
+        let (call, mut builder) = match self.random.below(4) {
+            0 => (
+                "span_with_parent(parent)",
+                self.tracer.span_with_parent(name, &parent),
+            ),
+            1 => (
+                "span().with_parent(parent)",
+                self.tracer.span(name).with_parent(&parent),
+            ),
+            2 => (
+                "span_with_parent(other).with_parent(parent)",
+                self.tracer
+                    .span_with_parent(name, &other)
+                    .with_parent(&parent),
+            ),
+            _ => (
+                "SpanBuilder::new().with_parent(parent)",
+                SpanBuilder::new(name).with_parent(&parent),
+            ),
+        };
+        let kind = self.random.pick(&ALL_KINDS);
+        let mut origin = format!("the span from {call}.with_kind({kind:?})");
+        builder = builder.with_kind(kind);
+        if self.random.pick(&[false, true]) {
+            origin += ".with_link(other).with_attribute(..)";
+            builder = builder.with_link(other).with_attribute("items", 3);
+        }
+        origin += situation;
+
+        let mut span = builder.start();
+        let context = span.context().clone();
+        (self.check)(&origin, &context, &parent);
+        if self.random.pick(&[false, true]) {
+            span.set_error("broken");
+            let origin = format!("{origin}, after set_error() and end()");
+            (self.check)(&origin, &span.end().context, &parent);
+        }
+        Child {
+            origin,
+            context,
+            parent,
+        }
+    }
+}
+
+/// Compares the ids in the request only with each other, since their format is a lesser rule.
+pub(super) fn check_parents_reach_jaeger() {
+    let mut chain = Vec::new();
+    let mut context = remote_context(TraceFlags::SAMPLED);
+    for (depth, kind) in ALL_KINDS.repeat(2).into_iter().enumerate() {
+        let span = SpanBuilder::new(depth.to_string())
+            .with_kind(kind)
+            .start()
+            .end();
+        chain.push(Span {
+            context: context.clone(),
+            ..span
+        });
+        context = context.child();
+    }
+    let (endpoint, requests) = receiver(&[OK; 20]);
+    let _ = JaegerExporter::new(endpoint).export(chain);
+
+    let mut arrived: Vec<_> = requests
+        .try_iter()
+        .flat_map(|request| spans(&request))
+        .collect();
+    arrived.sort_by_key(|span| span["name"].to_string());
+    for (parent, child) in arrived.iter().zip(arrived.iter().skip(1)) {
+        check_text(
+            "`traceId` and `parentSpanId` of a child in a request to Jaeger",
+            format!("{} {}", id(&child["traceId"]), id(&child["parentSpanId"])),
+            format!("{} {}", id(&parent["traceId"]), id(&parent["spanId"])),
+            "The backend finds a span's parent by these fields, so they must equal the parent's \
+             `traceId` and `spanId`. (1.4, 1.14)",
+        );
+    }
+}
