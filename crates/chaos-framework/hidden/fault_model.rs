@@ -194,6 +194,7 @@ impl Plan {
         })
         .await;
 
+        // Each step is nested alone, so that a fault has to outlive the block that injected it.
         let mut steps = scenario();
         for step in &self.steps {
             let mut single = scenario().build();

@@ -40,6 +40,7 @@ async fn only_targets_are_affected(kind: &FaultType, nesting: Nesting) {
     let mut plan = Plan::default();
     plan.inject(lasting(spec(nodes(&["n1", "n2", "n1"])), 1_500));
     plan.examine().examine().examine();
+    // Whichever nodes this draws, replacing the fault must release them.
     plan.inject(spec(FaultTarget::Random { count: 2 }));
     plan.inject(spec(on("n10"))).examine();
 
@@ -124,10 +125,13 @@ async fn other_faults_and_calls_do_not_end_it(kind: &FaultType) {
         .examine();
     plan.inject(fault("other", FaultType::ProcessPause, on("n1")))
         .examine();
+
+    // Every kind of fault comes and goes on the same node.
     for other in KINDS {
         plan.inject(fault("other", other, on("n1")));
     }
     plan.remove("other").examine();
+
     // A fault that begins during a crash must still be there afterwards.
     plan.inject(fault("other", FaultType::ProcessCrash, on("n2")));
     plan.inject(fault("f", kind.clone(), on("n2")));

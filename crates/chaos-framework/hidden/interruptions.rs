@@ -142,10 +142,10 @@ async fn interrupt(lab: &Lab, call: Call, faults: ScenarioBuilder) -> Outcome {
 
 /// Allocates memory on a and on b, and returns how much each of them then uses.
 async fn allocate(lab: &Lab, bytes: u64) -> [u64; 2] {
-    [lab.node("a").await, lab.node("b").await].map(|node| {
+    for node in lab.nodes(&["a", "b"]).await {
         let _ = node.allocate(bytes);
-        node.memory_used()
-    })
+    }
+    memory_used(lab).await
 }
 
 async fn memory_used(lab: &Lab) -> [u64; 2] {

@@ -17,6 +17,8 @@ pub(super) enum Call {
     Run,
     Read,
     Write,
+    /// Replaces a file with longer contents.
+    Overwrite,
     Allocate,
     Now,
     SendTo(&'static str),
@@ -42,6 +44,7 @@ pub(super) async fn examine(
             Call::Run,
             Call::Read,
             Call::Write,
+            Call::Overwrite,
             Call::Allocate,
             Call::Now,
         ];
@@ -87,6 +90,10 @@ async fn try_call(
         Call::Read => failure(node.read("log").await),
         // A new file needs more room on the disk.
         Call::Write => failure(node.write(&format!("log {now:?}"), b"x").await),
+        Call::Overwrite => {
+            let length = 1 + (now - ClockSimulator::START).as_millis() as usize;
+            failure(node.write("log", &vec![0; length]).await)
+        }
         Call::Allocate => failure(node.allocate(1)),
         Call::Now => {
             let skew = node.now().await.abs_diff(now);

@@ -34,7 +34,7 @@ const KINDS: [FaultType; 13] = [
 ];
 
 fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
-    use Call::{Allocate, CanCommunicateWith, Now, Read, Run, SendTo, Work, Write};
+    use Call::{Allocate, CanCommunicateWith, Now, Overwrite, Read, Run, SendTo, Work, Write};
     use FaultType::{
         ClockSkew, CpuThrottle, DiskFull, DiskSlow, MemoryPressure, NetworkDrop, NetworkLatency,
         NetworkPartition, ProcessCrash, ProcessPause,
@@ -58,10 +58,10 @@ fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
         (NetworkLatency(_) | NetworkDrop(_) | ProcessCrash | ProcessPause, SendTo(peer)) => {
             hits(node) || hits(peer)
         }
-        (ProcessCrash | ProcessPause, Work | Run | Read | Write)
+        (ProcessCrash | ProcessPause, Work | Run | Read | Write | Overwrite)
         | (ProcessCrash | MemoryPressure(_), Allocate)
-        | (DiskFull, Write)
-        | (DiskSlow(_), Read | Write)
+        | (DiskFull, Write | Overwrite)
+        | (DiskSlow(_), Read | Write | Overwrite)
         | (CpuThrottle(_), Work)
         | (ClockSkew(_), Now) => hits(node),
         _ => false,
@@ -188,6 +188,44 @@ fn random_faults_disturb_their_targets_while_they_last() {
         assert_eq!(probes.len(), moments.len(), "each action should run once");
         for (moment, findings) in moments.iter().zip(probes) {
             moment.check(findings);
+        }
+    });
+}
+
+/// Section 1.9, hint 2.
+#[test]
+fn a_second_fault_neither_hides_nor_ends_the_first() {
+    simulate(KINDS.len(), async |index, _| {
+        let rig = Rig::new().await;
+        let clock = Arc::clone(&rig.clock);
+        let probes = rig
+            .probe(move |nodes, network| examine(nodes, network, Arc::clone(&clock)))
+            .await;
+
+        let first = fault(KINDS[index].clone(), &["a"]);
+        let same_kind_elsewhere = fault(KINDS[index].clone(), &["b"]);
+        let on_same_node = KINDS.map(|kind| fault(kind, &["a"]));
+        for mut second in on_same_node.into_iter().chain([same_kind_elsewhere]) {
+            second.id = "second".to_owned();
+            let scenario = ScenarioBuilder::new("two faults")
+                .inject(first.clone())
+                .inject(second.clone())
+                .action("probe")
+                .remove_fault("second")
+                .action("probe");
+            rig.run(scenario).await;
+
+            let both = Moment {
+                past: format!("  inject {first:?}\n  inject {second:?}"),
+                active: vec![first.clone(), second],
+            };
+            let afterwards = Moment {
+                past: format!("{}\n  remove the second fault", both.past),
+                active: vec![first.clone()],
+            };
+            for (moment, findings) in [both, afterwards].iter().zip(probes.take()) {
+                moment.check(findings);
+            }
         }
     });
 }
