@@ -2,15 +2,7 @@
 
 use std::fmt;
 
-
 use crate::{History, LinearizabilityChecker, RegisterModel, RegisterOp, RegisterRet, Verdict};
-
-
-
-
-
-
-
 
 /// Explains the notation in failure messages.
 pub(super) const SHORTHAND: &str = "notation: `a:w1` means that client a starts to write 1, `a.` \
