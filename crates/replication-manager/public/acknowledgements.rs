@@ -73,6 +73,8 @@ fn overlapping_writes_wait_for_replicas_of_any_id_and_priority() {
         }
         let primary = ReplicationManager::with_client(config, mock).await;
         let primary = primary.expect("the configuration is valid");
+        let elected = primary.start_election().await;
+        elected.expect("node 1 should be elected, since all nodes vote for it");
         primary.start().await.expect("`start` should succeed");
 
         let second = async {
