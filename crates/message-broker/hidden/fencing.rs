@@ -389,7 +389,7 @@ fn who_has_lost_a_partition_settles_nothing_in_it() {
             SETUP,
         )
     });
-    check_rule(name, &rules::ONE_OWNER);
+    check_rule(&rules::ONE_OWNER);
 }
 
 #[test]

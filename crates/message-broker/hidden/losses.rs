@@ -267,10 +267,7 @@ fn timeouts_deaths_and_later_joins_lose_nothing() {
     a_silent_owner_loses_nothing();
     a_later_join_does_not_weaken_the_semantics();
     a_dead_letter_leaves_earlier_messages_unfinished();
-    check_rule(
-        "losses::timeouts_deaths_and_later_joins_lose_nothing",
-        &rules::NO_LOSS,
-    );
+    check_rule(&rules::NO_LOSS);
 }
 
 fn a_silent_owner_loses_nothing() {

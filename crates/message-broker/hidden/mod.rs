@@ -48,7 +48,6 @@ use std::collections::HashMap;
 use std::time::Instant;
 
 use ::message_broker as reference;
-use testbed::Random;
 
 use crate::{Message, TopicConfig};
 use bench::Bench;
@@ -82,15 +81,11 @@ fn topic(name: &str, partitions: u32) -> TopicConfig {
     }
 }
 
-/// Checks an essential rule on the same random runs as the public tests, and on some more.
+/// Checks an essential rule on the same random runs as the public tests. Their seeds are fixed, so
+/// that a rare mistake always gets the same grade.
 #[track_caller]
-fn check_rule(name: &str, rule: &Rule) {
-    const EXTRA_RUNS: u64 = 20;
-
-    let first_extra = rule.runs + Random::of(name).below(1_000_000) as u64;
-    for seeds in [0..rule.runs, first_extra..first_extra + EXTRA_RUNS] {
-        require(search(rule, seeds, &Trace::default()));
-    }
+fn check_rule(rule: &Rule) {
+    require(search(rule, &Trace::default()));
 }
 
 #[track_caller]

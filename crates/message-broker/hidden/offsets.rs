@@ -136,7 +136,7 @@ fn what_was_not_delivered_cannot_be_committed() {
             random_calls::join(1),
         ]
     });
-    check_rule(name, &rules::COMMITS);
+    check_rule(&rules::COMMITS);
 }
 
 #[test]

@@ -73,7 +73,7 @@ fn no_history_leaves_a_gap_in_what_is_delivered() {
         let mut world = World::new(settings, DeliverySemantics::AtLeastOnce);
         run_without_gaps(&mut world, &history).map_err(|rule| world.explain(&rule))
     });
-    check_rule(name, &rules::ORDER);
+    check_rule(&rules::ORDER);
 }
 
 fn run_without_gaps(world: &mut World, History(steps): &History) -> Result<(), String> {

@@ -36,5 +36,5 @@ fn accepted_messages_arrive_and_refused_ones_do_not() {
 
 #[track_caller]
 fn check(rule: &'static Rule) {
-    watch(|trace| search(rule, 0..rule.runs, trace));
+    watch(|trace| search(rule, trace));
 }

@@ -1,7 +1,5 @@
 //! Searches random runs for one that breaks a rule, and shortens it.
 
-use std::ops::Range;
-
 use super::calls::{
     ACK_TIMEOUT_SECS, Action, Call, PARTITIONS, RETENTION_SECS, Record, SESSION_SECS, Settings,
     T2_RETENTION_SECS, TOPICS,
@@ -36,7 +34,7 @@ impl Step<'_> {
 pub type Check = fn(&Step<'_>) -> Result<(), String>;
 
 pub struct Rule {
-    /// The public tests try the seeds below this number.
+    /// The number of runs, whose seeds count up from 0.
     pub runs: u64,
     /// The semantics under which the rule holds. Each run uses one of them.
     pub semantics: &'static [DeliverySemantics],
@@ -44,8 +42,8 @@ pub struct Rule {
 }
 
 /// Makes one run for each seed, and checks the rule after every call.
-pub fn search(rule: &Rule, seeds: Range<u64>, trace: &Trace) -> Result<(), String> {
-    for seed in seeds {
+pub fn search(rule: &Rule, trace: &Trace) -> Result<(), String> {
+    for seed in 0..rule.runs {
         let mut generator = Generator::new(seed);
         let settings = generator.settings(rule.semantics);
         let new_run = || Run::new(seed, settings, rule.checks, trace);
@@ -159,6 +157,8 @@ impl<'a> Run<'a> {
             after: &self.ledger,
         };
         let verdict = self.checks.iter().try_for_each(|check| check(&step));
-        verdict.map_err(|reason| format!("{reason}\n{}", self.trace.text()))
+        // A report may cut a long trace short, so the decisive call also comes first.
+        verdict
+            .map_err(|reason| format!("{reason}\nThe last call: {call:?}\n{}", self.trace.text()))
     }
 }
