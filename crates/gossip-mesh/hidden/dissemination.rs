@@ -5,20 +5,18 @@ use std::collections::{BTreeSet, HashSet};
 use testbed::{check, check_eq};
 
 use super::calls::Topic;
+use super::guarantees_claims;
 use super::members::agree;
 use super::one_member::{
-    LARGE, claim, fail_probe, hear, hear_gossip, introduce, member, member_of, tick_answered,
-    tick_until_ping_of, ticks_answered,
+    LARGE, claim, fail_probe, hear, hear_gossip, introduce, member, member_of,
+    member_with_selector, tick_answered, tick_until_ping_of, ticks_answered,
 };
 use super::sent_actions::{
     contacts, gossips, pings, receivers_of, sent_updates, times_sent, updates,
 };
 use super::simulation::names::{address, id, show};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
-use crate::{
-    GossipAction, GossipConfig, GossipMessage, GossipProtocol, MemberId, MemberSelector,
-    MemberUpdate,
-};
+use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol, MemberUpdate};
 
 fn member_with_fanout(size: u16, fanout: usize) -> GossipProtocol {
     let config = GossipConfig {
@@ -33,6 +31,10 @@ fn what_is_heard_is_passed_on() {
     every_kind_of_claim_is_passed_on();
     no_update_of_a_burst_is_dropped();
     own_findings_and_newcomers_are_passed_on();
+    news_that_replaces_older_news_is_passed_on();
+    a_listener_learns_of_newcomers_and_metadata();
+    a_departure_survives_the_loss_of_its_announcement();
+    guarantees_claims::news_is_spread_whatever_else_happens();
 }
 
 fn every_kind_of_claim_is_passed_on() {
@@ -114,10 +116,81 @@ fn own_findings_and_newcomers_are_passed_on() {
     }
 }
 
+fn news_that_replaces_older_news_is_passed_on() {
+    for age in 1..=20 {
+        let mut node = member_with_fanout(24, 1);
+        hear_and_tick(&mut node, 1, age);
+        let receivers = receivers_of(&hear_and_tick(&mut node, 2, 20), &claim(3, Alive, 2));
+        check(
+            receivers.len() >= 2,
+            &format!(
+                "The members that get `m3 Alive@2` in 20 ticks with fanout 1, if m1 hears it \
+                 {age} ticks after `m3 Alive@1`"
+            ),
+            &receivers,
+            "several, because news must spread however often the update that it replaces was sent \
+             (1.9)",
+        );
+    }
+}
+
+fn a_listener_learns_of_newcomers_and_metadata() {
+    let mut node = member(8);
+    let mut listener = GossipProtocol::new(id(3), address(3), GossipConfig::default());
+    introduce(&mut listener, 8);
+
+    for (incarnation, role) in (0..).zip(["cache", "db", ""]) {
+        let mut newcomer = claim(9, Alive, incarnation);
+        newcomer.metadata = Some([("role".to_owned(), role.to_owned())].into());
+        let mut actions = hear_gossip(&mut node, vec![newcomer]);
+        actions.extend(node.update_metadata("role".to_owned(), role.to_owned()));
+        actions.extend(ticks_answered(&mut node, 20));
+        for (_, sent) in gossips(&actions) {
+            hear_gossip(&mut listener, sent.to_vec());
+        }
+
+        check_eq(
+            &format!(
+                "The roles of m1 and the newcomer m9 at a member that gets all of m1's gossip, \
+                 after both have set their role to {role:?}"
+            ),
+            [1, 9].map(|n| {
+                listener
+                    .get_metadata(&id(n))?
+                    .get("role")
+                    .map(String::as_str)
+            }),
+            [Some(role); 2],
+            "News must reach every member, so an `Alive` has to carry the member's address and \
+             its latest metadata. (1.9, 1.10)",
+        );
+    }
+}
+
+fn a_departure_survives_the_loss_of_its_announcement() {
+    let mut node = member(8);
+    hear(&mut node, 1, Suspect, 4);
+    ticks_answered(&mut node, 20);
+    node.leave();
+
+    let mut actions = ticks_answered(&mut node, 20);
+    let from = id(2);
+    actions.extend(node.handle_message(address(2), GossipMessage::Ping { seq: 1, from }));
+    check_eq(
+        "Whether m1, which was Alive@5, sends a Left that overrules this in the 20 ticks after \
+         `leave`, or with its next Ack",
+        updates(&actions).any(|it| it.id.0 == "m1" && it.state == Left && it.incarnation >= 5),
+        true,
+        "A departure is news. It must be repeated, or no member hears of it if the first messages \
+         are lost. (1.9, 1.10)",
+    );
+}
+
 #[test]
 fn a_tick_contacts_a_few_random_members() {
     requests_for_lists_count_towards_the_fanout();
     the_ping_counts_towards_the_fanout();
+    seeds_count_towards_the_fanout();
     the_gossip_targets_vary();
 }
 
@@ -155,6 +228,27 @@ fn the_ping_counts_towards_the_fanout() {
         1,
         "A tick may contact at most `fanout` members, including the one that it pings. (1.9)",
     );
+}
+
+fn seeds_count_towards_the_fanout() {
+    for fanout in [2, 3] {
+        let mut node = member_with_fanout(6, fanout);
+        node.bootstrap((11..=13).map(address).collect());
+        hear_gossip(&mut node, (2..=6).map(|n| claim(n, Dead, 0)).collect());
+
+        for tick in 1..=300 {
+            let receivers = contacts(&node.tick());
+            check(
+                receivers.len() <= fanout,
+                &format!(
+                    "The members that tick {tick} contacts with fanout {fanout}, while m2 to m6 \
+                     are Dead and the seeds m11 to m13 do not answer"
+                ),
+                &receivers,
+                "at most fanout members, including seeds and Dead members (1.9, 1.11)",
+            );
+        }
+    }
 }
 
 fn the_gossip_targets_vary() {
@@ -324,25 +418,14 @@ fn two_new_updates_take_turns() {
     );
 }
 
-/// A selector that always proposes the same members.
-struct FixedSelector(Vec<MemberId>);
-
-impl MemberSelector for FixedSelector {
-    fn select_random(&self, _: &HashSet<MemberId>, count: usize) -> Vec<MemberId> {
-        self.0.iter().take(count).cloned().collect()
-    }
-}
-
 #[test]
 fn a_selector_chooses_targets_and_helpers() {
-    let selector = FixedSelector([6, 1, 99, 3, 7].map(id).to_vec());
     let config = GossipConfig {
         fanout: 6,
         indirect_probes: 6,
         ..GossipConfig::default()
     };
-    let mut node = GossipProtocol::with_selector(id(1), address(1), config, Box::new(selector));
-    introduce(&mut node, 30);
+    let mut node = member_with_selector(30, config, &[6, 1, 99, 3, 7]);
     hear(&mut node, 3, Dead, 0);
 
     let told = contacts(&node.update_metadata("a".to_string(), "b".to_string()));

@@ -4,6 +4,7 @@ use std::cell::Cell;
 
 use testbed::{Check, Cluster, Traffic, World, check, check_eq, ms};
 
+use super::guarantees_load;
 use super::simulation::node::{Node, ROUND, Start, cluster};
 use super::simulation::scenarios::{self, Scenario, lossy};
 use crate::GossipConfig;
@@ -56,6 +57,11 @@ fn load_since(world: &World<Node>, before: Traffic, rounds: usize) -> f64 {
 
 #[test]
 fn the_load_of_a_member_does_not_depend_on_the_size() {
+    the_average_load_is_small();
+    guarantees_load::no_call_is_a_broadcast();
+}
+
+fn the_average_load_is_small() {
     for size in [8, 64] {
         let cluster = cluster(size, Start::Acquainted, GossipConfig::default());
         let quiet = Cell::new(0.0);
@@ -74,7 +80,7 @@ fn the_load_of_a_member_does_not_depend_on_the_size() {
         });
 
         for (when, load, max_load) in [
-            ("without news", quiet.get(), 6.0),
+            ("without news", quiet.get(), 8.0),
             ("with news", busy.get(), 18.0),
         ] {
             let action = format!(

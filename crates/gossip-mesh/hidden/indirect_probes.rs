@@ -3,15 +3,19 @@
 use testbed::check_eq;
 
 use super::calls::Topic;
+use super::guarantees_probes;
 use super::members::agree;
 use super::one_member::{
     LARGE, MAX_TICKS_UNTIL_PING, belief, fire_probe_timers, hear, hear_ack, member, member_of,
-    tick_until_ping_of, ticks_answered,
+    member_with_selector, tick_until_ping_of, ticks_answered,
 };
 use super::sent_actions::{SentAck, acks, changes, ping_targets, pings, timer_names};
 use super::simulation::names::{address, id};
 use crate::MemberState::Suspect;
 use crate::{GossipConfig, GossipMessage, GossipProtocol};
+
+const HELPER_RULE: &str = "A member must not be suspected at `probe_timeout_<id>` if any other \
+    member is `Alive` and can be asked to help. (1.5)";
 
 /// Delivers a `PingReq`, checks that m1 pings the target, and returns the `seq` of that `Ping`.
 #[track_caller]
@@ -42,13 +46,16 @@ fn an_answer_by_any_way_ends_the_probe() {
     the_only_possible_helper_is_found();
     many_open_probes_are_all_answered();
     a_helper_relays_the_answers_to_many_requests();
+    a_helper_that_a_selector_proposes_is_asked();
+    guarantees_probes::only_a_failed_probe_raises_a_suspicion();
+    guarantees_probes::every_request_gets_its_answer();
 }
 
 fn a_relayed_or_late_answer_counts() {
     // The answer comes through the helper m5, or late from m7 itself.
     for from in [5, 7] {
         let mut node = member(9);
-        let (_, seq) = tick_until_ping_of(&mut node, 7, 16);
+        let (_, seq) = tick_until_ping_of(&mut node, 7, MAX_TICKS_UNTIL_PING);
         node.handle_timer("probe_timeout_m7");
         hear_ack(&mut node, from, 7, seq);
         node.handle_timer("indirect_timeout_m7");
@@ -88,10 +95,21 @@ fn the_only_possible_helper_is_found() {
             ),
             belief(&node, 3),
             "Alive@0".to_owned(),
-            "A member must not be suspected at `probe_timeout_<id>` if any other member is \
-             `Alive` and can be asked to help. (1.5)",
+            HELPER_RULE,
         );
     }
+}
+
+fn a_helper_that_a_selector_proposes_is_asked() {
+    let mut node = member_with_selector(9, GossipConfig::default(), &[5, 6]);
+    tick_until_ping_of(&mut node, 7, MAX_TICKS_UNTIL_PING);
+    node.handle_timer("probe_timeout_m7");
+    check_eq(
+        "m1's record of m7 after probe_timeout_m7 fired, if its selector proposes m5 and m6",
+        belief(&node, 7),
+        "Alive@0".to_owned(),
+        HELPER_RULE,
+    );
 }
 
 fn many_open_probes_are_all_answered() {
@@ -154,12 +172,13 @@ fn a_helper_relays_the_answers_to_many_requests() {
 fn a_silent_member_is_suspected() {
     a_failed_probe_is_reported();
     every_unanswered_probe_fails();
+    guarantees_probes::no_unanswered_probe_is_forgotten();
 }
 
 fn a_failed_probe_is_reported() {
     for silent in [7, 3] {
         let mut node = member(9);
-        tick_until_ping_of(&mut node, silent, 16);
+        tick_until_ping_of(&mut node, silent, MAX_TICKS_UNTIL_PING);
         let actions = fire_probe_timers(&mut node, silent);
         check_eq(
             &format!("The changes that m1 reports when neither it nor its helpers reach m{silent}"),
@@ -193,6 +212,11 @@ fn every_unanswered_probe_fails() {
 
 #[test]
 fn a_helper_never_answers_for_a_silent_member() {
+    earlier_and_foreign_answers_are_not_relayed();
+    guarantees_probes::no_answer_is_invented();
+}
+
+fn earlier_and_foreign_answers_are_not_relayed() {
     let mut node = member(6);
     // Each target has answered before.
     ticks_answered(&mut node, 10);
@@ -227,7 +251,7 @@ fn indirect_probes_agree_with_the_reference() {
 #[test]
 fn a_timer_of_an_earlier_probe_is_ignored() {
     let mut node = member(9);
-    let (_, seq) = tick_until_ping_of(&mut node, 7, 16);
+    let (_, seq) = tick_until_ping_of(&mut node, 7, MAX_TICKS_UNTIL_PING);
     let actions = node.handle_timer("probe_timeout_m7");
     check_eq(
         "Whether m1 sets indirect_timeout_m7 when it asks helpers about m7",
@@ -238,7 +262,7 @@ fn a_timer_of_an_earlier_probe_is_ignored() {
     );
 
     hear_ack(&mut node, 7, 7, seq);
-    tick_until_ping_of(&mut node, 7, 16);
+    tick_until_ping_of(&mut node, 7, MAX_TICKS_UNTIL_PING);
     node.handle_timer("indirect_timeout_m7");
     check_eq(
         "m1's record of m7, just pinged again, after indirect_timeout_m7 of the earlier probe \

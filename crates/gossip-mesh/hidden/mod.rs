@@ -8,6 +8,8 @@
 //! - `members` compares m1 with the reference. It draws random `calls`, which `lockstep` makes on
 //!   both implementations through `members_side`, in the shared types of `observed`. The `step`
 //!   files check each step, given what `past` remembers, and `transcript` prints a failed run.
+//! - The `guarantees` files check the essential rules without the reference, in the random runs
+//!   of `run_driver` and `run_events`.
 //! - `history` checks the exact timing of suspicions and removals in one long run.
 //!
 //! In all messages `m3` is member 3, which listens at port 3, and `m3 Suspect@5` is the claim that
@@ -17,6 +19,9 @@
 mod anti_entropy;
 mod calls;
 mod dissemination;
+mod guarantees_claims;
+mod guarantees_load;
+mod guarantees_probes;
 mod history;
 mod in_a_cluster;
 mod indirect_probes;
@@ -30,6 +35,8 @@ mod past;
 mod precedence;
 mod probes;
 mod refutation;
+mod run_driver;
+mod run_events;
 mod sent_actions;
 mod step;
 mod step_lists;

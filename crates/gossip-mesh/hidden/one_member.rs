@@ -1,12 +1,13 @@
 //! Creates the member m1, gives it inputs, and reads its list.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::sent_actions::pings;
 use super::simulation::names::{address, id, record, word};
 use crate::MemberState::Alive;
 use crate::{
-    GossipAction, GossipConfig, GossipMessage, GossipProtocol, Member, MemberState, MemberUpdate,
+    GossipAction, GossipConfig, GossipMessage, GossipProtocol, Member, MemberId, MemberSelector,
+    MemberState, MemberUpdate,
 };
 
 /// The size of a large cluster. It is below `MANY`, since each call may go through all members.
@@ -30,6 +31,27 @@ pub(super) fn member_of(size: u16, config: GossipConfig) -> GossipProtocol {
 /// Creates m1 with the default configuration, in a cluster of `size` members.
 pub(super) fn member(size: u16) -> GossipProtocol {
     member_of(size, GossipConfig::default())
+}
+
+/// Creates m1 in a cluster of `size` members, with a selector that always makes this `proposal`.
+pub(super) fn member_with_selector(
+    size: u16,
+    config: GossipConfig,
+    proposal: &[u16],
+) -> GossipProtocol {
+    let selector = FixedSelector(proposal.iter().copied().map(id).collect());
+    let mut node = GossipProtocol::with_selector(id(1), address(1), config, Box::new(selector));
+    introduce(&mut node, size);
+    node
+}
+
+/// A selector that always proposes the same members.
+struct FixedSelector(Vec<MemberId>);
+
+impl MemberSelector for FixedSelector {
+    fn select_random(&self, _: &HashSet<MemberId>, count: usize) -> Vec<MemberId> {
+        self.0.iter().take(count).cloned().collect()
+    }
 }
 
 /// Gives `node` a list in which all of 1 to `size` but itself are alive at incarnation 0.

@@ -6,6 +6,7 @@ use testbed::strategy::edge;
 use testbed::{Random, check_eq};
 
 use super::calls::Topic;
+use super::guarantees_claims;
 use super::members::agree;
 use super::one_member::{belief, claim, hear, hear_gossip, hear_list, member, ticks_answered};
 use super::sent_actions::sent_updates;
@@ -110,6 +111,7 @@ fn at_equal_incarnations_an_accusation_counts() {
 fn the_order_of_claims_does_not_matter() {
     shuffled_claims_give_the_same_record();
     a_late_death_loses_to_a_refutation();
+    guarantees_claims::the_list_keeps_the_greatest_claim();
 }
 
 fn random_claim(random: &mut Random) -> MemberUpdate {

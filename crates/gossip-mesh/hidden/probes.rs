@@ -35,6 +35,7 @@ fn longest_waits(pinged: &[u16]) -> BTreeMap<u16, usize> {
 fn every_live_member_is_pinged_within_two_passes() {
     suspects_and_newcomers_get_their_turns();
     a_death_delays_no_turn();
+    one_newcomer_delays_no_turn();
     many_newcomers_delay_no_turn();
     every_member_of_a_large_cluster_gets_a_turn();
 }
@@ -74,6 +75,16 @@ fn a_death_delays_no_turn() {
             hear(&mut node, last, Dead, 0);
         }
         check_later_turns(node, pinged, others, "the member that was pinged last dies");
+    }
+}
+
+fn one_newcomer_delays_no_turn() {
+    for others in 5..=24 {
+        // The newcomer joins when a few members are still waiting for their second turn.
+        let mut node = member(others + 1);
+        let pinged = ping_targets(&ticks_answered(&mut node, 2 * usize::from(others) - 3));
+        hear(&mut node, FIRST_NEWCOMER, Alive, 0);
+        check_later_turns(node, pinged, others + 1, "one member joins");
     }
 }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use testbed::check_eq;
 
 use super::calls::Topic;
+use super::guarantees_claims;
 use super::members::agree;
 use super::one_member::{
     alone, belief, claim, hear, hear_gossip, hear_list, member, member_of, ticks_answered,
@@ -56,6 +57,8 @@ fn check_refutation(
 fn a_member_refutes_what_is_said_against_it() {
     every_kind_of_accusation_is_refuted();
     a_long_series_of_accusations_is_refuted();
+    a_member_that_was_cut_off_refutes_too();
+    guarantees_claims::every_false_claim_is_outbid();
 }
 
 fn every_kind_of_accusation_is_refuted() {
@@ -74,6 +77,19 @@ fn every_kind_of_accusation_is_refuted() {
             check_refutation(&mut node, actions, &claim, accused_at);
         }
     }
+}
+
+fn a_member_that_was_cut_off_refutes_too() {
+    let mut node = member(2);
+    hear(&mut node, 2, Dead, 0);
+    let mut actions = hear(&mut node, 1, Suspect, 0);
+    actions.extend(hear(&mut node, 2, Alive, 1));
+    check_refutation(
+        &mut node,
+        actions,
+        "Suspect@0 (while all others are Dead)",
+        0,
+    );
 }
 
 fn a_long_series_of_accusations_is_refuted() {

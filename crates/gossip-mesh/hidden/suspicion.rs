@@ -3,19 +3,24 @@
 use testbed::{Random, check_eq};
 
 use super::calls::Topic;
+use super::guarantees_probes;
 use super::history::History;
 use super::members::agree;
 use super::one_member::{
-    belief, claim, fail_probe, hear, hear_gossip, hear_list, member, status, tick_until_ping_of,
+    MAX_TICKS_UNTIL_PING, belief, claim, fail_probe, hear, hear_gossip, hear_list, member, status,
+    tick_until_ping_of,
 };
 use super::sent_actions::{changes, timer_names, timers};
 use super::simulation::names::record;
 use crate::MemberState::{Alive, Dead, Suspect};
+use crate::{MemberId, MemberUpdate};
 
 #[test]
 fn a_suspicion_that_runs_out_is_death() {
     a_suspect_dies_when_its_timer_fires();
     each_of_many_suspects_gets_a_timer();
+    a_silent_member_dies_whatever_its_id();
+    guarantees_probes::every_unrefuted_suspicion_ends_in_death();
 }
 
 fn a_suspect_dies_when_its_timer_fires() {
@@ -47,6 +52,33 @@ fn a_suspect_dies_when_its_timer_fires() {
     }
 }
 
+fn a_silent_member_dies_whatever_its_id() {
+    for name in ["db_eu_2", "suspicion_2", "Node-2.é:80"] {
+        let mut node = member(1);
+        let id = MemberId(name.to_owned());
+        hear_gossip(
+            &mut node,
+            vec![MemberUpdate {
+                id,
+                ..claim(2, Alive, 0)
+            }],
+        );
+        node.tick();
+        for timer in ["probe_timeout", "indirect_timeout", "suspicion"] {
+            node.handle_timer(&format!("{timer}_{name}"));
+        }
+
+        let entry = node.all_members().into_iter().find(|it| it.id.0 == name);
+        check_eq(
+            &format!("The state of the silent member {name:?} after all its timers have fired"),
+            entry.map(|it| it.state),
+            Some(Dead),
+            "A member that stops answering must be declared dead. Its id is everything that \
+             follows the prefix of a timer's name. (1.6, 1.13)",
+        );
+    }
+}
+
 fn each_of_many_suspects_gets_a_timer() {
     let mut node = member(301);
     let updates = (3..300).map(|n| claim(n, Suspect, 0)).collect();
@@ -71,6 +103,11 @@ fn each_of_many_suspects_gets_a_timer() {
 
 #[test]
 fn a_refuted_suspicion_kills_nobody() {
+    the_timer_of_a_refuted_suspicion_is_ignored();
+    guarantees_probes::only_an_expired_suspicion_ends_a_life();
+}
+
+fn the_timer_of_a_refuted_suspicion_is_ignored() {
     let mut node = member(5);
     fail_probe(&mut node, 3);
     hear(&mut node, 4, Suspect, 0);
@@ -111,7 +148,7 @@ fn a_member_that_comes_back_can_be_suspected_again() {
     }
 
     // Now m3 dies and comes back while a probe is open.
-    tick_until_ping_of(&mut node, 3, 8);
+    tick_until_ping_of(&mut node, 3, MAX_TICKS_UNTIL_PING);
     hear(&mut node, 3, Dead, 3);
     hear(&mut node, 3, Alive, 4);
     fail_probe(&mut node, 3);

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::net::SocketAddr;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use super::address;
-use crate::GossipMessage::{Ack, Gossip, Ping, Sync};
+use crate::GossipMessage::{Ack, Gossip, Ping, PingReq, Sync};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
 use crate::{GossipMessage, Member, MemberId, MemberState, MemberUpdate};
 
@@ -77,13 +77,16 @@ impl fmt::Debug for Status {
 
 /// Builds a `Sync` with one entry for each claim.
 pub fn list_of(claims: impl IntoIterator<Item = MemberUpdate>) -> GossipMessage {
+    // The sender's clock is behind, which must not matter.
+    let now = Instant::now();
+    let last_update = now.checked_sub(Duration::from_secs(60)).unwrap_or(now);
     let members = claims.into_iter().map(|claim| Member {
         address: claim.address.unwrap_or(address_of(number_of(&claim.id))),
         id: claim.id,
         state: claim.state,
         incarnation: claim.incarnation,
         metadata: claim.metadata.unwrap_or_default(),
-        last_update: Instant::now(),
+        last_update,
     });
     Sync {
         members: members.collect(),
@@ -192,6 +195,21 @@ impl Step {
                 seq,
             }),
             _ => None,
+        })
+    }
+
+    /// Whether a `PingReq` for `probe` was sent to a live member other than its target.
+    pub fn asks_helper(&self, probe: Probe) -> bool {
+        self.sent.iter().any(|(to, message)| {
+            let PingReq { seq, target, .. } = message else {
+                return false;
+            };
+            let helper = member_at(*to);
+            let is_live = self.before.get(&helper).is_some_and(|it| it.is_live());
+            is_live
+                && ![1, probe.target].contains(&helper)
+                && *seq == probe.seq
+                && number_of(target) == probe.target
         })
     }
 

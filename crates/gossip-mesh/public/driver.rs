@@ -36,7 +36,7 @@ pub struct Driver {
     answers: Vec<Call>,
     /// The last `seq` that each other member has used.
     seqs: BTreeMap<u16, u64>,
-    config: GossipConfig,
+    pub config: GossipConfig,
     random: Random,
     seed: u64,
     trace: Trace,
@@ -87,6 +87,11 @@ impl Driver {
         )
     }
 
+    /// When the timer of this `kind` for `member` fires, if it is pending.
+    pub fn deadline(&self, kind: &str, member: u16) -> Option<u64> {
+        self.timers.get(&format!("{kind}_node{member}")).copied()
+    }
+
     pub fn receive(&mut self, sender: u16, message: GossipMessage) -> Step {
         self.call(Call::Message(address_of(sender), message))
     }
@@ -115,7 +120,7 @@ impl Driver {
     pub fn advance(&mut self) -> Step {
         let first = self.timers.iter().min_by_key(|(_, due)| **due);
         if let Some((name, &due)) = first
-            && due <= self.next_tick
+            && due < self.next_tick
         {
             let name = name.clone();
             self.timers.remove(&name);
@@ -165,7 +170,7 @@ impl Driver {
     fn plan_answer(&mut self, receiver: SocketAddr, message: &GossipMessage) {
         let (seq, from) = match message {
             // Now and then, another member has taken over the address.
-            Ping { seq, .. } if self.random.below(12) == 0 => (*seq, id_of(self.random.peer())),
+            Ping { seq, .. } if self.random.below(4) == 0 => (*seq, id_of(self.random.peer())),
             Ping { seq, .. } => (*seq, id_of(member_at(receiver))),
             PingReq { seq, target, .. } => (*seq, target.clone()),
             _ => return,

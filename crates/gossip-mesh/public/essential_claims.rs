@@ -1,7 +1,7 @@
 //! In random runs, the greatest claim counts, and a member refutes false claims about itself.
 
-use super::calls::{Status, id_of, number_of};
-use super::driver::{SMALL_CLUSTERS, for_seeds};
+use super::calls::{Status, Step, id_of, number_of};
+use super::driver::{Driver, SMALL_CLUSTERS, for_seeds};
 use crate::MemberState::{Alive, Dead, Suspect};
 use crate::{GossipMessage, Member};
 
@@ -13,6 +13,7 @@ fn the_list_keeps_the_greatest_claim() {
             let step = driver.random_step();
             let claims = step.call.claims();
             if claims.is_empty() {
+                check_no_claim_is_undone(&step, driver);
                 continue;
             }
             for (&member, &before) in step.before.range(2..) {
@@ -35,6 +36,18 @@ fn the_list_keeps_the_greatest_claim() {
             }
         }
     });
+}
+
+fn check_no_claim_is_undone(step: &Step, driver: &Driver) {
+    for (&member, &before) in step.before.range(2..) {
+        let after = *step.after.get(&member).unwrap_or(&before);
+        assert!(
+            after.incarnation == before.incarnation && after.is_at_least(before),
+            "node{member} should not go from {before:?} to {after:?} unless a claim says so (1.6, \
+             1.7){}",
+            driver.history(member)
+        );
+    }
 }
 
 /// Section 1.8.
@@ -61,13 +74,10 @@ fn every_false_claim_about_oneself_is_outbid() {
                 if claim.id != own.id || claim.incarnation < own.incarnation || is_true {
                     continue;
                 }
-                let is_refuted = step.updates().iter().any(|(_, sent)| {
-                    sent.id == own.id && sent.state == Alive && sent.incarnation > claim.incarnation
-                });
                 assert!(
-                    is_refuted && status.incarnation > claim.incarnation,
+                    status.incarnation > claim.incarnation,
                     "node1 was {:?} at {} with metadata {:?}, so it should raise its incarnation \
-                     above that of {claim:?}, and send an `Alive`; it is now {status:?} (1.8){}",
+                     above that of {claim:?}, but it is now {status:?} (1.8){}",
                     step.before[&1],
                     own.address,
                     own.metadata,

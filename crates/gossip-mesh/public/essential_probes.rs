@@ -7,66 +7,49 @@ use super::driver::{Driver, SMALL_CLUSTERS, for_seeds};
 use crate::GossipMessage::{Ping, PingReq};
 use crate::MemberState::{Alive, Dead, Suspect};
 
-/// More milliseconds than any probe or suspicion lasts with the settings of these tests.
-const PATIENCE: u64 = 8_000;
-
-/// A status that `member` must reach or exceed, unless it answers `probe`.
-struct Expectation {
-    member: u16,
-    status: Status,
-    probe: Option<Probe>,
-    since: u64,
-}
-
-impl Expectation {
-    fn check_deadline(&self, driver: &Driver) {
-        assert!(
-            driver.now < self.since + PATIENCE,
-            "node{} should be {:?}, but is {:?}: it has not answered the probe or suspicion that \
-             began at {} ms (1.5, 1.6){}",
-            self.member,
-            self.status,
-            driver.list[&self.member],
-            self.since,
-            driver.history(self.member)
-        );
-    }
-}
-
 /// Section 1.6.
 #[test]
 fn silence_leads_to_suspicion_and_then_to_death() {
-    for_seeds(15, SMALL_CLUSTERS, |driver| {
-        let mut expected = Vec::new();
+    for_seeds(20, SMALL_CLUSTERS, |driver| {
+        // The suspicion that each open probe must lead to, and when each suspicion must end.
+        let mut expected = BTreeMap::new();
+        let mut deadlines = BTreeMap::new();
         for _ in 0..200 {
             let step = driver.random_step();
-            let mut expect = |member, state, probe| {
-                if let Some(listed) = step.after.get(&member) {
-                    let status = Status { state, ..*listed };
-                    expected.push(Expectation {
-                        member,
-                        status,
-                        probe,
-                        since: driver.now,
-                    });
-                }
-            };
-            if let (Call::Tick, Some(probe)) = (&step.call, step.ping()) {
-                expect(probe.target, Suspect, Some(probe));
+            if let (Call::Tick, Some(probe)) = (&step.call, step.ping())
+                && let Some(listed) = step.after.get(&probe.target)
+            {
+                expected.insert(probe.target, Status::new(Suspect, listed.incarnation));
             }
-            for (member, status) in step.changes() {
-                if status.state == Suspect {
-                    expect(member, Dead, None);
-                }
+            if let Some(probe) = step.call.answered() {
+                expected.remove(&probe.target);
+            }
+            expected.retain(|member, status| {
+                step.after
+                    .get(member)
+                    .is_some_and(|it| !it.is_at_least(*status))
+            });
+            for (&member, status) in &expected {
+                assert!(
+                    driver.deadline("probe_timeout", member).is_some()
+                        || driver.deadline("indirect_timeout", member).is_some(),
+                    "node{member} should be {status:?}: it has not answered its probe, and no \
+                     timer of that probe is left (1.5){}",
+                    driver.history(member)
+                );
             }
 
-            expected.retain(|it| it.probe.is_none() || it.probe != step.call.answered());
-            expected.retain(|it| {
-                let listed = step.after.get(&it.member);
-                listed.is_some_and(|listed| !listed.is_at_least(it.status))
-            });
-            for expectation in &expected {
-                expectation.check_deadline(driver);
+            for member in step.changes().into_keys() {
+                deadlines.insert(member, driver.deadline("suspicion", member));
+            }
+            for (&member, status) in step.after.iter().filter(|(_, it)| it.state == Suspect) {
+                let deadline = driver.deadline("suspicion", member);
+                assert!(
+                    deadline.is_some() && Some(&deadline) <= deadlines.get(&member),
+                    "node{member} is {status:?}, so its suspicion timer should be set once, and \
+                     should make it `Dead` when it fires (1.6){}",
+                    driver.history(member)
+                );
             }
         }
         crash_all_others(driver);
@@ -105,8 +88,8 @@ fn each_life_of_a_member_is_watched() {
             let mut probes = (0..200).filter_map(|_| driver.quick_tick(Some(2)).ping());
             assert!(
                 probes.any(|probe| probe.target == 2),
-                "node2 is Alive@{incarnation}, and should be pinged within 200 ticks: a death ends \
-                 the open probe, and a member that comes back is probed again (1.4, 1.6){}",
+                "node2 is Alive@{incarnation}, and should be pinged within 200 ticks: a death \
+                 ends the open probe, and a member that comes back is probed again (1.4, 1.6){}",
                 driver.history(2)
             );
             if incarnation % 2 == 0 {
@@ -118,45 +101,86 @@ fn each_life_of_a_member_is_watched() {
     });
 }
 
+/// A probe that has not been answered.
+struct OpenProbe {
+    probe: Probe,
+    /// The time before which the probe must not fail.
+    earliest_failure: u64,
+    has_skipped_helpers: bool,
+}
+
 /// Section 1.5, hint 2.
 #[test]
 fn a_member_that_answers_or_refutes_is_spared() {
-    for_seeds(20, SMALL_CLUSTERS, |driver| {
-        let mut unanswered = BTreeMap::new();
+    a_member_that_answers_is_not_suspected();
+    a_member_gets_time_to_refute();
+}
+
+fn a_member_that_answers_is_not_suspected() {
+    for_seeds(40, SMALL_CLUSTERS, |driver| {
+        let min_wait = driver.config.probe_timeout;
+        let mut open = BTreeMap::new();
         for _ in 0..200 {
             let step = driver.random_step();
-            let call = &step.call;
-            if let (Call::Tick, Some(probe)) = (call, step.ping()) {
-                unanswered.insert(probe.target, probe);
+            if let (Call::Tick, Some(probe)) = (&step.call, step.ping()) {
+                let started = OpenProbe {
+                    probe,
+                    earliest_failure: driver.now + min_wait,
+                    has_skipped_helpers: false,
+                };
+                open.insert(probe.target, started);
             }
-            unanswered.retain(|_, probe| Some(*probe) != call.answered());
-            if !call.claims().is_empty() {
-                continue;
+            open.retain(|_, it| Some(it.probe) != step.call.answered());
+            for (&member, pending) in &mut open {
+                if step.asks_helper(pending.probe) {
+                    pending.earliest_failure += min_wait;
+                } else if step.call.is_timer("probe_timeout", member) && !driver.has_selector {
+                    let mut peers = step.before.range(2..);
+                    pending.has_skipped_helpers =
+                        peers.any(|(&peer, it)| peer != member && it.state == Alive);
+                }
             }
 
             for (member, status) in step.changes() {
-                let mut peers = step.before.range(2..);
-                let has_helper = !driver.has_selector
-                    && peers.any(|(&peer, it)| peer != member && it.state == Alive);
-                let has_timed_out = call.is_timer("indirect_timeout", member)
-                    || (call.is_timer("probe_timeout", member) && !has_helper);
-                assert!(
-                    status.state != Suspect || (has_timed_out && unanswered.contains_key(&member)),
-                    "node{member} should not have become {status:?}: a probe fails only if no \
-                     `Ack` has arrived, and any helpers have had their time (1.5){}",
-                    driver.history(member)
-                );
-                let was_suspect = step
-                    .before
+                let has_failed = open
                     .get(&member)
-                    .is_some_and(|it| it.state == Suspect);
+                    .is_some_and(|it| driver.now >= it.earliest_failure && !it.has_skipped_helpers);
                 assert!(
-                    status.state != Dead || (was_suspect && call.is_timer("suspicion", member)),
-                    "node{member} should not have become {status:?}: a member is declared dead \
-                     only if it is still `Suspect` when its suspicion timer fires (1.6){}",
+                    status.state != Suspect || has_failed || !step.call.claims().is_empty(),
+                    "node{member} should not have become {status:?}: a probe fails only if no \
+                     `Ack` has arrived, and any helpers have got a `PingReq` with its `seq` and \
+                     have had their time (1.5, 1.13){}",
                     driver.history(member)
                 );
             }
+        }
+    });
+}
+
+fn a_member_gets_time_to_refute() {
+    for_seeds(20, SMALL_CLUSTERS, |driver| {
+        let min_age = u64::from(driver.config.suspicion_multiplier) * driver.config.probe_interval;
+        let mut changed_at = BTreeMap::new();
+        for _ in 0..200 {
+            let step = driver.random_step();
+            for (&member, before) in step.before.iter().filter(|(_, it)| it.is_live()) {
+                let after = step.after.get(&member);
+                let age = driver.now - changed_at.get(&member).unwrap_or(&0);
+                let may_die =
+                    (before.state == Suspect && age >= min_age) || !step.call.claims().is_empty();
+                assert!(
+                    after.is_some_and(|it| it.is_live() || may_die),
+                    "node{member} had been {before:?} for {age} ms, and should not be {after:?} \
+                     now: a live member stays in the list, and dies only after a whole suspicion \
+                     (1.6){}",
+                    driver.history(member)
+                );
+            }
+            changed_at.extend(
+                step.changes()
+                    .into_keys()
+                    .map(|member| (member, driver.now)),
+            );
         }
     });
 }

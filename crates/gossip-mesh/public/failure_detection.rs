@@ -1,6 +1,6 @@
 //! Probes, suspicion, refutation.
 
-use super::{address, id, node1, sync_of};
+use super::{address, id, listed, node1, sync_of};
 use crate::{GossipAction, GossipConfig, GossipMessage, MemberState, MemberUpdate};
 
 /// Section 1.4, no hint.
@@ -53,6 +53,24 @@ fn a_suspicion_that_is_not_refuted_is_death() {
             Some(state),
             "when its suspicion timer fires, node2 should be `Dead` unless it has refuted the \
              suspicion (refuted: {refuted})"
+        );
+    }
+}
+
+/// Section 1.6, no hint.
+#[test]
+fn timers_work_for_any_id() {
+    for name in ["db_eu_2", "suspicion_2", "Node-2.é:80"] {
+        let mut gossip = node1(GossipConfig::default());
+        gossip.handle_message(address(8002), sync_of(name, 8002));
+        gossip.tick();
+        gossip.handle_timer(&format!("probe_timeout_{name}"));
+        gossip.handle_timer(&format!("suspicion_{name}"));
+        assert_eq!(
+            listed(&gossip, name),
+            Some((MemberState::Dead, 0)),
+            "the silent member {name:?} should be `Dead`: its id is everything that follows the \
+             prefix of a timer's name"
         );
     }
 }

@@ -16,7 +16,8 @@ fn first_ping(actions: &[GossipAction]) -> (u16, u64) {
     ping.unwrap_or_else(|| panic!("expected a `Ping`; got {actions:?}"))
 }
 
-/// Ticks, and lets `probe_timeout` pass. Returns the target's name, the helper's port and the `seq`.
+/// Ticks, and lets `probe_timeout` pass. Returns the target's name, the helper's port and the
+/// `seq`.
 fn unanswered_ping(gossip: &mut GossipProtocol) -> (&'static str, u16, u64) {
     let (port, seq) = first_ping(&gossip.tick());
     let (target, helper) = if port == 8002 {

@@ -41,7 +41,7 @@ impl Random {
     pub fn config(&self) -> GossipConfig {
         GossipConfig {
             probe_interval: 1000,
-            probe_timeout: self.pick(&[300, 500, 800, 1600]),
+            probe_timeout: self.pick(&[300, 500, 800, 1000]),
             indirect_probes: self.pick(&[1, 3]),
             suspicion_multiplier: self.pick(&[2, 3]),
             fanout: self.pick(&[1, 2, 3]),
@@ -71,7 +71,9 @@ impl Random {
     }
 
     fn claim(&self, member: u16, list: &List) -> MemberUpdate {
-        let known = list.get(&member).map_or(0, |status| status.incarnation);
+        let Some(known) = list.get(&member).map(|status| status.incarnation) else {
+            return Status::new(Alive, self.pick(&[0, 3])).claim_about(member);
+        };
         let incarnation = match self.below(100) {
             0 => known + u64::from(u32::MAX),
             _ => known.saturating_add_signed(self.pick(&[-1, 0, 0, 0, 1, 1, 7])),

@@ -49,8 +49,8 @@ fn two_claims_end_the_same_in_either_order() {
             assert_eq!(
                 listed(&gossip, "node2"),
                 Some(winner),
-                "of the claims {claims:?}, the one with the greater incarnation should win, and at equal \
-                 incarnations the one with the worse state"
+                "of the claims {claims:?}, the one with the greater incarnation should win, and \
+                 at equal incarnations the one with the worse state"
             );
         }
     }
@@ -63,7 +63,8 @@ fn a_listener_becomes_a_teller() {
     hear(&mut gossip, "node2", (Alive, 1));
     assert!(
         tick_spreads(&mut gossip, "node2", (Alive, 1)),
-        "node1 has heard the news that node2 is `Alive` at incarnation 1, and its next tick should pass that on"
+        "node1 has heard the news that node2 is `Alive` at incarnation 1, and its next tick \
+         should pass that on"
     );
 }
 
@@ -76,7 +77,8 @@ fn a_restarted_member_outbids_the_rumour() {
         assert_eq!(
             listed(&gossip, "node1"),
             Some((Alive, 8)),
-            "node1, at incarnation 0, has heard that it is {state:?} at incarnation 7, and should overrule that"
+            "node1, at incarnation 0, has heard that it is {state:?} at incarnation 7, and should \
+             overrule that"
         );
     }
 }
