@@ -4,7 +4,7 @@ use super::members::agree;
 use super::observed::Topic;
 use super::{
     Core, append, appends, applied, ask, check_eq, command, entries, follower, in_setup, leader,
-    log_of, matches_up_to, no_progress, no_progress_if, refusal, replicate, vote,
+    log_of, matches_up_to, no_progress, no_progress_if, refusal, replicate, rules, vote,
 };
 
 #[test]
@@ -20,14 +20,15 @@ fn an_entry_is_committed_when_a_majority_holds_it() {
                 &no_progress_if(
                     holders >= needed,
                     format!(
-                        "is_committed(1) with the entry on {holders} of {size} members, the leader included"
+                        "is_committed(1) with the entry on {holders} of {size} members, the \
+                         leader included"
                     ),
                 ),
                 node.is_committed(1),
                 holders >= needed,
                 &format!(
-                    "The leader commits an entry of its own term as soon as a majority holds it. A majority \
-                          of {size} is {needed}. (1.9)"
+                    "The leader commits an entry of its own term as soon as a majority holds it. \
+                     A majority of {size} is {needed}. (1.9)"
                 ),
             );
         }
@@ -37,6 +38,11 @@ fn an_entry_is_committed_when_a_majority_holds_it() {
 /// The network delays and repeats answers, so a success need not refer to the last message sent.
 #[test]
 fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
+    repeated_and_outdated_answers_confirm_nothing_new();
+    a_refusal_confirms_nothing();
+}
+
+fn repeated_and_outdated_answers_confirm_nothing_new() {
     let mut node = leader(1, 5, &[], 2);
     node.propose(command(2, 1));
     node.on_heartbeat_timeout();
@@ -46,12 +52,14 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         }
     }
     check_eq(
-        "commit_index after members 2 and 3 of 5 answered the first, empty heartbeat three times each",
+        "commit_index after members 2 and 3 of 5 answered the first, empty heartbeat three times \
+         each",
         node.commit_index(),
         0,
-        "The leader may count only the entries that an answer confirms. These answers confirm no entries, and \
-         the message that carried entry 1 may have been lost. (1.9)",
+        "The leader may count only the entries that an answer confirms. These answers confirm no \
+         entries, and the message that carried entry 1 may have been lost. (1.9)",
     );
+
     for _ in 0..3 {
         node.handle_append_entries_response(4, matches_up_to(2, 1));
     }
@@ -59,29 +67,33 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         "commit_index after member 4 confirmed entry 1 three times",
         node.commit_index(),
         0,
-        "A member counts once, however often its answer arrives. Only member 4 and the leader hold the entry, \
-         and 2 of 5 members are not a majority. (1.9)",
+        "A member counts once, however often its answer arrives. Only member 4 and the leader \
+         hold the entry, and 2 of 5 members are not a majority. (1.9)",
     );
-    let mut refused = leader(1, 3, &[1, 1], 3);
-    refused.propose(command(3, 3));
-    refused.on_heartbeat_timeout();
-    refused.handle_append_entries_response(2, refusal(3, 2, None));
-    refused.handle_append_entries_response(3, matches_up_to(3, 2));
-    check_eq(
-        "Whether a leader with the log [1, 1, 3] has committed entry 3 after a refusal, and a \
-         success with match 2",
-        refused.commit_index() >= 3,
-        false,
-        "The leader may commit entry 3 only after a majority has confirmed it. A refusal confirms nothing, and a \
-         success with `conflict_index` 2 confirms only the entries up to 2. (1.9)",
-    );
+
     node.handle_append_entries_response(5, matches_up_to(1, 1));
     check_eq(
         "commit_index of a leader of term 2 after a late success that member 5 sent in term 1",
         node.commit_index(),
         0,
-        "The leader must ignore an answer from an older term, because the entry that it confirms may have been \
-         overwritten since. (1.3, 1.9)",
+        "The leader must ignore an answer from an older term, because the entry that it confirms \
+         may have been overwritten since. (1.3, 1.9)",
+    );
+}
+
+fn a_refusal_confirms_nothing() {
+    let mut node = leader(1, 3, &[1, 1], 3);
+    node.propose(command(3, 3));
+    node.on_heartbeat_timeout();
+    node.handle_append_entries_response(2, refusal(3, 2, None));
+    node.handle_append_entries_response(3, matches_up_to(3, 2));
+    check_eq(
+        "Whether a leader with the log [1, 1, 3] has committed entry 3 after a refusal, and a \
+         success with match 2",
+        node.commit_index() >= 3,
+        false,
+        "The leader may commit entry 3 only after a majority has confirmed it. A refusal confirms \
+         nothing, and a success with `conflict_index` 2 confirms only the entries up to 2. (1.9)",
     );
 }
 
@@ -96,12 +108,12 @@ fn a_late_success_does_not_lower_the_match() {
         node.handle_append_entries_response(from, matches_up_to(1, index));
     }
     check_eq(
-        "commit_index of a leader of 5 after member 2 confirmed entry 2 and then, late, entry 1, and member 3 \
-         confirmed entry 2",
+        "commit_index of a leader of 5 after member 2 confirmed entry 2 and then, late, entry 1, \
+         and member 3 confirmed entry 2",
         node.commit_index(),
         2,
-        "A late response must not make the leader forget that a follower has confirmed a later entry. Here 3 of \
-         5 members have confirmed entry 2, so entry 2 is committed. (1.8)",
+        "A late response must not make the leader forget that a follower has confirmed a later \
+         entry. Here 3 of 5 members have confirmed entry 2, so entry 2 is committed. (1.8)",
     );
 }
 
@@ -114,6 +126,8 @@ fn a_leader_that_is_elected_again_knows_no_match() {
     }
     node.on_heartbeat_timeout();
     node.handle_append_entries_response(2, matches_up_to(1, 3));
+
+    // Member 5 overwrites those entries in term 2, and member 1 then wins term 3.
     node.handle_append_entries(append(2, 5, (0, 0), entries(1, &[2]), 0));
     node.on_election_timeout();
     for voter in [3, 4] {
@@ -125,21 +139,23 @@ fn a_leader_that_is_elected_again_knows_no_match() {
     node.on_heartbeat_timeout();
     node.handle_append_entries_response(3, matches_up_to(3, 3));
     check_eq(
-        "commit_index of a leader of 5 in term 3, after member 3 confirmed entry 3 in this term, and member 2 \
-         confirmed an earlier entry 3 in term 1",
+        "commit_index of a leader of 5 in term 3, after member 3 confirmed entry 3 in this term, \
+         and member 2 confirmed an earlier entry 3 in term 1",
         node.commit_index(),
         0,
-        "A newly elected leader must forget what followers confirmed in earlier terms. Only 2 of 5 members are \
-         known to hold the new entry 3. (1.8, 1.9)",
+        "A newly elected leader must forget what followers confirmed in earlier terms. Only 2 of \
+         5 members are known to hold the new entry 3. (1.8, 1.9)",
     );
     node.handle_append_entries_response(2, matches_up_to(3, 3));
     check_eq(
         &no_progress(
-            "commit_index of a leader of 5 after members 2 and 3 confirmed its entry 3 in its term 3",
+            "commit_index of a leader of 5 after members 2 and 3 confirmed its entry 3 in its \
+             term 3",
         ),
         node.commit_index(),
         3,
-        "The leader commits an entry of its own term as soon as a majority holds it, and 3 of 5 members are a majority. (1.9)",
+        "The leader commits an entry of its own term as soon as a majority holds it, and 3 of 5 \
+         members are a majority. (1.9)",
     );
 }
 
@@ -194,14 +210,15 @@ fn an_entry_of_an_older_term_is_not_committed_by_count() {
         &in_setup("the logs of members 1, 2 and 3 at Figure 8 (c)"),
         [0, 1, 2].map(|at| log_of(&nodes[at])),
         [vec![1, 2], vec![1, 2], vec![1, 2]],
-        "The leader of term 4 must replicate its log, including entry 2 of term 2, to the members that it can reach. (1.8)",
+        "The leader of term 4 must replicate its log, including entry 2 of term 2, to the members \
+         that it can reach. (1.8)",
     );
     check_eq(
         "commit_index of the leader of term 4 at Figure 8 (c)",
         nodes[0].commit_index(),
         0,
-        "The leader must not commit an entry of an older term just because a majority holds it, since a later \
-         leader can still overwrite it. (1.9, §5.4.2 of the paper)",
+        "The leader must not commit an entry of an older term just because a majority holds it, \
+         since a later leader can still overwrite it. (1.9, §5.4.2 of the paper)",
     );
     // (d) Member 5 is elected in term 5, and overwrites entry 2 on that majority.
     elect(&mut nodes, 5, &[1, 2, 3, 4]); // term 4: stale for 1, 2 and 3
@@ -211,8 +228,8 @@ fn an_entry_of_an_older_term_is_not_committed_by_count() {
         &no_progress("the logs of members 2 and 3 at Figure 8 (d)"),
         [log_of(&nodes[1]), log_of(&nodes[2])],
         [vec![1, 3], vec![1, 3]],
-        "Member 5 must win term 5 and overwrite entry 2 of term 2. A majority held that entry, but it was never \
-         committed. (1.5, 1.7)",
+        "Member 5 must win term 5 and overwrite entry 2 of term 2. A majority held that entry, \
+         but it was never committed. (1.5, 1.7)",
     );
 }
 
@@ -232,12 +249,13 @@ fn an_entry_of_the_leaders_term_commits_all_before_it() {
     check_eq(
         &no_progress_if(
             nodes[0].commit_index() == 0 && all.is_empty(),
-            "(commit_index, applied) of member 1 at Figure 8 (e), after it has sent entry 3 of term 4 to members 2 and 3 of 5",
+            "(commit_index, applied) of member 1 at Figure 8 (e), after it has sent entry 3 of \
+             term 4 to members 2 and 3 of 5",
         ),
         (nodes[0].commit_index(), all),
         (3, vec![1_001, 2_002, 4_003]),
-        "When a majority holds an entry of the leader's own term, the leader commits and applies that entry and \
-         all entries before it. (1.9)",
+        "When a majority holds an entry of the leader's own term, the leader commits and applies \
+         that entry and all entries before it. (1.9)",
     );
 }
 
@@ -252,10 +270,12 @@ fn thousands_of_entries_are_repaired_and_applied() {
     let (many, old, term) = (testbed::MANY, 1 + (1 << 32), 1 + (1 << 33));
     let mut node = leader(1, 3, &vec![1; many], term);
     let mut other = follower(2, 3, &[vec![1; many - 100], vec![old; many]].concat(), old);
-    (1..=many as u64).for_each(|n| {
+    for n in 1..=many as u64 {
         node.propose(command(term, many as u64 + n));
-    });
-    let mut all = [Vec::new(), Vec::new()];
+    }
+
+    let mut leader_applied = Vec::new();
+    let mut follower_applied = Vec::new();
     let mut outputs = Vec::new();
     // Allow many rounds. Repairing a log in small steps is a mistake, but another test grades that.
     for _ in 0..400 {
@@ -271,17 +291,18 @@ fn thousands_of_entries_are_repaired_and_applied() {
         };
         for (_, request) in sent {
             let (response, effects) = other.handle_append_entries(request);
-            all[1].extend(applied(&effects));
+            follower_applied.extend(applied(&effects));
             outputs.extend(node.handle_append_entries_response(2, response));
         }
-        all[0].extend(applied(&outputs));
+        leader_applied.extend(applied(&outputs));
     }
+
     let right: Vec<u32> = node.log().iter().map(|entry| entry.command).collect();
     let roles = [
-        ("the leader", &node),
-        ("a follower with a long conflict", &other),
+        ("the leader", &node, leader_applied),
+        ("a follower with a long conflict", &other, follower_applied),
     ];
-    for ((role, member), commands) in roles.into_iter().zip(all) {
+    for (role, member, commands) in roles {
         let is_behind =
             right.starts_with(&commands) && commands.len() as u64 == member.commit_index();
         testbed::check_items(
@@ -291,15 +312,16 @@ fn thousands_of_entries_are_repaired_and_applied() {
             ),
             &commands,
             &right,
-            "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
+            rules::APPLY_ONCE,
         );
     }
+
     other.handle_append_entries(append(term, 1, (0, 0), entries(1, &vec![1; many]), 0));
     check_eq(
         "The length of the follower's log after a long, late message",
         other.log().len(),
         right.len(),
-        "A follower removes only entries that conflict with the message. Nothing in this late message conflicts, \
-         so the log keeps its length. (1.7)",
+        "A follower removes only entries that conflict with the message. Nothing in this late \
+         message conflicts, so the log keeps its length. (1.7)",
     );
 }

@@ -46,15 +46,16 @@ fn the_same_inputs_give_the_same_outputs_in_the_same_order() {
                 &format!("Output {step} of run {run} of the same history"),
                 now.as_str(),
                 was.as_str(),
-                "The same calls must give the same outputs in every run. Do not depend on the order of a \
-                 `HashMap`, on a clock or on shared random numbers. (1.10)",
+                "The same calls must give the same outputs in every run. Do not depend on the \
+                 order of a `HashMap`, on a clock or on shared random numbers. (1.10)",
             );
         }
     }
     let sent = first.join(" ").matches("SendAppendEntries").count();
     testbed::check(
         sent >= 24,
-        "The number of AppendEntries that the leader of 7 members sent in a history with four heartbeats",
+        "The number of AppendEntries that the leader of 7 members sent in a history with four \
+         heartbeats",
         &sent,
         "at least 24: each heartbeat goes to six other members (1.8)",
     );

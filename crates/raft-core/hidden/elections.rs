@@ -26,8 +26,8 @@ fn a_majority_of_the_whole_cluster_elects_a_leader() {
                 node.state(),
                 role,
                 &format!(
-                    "A candidate becomes leader as soon as a majority of the whole cluster has voted for \
-                          it. A majority of {size} is {needed}. (1.4)"
+                    "A candidate becomes leader as soon as a majority of the whole cluster has \
+                     voted for it. A majority of {size} is {needed}. (1.4)"
                 ),
             );
         }
@@ -45,18 +45,20 @@ fn a_vote_counts_once_and_only_in_its_term() {
         "The state in a cluster of 5 after the vote of member 2 came four times, and a refusal",
         node.state(),
         RaftState::Candidate,
-        "A vote counts once, however often it arrives. The candidate has only its own vote and that of member 2, \
-         and 2 of 5 votes are not a majority. (1.4)",
+        "A vote counts once, however often it arrives. The candidate has only its own vote and \
+         that of member 2, and 2 of 5 votes are not a majority. (1.4)",
     );
     node.on_election_timeout();
     node.handle_request_vote_response(4, vote(1, true));
     node.handle_request_vote_response(5, vote(1, true));
     node.handle_request_vote_response(3, vote(2, true));
     check_eq(
-        "The state in term 2 after votes of members 2, 4 and 5 in term 1, and of member 3 in term 2",
+        "The state in term 2 after votes of members 2, 4 and 5 in term 1, and of member 3 in term \
+         2",
         node.state(),
         RaftState::Candidate,
-        "A vote counts only in the term in which it was given. The candidate has only 2 of 5 votes in its current term. (1.4)",
+        "A vote counts only in the term in which it was given. The candidate has only 2 of 5 \
+         votes in its current term. (1.4)",
     );
     node.handle_request_vote_response(2, vote(2, true));
     check_eq(
@@ -65,7 +67,8 @@ fn a_vote_counts_once_and_only_in_its_term() {
         ),
         node.state(),
         RaftState::Leader,
-        "A candidate becomes leader as soon as a majority has voted for it in its term, and 3 of 5 votes are a majority. (1.4)",
+        "A candidate becomes leader as soon as a majority has voted for it in its term, and 3 of \
+         5 votes are a majority. (1.4)",
     );
     let mut node = candidate(1, 5, &[], 1);
     node.handle_request_vote_response(2, vote(1, true));
@@ -73,11 +76,12 @@ fn a_vote_counts_once_and_only_in_its_term() {
     node.on_election_timeout();
     node.handle_request_vote_response(3, vote(3, true));
     check_eq(
-        "The state of a candidate that got the vote of member 2 in term 1, followed another leader in term 2, \
-         and got the vote of member 3 in term 3",
+        "The state of a candidate that got the vote of member 2 in term 1, followed another \
+         leader in term 2, and got the vote of member 3 in term 3",
         node.state(),
         RaftState::Candidate,
-        "A vote counts only in the term in which it was given. The candidate has only 2 of 5 votes in its current term. (1.4)",
+        "A vote counts only in the term in which it was given. The candidate has only 2 of 5 \
+         votes in its current term. (1.4)",
     );
 }
 

@@ -46,8 +46,8 @@ impl Step<'_> {
         let counts_votes = matches!(self.input, Input::VoteOf(_, vote) if vote.term <= before.term);
         let role = |rule| {
             let is_new = (&now.role, now.term) != (&before.role, before.term);
-            let leader = "`leader_id()` returns the leader of the current term, or `None` while the member does not know \
-                 who that is. (1.3)";
+            let leader = "`leader_id()` returns the leader of the current term, or `None` while \
+                          the member does not know who that is. (1.3)";
             vec![
                 fact("state()", &now.role, rule, is_new),
                 fact("current_term()", now.term, rule, false),
@@ -56,7 +56,8 @@ impl Step<'_> {
         };
         let commit = |rule| {
             let name = "the list of indexes for which is_committed() is true";
-            let all = "`is_committed()` is true for every entry up to `commit_index()`, and for no later entry. (1.9)";
+            let all = "`is_committed()` is true for every entry up to `commit_index()`, and for \
+                       no later entry. (1.9)";
             vec![
                 fact(
                     "commit_index()",
@@ -93,7 +94,8 @@ impl Step<'_> {
             Topic::Roles => {
                 let vote = outputs.vote.as_ref().map(|vote| vote.term);
                 let appended = outputs.appended.as_ref().map(|answer| answer.term);
-                let rule = "A response carries the term that the member has after it has handled the request. (1.3)";
+                let rule = "A response carries the term that the member has after it has handled \
+                            the request. (1.3)";
                 let term = vote.or(appended);
                 term.map(|term| fact("the term in its response", term, rule, true))
             }
@@ -119,14 +121,15 @@ impl Step<'_> {
                 )
             }),
             Topic::Leading => {
-                let rule = "`propose` returns the index of the new entry on the leader, and `None` on any other member. (1.8)";
+                let rule = "`propose` returns the index of the new entry on the leader, and \
+                            `None` on any other member. (1.8)";
                 let index = outputs.proposed;
                 Some(fact("the result", debug(index), rule, index.is_some()))
             }
             Topic::Commitment => Some(fact(
                 "the list of (index, command) in ApplyCommands",
                 debug(&outputs.applied),
-                "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
+                rules::APPLY_ONCE,
                 !outputs.applied.is_empty(),
             )),
         };
@@ -136,122 +139,139 @@ impl Step<'_> {
     /// Returns facts that say whether this step broke an essential rule, for example by granting or
     /// committing more than `reference` did.
     pub(super) fn safety_facts(&self, reference: &Self) -> Vec<Fact> {
-        if !self.topic.is_safety() {
-            return Vec::new();
-        }
-        let (now, before) = (self.state, self.before);
-        let grants = |step: &Self| step.outputs.vote.as_ref().is_some_and(|vote| vote.granted);
-        let confirms = |step: &Self| {
-            step.outputs
-                .appended
-                .as_ref()
-                .filter(|answer| answer.success)
-                .map(|answer| answer.index)
-        };
-        let wins = |step: &Self| before.role != "Leader" && step.state.role == "Leader";
-        let last = before.log.last().map_or((0, 0), |entry| (entry.1, entry.0));
-        let is_behind =
-            matches!(self.input, Input::RequestVote(ask) if (ask.last.1, ask.last.0) < last);
-        let grants_more = grants(self) && !grants(reference);
-        let boasts = self
-            .outputs
-            .asks
-            .iter()
-            .any(|(_, ask)| (ask.last.1, ask.last.0) > last);
-        let drops = before
-            .log
-            .iter()
-            .any(|entry| reference.state.log.contains(entry) && !now.log.contains(entry));
-        let entries = now.log.iter().map(|entry| (entry.0, entry.2));
-        let committed = Vec::from_iter(
-            entries.filter(|entry| before.commit < entry.0 && entry.0 <= now.commit),
-        );
-        let applied = &self.outputs.applied;
-        let has_acted = before.role == "Leader";
-        let check = |name, is_broken, wrong: &str, right: &str, rule| {
-            fact(name, if is_broken { wrong } else { right }, rule, has_acted)
-        };
         match self.topic {
-            Topic::ElectionSafety => vec![
-                check(
-                    "state()",
-                    wins(self) && !wins(reference),
-                    "Leader, without the votes of a majority",
-                    "not Leader",
-                    "A candidate may become leader only when a majority of the whole cluster has voted for it in \
-                     its current term. (1.4)",
-                ),
-                check(
-                    "its vote",
-                    grants_more && !is_behind,
-                    "granted, although it has no vote left in the request's term",
-                    "refused",
-                    "A member votes for at most one candidate in each term. (1.5)",
-                ),
-            ],
-            Topic::LeaderCompleteness => vec![
-                check(
-                    "its vote",
-                    grants_more && is_behind,
-                    "granted, although the candidate's log is behind its own",
-                    "refused",
-                    "A member must refuse a candidate whose log is behind the member's log. A log is behind if \
-                     it ends in an older term, or if it ends in the same term and is shorter. (1.5)",
-                ),
-                check(
-                    "the last entry that its RequestVote names",
-                    boasts,
-                    "a later one than its log has",
-                    "the last one of its log",
-                    "A candidate must send every other member a RequestVote with the index and term of the last \
-                     entry in its own log. (1.4)",
-                ),
-                check(
-                    "log()",
-                    drops,
-                    "it has lost an entry that did not conflict",
-                    "it keeps every entry that does not conflict",
-                    "A follower may remove entries only from the first conflict onward. A conflict is an index \
-                     at which the follower's entry and the leader's entry have different terms. (1.7)",
-                ),
-                check(
-                    "its response",
-                    confirms(self) > confirms(reference),
-                    "it confirms entries that the two logs need not share",
-                    "it confirms only entries that match the leader's",
-                    rules::confirmation(reference),
-                ),
-            ],
-            _ => vec![
-                check(
-                    "commit_index()",
-                    now.commit > reference.state.commit,
-                    "higher than the messages so far allow",
-                    "at most what the messages so far allow",
-                    rules::commit_limit(self),
-                ),
-                check(
-                    "commit_index()",
-                    now.commit < before.commit,
-                    "lower than before the call",
-                    "at least what it was before the call",
-                    "A member's commit index must never decrease. (1.9)",
-                ),
-                check(
-                    "the list of (index, command) in ApplyCommands",
-                    *applied != committed,
-                    &format!("{applied:?}, but its log has {committed:?} as newly committed"),
-                    "exactly the newly committed entries of its log",
-                    "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
-                ),
-            ],
+            Topic::ElectionSafety => self.election_safety(reference),
+            Topic::LeaderCompleteness => self.leader_completeness(reference),
+            Topic::StateMachineSafety => self.state_machine_safety(reference),
+            _ => Vec::new(),
         }
     }
 
+    /// Returns a fact whose value is `wrong` if the rule is broken, and `right` otherwise.
+    fn verdict(
+        &self,
+        name: &'static str,
+        is_broken: bool,
+        wrong: &str,
+        right: &str,
+        rule: &'static str,
+    ) -> Fact {
+        let value = if is_broken { wrong } else { right };
+        fact(name, value, rule, self.before.is_leader())
+    }
+
+    fn grants_extra_vote(&self, reference: &Self) -> bool {
+        self.outputs.grants_vote() && !reference.outputs.grants_vote()
+    }
+
+    fn is_candidate_behind(&self) -> bool {
+        matches!(self.input, Input::RequestVote(ask) if ask.log_end() < self.before.log_end())
+    }
+
+    fn election_safety(&self, reference: &Self) -> Vec<Fact> {
+        let wins = |step: &Self| !step.before.is_leader() && step.state.is_leader();
+        vec![
+            self.verdict(
+                "state()",
+                wins(self) && !wins(reference),
+                "Leader, without the votes of a majority",
+                "not Leader",
+                "A candidate may become leader only when a majority of the whole cluster has \
+                 voted for it in its current term. (1.4)",
+            ),
+            self.verdict(
+                "its vote",
+                self.grants_extra_vote(reference) && !self.is_candidate_behind(),
+                "granted, although it has no vote left in the request's term",
+                "refused",
+                "A member votes for at most one candidate in each term. (1.5)",
+            ),
+        ]
+    }
+
+    fn leader_completeness(&self, reference: &Self) -> Vec<Fact> {
+        let mut asks = self.outputs.asks.iter();
+        let overstates_log = asks.any(|(_, ask)| ask.log_end() > self.before.log_end());
+        let is_lost =
+            |entry| reference.state.log.contains(entry) && !self.state.log.contains(entry);
+        let confirms = |step: &Self| {
+            let answer = step.outputs.appended.as_ref()?;
+            answer.success.then_some(answer.index)
+        };
+
+        vec![
+            self.verdict(
+                "its vote",
+                self.grants_extra_vote(reference) && self.is_candidate_behind(),
+                "granted, although the candidate's log is behind its own",
+                "refused",
+                "A member must refuse a candidate whose log is behind the member's log. A log is \
+                 behind if it ends in an older term, or if it ends in the same term and is \
+                 shorter. (1.5)",
+            ),
+            self.verdict(
+                "the last entry that its RequestVote names",
+                overstates_log,
+                "a later one than its log has",
+                "the last one of its log",
+                rules::REQUEST_VOTES,
+            ),
+            self.verdict(
+                "log()",
+                self.before.log.iter().any(is_lost),
+                "it has lost an entry that did not conflict",
+                "it keeps every entry that does not conflict",
+                "A follower may remove entries only from the first conflict onward. A conflict is \
+                 an index at which the follower's entry and the leader's entry have different \
+                 terms. (1.7)",
+            ),
+            self.verdict(
+                "its response",
+                confirms(self) > confirms(reference),
+                "it confirms entries that the two logs need not share",
+                "it confirms only entries that match the leader's",
+                rules::confirmation(reference),
+            ),
+        ]
+    }
+
+    fn state_machine_safety(&self, reference: &Self) -> Vec<Fact> {
+        let (now, before) = (self.state, self.before);
+        let applied = &self.outputs.applied;
+        let entries = now.log.iter().map(|&(index, _, command)| (index, command));
+        let committed: Vec<_> = entries
+            .filter(|&(index, _)| before.commit < index && index <= now.commit)
+            .collect();
+
+        vec![
+            self.verdict(
+                "commit_index()",
+                now.commit > reference.state.commit,
+                "higher than the messages so far allow",
+                "at most what the messages so far allow",
+                rules::commit_limit(self),
+            ),
+            self.verdict(
+                "commit_index()",
+                now.commit < before.commit,
+                "lower than before the call",
+                "at least what it was before the call",
+                "A member's commit index must never decrease. (1.9)",
+            ),
+            self.verdict(
+                "the list of (index, command) in ApplyCommands",
+                *applied != committed,
+                &format!("{applied:?}, but its log has {committed:?} as newly committed"),
+                "exactly the newly committed entries of its log",
+                rules::APPLY_ONCE,
+            ),
+        ]
+    }
+
     fn timers(&self, others: usize) -> Vec<Fact> {
-        let leads = self.state.role == "Leader";
-        let is_due = self.before.role != "Leader" || matches!(self.input, Input::HeartbeatTimeout);
-        let mut targets: Vec<u64> = self.outputs.appends.iter().map(|sent| sent.0).collect();
+        let leads = self.state.is_leader();
+        let is_due = !self.before.is_leader() || matches!(self.input, Input::HeartbeatTimeout);
+        let mut targets: Vec<u64> = self.outputs.appends.iter().map(|(to, _)| *to).collect();
         targets.dedup();
         // A leader that sends to all members ahead of time may count that as a heartbeat.
         let is_early = leads && !is_due && targets.len() == others;
@@ -265,10 +285,11 @@ impl Step<'_> {
             rules::heartbeat_timer(self),
             heartbeat.is_some(),
         )];
+
         // If a response brings a newer term to a member that was not the leader, its election timer
         // is already running, and restarting it is optional.
         let is_answer = matches!(self.input, Input::VoteOf(..) | Input::AnswerOf(..));
-        if !is_answer || self.before.role == "Leader" || self.state.term == self.before.term {
+        if !is_answer || self.before.is_leader() || self.state.term == self.before.term {
             let election = self.outputs.election_timer;
             let is_right = election.is_some_and(|it| ELECTION_TIMEOUT_MS.contains(&it.as_millis()));
             let shown = match election {

@@ -15,13 +15,13 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
         let (response, outputs) = node.handle_append_entries(request);
         check_eq(
             &format!(
-                "(success, commit_index, applied) of a follower with the log {log:?} that gets a new \
-                 entry after entry {index} of term {term}"
+                "(success, commit_index, applied) of a follower with the log {log:?} that gets a \
+                 new entry after entry {index} of term {term}"
             ),
             (response.success, node.commit_index(), applied(&outputs)),
             (false, 0, vec![]),
-            "If a follower's log has no entry of term `prev_log_term` at `prev_log_index`, the follower must \
-             refuse the request and commit nothing. (1.7)",
+            "If a follower's log has no entry of term `prev_log_term` at `prev_log_index`, the \
+             follower must refuse the request and commit nothing. (1.7)",
         );
         check_eq(
             &format!("Whether its log {:?} has no new entry", log_of(&node)),
@@ -43,18 +43,22 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
              no entries. A success tells the leader that the logs agree up to there. (1.7)",
         );
     }
+
+    // A follower that refuses everything must not pass.
     let mut node = follower(2, 3, &log, 5);
     node.handle_append_entries(append(6, 1, (6, 4), entries(7, &[6]), 0));
     check_eq(
         &no_progress_if(
             log_of(&node) == log,
             format!(
-                "The log of a follower that had the log {log:?} and got a new entry after entry 6 of term 4"
+                "The log of a follower that had the log {log:?} and got a new entry after entry 6 \
+                 of term 4"
             ),
         ),
         log_of(&node),
         vec![1, 1, 3, 3, 3, 4, 6],
-        "A follower must add the new entries if it has the entry that precedes them. Here both logs have entry 6 of term 4. (1.7)",
+        "A follower must add the new entries if it has the entry that precedes them. Here both \
+         logs have entry 6 of term 4. (1.7)",
     );
 }
 
@@ -71,15 +75,18 @@ fn an_entry_that_conflicts_is_replaced_with_all_behind_it() {
         node.handle_append_entries(append(4, 1, prev, entries(prev.0 + 1, &terms), 0));
         check_eq(
             &format!(
-                "The log of a follower that had the log [1, 1, 2, 2, 2] and got entries {terms:?} after entry {}",
+                "The log of a follower that had the log [1, 1, 2, 2, 2] and got entries {terms:?} \
+                 after entry {}",
                 prev.0
             ),
             log_of(&node),
             want,
-            "A follower's entry conflicts with a new entry if both have the same index but different terms. The \
-             follower must replace the conflicting entry and all later entries with the new ones. (1.7)",
+            "A follower's entry conflicts with a new entry if both have the same index but \
+             different terms. The follower must replace the conflicting entry and all later \
+             entries with the new ones. (1.7)",
         );
     }
+
     let mut node = follower(2, 3, &[1], 1);
     let mut again = entries(1, &[1]);
     again[0].term = 2;
@@ -88,8 +95,8 @@ fn an_entry_that_conflicts_is_replaced_with_all_behind_it() {
         "The log [1] after an entry of term 2 with the same index and command",
         node.log(),
         &again,
-        "Two entries at the same index conflict if their terms differ, even if their commands are equal. The \
-         leader's entry replaces the follower's. (1.7)",
+        "Two entries at the same index conflict if their terms differ, even if their commands are \
+         equal. The leader's entry replaces the follower's. (1.7)",
     );
 }
 
@@ -108,15 +115,15 @@ fn a_late_message_removes_nothing() {
         node.handle_append_entries(append(2, 3, prev, entries(prev.0 + 1, &terms), 0));
         check_eq(
             &format!(
-                "The log of a follower that had the log {log:?} and got a late message with the entries \
-                 {terms:?} after entry {}",
+                "The log of a follower that had the log {log:?} and got a late message with the \
+                 entries {terms:?} after entry {}",
                 prev.0
             ),
             log_of(&node),
             log.to_vec(),
-            "If no entry conflicts with the request, a follower must keep its whole log, including the entries \
-             after the request's last one. The leader may already have counted those entries towards a majority. \
-             (1.7)",
+            "If no entry conflicts with the request, a follower must keep its whole log, \
+             including the entries after the request's last one. The leader may already have \
+             counted those entries towards a majority. (1.7)",
         );
     }
 }
@@ -128,26 +135,26 @@ fn a_follower_confirms_and_commits_only_up_to_the_messages_end() {
         let mut node = follower(2, 3, &[1, 1, 2, 2], 3);
         let request = append(4, 1, prev, entries(prev.0 + 1, &terms), commit);
         let (response, outputs) = node.handle_append_entries(request);
-        let found = (
-            response.conflict_index,
-            node.commit_index(),
-            applied(&outputs),
-        );
-        let is_behind =
-            found.0 <= Some(2) && found.1 <= 2 && found.2 == [1_001, 1_002][..found.1 as usize];
+        let confirmed = response.conflict_index;
+        let committed = node.commit_index();
+        let commands = applied(&outputs);
+        let is_behind = confirmed <= Some(2)
+            && committed <= 2
+            && commands == [1_001, 1_002][..committed as usize];
         check_eq(
             &no_progress_if(
                 is_behind,
                 format!(
-                    "(conflict_index, commit_index, applied) of a follower with the log [1, 1, 2, 2] that gets the \
-                 entries {terms:?} after entry {} with leader_commit {commit}",
+                    "(conflict_index, commit_index, applied) of a follower with the log [1, 1, 2, \
+                     2] that gets the entries {terms:?} after entry {} with leader_commit \
+                     {commit}",
                     prev.0
                 ),
             ),
-            found,
+            (confirmed, committed, commands),
             (Some(2), 2, vec![1_001, 1_002]),
-            "A follower confirms and commits only up to the last entry of the request, because its later entries \
-             may differ from the leader's. (1.7)",
+            "A follower confirms and commits only up to the last entry of the request, because \
+             its later entries may differ from the leader's. (1.7)",
         );
     }
 }
@@ -189,7 +196,7 @@ fn a_follower_applies_each_committed_entry_once_and_in_order() {
         ),
         all,
         vec![1_001, 1_002, 1_003, 1_004, 1_005],
-        "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
+        rules::APPLY_ONCE,
     );
     for (step, expected) in [0, 2, 2, 2, 4, 4, 5].into_iter().enumerate() {
         check_eq(
@@ -220,22 +227,25 @@ fn a_refusal_says_where_the_logs_part() {
         let (response, _) = node.handle_append_entries(append(6, 1, (index, term), vec![], 0));
         check_eq(
             &format!(
-                "(conflict_index, conflict_term) of a follower with the log {log:?}, asked for entry \
-                 {index} of term {term}"
+                "(conflict_index, conflict_term) of a follower with the log {log:?}, asked for \
+                 entry {index} of term {term}"
             ),
             (response.conflict_index, response.conflict_term),
             (Some(conflict_index), conflict_term),
             rules::conflict(conflict_term),
         );
     }
+
     let mut node = follower(2, 3, &[vec![1], vec![2; testbed::MANY]].concat(), 2);
     let (response, _) =
         node.handle_append_entries(append(4, 1, (testbed::MANY as u64, 3), vec![], 0));
     check_eq(
-        "conflict_index of a follower whose thousands of entries from index 2 on are of the conflicting term",
+        "conflict_index of a follower whose thousands of entries from index 2 on are of the \
+         conflicting term",
         response.conflict_index,
         Some(2),
-        "A refusal gives the follower's first index of the conflicting term, however many entries that term has. (1.7)",
+        "A refusal gives the follower's first index of the conflicting term, however many entries \
+         that term has. (1.7)",
     );
 }
 

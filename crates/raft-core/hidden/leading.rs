@@ -19,7 +19,8 @@ fn only_a_leader_takes_proposals() {
             ),
             (node.propose(7), node.log().len()),
             (None, 1),
-            "Only the leader accepts commands. On any other member, `propose` returns `None` and leaves the log unchanged. (1.8)",
+            "Only the leader accepts commands. On any other member, `propose` returns `None` and \
+             leaves the log unchanged. (1.8)",
         );
     }
 }
@@ -44,24 +45,31 @@ fn every_follower_of_figure_7_comes_to_the_leaders_log() {
         replicate(&mut node, &mut other, id, first.clone());
         check_eq(
             &format!(
-                "The log of a follower that began with {log:?}, after one heartbeat and what follows from it"
+                "The log of a follower that began with {log:?}, after one heartbeat and what \
+                 follows from it"
             ),
             log_of(&other),
             log_of(&node),
-            "After each refusal, the leader must at once send earlier entries. It repeats this until the \
-             follower's log equals the leader's. (1.8)",
+            "After each refusal, the leader must at once send earlier entries. It repeats this \
+             until the follower's log equals the leader's. (1.8)",
         );
     }
     check_eq(
         "commit_index of the leader at the end",
         node.commit_index(),
         11,
-        "The leader commits an entry of its own term as soon as a majority holds it. All seven members hold entry 11. (1.9)",
+        "The leader commits an entry of its own term as soon as a majority holds it. All seven \
+         members hold entry 11. (1.9)",
     );
 }
 
 #[test]
 fn a_long_conflict_takes_a_round_trip_per_term_and_not_per_entry() {
+    each_refusal_skips_a_whole_term();
+    one_heartbeat_carries_the_whole_backlog();
+}
+
+fn each_refusal_skips_a_whole_term() {
     // Three terms of forty entries each, which no other member has, after one common entry.
     let of_terms = |own: [u64; 3]| [vec![1], own.map(|term| vec![term; 40]).concat()].concat();
     let mut node = leader(1, 3, &of_terms([5, 7, 9]), 10);
@@ -70,18 +78,22 @@ fn a_long_conflict_takes_a_round_trip_per_term_and_not_per_entry() {
     let refusals = replicate(&mut node, &mut other, 2, first);
     testbed::check(
         refusals <= 8,
-        "The round trips with a refusal for a follower with 40 entries of each of the terms 2, 3 and 4, where the \
-         leader has the terms 5, 7 and 9",
+        "The round trips with a refusal for a follower with 40 entries of each of the terms 2, 3 \
+         and 4, where the leader has the terms 5, 7 and 9",
         &refusals,
-        "at most 8, because each refusal takes the follower's next index back past a whole term (1.8)",
+        "at most 8, because each refusal takes the follower's next index back past a whole term \
+         (1.8)",
     );
     check_eq(
         "Whether the follower's log equals the leader's at the end",
         log_of(&other) == log_of(&node),
         true,
-        "The leader must keep sending earlier entries until the follower has replaced all its conflicting \
-         entries with the leader's. (1.7, 1.8)",
+        "The leader must keep sending earlier entries until the follower has replaced all its \
+         conflicting entries with the leader's. (1.7, 1.8)",
     );
+}
+
+fn one_heartbeat_carries_the_whole_backlog() {
     let many = testbed::MANY as u64;
     let mut node = leader(1, 3, &[], 1);
     for _ in 0..300 {
@@ -96,12 +108,13 @@ fn a_long_conflict_takes_a_round_trip_per_term_and_not_per_entry() {
         .max();
     check_eq(
         &format!(
-            "The last index of {many} equal proposals after 300 unanswered heartbeats, and the last one in the next heartbeat"
+            "The last index of {many} equal proposals after 300 unanswered heartbeats, and the \
+             last one in the next heartbeat"
         ),
         (last, end),
         (Some(many), Some(many)),
-        "The leader appends every proposed command, even if it equals an earlier command. A heartbeat carries \
-         all entries from the follower's next index onward. (1.8)",
+        "The leader appends every proposed command, even if it equals an earlier command. A \
+         heartbeat carries all entries from the follower's next index onward. (1.8)",
     );
 }
 

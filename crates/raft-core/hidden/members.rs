@@ -26,7 +26,7 @@ const SEQUENCES: u32 = 225;
 /// How many messages may still arrive late.
 const RECENT: usize = 24;
 /// The limit on messages in one call, beyond which the members are assumed to loop forever.
-const MOST_MESSAGES: usize = 400;
+const MAX_MESSAGES: usize = 400;
 
 type Ids = &'static [u64];
 
@@ -173,7 +173,8 @@ impl Network {
             testbed::before_isolated_call(
                 format_args!("member {id}"),
                 format_args!(
-                    "let mut raft = RaftCore::new(RaftConfig {{ node_id: {id}, cluster: vec!{ids:?}, .. }})"
+                    "let mut raft = RaftCore::new(RaftConfig {{ node_id: {id}, cluster: \
+                     vec!{ids:?}, .. }})"
                 ),
             );
             let reference: reference_side::Core = Member::new(id, ids);
@@ -240,7 +241,7 @@ impl Network {
         seen: &AtomicUsize,
     ) -> Result<(), End> {
         let mut pending = VecDeque::from([(member, input)]);
-        for _ in 0..MOST_MESSAGES {
+        for _ in 0..MAX_MESSAGES {
             let Some((at, input)) = pending.pop_front() else {
                 return Ok(());
             };
@@ -272,6 +273,7 @@ impl Network {
         if pair.is_other_choice(input, &right, &found, &found_state) {
             return Err(End::Open);
         }
+
         let step = |state, outputs| Step {
             topic,
             id,
@@ -296,51 +298,44 @@ impl Network {
             }
             return Err(End::Difference(broken));
         }
+
         // Stop if the sides have diverged. `State` does not include the vote, so compare that
         // separately.
         if state != found_state || topic.is_safety() && right.vote != found.vote {
             return Err(End::Open);
         }
+
         let others: Vec<u64> = self.ids.iter().copied().filter(|&to| to != id).collect();
         let facts = |step: &Step<'_>| step.output_facts(others.len());
         compare(&shown, facts(&expected), facts(&shown), seen)?;
         for &to in &others {
             sent::check(&shown, to).map_err(End::Difference)?;
         }
+
         pair.learn(input, state, &found, &others);
-        let place = |id: u64| {
-            self.ids
-                .iter()
-                .position(|&other| other == id)
-                .unwrap_or_default()
+        Ok(self.route(id, input, right))
+    }
+
+    /// Turns the requests and the response of member `from` into inputs for their receivers.
+    fn route(&self, from: u64, input: &Input, outputs: Outputs) -> Vec<(usize, Input)> {
+        let mut messages = Vec::new();
+        let mut send = |to: u64, message| {
+            let receiver = self.ids.iter().position(|&id| id == to);
+            messages.push((receiver.expect("the receiver is a member"), message));
         };
-        let asks = right
-            .asks
-            .into_iter()
-            .map(|(to, ask)| (place(to), Input::RequestVote(ask)));
-        let appends = right
-            .appends
-            .into_iter()
-            .map(|(to, append)| (place(to), Input::AppendEntries(append)));
-        let mut messages: Vec<_> = asks.chain(appends).collect();
-        match input {
-            Input::RequestVote(ask) => {
-                messages.extend(
-                    right
-                        .vote
-                        .map(|vote| (place(ask.candidate), Input::VoteOf(id, vote))),
-                );
-            }
-            Input::AppendEntries(append) => {
-                messages.extend(
-                    right
-                        .appended
-                        .map(|answer| (place(append.leader), Input::AnswerOf(id, answer))),
-                );
-            }
-            _ => {}
+        for (to, ask) in outputs.asks {
+            send(to, Input::RequestVote(ask));
         }
-        Ok(messages)
+        for (to, append) in outputs.appends {
+            send(to, Input::AppendEntries(append));
+        }
+        if let (Input::RequestVote(ask), Some(vote)) = (input, outputs.vote) {
+            send(ask.candidate, Input::VoteOf(from, vote));
+        }
+        if let (Input::AppendEntries(append), Some(answer)) = (input, outputs.appended) {
+            send(append.leader, Input::AnswerOf(from, answer));
+        }
+        messages
     }
 }
 
@@ -364,7 +359,7 @@ impl Pair {
             // (1.7).
             (Input::AppendEntries(append), _, Some(answer)) if answer.conflict_term.is_some() => {
                 found.appended == right.appended
-                    && now.log == self.state.log[..append.prev.0 as usize - 1]
+                    && now.log == self.state.log[..append.prev_index() as usize - 1]
             }
             _ => false,
         }
@@ -394,7 +389,7 @@ impl Pair {
                 }
             }
             for append in found.appends_to(*id) {
-                let first = append.prev.0.saturating_add(1);
+                let first = append.prev_index().saturating_add(1);
                 known.first_sent = Some(known.first_sent.map_or(first, |old| old.min(first)));
                 // A leader may advance *next* as soon as it sends an entry, and rely on a refusal
                 // to correct it.
@@ -439,7 +434,8 @@ pub(super) fn agree(name: &str, topic: Topic) {
     testbed::check(
         seen > 0,
         &testbed::never_reached(
-            "the number of steps in random histories in which a member did what this criterion is about",
+            "the number of steps in random histories in which a member did what this criterion is \
+             about",
         ),
         &seen,
         "more than 0: members must first elect a leader and follow it (1.4 to 1.9)",

@@ -1,4 +1,10 @@
-//! The hidden tests, one file per criterion, and what they share.
+//! The hidden tests check single members with scripted messages, compare them with the reference in
+//! random histories, and check Raft's four safety properties on a simulated cluster.
+//!
+//! `members` runs the comparison, using the types in `observed`: `facts` picks the values to
+//! compare, `sent` checks the requests, and `rules` explains a difference. `cluster` runs the
+//! simulations, and this file builds members and messages for the scripts. Each of the other
+//! modules tests one criterion.
 //!
 //! "§5.3" and "Figure 8" in the comments are places in D. Ongaro, J. Ousterhout, "In Search of an
 //! Understandable Consensus Algorithm (Extended Version)", 2014.

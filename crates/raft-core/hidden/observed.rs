@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Debug, Display, Formatter};
 use std::time::Duration;
 
+/// A `RequestVoteRequest`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Ask {
     pub(super) term: u64,
@@ -12,12 +13,14 @@ pub(super) struct Ask {
     pub(super) last: (u64, u64),
 }
 
+/// A `RequestVoteResponse`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Vote {
     pub(super) term: u64,
     pub(super) granted: bool,
 }
 
+/// An `AppendEntriesRequest`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Append {
     pub(super) term: u64,
@@ -29,6 +32,7 @@ pub(super) struct Append {
     pub(super) commit: u64,
 }
 
+/// An `AppendEntriesResponse`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Appended {
     pub(super) term: u64,
@@ -72,6 +76,13 @@ pub(super) struct State {
     pub(super) log: Vec<(u64, u64, u32)>,
     pub(super) commit: u64,
     pub(super) committed: Vec<u64>,
+}
+
+/// The position of a log's last entry. The log with the greater one is more up to date (§5.4.1).
+#[derive(PartialEq, PartialOrd)]
+pub(super) struct LogEnd {
+    pub(super) term: u64,
+    pub(super) index: u64,
 }
 
 pub(super) trait Member {
@@ -132,17 +143,61 @@ impl Topic {
     }
 }
 
+impl State {
+    pub(super) fn is_follower(&self) -> bool {
+        self.role == "Follower"
+    }
+
+    pub(super) fn is_candidate(&self) -> bool {
+        self.role == "Candidate"
+    }
+
+    pub(super) fn is_leader(&self) -> bool {
+        self.role == "Leader"
+    }
+
+    /// The term of each entry.
+    pub(super) fn terms(&self) -> Vec<u64> {
+        self.log.iter().map(|&(_, term, _)| term).collect()
+    }
+
+    pub(super) fn log_end(&self) -> LogEnd {
+        let (index, term, _) = self.log.last().copied().unwrap_or_default();
+        LogEnd { term, index }
+    }
+}
+
+impl Ask {
+    pub(super) fn log_end(&self) -> LogEnd {
+        let (index, term) = self.last;
+        LogEnd { term, index }
+    }
+}
+
 impl Append {
+    pub(super) fn prev_index(&self) -> u64 {
+        self.prev.0
+    }
+
     /// The index of the message's last entry.
     pub(super) fn end(&self) -> u64 {
-        self.prev.0.saturating_add(self.entries.len() as u64)
+        self.prev_index().saturating_add(self.entries.len() as u64)
     }
 }
 
 impl Outputs {
     pub(super) fn appends_to(&self, to: u64) -> impl Iterator<Item = &Append> {
-        let sent = self.appends.iter().filter(move |sent| sent.0 == to);
-        sent.map(|sent| &sent.1)
+        let sent = self.appends.iter();
+        sent.filter_map(move |(target, append)| (*target == to).then_some(append))
+    }
+
+    pub(super) fn asks_to(&self, to: u64) -> impl Iterator<Item = &Ask> {
+        let sent = self.asks.iter();
+        sent.filter_map(move |(target, ask)| (*target == to).then_some(ask))
+    }
+
+    pub(super) fn grants_vote(&self) -> bool {
+        self.vote.as_ref().is_some_and(|vote| vote.granted)
     }
 }
 
@@ -188,12 +243,12 @@ impl Display for Append {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let mut entries = Vec::new();
         for (offset, (term, _)) in (1..).zip(&self.entries) {
-            entries.push(Entry(self.prev.0.saturating_add(offset), *term));
+            entries.push(Entry(self.prev_index().saturating_add(offset), *term));
         }
         let fields: [(&str, &dyn Debug); 6] = [
             ("term", &self.term),
             ("leader_id", &self.leader),
-            ("prev_log_index", &self.prev.0),
+            ("prev_log_index", &self.prev_index()),
             ("prev_log_term", &self.prev.1),
             ("entries", &entries),
             ("leader_commit", &self.commit),
@@ -224,7 +279,8 @@ impl Display for Input {
             Self::RequestVote(ask) => write!(f, "raft.handle_request_vote({ask})"),
             Self::VoteOf(from, Vote { term, granted }) => write!(
                 f,
-                "raft.handle_request_vote_response({from}, RequestVoteResponse {{ term: {term}, vote_granted: {granted} }})"
+                "raft.handle_request_vote_response({from}, RequestVoteResponse {{ term: {term}, \
+                 vote_granted: {granted} }})"
             ),
             Self::AppendEntries(append) => write!(f, "raft.handle_append_entries({append})"),
             Self::AnswerOf(from, answer) => {
@@ -236,7 +292,7 @@ impl Display for Input {
 
 impl Display for State {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let terms: Vec<u64> = self.log.iter().map(|entry| entry.1).collect();
+        let terms = self.terms();
         write!(f, "a {} in term {}", self.role, self.term)?;
         if !terms.is_empty() {
             write!(f, " with entries of the terms {terms:?}")?;

@@ -45,7 +45,8 @@ fn a_newer_term_in_any_message_makes_a_follower() {
                 &format!("(state, current_term) of {role} of term 3 after {message} of term 5"),
                 (node.state(), node.current_term()),
                 (RaftState::Follower, 5),
-                "A member that sees a newer term in any request or response must adopt that term and become a follower. (1.3)",
+                "A member that sees a newer term in any request or response must adopt that term \
+                 and become a follower. (1.3)",
             );
         }
     }
@@ -72,11 +73,13 @@ fn a_request_of_an_older_term_is_refused_and_changes_nothing() {
             &format!("The terms in the answers of {role} of term 3 to requests of term 2"),
             (voted.term, appended.term),
             (3, 3),
-            "A response carries the member's own term, so that a sender with an older term learns of the newer one. (1.3)",
+            "A response carries the member's own term, so that a sender with an older term learns \
+             of the newer one. (1.3)",
         );
         check_eq(
             &format!(
-                "(state, current_term, log, commit_index) of {role} of term 3 after requests of term 2"
+                "(state, current_term, log, commit_index) of {role} of term 3 after requests of \
+                 term 2"
             ),
             (
                 node.state(),
@@ -98,7 +101,8 @@ fn the_greatest_id_is_an_id_like_any_other() {
         [u64::MAX, 3].map(|id| voter.handle_request_vote(ask(1, id, (0, 0))).0.vote_granted);
     voter.handle_append_entries(append(1, u64::MAX, (0, 0), vec![], 0));
     check_eq(
-        "vote_granted for members u64::MAX and 3 in term 1, and leader_id() after a heartbeat of member u64::MAX",
+        "vote_granted for members u64::MAX and 3 in term 1, and leader_id() after a heartbeat of \
+         member u64::MAX",
         (votes, voter.leader_id()),
         ([true, false], Some(u64::MAX)),
         rule,
@@ -110,8 +114,8 @@ fn the_greatest_id_is_an_id_like_any_other() {
     node.handle_request_vote_response(7, vote(24, true));
     check_eq(
         &format!(
-            "Whether member u64::MAX draws at least 6 different timeouts in 24 elections ({timeouts:?} ms), and its \
-                  leader_id() after a vote of member 7"
+            "Whether member u64::MAX draws at least 6 different timeouts in 24 elections \
+             ({timeouts:?} ms), and its leader_id() after a vote of member 7"
         ),
         (timeouts.len() >= 6, node.leader_id()),
         (true, Some(u64::MAX)),

@@ -4,140 +4,170 @@
 
 use testbed::BrokenRule;
 
-use super::observed::{Append, Appended, Ask, Input, Known, Step, Topic};
+use super::observed::{Append, Appended, Ask, Input, Known, State, Step, Topic};
+use super::rules;
+
+/// What a member should have sent instead, and why.
+struct Mismatch {
+    expected: String,
+    rule: &'static str,
+}
 
 /// Checks the requests to member `to` that are relevant to the step's topic.
 pub(super) fn check(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
     match step.topic {
-        Topic::Elections => check_asks(step, to),
+        Topic::Elections => check_vote_requests(step, to),
         Topic::Leading => check_appends(step, to),
         _ => Ok(()),
     }
 }
 
-fn check_asks(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
+fn check_vote_requests(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
     let state = step.state;
-    let right = Ask {
+    let end = state.log_end();
+    let correct = Ask {
         term: state.term,
         candidate: step.id,
-        last: state.log.last().map_or((0, 0), |entry| (entry.0, entry.1)),
+        last: (end.index, end.term),
     };
-    let sent = step.outputs.asks.iter().filter(|ask| ask.0 == to);
-    let sent: Vec<&Ask> = sent.map(|ask| &ask.1).collect();
-    let is_due = state.role == "Candidate" && state.term > step.before.term;
-    let (found, expected) = match sent.iter().find(|ask| ***ask != right) {
-        _ if state.role == "Follower" && !sent.is_empty() => {
-            (sent[0].to_string(), "none from a follower".to_owned())
-        }
-        Some(wrong) => (wrong.to_string(), right.to_string()),
-        None if is_due && sent.is_empty() => ("missing".to_owned(), right.to_string()),
-        None => return Ok(()),
+    let sent: Vec<&Ask> = step.outputs.asks_to(to).collect();
+    let starts_election = state.is_candidate() && state.term > step.before.term;
+
+    let (found, expected) = if state.is_follower() && !sent.is_empty() {
+        (sent[0].to_string(), "none from a follower".to_owned())
+    } else if let Some(wrong) = sent.iter().find(|&&ask| *ask != correct) {
+        (wrong.to_string(), correct.to_string())
+    } else if starts_election && sent.is_empty() {
+        ("missing".to_owned(), correct.to_string())
+    } else {
+        return Ok(());
     };
     Err(BrokenRule {
         what: step.name(&format!("the RequestVote to member {to}")),
         found,
         expected,
-        rule: "A candidate must send every other member a RequestVote with the index and term of the last entry \
-               in its own log. (1.4)",
+        rule: rules::REQUEST_VOTES,
     })
 }
 
 fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
     let sent: Vec<&Append> = step.outputs.appends_to(to).collect();
-    let broken = |expected: String, rule| {
-        let found: Vec<String> = sent.iter().map(ToString::to_string).collect();
-        Err(BrokenRule {
+    let result = if step.state.is_leader() {
+        check_leader(step, to, &sent)
+    } else if sent.is_empty() {
+        Ok(())
+    } else {
+        Err(Mismatch {
+            expected: format!("none from a {}", step.state.role),
+            rule: "Only the leader may send an AppendEntries. (1.8)",
+        })
+    };
+
+    result.map_err(|Mismatch { expected, rule }| {
+        let requests: Vec<String> = sent.iter().map(ToString::to_string).collect();
+        BrokenRule {
             what: step.name(&format!("the AppendEntries to member {to}")),
-            found: match found.is_empty() {
-                true => "missing".to_owned(),
-                false => found.join(" and "),
+            found: if requests.is_empty() {
+                "missing".to_owned()
+            } else {
+                requests.join(" and ")
             },
             expected,
             rule,
-        })
-    };
+        }
+    })
+}
+
+fn check_leader(step: &Step<'_>, to: u64, sent: &[&Append]) -> Result<(), Mismatch> {
     let state = step.state;
-    if state.role != "Leader" {
-        return match sent.is_empty() {
-            true => Ok(()),
-            false => broken(
-                format!("none from a {}", state.role),
-                "Only the leader may send an AppendEntries. (1.8)",
-            ),
-        };
-    }
     if !sent.iter().all(|append| is_from_log(step, append)) {
-        let terms: Vec<u64> = state.log.iter().map(|entry| entry.1).collect();
-        return broken(
-            format!(
-                "term {}, leader_id {}, a part of its log {terms:?} and a leader_commit of at most {}",
-                state.term, step.id, state.commit
+        return Err(Mismatch {
+            expected: format!(
+                "term {}, leader_id {}, a part of its log {:?} and a leader_commit of at most {}",
+                state.term,
+                step.id,
+                state.terms(),
+                state.commit
             ),
-            "An AppendEntries must agree with the leader's own state. Its `entries` are consecutive entries of \
-             the leader's log, and `prev_log_index` and `prev_log_term` describe the entry just before them. \
-             (1.8)",
-        );
+            rule: "An AppendEntries must agree with the leader's own state. Its `entries` are \
+                   consecutive entries of the leader's log, and `prev_log_index` and \
+                   `prev_log_term` describe the entry just before them. (1.8)",
+        });
     }
+
     let known = step.known.get(&to).copied().unwrap_or_default();
     match step.input {
-        Input::HeartbeatTimeout if !is_heartbeat(&sent, known.next, step) => broken(
-            match known.next > state.log.len() as u64 {
-                true => format!("one with leader_commit {}", state.commit),
-                false => format!(
-                    "the entries {} to {}, and leader_commit {}",
-                    known.next,
-                    state.log.len(),
-                    state.commit
-                ),
-            },
-            "On a heartbeat, the leader must send every other member the commit index, and all the entries that \
-             the member still needs as far as the leader knows. (1.8)",
-        ),
+        Input::HeartbeatTimeout => check_heartbeat(state, known.next, sent),
         Input::AnswerOf(from, answer) if *from == to && answer.term == state.term => {
-            let Some(next) = next_after_refusal(answer, &state.log, known) else {
-                return Ok(());
-            };
-            // The refusal answers the reference's message. If the submission's own message already
-            // started far enough back, it need not send another.
-            let is_due = known.first_sent.is_some_and(|first| first > next);
-            if !is_due || sent.iter().any(|append| append.prev.0 < next) {
-                return Ok(());
-            }
-            broken(
-                format!("one with a prev_log_index of at most {}", next - 1),
-                "When a follower refuses an AppendEntries, the leader must at once send again, starting at the \
-                 refusal's `conflict_index`. The leader may skip its own entries of `conflict_term`. (1.8)",
-            )
+            check_retry(state, known, answer, sent)
         }
         _ => Ok(()),
     }
 }
 
-/// Whether the messages together have all entries from `next` on, and the commit index.
-fn is_heartbeat(sent: &[&Append], next: u64, step: &Step<'_>) -> bool {
+/// Checks that the requests together carry the commit index and all entries from `next` on.
+fn check_heartbeat(state: &State, next: u64, sent: &[&Append]) -> Result<(), Mismatch> {
+    let last = state.log.len() as u64;
+    let commit = state.commit;
     let is_sent = |index| {
-        let mut sent = sent.iter();
-        sent.any(|append| append.prev.0 < index && index <= append.end())
+        sent.iter()
+            .any(|append| append.prev_index() < index && index <= append.end())
     };
-    let has_commit = |append: &&Append| append.commit == step.state.commit;
-    sent.iter().any(has_commit) && (next..=step.state.log.len() as u64).all(is_sent)
+    if sent.iter().any(|append| append.commit == commit) && (next..=last).all(is_sent) {
+        return Ok(());
+    }
+    Err(Mismatch {
+        expected: if next > last {
+            format!("one with leader_commit {commit}")
+        } else {
+            format!("the entries {next} to {last}, and leader_commit {commit}")
+        },
+        rule: "On a heartbeat, the leader must send every other member the commit index, and all \
+               the entries that the member still needs as far as the leader knows. (1.8)",
+    })
+}
+
+/// Checks that the leader sends earlier entries if `answer` is a refusal.
+fn check_retry(
+    state: &State,
+    known: Known,
+    answer: &Appended,
+    sent: &[&Append],
+) -> Result<(), Mismatch> {
+    let Some(next) = next_after_refusal(answer, &state.log, known) else {
+        return Ok(());
+    };
+    // The refusal answers the reference's message. If the submission's own message already
+    // started far enough back, it need not send another.
+    let must_retry = known.first_sent.is_some_and(|first| first > next);
+    if !must_retry || sent.iter().any(|append| append.prev_index() < next) {
+        return Ok(());
+    }
+    Err(Mismatch {
+        expected: format!("one with a prev_log_index of at most {}", next - 1),
+        rule: "When a follower refuses an AppendEntries, the leader must at once send again, \
+               starting at the refusal's `conflict_index`. The leader may skip its own entries of \
+               `conflict_term`. (1.8)",
+    })
 }
 
 /// Whether the request is consistent with the leader's state, for some value of *next*.
 fn is_from_log(step: &Step<'_>, append: &Append) -> bool {
     let state = step.state;
-    let (index, term) = append.prev;
-    let place = usize::try_from(index).unwrap_or(usize::MAX);
-    let shared = match place.checked_sub(1) {
-        None => Some(0),
-        Some(before) => state.log.get(before).map(|entry| entry.1),
+    let (prev_index, prev_term) = append.prev;
+    let Some((before, after)) = state.log.split_at_checked(prev_index as usize) else {
+        return false;
     };
-    let rest = state.log.iter().skip(place).take(append.entries.len());
-    let rest = rest.map(|entry| (entry.1, entry.2));
-    (append.term, append.leader) == (state.term, step.id)
+    let entries = after
+        .iter()
+        .take(append.entries.len())
+        .map(|&(_, term, command)| (term, command));
+
+    append.term == state.term
+        && append.leader == step.id
         && append.commit <= state.commit
-        && shared == Some(term)
-        && rest.eq(append.entries.iter().copied())
+        && prev_term == before.last().map_or(0, |&(_, term, _)| term)
+        && entries.eq(append.entries.iter().copied())
 }
 
 /// Returns the greatest *next* that a leader may have after this refusal. Returns `None` for a
@@ -147,9 +177,13 @@ pub(super) fn next_after_refusal(
     log: &[(u64, u64, u32)],
     known: Known,
 ) -> Option<u64> {
-    let index = answer.index;
-    let index = index.filter(|index| !answer.success && *index > known.matched)?;
-    let mut log = log.iter();
-    let shared = log.rfind(|entry| Some(entry.1) == answer.conflict_term);
-    Some(shared.map_or(index, |entry| index.max(entry.0 + 1)))
+    let conflict_index = answer.index?;
+    if answer.success || conflict_index <= known.matched {
+        return None;
+    }
+    // The leader may skip its own entries of the conflicting term.
+    let shared = log
+        .iter()
+        .rfind(|&&(_, term, _)| Some(term) == answer.conflict_term);
+    Some(shared.map_or(conflict_index, |&(index, ..)| conflict_index.max(index + 1)))
 }

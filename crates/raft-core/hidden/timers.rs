@@ -7,25 +7,36 @@ use super::{
 };
 use crate::{RaftConfig, RaftOutput};
 
+const STEP_DOWN: &str = "A leader that steps down must arm its election timer. Without that \
+                         timer, the member would never start an election again. (1.6)";
+
 /// Whether the call armed an election timer; arming it twice counts as once.
-fn waits(outputs: &Outputs) -> bool {
+fn arms_timer(outputs: &Outputs) -> bool {
     !election_timers(outputs).is_empty()
 }
 
 #[test]
 fn a_candidate_and_a_deposed_leader_arm_the_election_timer() {
+    every_election_arms_the_timer();
+    every_way_of_stepping_down_arms_the_timer();
+}
+
+fn every_election_arms_the_timer() {
     let mut node = member(1, 3);
     for election in 1..=300 {
         check_eq(
             &format!("Whether election {election} arms an election timer"),
-            waits(&node.on_election_timeout()),
+            arms_timer(&node.on_election_timeout()),
             true,
-            "A candidate must arm its election timer. The election may have no winner, and only the timer can \
-             start another one. (1.6)",
+            "A candidate must arm its election timer. The election may have no winner, and only \
+             the timer can start another one. (1.6)",
         );
     }
-    type Fall = (&'static str, fn(&mut Core) -> Outputs);
-    let falls: [Fall; 7] = [
+}
+
+fn every_way_of_stepping_down_arms_the_timer() {
+    type Case = (&'static str, fn(&mut Core) -> Outputs);
+    let cases: [Case; 7] = [
         ("a RequestVote that it grants", |node| {
             node.handle_request_vote(ask(4, 2, (9, 3))).1
         }),
@@ -51,32 +62,38 @@ fn a_candidate_and_a_deposed_leader_arm_the_election_timer() {
             node.handle_append_entries_response(2, refusal(4, 1, None))
         }),
     ];
-    for (message, fall) in falls {
+    for (message, deliver) in cases {
         let mut node = leader(1, 3, &[1], 3);
         check_eq(
             &format!("Whether a leader of term 3 arms an election timer at {message} of term 4"),
-            waits(&fall(&mut node)),
+            arms_timer(&deliver(&mut node)),
             true,
-            "A leader that steps down must arm its election timer. Without that timer, the member would never \
-             start an election again. (1.6)",
+            STEP_DOWN,
         );
     }
+
+    // A leader that overlooks the term in this refusal loses points elsewhere.
     let mut node = leader(1, 3, &[1], 3);
     let mut stale = refusal(4, 1, None);
     stale.conflict_index = None;
-    let is_armed = waits(&node.handle_append_entries_response(2, stale));
+    let is_armed = arms_timer(&node.handle_append_entries_response(2, stale));
     check_eq(
-        "Whether a leader that steps down for a refusal without conflict_index arms an election timer",
+        "Whether a leader that steps down for a refusal without conflict_index arms an election \
+         timer",
         is_armed || node.current_term() == 3,
         true,
-        "A leader that steps down must arm its election timer. Without that timer, the member would never start \
-         an election again. (1.6)",
+        STEP_DOWN,
     );
 }
 
 /// §5.2: "election timeouts are chosen randomly from a fixed interval".
 #[test]
 fn election_timeouts_vary_within_the_range_and_between_members() {
+    members_draw_different_timeouts();
+    timers_follow_the_configuration();
+}
+
+fn members_draw_different_timeouts() {
     let draws = |id: u64| -> Vec<u128> {
         let mut node = Core::new(config(id, &[id, id ^ 1, id ^ 2]));
         (0..24)
@@ -93,20 +110,25 @@ fn election_timeouts_vary_within_the_range_and_between_members() {
             in_range && distinct.len() >= 6,
             &format!("The timeouts, in ms, of 24 elections of member {id}"),
             mine,
-            "at least 6 different ones from 150 to 300, because each timeout is drawn at random from the configured range (1.6)",
+            "at least 6 different ones from 150 to 300, because each timeout is drawn at random \
+             from the configured range (1.6)",
         );
         for (other, theirs) in &members[..at] {
             let ties = mine.iter().zip(theirs).filter(|(a, b)| a == b).count();
             testbed::check(
                 ties <= 12,
                 &format!(
-                    "The number of elections, of 24, in which members {other} and {id} drew the same timeout"
+                    "The number of elections, of 24, in which members {other} and {id} drew the \
+                     same timeout"
                 ),
                 &ties,
                 "at most 12: members that always time out together split every vote (1.6)",
             );
         }
     }
+}
+
+fn timers_follow_the_configuration() {
     for (min, max, heartbeat) in [(7, 7, 1), (20, 23, 3), (100_000, 5_000_000, 1_500)] {
         let mut node = Core::new(RaftConfig {
             election_timeout_min: min,
@@ -135,10 +157,13 @@ fn election_timeouts_vary_within_the_range_and_between_members() {
                 &format!("The shortest and the longest timeout after 300 {what}"),
                 &(least, most),
                 &format!(
-                    "timeouts spread across the configured range, {min} to {max} ms, because each one is drawn at random (1.6)"
+                    "timeouts spread across the configured range, {min} to {max} ms, because each \
+                     one is drawn at random (1.6)"
                 ),
             );
         }
+
+        // Win the next election, and send one heartbeat.
         node.on_election_timeout();
         for outputs in [
             node.handle_request_vote_response(2, vote(302, true)),
@@ -152,7 +177,8 @@ fn election_timeouts_vary_within_the_range_and_between_members() {
                 "The heartbeat timer of a leader, in ms",
                 armed,
                 Some(heartbeat),
-                "A leader always arms its heartbeat timer with the configured `heartbeat_interval`. (1.15)",
+                "A leader always arms its heartbeat timer with the configured \
+                 `heartbeat_interval`. (1.15)",
             );
         }
     }

@@ -20,14 +20,14 @@ fn a_member_votes_once_per_term() {
             &no_progress_if(
                 answers[..2] != [true; 2] && answers[2..] != [true; 2],
                 format!(
-                    "vote_granted for {first} and {second} in term 1, then for {second} and {first} in \
-                 term 2"
+                    "vote_granted for {first} and {second} in term 1, then for {second} and \
+                     {first} in term 2"
                 ),
             ),
             answers,
             vec![true, false, true, false],
-            "In each term, a member votes for the first candidate whose log is at least as up to date as the \
-             member's own log. It refuses every other candidate. (1.5)",
+            "In each term, a member votes for the first candidate whose log is at least as up to \
+             date as the member's own log. It refuses every other candidate. (1.5)",
         );
     }
 }
@@ -54,13 +54,13 @@ fn nothing_frees_a_vote_within_its_term() {
         let (later, _) = node.handle_request_vote(ask(3, 5, (9, 2)));
         check_eq(
             &format!(
-                "vote_granted of {role} of term 3 for member 5 in term 3, before and after messages \
-                 of that term's leader"
+                "vote_granted of {role} of term 3 for member 5 in term 3, before and after \
+                 messages of that term's leader"
             ),
             (at_once.vote_granted, later.vote_granted),
             (false, false),
-            "A vote lasts for the whole term, whatever messages arrive in between. A candidate or leader has \
-             already voted for itself. (1.5)",
+            "A vote lasts for the whole term, whatever messages arrive in between. A candidate or \
+             leader has already voted for itself. (1.5)",
         );
     }
 }
@@ -69,61 +69,38 @@ fn nothing_frees_a_vote_within_its_term() {
 /// is more up-to-date. If the logs end with the same term, then whichever log is longer".
 #[test]
 fn only_an_up_to_date_candidate_gets_the_vote() {
+    let empty = "A member must refuse a candidate whose log is behind its own, and an empty log \
+                 is behind every other log. (1.5)";
+    let shorter = "If both logs end in the same term, the shorter log is behind. A member must \
+                   refuse a candidate whose log is behind. (1.5)";
+    let equal = "A candidate whose log ends with the same index and term as the voter's is not \
+                 behind, so it gets the vote. (1.5)";
+    let longer = "If both logs end in the same term, the longer log is ahead. A candidate whose \
+                  log is ahead gets the vote. (1.5)";
+    let older_term = "A log that ends in an older term is behind, however long it is. A member \
+                      must refuse a candidate whose log is behind. (1.5)";
+    let later_term = "A log that ends in a later term is ahead, however short it is. A candidate \
+                      whose log is ahead gets the vote. (1.5)";
+
     let cases = [
-        (
-            (0, 0),
-            false,
-            "A member must refuse a candidate whose log is behind its own, and an empty log is behind every other log. (1.5)",
-        ),
-        (
-            (2, 2),
-            false,
-            "If both logs end in the same term, the shorter log is behind. A member must refuse a candidate \
-             whose log is behind. (1.5)",
-        ),
-        (
-            (3, 2),
-            true,
-            "A candidate whose log ends with the same index and term as the voter's is not behind, so it gets the vote. (1.5)",
-        ),
-        (
-            (1 << 40, 1),
-            false,
-            "A log that ends in an older term is behind, however long it is. A member must refuse a candidate \
-             whose log is behind. (1.5)",
-        ),
-        (
-            (1 << 32, 2),
-            true,
-            "If both logs end in the same term, the longer log is ahead. A candidate whose log is ahead gets the vote. (1.5)",
-        ),
-        (
-            (4, 2),
-            true,
-            "If both logs end in the same term, the longer log is ahead. A candidate whose log is ahead gets the vote. (1.5)",
-        ),
-        (
-            (9, 1),
-            false,
-            "A log that ends in an older term is behind, however long it is. A member must refuse a candidate \
-             whose log is behind. (1.5)",
-        ),
-        (
-            (1, 3),
-            true,
-            "A log that ends in a later term is ahead, however short it is. A candidate whose log is ahead gets the vote. (1.5)",
-        ),
+        ((0, 0), false, empty),
+        ((2, 2), false, shorter),
+        ((3, 2), true, equal),
+        ((1 << 40, 1), false, older_term),
+        ((1 << 32, 2), true, longer),
+        ((4, 2), true, longer),
+        ((9, 1), false, older_term),
+        ((1, 3), true, later_term),
     ];
-    for (last, granted, rule) in cases {
+    for ((index, term), granted, rule) in cases {
         let mut node = follower(1, 3, &[1, 1, 2], 5);
-        let (response, _) = node.handle_request_vote(ask(6, 2, last));
+        let (response, _) = node.handle_request_vote(ask(6, 2, (index, term)));
         check_eq(
             &no_progress_if(
                 granted,
                 format!(
-                    "vote_granted of a member with the log [1, 1, 2] for a candidate whose last entry is \
-                 {} of term {}",
-                    last.0, last.1
+                    "vote_granted of a member with the log [1, 1, 2] for a candidate whose last \
+                     entry is {index} of term {term}"
                 ),
             ),
             response.vote_granted,
@@ -145,8 +122,8 @@ fn a_refusal_spends_no_vote_and_a_repeated_request_gets_the_same_answer() {
         "vote_granted in term 3 for member 2, whose log is behind, then for member 3 twice",
         answers,
         vec![false, true, true],
-        "A member that has refused one candidate can still vote for another. If a candidate's request arrives \
-         again, that candidate gets the same answer as before. (1.5)",
+        "A member that has refused one candidate can still vote for another. If a candidate's \
+         request arrives again, that candidate gets the same answer as before. (1.5)",
     );
 }
 
