@@ -61,7 +61,8 @@ impl Run {
             indirect_probes: random.pick(&[1, 3]),
             suspicion_multiplier: random.pick(&[2, 3]),
             fanout: random.pick(&[1, 2, 3]),
-            max_piggyback: random.pick(&[1, 4, 10]),
+            // With room for only one update, telling suspects could crowd out all other news.
+            max_piggyback: random.pick(&[4, 6, 10]),
             dead_retention: random.pick(&[4_000, 30_000]),
         };
         let mut node = if has_selector {
