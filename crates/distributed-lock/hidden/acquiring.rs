@@ -22,7 +22,8 @@ fn a_lock_is_granted_for_the_lease_that_was_asked_or_the_default() {
             true,
             "`try_acquire` must grant a lock that no client holds. (1.6)",
         );
-        let rule = "A lease ends at the time of the grant plus the requested duration, which is 30,000 ms by default. (1.6)";
+        let rule = "A lease ends at the time of the grant plus the requested duration, which is \
+                    30,000 ms by default. (1.6)";
         check(
             &format!("get_lock_info after {done}"),
             desk.info(lock),
@@ -42,8 +43,9 @@ fn who_asks_for_a_held_lock_is_told_the_holder_and_changes_nothing() {
             &format!("{client} asks for the door, which alice holds until 30,000 ms"),
             desk.refusal("door", client, 90_000),
             "AlreadyHeld by alice until 30000 ms",
-            "A request for a held lock gets `AlreadyHeld`, which names the holder and the end of the lease. The \
-             request must not renew the lease, even if it comes from the holder. (1.6)",
+            "A request for a held lock gets `AlreadyHeld`, which names the holder and the end of \
+             the lease. The request must not renew the lease, even if it comes from the holder. \
+             (1.6)",
         );
     }
     check(

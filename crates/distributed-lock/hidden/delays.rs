@@ -126,8 +126,9 @@ fn overtake<T>(
     })
 }
 
-const RULE: &str = "A lease that has ended must never become valid again. Lock the state before you read the clock, because \
-     time may pass while a thread waits for the mutex. (1.3)";
+const RULE: &str = "A lease that has ended must never become valid again. Lock the state before \
+                    you read the clock, because time may pass while a thread waits for the mutex. \
+                    (1.3)";
 
 fn valid(service: &LockService, token: FencingToken) -> bool {
     let valid = service.is_valid(&"door".to_string(), token);
@@ -145,8 +146,9 @@ fn a_delayed_alarm_does_not_bring_back_a_lease_that_was_seen_to_be_over() {
         let later = valid(service, token);
         check(
             &format!(
-                "whether an ended lease became valid again (a guard's alarm read the clock at 9,000 ms and was \
-                 delayed; the lease ended at 10,000 ms; is_valid was {seen}, then {later} after the alarm finished)"
+                "whether an ended lease became valid again (a guard's alarm read the clock at \
+                 9,000 ms and was delayed; the lease ended at 10,000 ms; is_valid was {seen}, \
+                 then {later} after the alarm finished)"
             ),
             !seen && later,
             false,
@@ -169,8 +171,9 @@ fn a_delayed_renewal_does_not_bring_back_a_lease_that_was_seen_to_be_over() {
         let later = left();
         check(
             &format!(
-                "whether an ended lease became valid again (renew read the clock at 9,000 ms and was delayed; \
-                 the lease ended at 10,000 ms; time_remaining was {seen} ms then, and {later} ms after renew finished)"
+                "whether an ended lease became valid again (renew read the clock at 9,000 ms and \
+                 was delayed; the lease ended at 10,000 ms; time_remaining was {seen} ms then, \
+                 and {later} ms after renew finished)"
             ),
             seen == 0 && later != 0,
             false,
@@ -210,8 +213,8 @@ fn a_guard_waits_for_a_busy_service() {
             &format!("is_valid after {what} during a tick on another thread"),
             valid(&service, token),
             !is_dropped,
-            "Even while another thread is using the service, dropping a guard must release its lock, and a \
-             guard's alarm must renew its lease. (1.3, 1.5)",
+            "Even while another thread is using the service, dropping a guard must release its \
+             lock, and a guard's alarm must renew its lease. (1.3, 1.5)",
         );
     }
 }

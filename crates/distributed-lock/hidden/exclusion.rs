@@ -8,6 +8,13 @@ use super::{Desk, LOCK_COUNT, NANOSECOND, check, ms, names};
 #[test]
 fn a_held_lock_is_refused_to_everybody() {
     let mut desk = Desk::open();
+    no_request_ends_a_lease_early(&mut desk);
+    check_random_requests(Rule::OneHolder);
+    many_locks_stay_held(&mut desk);
+    clean_ups_spare_a_renewed_lease();
+}
+
+fn no_request_ends_a_lease_early(desk: &mut Desk) {
     let door = desk.acquire("door", "alice", 10_000);
     let gate = desk.acquire("gate", "bob", 20_000);
     desk.pass(9_000);
@@ -22,8 +29,8 @@ fn a_held_lock_is_refused_to_everybody() {
             &format!("whether {client} is granted {lock}; alice holds door, bob holds gate"),
             granted,
             false,
-            "A lock that is held must not be granted to any client, not even to its holder, because two threads \
-             of one client would then hold it at once. (1.3)",
+            "A lock that is held must not be granted to any client, not even to its holder, \
+             because two threads of one client would then hold it at once. (1.3)",
         );
     }
     for (lock, token) in [("door", door), ("gate", gate)] {
@@ -37,20 +44,23 @@ fn a_held_lock_is_refused_to_everybody() {
             "A request that is refused must not change any lease. (1.6)",
         );
     }
+
     let promised = desk.try_renew("gate", "bob", gate, Some(60_000));
     if matches!(promised, Ok(69_000)) {
         desk.renew("gate", "bob", gate, Some(1_000));
         desk.pass(30_000);
         check(
-            "whether alice is granted gate at 39,000 ms; bob has renewed it until 69,000 ms, and then \
-             an older renewal of his by 1,000 ms has arrived",
+            "whether alice is granted gate at 39,000 ms; bob has renewed it until 69,000 ms, and \
+             then an older renewal of his by 1,000 ms has arrived",
             desk.ask("gate", "alice", 10_000).is_ok(),
             false,
-            "A renewal must never make a lease end earlier, because the holder relies on the `expires_at` that \
-             it was told. (1.3)",
+            "A renewal must never make a lease end earlier, because the holder relies on the \
+             `expires_at` that it was told. (1.3)",
         );
     }
-    check_random_requests(Rule::OneHolder);
+}
+
+fn many_locks_stay_held(desk: &mut Desk) {
     let mut locks = names(LOCK_COUNT);
     locks.retain(|lock| desk.ask(lock, "alice", 10_000).is_ok());
     desk.clean_up();
@@ -59,9 +69,12 @@ fn a_held_lock_is_refused_to_everybody() {
         &format!("how many of alice's {LOCK_COUNT} locks bob is granted"),
         locks.len(),
         0,
-        "A lock that is held must not be granted to any other client, however many locks are held. (1.3)",
+        "A lock that is held must not be granted to any other client, however many locks are \
+         held. (1.3)",
     );
+}
 
+fn clean_ups_spare_a_renewed_lease() {
     let mut desk = Desk::open();
     let door = desk.acquire("door", "alice", 10_000);
     for round in 1..MANY {
@@ -87,7 +100,8 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
     for (lock, lease) in [("door", 10_000), ("gate", 7_000)] {
         let token = desk.acquire(lock, "alice", lease);
         desk.clock.pass(ms(lease) - NANOSECOND);
-        let rule = "A lease is valid, and its lock is held, as long as the time is before `expires_at`. (1.3)";
+        let rule = "A lease is valid, and its lock is held, as long as the time is before \
+                    `expires_at`. (1.3)";
         let done = format!("a nanosecond before alice's lease of {lock} ends");
         check(
             &format!("is_valid {done}"),
@@ -107,7 +121,8 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
             &format!("is_valid at expires_at of alice's lease of {lock}"),
             desk.valid(lock, token),
             false,
-            "A lease has expired as soon as the time reaches `expires_at`, whether or not a clean-up has run. (1.3)",
+            "A lease has expired as soon as the time reaches `expires_at`, whether or not a \
+             clean-up has run. (1.3)",
         );
         let next = desk.ask(lock, "bob", 1_000);
         check(
@@ -116,15 +131,16 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
             ),
             next.is_ok_and(|token| desk.valid(lock, token)),
             true,
-            "The next client must get the lock as soon as the previous lease has reached its `expires_at`. (1.3)",
+            "The next client must get the lock as soon as the previous lease has reached its \
+             `expires_at`. (1.3)",
         );
     }
 }
 
 #[test]
 fn a_lease_that_has_ended_is_never_renewed() {
-    let rule = "A lease that has expired or was released must never become valid again, and renewing it must not affect \
-         the next holder. (1.3)";
+    let rule = "A lease that has expired or was released must never become valid again, and \
+                renewing it must not affect the next holder. (1.3)";
     for (is_released, late) in [(false, 0), (false, 60_000), (true, 0)] {
         let ended = if is_released { "released" } else { "expired" };
         let mut desk = Desk::open();
@@ -170,8 +186,8 @@ fn a_lease_that_has_ended_is_never_renewed() {
 #[test]
 fn only_the_holder_with_the_token_of_its_own_grant_ends_a_lease() {
     let mut desk = Desk::open();
-    let rule = "Only the holder can release or renew a lock, and only with the token of its current grant. Any other \
-         request must change nothing. (1.3)";
+    let rule = "Only the holder can release or renew a lock, and only with the token of its \
+                current grant. Any other request must change nothing. (1.3)";
     let first = desk.acquire("door", "alice", 10_000);
     desk.release("door", "bob", first);
     check(
@@ -197,7 +213,8 @@ fn only_the_holder_with_the_token_of_its_own_grant_ends_a_lease() {
     desk.renew("door", "alice", first, Some(90_000));
     desk.renew("door", "bob", third, Some(90_000));
     desk.pass(10_000);
-    let done = "the locks held at the original end of a lease, after attempts to renew it with an old token and by another client";
+    let done = "the locks held at the original end of a lease, after attempts to renew it with an \
+                old token and by another client";
     check(done, desk.held(), "", rule);
     check_random_requests(Rule::OnlyTheHolder);
 }
@@ -207,8 +224,8 @@ fn who_renews_in_time_keeps_the_lock() {
     let mut desk = Desk::open();
     let leases = [("door", "alice"), ("gate", "bob")];
     let tokens = leases.map(|(lock, client)| desk.acquire(lock, client, 10_000));
-    let rule = "A renewal that arrives in time extends the lease, and the token stays the same. A clean-up must \
-                not end the lease before its new `expires_at`. (1.3)";
+    let rule = "A renewal that arrives in time extends the lease, and the token stays the same. A \
+                clean-up must not end the lease before its new `expires_at`. (1.3)";
     for round in 1..=5 {
         desk.pass(9_000);
         for ((lock, client), token) in leases.into_iter().zip(tokens) {
@@ -239,8 +256,8 @@ fn a_guard_does_not_bring_back_a_lease_that_expired_while_the_process_stood_stil
         let guard = desk.guard("door", "alice", 10_000);
         desk.stall(10_000 + late);
         let done = format!("when the process resumes {late} ms after the end of its guard's lease");
-        let rule = "A guard must not renew a lease that has expired. Its lock is then lost for good, and \
-             `time_remaining` is 0. (1.3, 1.5)";
+        let rule = "A guard must not renew a lease that has expired. Its lock is then lost for \
+                    good, and `time_remaining` is 0. (1.3, 1.5)";
         check(&format!("the locks held {done}"), desk.held(), "", rule);
         let left = guard.time_remaining().as_millis();
         check(&format!("time_remaining in ms {done}"), left, 0, rule);
@@ -257,8 +274,8 @@ fn a_guard_does_not_bring_back_a_lease_that_expired_while_the_process_stood_stil
 
 #[test]
 fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
-    let rule = "A guard that has lost its lock must not renew or release a later lease of that lock, even if the \
-                same client holds the later lease. (1.5)";
+    let rule = "A guard that has lost its lock must not renew or release a later lease of that \
+                lock, even if the same client holds the later lease. (1.5)";
     for next in ["bob", "alice"] {
         let mut desk = Desk::open();
         let guard = desk.guard("door", "alice", 10_000);
@@ -272,16 +289,16 @@ fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
             &format!("time_remaining in ms of the guard {done}"),
             left,
             0,
-            "Once a guard has lost its lock, `time_remaining` must be 0, even if the lock has been granted again. \
-             (1.5)",
+            "Once a guard has lost its lock, `time_remaining` must be 0, even if the lock has \
+             been granted again. (1.5)",
         );
         let handle = guard.handle().is_some();
         check(
             &format!("whether the guard has a handle {done}"),
             handle,
             false,
-            "Once a guard has lost its lock, `handle` must return `None`, even if the lock has been granted \
-             again. (1.5)",
+            "Once a guard has lost its lock, `handle` must return `None`, even if the lock has \
+             been granted again. (1.5)",
         );
         drop(guard);
         let done = format!("of {next} after the guard that had lost the lock is dropped");

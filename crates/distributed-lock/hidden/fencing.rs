@@ -29,11 +29,12 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
             &format!("whether token {token} of {done} is greater than {last}, the token before it"),
             token > last,
             true,
-            "Each grant must have a greater token than all earlier grants of any lock, so the counter must never \
-             be reset. (1.4)",
+            "Each grant must have a greater token than all earlier grants of any lock, so the \
+             counter must never be reset. (1.4)",
         );
         last = token;
     };
+
     let first = desk.acquire("a", "alice", 10_000);
     rises(first, "the first grant");
     rises(
@@ -56,6 +57,7 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
         desk.acquire("b", "bob", 10_000),
         "the next grant after a clean-up",
     );
+
     let guard = desk.guard("a", "alice", 10_000);
     rises(guard.fencing_token().0, "a grant with a guard");
     drop(guard);
@@ -63,6 +65,8 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
         desk.acquire("a", "bob", 10_000),
         "the next grant after a guard was dropped",
     );
+
+    // The counter must survive even when the service has forgotten every lock.
     for _ in 0..3 {
         desk.pass(1_000_000);
         desk.clean_up();
@@ -72,6 +76,7 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
         desk.acquire("a", "bob", 10_000),
         "the next grant of a lock that was free for 3,000 s",
     );
+
     for session in 0..testbed::MANY {
         let carol = format!("carol {session}");
         rises(
@@ -82,6 +87,7 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
         desk.pass(10_000);
         desk.tick();
     }
+
     for _ in 0..2 {
         desk.pass(1 << 33);
         desk.tick();
@@ -90,6 +96,7 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
         desk.acquire("a", "bob", 10_000),
         "a grant after 200 idle days",
     );
+
     check_random_requests(Rule::TokensRise);
 }
 
@@ -98,7 +105,8 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
 fn a_store_refuses_the_stale_writer_and_takes_every_write_of_the_holder() {
     let (mut desk, mut store) = (Desk::open(), Store::default());
     let alice = desk.guard("file", "alice", 10_000);
-    let rule = "A guard keeps the token of its grant through all renewals, so a store keeps accepting its writes. (1.3, 1.5)";
+    let rule = "A guard keeps the token of its grant through all renewals, so a store keeps \
+                accepting its writes. (1.3, 1.5)";
     check(
         "alice's first write",
         store.write(alice.fencing_token().0),
@@ -118,14 +126,15 @@ fn a_store_refuses_the_stale_writer_and_takes_every_write_of_the_holder() {
         "the write of bob, who got the lock while alice was paused",
         store.write(bob.fencing_token().0),
         "written",
-        "A later grant must have a greater token, so that a store accepts the new holder's writes. (1.4)",
+        "A later grant must have a greater token, so that a store accepts the new holder's \
+         writes. (1.4)",
     );
     check(
         "alice's late write",
         store.write(alice.fencing_token().0),
         "refused",
-        "A guard that has lost its lock keeps its old token. That token is smaller than the next holder's, so a \
-         store refuses it. (1.4, 1.5)",
+        "A guard that has lost its lock keeps its old token. That token is smaller than the next \
+         holder's, so a store refuses it. (1.4, 1.5)",
     );
 }
 
@@ -144,8 +153,8 @@ fn only_the_last_holder_of_a_lock_gets_through_to_its_store() {
                 &format!("the first write of the new holder of lock {lock}, token {token}"),
                 stores[lock].write(token),
                 "written",
-                "A new grant must have a greater token than all earlier grants, so that a store accepts the new \
-                 holder's writes. (1.4)",
+                "A new grant must have a greater token than all earlier grants, so that a store \
+                 accepts the new holder's writes. (1.4)",
             );
         }
         if !grants.is_empty() {
@@ -156,8 +165,8 @@ fn only_the_last_holder_of_a_lock_gets_through_to_its_store() {
                 &format!("a write to the store of lock {lock} with token {token}"),
                 stores[lock].write(token),
                 if is_last { "written" } else { "refused" },
-                "Tokens must increase with every grant, so that a store accepts the writes of the latest holder \
-                 and refuses those of all earlier holders. (1.4)",
+                "Tokens must increase with every grant, so that a store accepts the writes of the \
+                 latest holder and refuses those of all earlier holders. (1.4)",
             );
         }
         desk.pass(random.below(20) as u64);
@@ -177,11 +186,12 @@ fn only_the_token_of_the_last_grant_is_taken() {
         1,
         "The first grant of a service has the token 1. (1.4)",
     );
+
     desk.release("door", "alice", old);
     let door = desk.acquire("door", "alice", 10_000);
     let gate = desk.acquire("gate", "alice", 10_000);
-    let rule = "`is_valid`, `renew` and `release` accept only the token of the lock's most recent grant. They \
-                must refuse both smaller and greater tokens. (1.4)";
+    let rule = "`is_valid`, `renew` and `release` accept only the token of the lock's most recent \
+                grant. They must refuse both smaller and greater tokens. (1.4)";
     for (token, whose) in [
         (old, "alice's previous grant of door"),
         (gate, "alice's grant of gate"),
@@ -205,6 +215,7 @@ fn only_the_token_of_the_last_grant_is_taken() {
             rule,
         );
     }
+
     for token in [gate, door + (1 << 32), u64::MAX] {
         check(
             &format!("alice releases door with token {token}; the token of door is {door}"),

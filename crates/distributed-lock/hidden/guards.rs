@@ -2,12 +2,16 @@
 
 use super::{Desk, check, ms, name, names};
 
+const LATE_ALARM: &str = "An alarm that runs late must still renew the lease, as long as the \
+                          lease has not expired. (1.5)";
+
 #[test]
 fn guards_keep_their_locks_for_as_long_as_they_live() {
     let mut desk = Desk::open();
     let guards = [("door", 10_000), ("gate", 1_000), ("attic", 100_000)]
         .map(|(lock, lease)| desk.guard(lock, "alice", lease));
-    let rule = "Each guard must keep renewing its lease until it is dropped, without needing a tick or any other call. (1.5)";
+    let rule = "Each guard must keep renewing its lease until it is dropped, without needing a \
+                tick or any other call. (1.5)";
     for minute in 1..=60 {
         desk.pass(60_000);
         for guard in &guards {
@@ -46,7 +50,8 @@ fn a_dropped_guard_releases_its_own_lock_and_no_other() {
         done,
         desk.held(),
         "gate of alice",
-        "Only a guard renews a lease automatically. A dropped guard must not renew the lease of the next holder. (1.5)",
+        "Only a guard renews a lease automatically. A dropped guard must not renew the lease of \
+         the next holder. (1.5)",
     );
 }
 
@@ -61,10 +66,11 @@ fn a_late_alarm_renews_what_is_still_valid() {
             &format!("the locks held after pause {pause} of 6,000 ms; each lease is 10,000 ms"),
             desk.held(),
             "door of alice, gate of alice",
-            "An alarm that runs late must still renew the lease, as long as the lease has not expired. (1.5)",
+            LATE_ALARM,
         );
     }
     drop(guards);
+
     let guards: Vec<_> = names(300)
         .iter()
         .map(|lock| desk.guard(lock, "alice", 10_000))
@@ -72,10 +78,11 @@ fn a_late_alarm_renews_what_is_still_valid() {
     desk.stall(9_999);
     desk.pass(2);
     check(
-        "how many of 300 guards still hold their locks after their alarms ran 1 ms before the leases would have ended",
+        "how many of 300 guards still hold their locks after their alarms ran 1 ms before the \
+         leases would have ended",
         desk.service.list_locks().len(),
         guards.len(),
-        "An alarm that runs late must still renew the lease, as long as the lease has not expired. (1.5)",
+        LATE_ALARM,
     );
 }
 
@@ -99,7 +106,8 @@ fn a_panic_gives_the_lock_back() {
         "the locks held after the thread with the guard has panicked",
         desk.held(),
         "",
-        "A guard must release its lock when it is dropped, even while its thread is unwinding from a panic. (1.5)",
+        "A guard must release its lock when it is dropped, even while its thread is unwinding \
+         from a panic. (1.5)",
     );
 }
 
@@ -114,10 +122,11 @@ fn a_guard_renews_by_its_own_lease() {
             &format!("whether time_remaining is from 1 to 1,000 ms; it is {left:?}"),
             left > ms(0) && left <= ms(1_000),
             true,
-            "A guard renews its lease by its own `lease_duration` (here 1,000 ms), so that other clients wait no \
-             longer than that if its process crashes. (1.5)",
+            "A guard renews its lease by its own `lease_duration` (here 1,000 ms), so that other \
+             clients wait no longer than that if its process crashes. (1.5)",
         );
     }
+
     let handle = guard
         .handle()
         .expect("the guard should have a handle, because it holds the lock");
@@ -131,7 +140,8 @@ fn a_guard_renews_by_its_own_lease() {
         .get_lock_info(guard.lock_id())
         .expect("get_lock_info should return the lock, because the guard holds it");
     let known = (info.lock_id, info.fencing_token, desk.at(info.expires_at));
-    let rule = "A guard's handle contains the lock's id, the token of the grant, and the current end of the lease. (1.5)";
+    let rule = "A guard's handle contains the lock's id, the token of the grant, and the current \
+                end of the lease. (1.5)";
     check("handle()", format!("{shown:?}"), format!("{known:?}"), rule);
 }
 
@@ -147,7 +157,8 @@ fn nobody_waits_for_a_guard() {
             &done,
             refused,
             "Timeout",
-            "If any client holds the lock, `acquire_with_auto_renew` must return `Timeout` at once. (1.5)",
+            "If any client holds the lock, `acquire_with_auto_renew` must return `Timeout` at \
+             once. (1.5)",
         );
     }
     check(
@@ -172,8 +183,8 @@ fn when_the_last_guard_is_gone_no_alarm_sets_another() {
         "the number of alarms set in an hour without guards",
         desk.clock.set() - set,
         0,
-        "Once all guards have been dropped, an alarm that is still pending must not set a new alarm. This keeps \
-         timers from accumulating. (1.5)",
+        "Once all guards have been dropped, an alarm that is still pending must not set a new \
+         alarm. This keeps timers from accumulating. (1.5)",
     );
     let guard = desk.guard("door", "alice", 10_000);
     desk.pass(60_000);
@@ -182,7 +193,8 @@ fn when_the_last_guard_is_gone_no_alarm_sets_another() {
         "is_valid of a later guard after 60,000 ms",
         held,
         true,
-        "A new guard must renew its lease, even if all earlier guards were dropped and their alarms have stopped. (1.5)",
+        "A new guard must renew its lease, even if all earlier guards were dropped and their \
+         alarms have stopped. (1.5)",
     );
 }
 
@@ -203,8 +215,9 @@ fn a_guard_is_renewed_when_its_margin_is_left() {
             let done = format!(
                 "time_remaining of a guard for 10,000 ms after {at} ms, with a margin of {margin}"
             );
-            let rule = "A guard renews its lease as soon as the fraction of the lease that is left falls to \
-                        `renewal_margin`. The lease then ends at now + `lease_duration`. (1.5)";
+            let rule = "A guard renews its lease as soon as the fraction of the lease that is \
+                        left falls to `renewal_margin`. The lease then ends at now + \
+                        `lease_duration`. (1.5)";
             // The result may be slightly off because of rounding.
             let found = found.as_secs_f64().mul_add(1_000.0, 0.5) as u64;
             check(&done, found, left, rule);
@@ -227,8 +240,8 @@ fn a_guard_goes_on_whatever_else_happens_to_its_lock() {
             &format!("is_valid of bob's guard {minute} minutes after he called renew once"),
             desk.valid("door", token),
             true,
-            "A guard must keep renewing its lease, even after a manual `renew`, and even if an earlier grant of \
-             the lock was released. (1.5)",
+            "A guard must keep renewing its lease, even after a manual `renew`, and even if an \
+             earlier grant of the lock was released. (1.5)",
         );
     }
 }
@@ -275,12 +288,12 @@ fn dropped_guards_leave_no_alarms_beside_those_of_others() {
     let (alone, after_others) = (alarms(0), alarms(100));
     check(
         &format!(
-            "whether one guard sets at most twice as many alarms in 100 s after 100 other guards were dropped \
-             ({alone} without them, {after_others} after them)"
+            "whether one guard sets at most twice as many alarms in 100 s after 100 other guards \
+             were dropped ({alone} without them, {after_others} after them)"
         ),
         alone > 0 && after_others <= 2 * alone,
         true,
-        "A dropped guard must stop setting alarms, even while other guards exist. This keeps timers from \
-         accumulating. (1.5, 1.11)",
+        "A dropped guard must stop setting alarms, even while other guards exist. This keeps \
+         timers from accumulating. (1.5, 1.11)",
     );
 }

@@ -14,15 +14,16 @@ fn the_information_is_that_of_the_present_grant() {
          metadata",
         desk.info("door"),
         "door: alice from 250 ms until 1000 ms host=n7 job=backup é=",
-        "`get_lock_info` describes the current grant: its holder, the time of the grant, the end of the lease, \
-         and the metadata that the holder passed in. (1.8)",
+        "`get_lock_info` describes the current grant: its holder, the time of the grant, the end \
+         of the lease, and the metadata that the holder passed in. (1.8)",
     );
     desk.pass(750);
     check(
         "get_lock_info when her lease is over",
         desk.info("door"),
         "nothing",
-        "`get_lock_info` shows only a lock that is held now, so it returns `None` once the lease has expired. (1.8)",
+        "`get_lock_info` shows only a lock that is held now, so it returns `None` once the lease \
+         has expired. (1.8)",
     );
     desk.ask_with("door", "bob", Some(ms(500)), &[("job", "restore")])
         .expect("try_acquire of door by bob must be granted: alice's lease has expired");
@@ -31,7 +32,8 @@ fn the_information_is_that_of_the_present_grant() {
          ms with the metadata job=restore",
         desk.info("door"),
         "door: bob from 1000 ms until 1500 ms job=restore",
-        "`get_lock_info` describes only the current grant, without any metadata or times from earlier grants. (1.8)",
+        "`get_lock_info` describes only the current grant, without any metadata or times from \
+         earlier grants. (1.8)",
     );
 }
 
@@ -47,8 +49,8 @@ fn the_lists_show_what_is_held_now() {
     desk.pass(1_000);
     desk.acquire("a", "bob", 3_000);
     desk.pass(1_000);
-    let rule = "`list_locks` and `list_client_locks` show only locks that are held now. An expired or released \
-                lock is not held, whether or not a clean-up has run. (1.8)";
+    let rule = "`list_locks` and `list_client_locks` show only locks that are held now. An \
+                expired or released lock is not held, whether or not a clean-up has run. (1.8)";
     let history = "after alice's leases of a and b have expired, she has released c but kept d, \
                    and bob has acquired e and then a";
     check(

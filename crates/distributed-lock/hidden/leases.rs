@@ -7,8 +7,8 @@ use crate::{LockService, LockServiceConfig};
 fn no_lease_or_renewal_is_longer_than_the_maximum() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 300_000);
-    let rule = "A request for a lease longer than `max_lease_duration` (here 300,000 ms) must be refused with \
-                `LeaseTooLong`. (1.6)";
+    let rule = "A request for a lease longer than `max_lease_duration` (here 300,000 ms) must be \
+                refused with `LeaseTooLong`. (1.6)";
     let asked = desk.refusal("gate", "bob", 300_001);
     check(
         "bob asks for gate for 300,001 ms",
@@ -16,21 +16,24 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         "LeaseTooLong",
         rule,
     );
+
     let renewed = desk.renew("door", "alice", token, Some(400_000));
     check(
         "alice renews door by 400,000 ms",
         renewed,
         "LeaseTooLong",
-        "A renewal by more than `max_lease_duration` (here 300,000 ms) must be refused with `LeaseTooLong`. (1.6)",
+        "A renewal by more than `max_lease_duration` (here 300,000 ms) must be refused with \
+         `LeaseTooLong`. (1.6)",
     );
+
     let guard = desk.try_guard("gate", "bob", 300_001);
     let refused = guard.err().map_or("a guard", |error| name(&error));
     check(
         "bob asks for a guard for 300,001 ms",
         refused,
         "LeaseTooLong",
-        "`acquire_with_auto_renew` must refuse a lease longer than `max_lease_duration` (here 300,000 ms) with \
-         `LeaseTooLong`. (1.6)",
+        "`acquire_with_auto_renew` must refuse a lease longer than `max_lease_duration` (here \
+         300,000 ms) with `LeaseTooLong`. (1.6)",
     );
     check(
         "the locks held after that",
@@ -38,6 +41,8 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         "door of alice",
         "A request that is refused must not change any lease. (1.6)",
     );
+
+    // This length looks like 1 ms if it is cut to 32 bits.
     let requested = (1 << 32) + 1;
     let refused = desk.service.try_acquire(
         "gate".to_owned(),
@@ -51,6 +56,7 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         format!("Err(LeaseTooLong {{ requested: {requested}, max: 300000 }})"),
         rule,
     );
+
     let config = LockServiceConfig {
         max_lease_duration: 1 << 33,
         ..LockServiceConfig::default()
@@ -61,6 +67,7 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         "get_lock_info after bob asks for 2^32 + 1 ms, with a max_lease_duration of 2^33 ms",
         desk.info("gate"),
         format!("gate: bob from 0 ms until {requested} ms"),
-        "A lease ends at the time of the grant plus the requested duration, however long that is. (1.6)",
+        "A lease ends at the time of the grant plus the requested duration, however long that is. \
+         (1.6)",
     );
 }

@@ -52,6 +52,7 @@ struct Ledger {
 }
 
 impl Ledger {
+    /// Fails unless `holds`, but only if `rule` is the one under test.
     fn check(&self, rule: Rule, holds: bool, breach: &str) {
         assert!(
             holds || rule != self.rule,
@@ -131,6 +132,7 @@ impl Ledger {
             2 => token = [0, token + 1, token + (1 << 32)][random.below(3)],
             _ => {}
         }
+
         let before = LOCKS.map(|lock| self.lease(lock));
         let arguments = format!("{lock:?}, {client:?}, token {token}");
         let line = match kind {
@@ -150,6 +152,8 @@ impl Ledger {
             ),
         };
         self.log.push(line);
+
+        // Only the leases that the request belongs to may have changed.
         for index in 0..self.grants.len() {
             let grant = &self.grants[index];
             let is_own = grant.client == client
@@ -199,6 +203,11 @@ impl Ledger {
                 self.log.push("5 ms pass".to_owned());
             }
         }
+        self.check_leases();
+    }
+
+    /// Checks that no lease is valid after its end, and records the renewals that guards have made.
+    fn check_leases(&mut self) {
         for index in 0..self.grants.len() {
             let grant = &self.grants[index];
             let end = match self.lease(grant.lock) {

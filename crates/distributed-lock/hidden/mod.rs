@@ -1,4 +1,9 @@
-//! The hidden tests, one file per criterion, and `Desk`, the fixture that they share.
+//! Most hidden tests send scripted requests to a `Desk`, which is a service on the test clock of
+//! `clock`. The tests of essential rules also send random requests through `ledger`, which holds
+//! the service to what it has told its clients.
+//!
+//! Each of the other modules tests one criterion, except that `exclusion`, `threads` and `delays`
+//! share "one holder at a time". `model` compares the service with the reference.
 //!
 //! Results are compared as text, so that failures are easy to read. Times are in milliseconds since
 //! the fixture was created. The tests use whichever tokens the service issued, because the handout
@@ -231,7 +236,8 @@ impl Desk {
         match self.try_guard(lock, client, lease) {
             Ok(guard) => guard,
             Err(error) => panic!(
-                "{} of the free lock {lock} by {client} for {lease} ms: got [{error:?}], expected a guard",
+                "{} of the free lock {lock} by {client} for {lease} ms: got [{error:?}], expected \
+                 a guard",
                 in_setup("acquire_with_auto_renew")
             ),
         }

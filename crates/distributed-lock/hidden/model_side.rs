@@ -118,15 +118,16 @@ impl Side<Call> for Desk {
                         .renew(&lock, &client, token, by_ms.map(Duration::from_millis));
                 let rule = match end {
                     Ok(_) => {
-                        "When the holder renews a valid lease, the lease ends at now + `extension`, but never \
-                         earlier than before. (1.7)"
+                        "When the holder renews a valid lease, the lease ends at now + \
+                         `extension`, but never earlier than before. (1.7)"
                     }
                     Err(LockError::LeaseTooLong { .. }) => {
-                        "`renew` must refuse an `extension` that is longer than `max_lease_duration`. (1.6)"
+                        "`renew` must refuse an `extension` that is longer than \
+                         `max_lease_duration`. (1.6)"
                     }
                     Err(_) => {
-                        "`renew` must fail unless the client holds the lock now, and passes the token of its current \
-                         lease. (1.3, 1.7)"
+                        "`renew` must fail unless the client holds the lock now, and passes the \
+                         token of its current lease. (1.3, 1.7)"
                     }
                 };
                 let end = end.map_or("an error".to_owned(), |end| {
@@ -149,7 +150,8 @@ impl Side<Call> for Desk {
                 view.equal(
                     "the result",
                     released,
-                    "`end_session` releases all locks that the client holds now, and returns their ids. (1.9)",
+                    "`end_session` releases all locks that the client holds now, and returns \
+                     their ids. (1.9)",
                 );
             }
             Call::CleanUp => {
@@ -162,8 +164,8 @@ impl Side<Call> for Desk {
                 }
                 self.note_clean_up();
                 expired.sort();
-                let rule = "`cleanup_expired` returns the locks whose leases have expired since the last clean-up, \
-                     except those that are held again. (1.10)";
+                let rule = "`cleanup_expired` returns the locks whose leases have expired since \
+                            the last clean-up, except those that are held again. (1.10)";
                 view.equal("the result", expired, rule);
             }
             // The report of an expiry may wait for a tick that cleans up.
@@ -183,8 +185,9 @@ impl Side<Call> for Desk {
                 });
                 let events = list(events.collect());
                 self.note_clean_up();
-                let rule = "`tick` reports each expiry exactly once. `tick` also warns when half of a lease or \
-                            less is left, but only once until that lease is renewed. (1.10)";
+                let rule = "`tick` reports each expiry exactly once. `tick` also warns when half \
+                            of a lease or less is left, but only once until that lease is \
+                            renewed. (1.10)";
                 view.text("the result", events, rule);
             }
             Call::Pass { ms } => self.clock.pass(Duration::from_millis(*ms)),
@@ -224,8 +227,8 @@ impl Desk {
                 view.holds(
                     "the token is greater than all earlier tokens",
                     fencing_token > self.last_token,
-                    "Each grant must have a greater token than all earlier grants of any lock, so that stores \
-                     can refuse late writes. (1.4)",
+                    "Each grant must have a greater token than all earlier grants of any lock, so \
+                     that stores can refuse late writes. (1.4)",
                 );
                 self.last_token = fencing_token;
                 self.recent_grants[lock] += 1;
@@ -249,8 +252,8 @@ impl Desk {
         view.text(
             "the result",
             shown,
-            "`try_acquire` grants a free lock, and returns `AlreadyHeld` for a held lock. A request for a lease \
-             longer than `max_lease_duration` is refused. (1.3, 1.6)",
+            "`try_acquire` grants a free lock, and returns `AlreadyHeld` for a held lock. A \
+             request for a lease longer than `max_lease_duration` is refused. (1.3, 1.6)",
         );
     }
 
@@ -278,7 +281,8 @@ impl Desk {
         view.equal(
             "the number of times that the lock is granted and released",
             granted,
-            "A lock is free as soon as it has been released, so it can be granted again at once. (1.3)",
+            "A lock is free as soon as it has been released, so it can be granted again at once. \
+             (1.3)",
         );
     }
 
@@ -289,15 +293,15 @@ impl Desk {
         view.equal(
             "whether the result is a guard",
             guard.is_ok(),
-            "`acquire_with_auto_renew` returns a guard exactly when the lock is free and the requested lease is \
-             at most `max_lease_duration`. (1.5, 1.6)",
+            "`acquire_with_auto_renew` returns a guard exactly when the lock is free and the \
+             requested lease is at most `max_lease_duration`. (1.5, 1.6)",
         );
         if let Ok(guard) = guard {
             view.holds(
                 "the token is greater than all earlier tokens",
                 guard.fencing_token() > self.last_token,
-                "Each grant must have a greater token than all earlier grants of any lock, so that stores can \
-                 refuse late writes. (1.4)",
+                "Each grant must have a greater token than all earlier grants of any lock, so \
+                 that stores can refuse late writes. (1.4)",
             );
             self.last_token = guard.fencing_token();
             self.recent_grants[lock] += 1;
@@ -322,15 +326,16 @@ impl Desk {
             is_ok,
             match (is_ok, was_released) {
                 (true, false) => {
-                    "`release` must succeed when the holder passes the token of its current lease. (1.7)"
+                    "`release` must succeed when the holder passes the token of its current \
+                     lease. (1.7)"
                 }
                 (true, true) => {
-                    "A client may repeat the lock's most recent release, because the first response may have been \
-                     lost. The repeat must succeed. (1.7)"
+                    "A client may repeat the lock's most recent release, because the first \
+                     response may have been lost. The repeat must succeed. (1.7)"
                 }
                 (false, _) => {
-                    "`release` must fail if the lease has expired, or if the token belongs to another client's \
-                     grant. (1.7)"
+                    "`release` must fail if the lease has expired, or if the token belongs to \
+                     another client's grant. (1.7)"
                 }
             },
         );
@@ -386,7 +391,8 @@ impl Desk {
             view.equal(
                 format!("the holder in get_lock_info({lock})"),
                 holder,
-                "The holder of a lock is the client whose lease has neither expired nor been released. (1.3)",
+                "The holder of a lock is the client whose lease has neither expired nor been \
+                 released. (1.3)",
             );
         }
         for client in CLIENTS {
@@ -405,8 +411,8 @@ impl Desk {
         }
         for guard in &self.guards {
             let name = format!("the guard of {}", guard.lock_id());
-            let rule = "A guard renews its lease when half of the lease is left. Once the guard has lost its \
-                        lock, `time_remaining` is 0 and `handle` is `None`. (1.5)";
+            let rule = "A guard renews its lease when half of the lease is left. Once the guard \
+                        has lost its lock, `time_remaining` is 0 and `handle` is `None`. (1.5)";
             view.equal(
                 format!("time_remaining() of {name}"),
                 guard.time_remaining(),

@@ -36,9 +36,15 @@ fn a_released_lock_is_free_at_once() {
 #[test]
 fn the_last_release_may_be_repeated() {
     let mut desk = Desk::open();
+    a_repeat_succeeds_and_changes_nothing(&mut desk);
+    a_release_is_remembered_for_the_maximum_lease(&mut desk);
+}
+
+fn a_repeat_succeeds_and_changes_nothing(desk: &mut Desk) {
     let token = desk.acquire("door", "alice", 10_000);
-    let rule = "A client may repeat the lock's most recent release, because the first response may have been \
-                lost. The repeat must succeed, even if the lock has been granted again. (1.7)";
+    let rule = "A client may repeat the lock's most recent release, because the first response \
+                may have been lost. The repeat must succeed, even if the lock has been granted \
+                again. (1.7)";
     check(
         "alice releases",
         desk.release("door", "alice", token),
@@ -51,19 +57,22 @@ fn the_last_release_may_be_repeated() {
         "ok",
         rule,
     );
-    let said = desk.release("door", "bob", token);
+
+    let result = desk.release("door", "bob", token);
     let done = "whether bob's release succeeds with the token that alice has already released";
     check(
         done,
-        said == "ok",
+        result == "ok",
         false,
-        "Only the client that released a lock may repeat that release. Another client must get an error, even \
-         with the same token. (1.7)",
+        "Only the client that released a lock may repeat that release. Another client must get an \
+         error, even with the same token. (1.7)",
     );
+
     desk.pass(20_000);
     desk.clean_up();
     let done = "alice releases again, 20,000 ms and a clean-up later";
     check(done, desk.release("door", "alice", token), "ok", rule);
+
     for next in ["bob", "alice"] {
         let theirs = desk.acquire("door", next, 10_000);
         let done = format!("alice releases again when {next} holds the lock");
@@ -80,6 +89,9 @@ fn the_last_release_may_be_repeated() {
     desk.clean_up();
     let done = "alice releases again after two later leases have expired and a clean-up has run";
     check(done, desk.release("door", "alice", token), "ok", rule);
+}
+
+fn a_release_is_remembered_for_the_maximum_lease(desk: &mut Desk) {
     let token = desk.acquire("gate", "alice", 10_000);
     desk.pass(9_000);
     desk.release("gate", "alice", token);
@@ -91,12 +103,13 @@ fn the_last_release_may_be_repeated() {
     desk.clean_up();
     check(
         &format!(
-            "a repeated release, 299,999 ms after the first one and after {LOCK_COUNT} releases of other locks"
+            "a repeated release, 299,999 ms after the first one and after {LOCK_COUNT} releases \
+             of other locks"
         ),
         desk.release("gate", "alice", token),
         "ok",
-        "The service must remember the last release of each lock for at least `max_lease_duration`, so that the \
-         client can repeat it. (1.7)",
+        "The service must remember the last release of each lock for at least \
+         `max_lease_duration`, so that the client can repeat it. (1.7)",
     );
 }
 
@@ -105,10 +118,6 @@ fn a_refusal_says_why() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
     let other = desk.acquire("gate", "alice", 10_000);
-    let rule = "`release` must fail with `Expired` if the client's lease has expired. (1.7)";
-    let releases = |desk: &mut Desk, done: &str, (lock, client, token), want: &str| {
-        check(done, desk.release(lock, client, token), want, rule);
-    };
 
     for (lock, client, sent, error, rule) in [
         (
@@ -123,16 +132,16 @@ fn a_refusal_says_why() {
             "bob",
             token,
             "NotHolder(\"bob\")".to_owned(),
-            "If another client holds the lock, `release` and `renew` must fail with `NotHolder`, which names the \
-             client that asked. (1.7)",
+            "If another client holds the lock, `release` and `renew` must fail with `NotHolder`, \
+             which names the client that asked. (1.7)",
         ),
         (
             "door",
             "alice",
             other,
             format!("InvalidFencingToken {{ expected: {token}, actual: {other} }}"),
-            "If the holder passes a wrong token, `release` and `renew` must fail with `InvalidFencingToken`, which \
-             has the right token as `expected`. (1.7)",
+            "If the holder passes a wrong token, `release` and `renew` must fail with \
+             `InvalidFencingToken`, which has the right token as `expected`. (1.7)",
         ),
     ] {
         let (lock, client, sent) = (lock.to_owned(), client.to_owned(), FencingToken(sent));
@@ -147,20 +156,20 @@ fn a_refusal_says_why() {
             rule,
         );
     }
+
     desk.pass(10_000);
-    let request = ("door", "alice", token);
-    releases(
-        &mut desk,
+    check(
         "alice releases when her lease has expired",
-        request,
+        desk.release("door", "alice", token),
         "Expired",
+        "`release` must fail with `Expired` if the client's lease has expired. (1.7)",
     );
     desk.acquire("door", "bob", 10_000);
     check(
         "whether alice's release is ok when her lease has expired and bob holds the lock",
         desk.release("door", "alice", token) == "ok",
         false,
-        "Releasing a lease that has expired must fail, so that the client learns that its work was not protected \
-         to the end. (1.7)",
+        "Releasing a lease that has expired must fail, so that the client learns that its work \
+         was not protected to the end. (1.7)",
     );
 }

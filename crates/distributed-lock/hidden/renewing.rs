@@ -11,14 +11,16 @@ fn a_renewal_counts_from_now() {
         "alice renews by 20,000 ms at 5,000 ms",
         desk.renew("door", "alice", token, Some(20_000)),
         "until 25000 ms",
-        "A renewed lease ends at now + `extension`. The extension is not added to the old end of the lease. (1.7)",
+        "A renewed lease ends at now + `extension`. The extension is not added to the old end of \
+         the lease. (1.7)",
     );
     desk.pass(15_000);
     check(
         "alice renews without an extension at 20,000 ms",
         desk.renew("door", "alice", token, None),
         "until 50000 ms",
-        "If no extension is given, the lease is renewed by `default_lease_duration` (here 30,000 ms), counted from now. (1.7)",
+        "If no extension is given, the lease is renewed by `default_lease_duration` (here 30,000 \
+         ms), counted from now. (1.7)",
     );
 }
 
@@ -31,7 +33,8 @@ fn a_renewal_never_shortens_a_lease() {
         "alice renews by 10,000 ms, with 50,000 ms left",
         desk.renew("door", "alice", token, Some(10_000)),
         "until 60000 ms",
-        "A renewal must never make a lease end earlier, because another thread of the holder may rely on the old end. (1.7)",
+        "A renewal must never make a lease end earlier, because another thread of the holder may \
+         rely on the old end. (1.7)",
     );
 }
 
@@ -75,8 +78,8 @@ fn a_lease_may_be_renewed_for_as_long_as_somebody_does() {
             &format!("alice's renewal number {time} by 30,000 ms, one every 20,000 ms"),
             desk.renew("door", "alice", token, Some(30_000)),
             format!("until {} ms", time * 20_000 + 30_000),
-            "`max_lease_duration` limits the length of each renewal, and not the total time for which a lock is \
-             held. (1.6, 1.7)",
+            "`max_lease_duration` limits the length of each renewal, and not the total time for \
+             which a lock is held. (1.6, 1.7)",
         );
     }
 }

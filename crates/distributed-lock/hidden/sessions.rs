@@ -25,7 +25,8 @@ fn the_end_of_a_session_releases_all_that_the_client_holds() {
     desk.pass(10_000);
     let events = desk.tick();
     check(
-        "the events of a tick at 10,000 ms, when the leases would end; alice has ended her session by then, and bob has not",
+        "the events of a tick at 10,000 ms, when the leases would end; alice has ended her \
+         session by then, and bob has not",
         events,
         "attic of bob expired",
         "A lock that `end_session` has released must not be reported as expired later. (1.9, 1.10)",
@@ -45,11 +46,13 @@ fn the_end_of_a_session_releases_all_that_the_client_holds() {
     ] {
         check(
             &format!(
-                "the length of the result of {method}, when bob holds one lock and carol holds {LOCK_COUNT}"
+                "the length of the result of {method}, when bob holds one lock and carol holds \
+                 {LOCK_COUNT}"
             ),
             count,
             expected,
-            "However many locks are held, `list_locks`, `list_client_locks` and `end_session` must not leave any out. (1.8, 1.9)",
+            "However many locks are held, `list_locks`, `list_client_locks` and `end_session` \
+             must not leave any out. (1.8, 1.9)",
         );
     }
 }

@@ -57,8 +57,8 @@ fn of_many_threads_that_ask_at_once_one_gets_the_lock() {
             },
             winners.len(),
             1,
-            "When several threads ask for a free lock at once, exactly one must get it, even if they all belong \
-             to the same client. (1.3)",
+            "When several threads ask for a free lock at once, exactly one must get it, even if \
+             they all belong to the same client. (1.3)",
         );
         for (client, token) in winners {
             let released = lock(&service).release(&"door".to_string(), &client, token);
@@ -156,7 +156,8 @@ fn guards_on_many_threads_never_overlap() {
         &no_progress("how many locks are held when all guards are dropped"),
         lock(&bench.service).list_locks().len(),
         0,
-        "A guard must release its lock when it is dropped, on whichever thread that happens. (1.3, 1.5)",
+        "A guard must release its lock when it is dropped, on whichever thread that happens. \
+         (1.3, 1.5)",
     );
 
     // A guard's alarms and methods bypass the outer mutex, so they can race with requests.
@@ -164,7 +165,8 @@ fn guards_on_many_threads_never_overlap() {
     race(
         "running a guard's alarms and methods while the service handles requests",
         100,
-        "Guards and alarms must work on any thread, even while another thread is using the service. (1.3)",
+        "Guards and alarms must work on any thread, even while another thread is using the \
+         service. (1.3)",
         move |thread, round| {
             if thread == 0 {
                 bench.clock.pass(ms(5_000));
