@@ -31,8 +31,8 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 fn positions_agree_with_the_reference() {
     testbed::compare("hashing", 300, calls, |calls| {
         testbed::lockstep_with(calls, |call, right, found| {
-            let rule = "`hash_key` must return the first eight bytes of the key's SHA-256 digest, read big-endian. The \
-                 key is hashed exactly as it is. (1.3)";
+            let rule = "`hash_key` must return the first eight bytes of the key's SHA-256 digest, \
+                        read big-endian. The key is hashed exactly as it is. (1.3)";
             match call {
                 Call::HashKey(key) => {
                     right.equal(
@@ -43,7 +43,8 @@ fn positions_agree_with_the_reference() {
                     found.equal("the hash", format_args!("{}", hex(hash_key(key))), rule);
                 }
                 Call::HashVnode(id, index) => {
-                    let rule = "`hash_vnode(id, index)` must return the `hash_key` of the text `{id}#{index}`. (1.3)";
+                    let rule = "`hash_vnode(id, index)` must return the `hash_key` of the text \
+                                `{id}#{index}`. (1.3)";
                     let expected = hex(reference::hash_vnode(id, *index));
                     right.equal("the position", format_args!("{expected}"), rule);
                     let position = hex(hash_vnode(id, *index));

@@ -10,6 +10,11 @@ use super::rings::{
 
 #[test]
 fn known_keys_belong_to_the_nodes_that_other_clients_find() {
+    primaries_agree_on_random_rings();
+    primaries_agree_on_a_large_ring();
+}
+
+fn primaries_agree_on_random_rings() {
     let calls = || {
         let call = prop_oneof![
             60 => add(vec![0, 1, 1, 2, 3]),
@@ -26,6 +31,9 @@ fn known_keys_belong_to_the_nodes_that_other_clients_find() {
         collisions,
         &[Shown::Primary],
     );
+}
+
+fn primaries_agree_on_a_large_ring() {
     // Look up keys that hash exactly to a virtual node. For the heavy node, take the highest index
     // whose successor on the ring is a host, so that the primary changes if it is missing.
     let heavy = (0..12_000).map(|index| (hash_vnode("heavy", index), index));

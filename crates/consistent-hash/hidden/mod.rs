@@ -1,4 +1,9 @@
-//! The hidden tests, one file per criterion, and what they share.
+//! Most hidden tests make the same random calls on the submission's ring and on the reference's,
+//! and compare only the results that their criterion covers. `rings` generates the calls, and
+//! `rings_side.rs` performs them.
+//!
+//! Each of the other modules tests one criterion, except that `shared` and `races` both test the
+//! shared ring, on real threads. This file builds small rings and formats their contents.
 
 // generated: modules
 mod adding;

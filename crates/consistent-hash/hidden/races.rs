@@ -20,11 +20,11 @@ impl Drop for Stop<'_> {
 }
 
 /// Waits briefly for a condition, and gives up silently, since it may never become true.
-pub(super) fn until(mut so: impl FnMut() -> bool) {
+pub(super) fn until(mut condition: impl FnMut() -> bool) {
     // Mostly spin, because on a busy machine each yield can cost a whole time slice.
     for _ in 0..25 {
         for _ in 0..200 {
-            if so() {
+            if condition() {
                 return;
             }
             std::hint::spin_loop();
@@ -38,7 +38,7 @@ pub(super) fn until(mut so: impl FnMut() -> bool) {
 ///
 /// Each change is held back until the reader is waiting for the lock. If `look` takes the lock more
 /// than once, the change is therefore likely to land in the middle of it.
-fn answer_of_no_state(
+fn find_torn_read(
     start: ConsistentHashRing,
     change: fn(&mut ConsistentHashRing, u32),
     look: &(dyn Fn(&SharedRing) -> String + Sync),
@@ -55,6 +55,7 @@ fn answer_of_no_state(
         began.elapsed()
     };
     let one_look = (0..3).map(timed_look).min().unwrap_or_default();
+
     let (enough, looks) = (AtomicBool::new(false), AtomicUsize::new(0));
     thread::scope(|scope| {
         let _stop = Stop(&enough);
@@ -71,6 +72,7 @@ fn answer_of_no_state(
             }
             None
         });
+
         let changing = &owned;
         scope.spawn(move || {
             for turn in turns {
@@ -85,6 +87,7 @@ fn answer_of_no_state(
                 }
             }
         });
+
         for turn in 0..20 {
             if reader.is_finished() {
                 break;
@@ -145,12 +148,12 @@ fn check_one_state(
         let action = format!("{what} of a shared ring with {}", states.names[state]);
         check(&action, seen, &answers[state], rule);
     }
-    if let Some(seen) = answer_of_no_state((states.start)(), states.change, look, answers) {
+    if let Some(seen) = find_torn_read((states.start)(), states.change, look, answers) {
         let ([one, other], [first, second]) = (states.names, answers);
         panic!(
-            "{what}, while another thread switches the ring between {one} and {other}: got [{seen}], expected \
-             [{first}] or [{second}]. Each call must take the lock only once, so that it sees a single state of \
-             the ring. (1.15)"
+            "{what}, while another thread switches the ring between {one} and {other}: got \
+             [{seen}], expected [{first}] or [{second}]. Each call must take the lock only once, \
+             so that it sees a single state of the ring. (1.15)"
         );
     }
 }
@@ -196,7 +199,8 @@ fn statistics_are_of_one_state() {
         "a: 1100, b: not listed".to_string(),
         format!("a: {}, b: {of_b}", 1_100 - of_b),
     ];
-    let rule = "The statistics must list every member with the number of keys for which it is the primary. (1.5, 1.14)";
+    let rule = "The statistics must list every member with the number of keys for which it is the \
+                primary. (1.5, 1.14)";
     check_one_state(
         "distribution_stats() for 1,100 keys",
         &B_COMES_AND_GOES,
@@ -225,8 +229,8 @@ pub(super) fn rounded(fraction: f64) -> String {
 fn a_simulation_is_of_one_state() {
     let sample = keys(60);
     let new = node("new", 1);
-    let rule = "`simulate_add` and `simulate_remove` must return the fraction of the keys, from 0.0 to 1.0, \
-                whose primary node would change. (1.5, 1.13)";
+    let rule = "`simulate_add` and `simulate_remove` must return the fraction of the keys, from \
+                0.0 to 1.0, whose primary node would change. (1.5, 1.13)";
     check_one_state(
         "simulate_add(new) for 60 keys",
         &B_COMES_AND_GOES,
@@ -271,8 +275,8 @@ fn the_list_of_the_members_is_of_one_state() {
         weights.collect::<Vec<String>>().join(", ")
     };
     let allowed = ["1", "2"].map(|weight| [weight; 8].join(", "));
-    let rule = "Adding a member again replaces that member. From then on, every method must report the member's \
-                new weight. (1.4, 1.11)";
+    let rule = "Adding a member again replaces that member. From then on, every method must \
+                report the member's new weight. (1.4, 1.11)";
     check_one_state("the weights in nodes()", &states, &look, &allowed, rule);
 
     let look = |shared: &SharedRing| {
@@ -336,8 +340,8 @@ fn of_two_threads_that_remove_a_node_one_moves_its_keys() {
             "the sizes of the sets returned to two threads that remove x at the same time",
             format!("{} and {}", moved[0], moved[1]),
             "0 and 20",
-            "If two threads remove the same node at once, only one of them may get its positions (here 20). The \
-             other must get an empty set. (1.10, 1.15)",
+            "If two threads remove the same node at once, only one of them may get its positions \
+             (here 20). The other must get an empty set. (1.10, 1.15)",
         );
     }
 }

@@ -13,7 +13,8 @@ fn the_default_is_150_virtual_nodes_and_three_copies() {
         "virtual_nodes and replication_factor of the default",
         (config.virtual_nodes, config.replication_factor),
         (150, 3),
-        "The default configuration must have 150 virtual nodes and a replication factor of 3. (1.6)",
+        "The default configuration must have 150 virtual nodes and a replication factor of 3. \
+         (1.6)",
     );
 }
 
