@@ -7,6 +7,24 @@ use super::clocks::{NODES, Shown, agree_with_the_reference, clone, large_clock, 
 use super::histories::histories;
 use crate::{CausalOrder, TimestampedEvent, VectorClock};
 
+const EXACT_ORDER: &str = "The clocks of two events must be ordered if one event happened before \
+                           the other, and concurrent if neither did. (1.5)";
+
+type Event = TimestampedEvent<()>;
+
+/// Records an event at `origin`, which is the receipt of `message` if there is one.
+fn record(clock: &mut VectorClock, origin: String, message: Option<&Event>) -> Event {
+    let Some(message) = message else {
+        return Event::new(clock, origin, ());
+    };
+    clock.merge(&message.clock, &origin);
+    Event {
+        clock: clock.clone(),
+        origin,
+        payload: (),
+    }
+}
+
 #[test]
 fn orders_agree_with_the_reference() {
     let calls = || vec(prop_oneof![2 => tick(), 1 => clone()], 1..10);
@@ -31,8 +49,8 @@ fn counts_are_compared_in_full_however_great() {
             &format!("{{a:{smaller}}} compared with {{a:{greater}}}, and the other way round"),
             (earlier.compare(&later), later.compare(&earlier)),
             (CausalOrder::Before, CausalOrder::After),
-            "If two clocks differ in only one count, the clock with the greater count is the later one, however \
-             large the counts are. (1.5)",
+            "If two clocks differ in only one count, the clock with the greater count is the \
+             later one, however large the counts are. (1.5)",
         );
     }
 }
@@ -40,19 +58,12 @@ fn counts_are_compared_in_full_however_great() {
 /// The theorem that makes vector clocks worth their size (Mattern 1989, "Vector Time").
 #[test]
 fn clocks_tell_exactly_which_event_happened_before_which() {
-    type Event = TimestampedEvent<()>;
-    let happen = |clock: &mut VectorClock, origin, message: Option<&Event>| match message {
-        Some(message) => {
-            clock.merge(&message.clock, &origin);
-            let (clock, payload) = (clock.clone(), ());
-            Event {
-                clock,
-                origin,
-                payload,
-            }
-        }
-        None => Event::new(clock, origin, ()),
-    };
+    a_chain_of_messages_is_ordered();
+    random_histories_are_ordered_exactly();
+    unusual_clocks_are_ordered_exactly();
+}
+
+fn a_chain_of_messages_is_ordered() {
     // Pass a message twice around a ring of 100 nodes.
     let nodes: Vec<String> = (0..100).map(|number| format!("node-{number}")).collect();
     let mut clocks = vec![VectorClock::new(); nodes.len()];
@@ -62,14 +73,19 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
         let clock = &mut clocks[event % nodes.len()];
         clock.merge(&last, node);
         let action = format!(
-            "the clock of message {event} in a chain of messages, compared with the clock of {node} after receiving it"
+            "the clock of message {event} in a chain of messages, compared with the clock of \
+             {node} after receiving it"
         );
-        let rule = "Sending a message happens before receiving it, however many nodes the clocks contain. (1.5)";
+        let rule = "Sending a message happens before receiving it, however many nodes the clocks \
+                    contain. (1.5)";
         check_eq(&action, last.compare(clock), CausalOrder::Before, rule);
         last.clone_from(clock);
     }
+}
+
+fn random_histories_are_ordered_exactly() {
     for history in histories("clocks_tell_exactly_which_event_happened_before_which") {
-        let events = history.stamps(|_| VectorClock::new(), happen);
+        let events = history.stamps(|_| VectorClock::new(), record);
         for (earlier, later, is_before) in history.pairs() {
             let (first, second) = (&events[earlier], &events[later]);
             let order = first.clock.compare(&second.clock);
@@ -81,75 +97,73 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
             };
             check_eq(
                 &format!(
-                    "(compare, < in both directions, caused in both directions) for events #{earlier} and \
-                     #{later} of the history \"{history}\""
+                    "(compare, < in both directions, caused in both directions) for events \
+                     #{earlier} and #{later} of the history \"{history}\""
                 ),
                 (order, operators, caused),
                 expected,
-                "The clocks of two events must be ordered if one event happened before the other, and concurrent \
-                 if neither did. (1.5)",
+                EXACT_ORDER,
             );
         }
     }
+}
 
-    let mut starts = vec![(
-        "1,100 nodes".to_owned(),
-        large_clock(1_100),
-        "n1098",
-        "n1099",
-    )];
+fn unusual_clocks_are_ordered_exactly() {
+    check_fork("1,100 nodes", &large_clock(1_100), "n1098", "n1099");
     for (index, one) in NODES.into_iter().enumerate() {
-        starts.extend(
-            NODES[..index]
-                .iter()
-                .map(|other| ("no nodes".to_owned(), VectorClock::new(), one, *other)),
-        );
+        for other in &NODES[..index] {
+            check_fork("no nodes", &VectorClock::new(), one, other);
+        }
     }
     for count in [u64::from(u16::MAX), u64::from(u32::MAX), 1 << 53, 1 << 62] {
         let json = format!("{{\"a\":{count},\"b\":{count}}}");
         // Skip clocks that the submission misreads, since the wire format has its own tests.
-        let read = VectorClock::from_bytes(json.as_bytes())
-            .ok()
-            .filter(|read| read.get(&"a".to_owned()) == count);
-        starts.extend(read.map(|clock| (json, clock, "a", "b")));
+        if let Ok(start) = VectorClock::from_bytes(json.as_bytes())
+            && start.get(&"a".to_owned()) == count
+        {
+            check_fork(&json, &start, "a", "b");
+        }
     }
-    for (what, start, one, other) in starts {
-        let [left, right] =
-            [one, other].map(|node| Event::new(&mut start.clone(), node.to_owned(), ()));
-        let received = [right.clock.clone(), VectorClock::new()]
-            .map(|mut clock| happen(&mut clock, other.to_owned(), Some(&left)));
-        let action = format!(
-            "{one:?} and {other:?} each create an event, starting from the same clock with {what}"
+}
+
+/// Lets nodes `one` and `other` each create an event from the clock `start`, which `what`
+/// describes. The events must be concurrent, and the first must precede its receipt by `other`.
+fn check_fork(what: &str, start: &VectorClock, one: &str, other: &str) {
+    let [left, right] =
+        [one, other].map(|node| Event::new(&mut start.clone(), node.to_owned(), ()));
+    let received = [right.clock.clone(), VectorClock::new()]
+        .map(|mut clock| record(&mut clock, other.to_owned(), Some(&left)));
+    let action = format!(
+        "{one:?} and {other:?} each create an event, starting from the same clock with {what}"
+    );
+    let order = |one: &Event, other: &Event| {
+        (
+            one.clock.compare(&other.clock),
+            one.clock.happened_before(&other.clock),
+            one.clock.is_concurrent_with(&other.clock),
+            one.clock < other.clock,
+            one.caused(other),
+        )
+    };
+
+    let methods = "the results of compare, happened_before, is_concurrent_with, < and caused";
+    for found in [order(&left, &right), order(&right, &left)] {
+        check_eq(
+            &format!("{action}; {methods}"),
+            found,
+            (CausalOrder::Concurrent, false, true, false, false),
+            EXACT_ORDER,
         );
-        let rule = "The clocks of two events must be ordered if one event happened before the other, and concurrent if \
-             neither did. (1.5)";
-        let order = |one: &Event, other: &Event| {
-            (
-                one.clock.compare(&other.clock),
-                one.clock.happened_before(&other.clock),
-                one.clock.is_concurrent_with(&other.clock),
-                one.clock < other.clock,
-                one.caused(other),
-            )
-        };
-        let methods = "the results of compare, happened_before, is_concurrent_with, < and caused";
-        for found in [order(&left, &right), order(&right, &left)] {
-            check_eq(
-                &format!("{action}; {methods}"),
-                found,
-                (CausalOrder::Concurrent, false, true, false, false),
-                rule,
-            );
-        }
-        for (receive, state) in received.iter().zip(["", " after a restart"]) {
-            check_eq(
-                &format!(
-                    "{action}; {methods} for the first node's event and its receipt by the second node{state}"
-                ),
-                order(&left, receive),
-                (CausalOrder::Before, true, false, true, true),
-                rule,
-            );
-        }
+    }
+    for (receive, state) in received.iter().zip(["", " after a restart"]) {
+        check_eq(
+            &format!(
+                "{action}; {methods} for the first node's event and its receipt by the second \
+                 node{state}"
+            ),
+            order(&left, receive),
+            (CausalOrder::Before, true, false, true, true),
+            EXACT_ORDER,
+        );
     }
 }

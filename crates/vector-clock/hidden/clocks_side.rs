@@ -64,9 +64,9 @@ impl Side<Call> for Clocks {
                     Err(ClockError::DeserializationError(_)) => "DeserializationError",
                     Err(ClockError::SerializationError(_)) => "SerializationError",
                 };
-                let rule = "`from_bytes` must accept an input if all of these hold, and refuse it otherwise: the \
-                            input is one whole JSON object, no node appears twice, and every count fits in a \
-                            `u64`. (1.7, 1.9)";
+                let rule = "`from_bytes` must accept an input if all of these hold, and refuse it \
+                            otherwise: the input is one whole JSON object, no node appears twice, \
+                            and every count fits in a `u64`. (1.7, 1.9)";
                 view.equal("from_bytes()", format_args!("{result}"), rule);
                 // The handout says what `from_bytes` must reject, but not what `Deserialize` must,
                 // so try the latter only on valid input.
@@ -74,7 +74,8 @@ impl Side<Call> for Clocks {
                     let by_serde = serde_json::from_str::<VectorClock>(json).is_ok();
                     let is_same = serde_json::from_reader::<_, VectorClock>(json.as_bytes())
                         .is_ok_and(|read| self.counts(&read) == self.counts(&self.clocks[*clock]));
-                    let rule = "`Deserialize` must accept every clock that `from_bytes` accepts, and read the same counts. (1.7)";
+                    let rule = "`Deserialize` must accept every clock that `from_bytes` accepts, \
+                                and read the same counts. (1.7)";
                     view.equal("serde_json::from_str().is_ok()", by_serde, rule);
                     view.equal(
                         "whether serde_json::from_reader() finds the same counts",
@@ -94,12 +95,13 @@ impl Side<NewClocks> for Clocks {
         for (number, clock) in self.clocks.iter().enumerate() {
             let name = |method: &str| format!("clock{number}.{method}");
             if self.shown.contains(&Shown::Counts) {
-                let rule = "A tick adds 1 to its node's count. A merge takes the greater of the two counts for each \
-                     node, and then ticks the local node. (1.3, 1.4)";
+                let rule = "A tick adds 1 to its node's count. A merge takes the greater of the \
+                            two counts for each node, and then ticks the local node. (1.3, 1.4)";
                 view.equal(name("get() of each node"), self.counts(clock), rule);
             }
             if self.shown.contains(&Shown::Nodes) {
-                let rule = "`known_nodes` lists every node whose count is above 0, in ascending order. (1.3)";
+                let rule = "`known_nodes` lists every node whose count is above 0, in ascending \
+                            order. (1.3)";
                 view.equal(name("known_nodes()"), clock.known_nodes(), rule);
             }
             if self.shown.contains(&Shown::Order) {
@@ -112,8 +114,9 @@ impl Side<NewClocks> for Clocks {
                     (false, false) => "",
                 };
                 let name = |method: &str| name(&format!("{method}(&clock{next}){new}"));
-                let rule = "A clock happened before another if none of its counts is greater and at least one is \
-                     smaller. If each has a greater count, they are concurrent. A missing count is 0. (1.5)";
+                let rule = "A clock happened before another if none of its counts is greater and \
+                            at least one is smaller. If each has a greater count, they are \
+                            concurrent. A missing count is 0. (1.5)";
                 view.equal(name("compare"), clock.compare(other), rule);
                 view.equal(name("happened_before"), clock.happened_before(other), rule);
                 let is_concurrent = clock.is_concurrent_with(other);
@@ -128,8 +131,8 @@ impl Side<NewClocks> for Clocks {
             }
             if self.shown.contains(&Shown::Bytes) {
                 let bytes = clock.to_bytes();
-                let rule = "`to_bytes` writes one JSON object without white space. It lists the nodes in ascending \
-                     order, and leaves out counts of 0. (1.7, 1.8)";
+                let rule = "`to_bytes` writes one JSON object without white space. It lists the \
+                            nodes in ascending order, and leaves out counts of 0. (1.7, 1.8)";
                 let text = with_plain_names(&String::from_utf8_lossy(&bytes));
                 view.equal(name("to_bytes()"), format_args!("{text}"), rule);
                 let text = serde_json::to_string(clock).unwrap_or_else(|error| error.to_string());

@@ -34,14 +34,16 @@ impl Side<Call> for Nodes {
                 let event = TimestampedEvent::new(clock, NODES[*node].to_owned(), payload);
                 let after = counts(clock);
                 let added = [0, 1, 2].map(|at| after[at].wrapping_sub(before[at]));
-                let rule = "Creating an event adds 1 to the count of the event's own node, and changes no other count. (1.6)";
+                let rule = "Creating an event adds 1 to the count of the event's own node, and \
+                            changes no other count. (1.6)";
                 view.equal(
                     format!("how much the new event adds to the counts of {NODES:?}"),
                     added,
                     rule,
                 );
                 let has_stamp = counts(&event.clock) == after;
-                let rule = "`TimestampedEvent::new` first ticks the clock, and then stamps the event with a copy of it. (1.6)";
+                let rule = "`TimestampedEvent::new` first ticks the clock, and then stamps the \
+                            event with a copy of it. (1.6)";
                 view.equal(
                     "whether the new event's clock equals its node's clock after the call",
                     has_stamp,
@@ -65,7 +67,8 @@ impl Side<Call> for Nodes {
                 made_of,
                 rule,
             );
-            let rule = "An event holds a copy of the clock, which must not change when the node's clock advances. (1.6)";
+            let rule = "An event holds a copy of the clock, which must not change when the node's \
+                        clock advances. (1.6)";
             let is_kept = counts(&event.clock) == *stamp;
             view.equal(
                 format!("whether event {number} keeps its clock"),
@@ -77,8 +80,9 @@ impl Side<Call> for Nodes {
                 "whether event {number} caused event {}, and the other way round",
                 self.events.len() - 1
             );
-            let rule = "`a.caused(&b)` is true if the clock of `a` happened before the clock of `b`. It is false \
-                        otherwise, so an event causes neither itself nor a concurrent event. (1.6)";
+            let rule = "`a.caused(&b)` is true if the clock of `a` happened before the clock of \
+                        `b`. It is false otherwise, so an event causes neither itself nor a \
+                        concurrent event. (1.6)";
             view.equal(name, caused, rule);
         }
     }

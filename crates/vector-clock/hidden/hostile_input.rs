@@ -49,7 +49,8 @@ fn a_node_that_is_named_twice_in_a_large_clock_is_refused() {
     for twice in [0, 68] {
         check_refused(
             format!("{{{entries}\"n{twice}\":1}}").as_bytes(),
-            "A clock must not name a node twice, and the last entry here repeats an earlier node. (1.9)",
+            "A clock must not name a node twice, and the last entry here repeats an earlier node. \
+             (1.9)",
         );
     }
 }
@@ -61,7 +62,8 @@ fn check_refused(input: &[u8], rule: &str) {
         Err(ClockError::DeserializationError(_)) => {}
         Err(other) => panic!("from_bytes({shown}): got {other:?}, expected DeserializationError"),
         Ok(clock) => panic!(
-            "from_bytes({shown}): got a clock with the nodes {:?}, expected DeserializationError. {rule}",
+            "from_bytes({shown}): got a clock with the nodes {:?}, expected DeserializationError. \
+             {rule}",
             clock.known_nodes()
         ),
     }
@@ -73,7 +75,8 @@ fn check_read(json: &str) {
     if let Err(error) = VectorClock::from_bytes(json.as_bytes()) {
         let action = in_setup(format!("from_bytes({json})"));
         panic!(
-            "{action}: got {error:?}, expected a clock, because the input is one whole JSON object (1.9)"
+            "{action}: got {error:?}, expected a clock, because the input is one whole JSON \
+             object (1.9)"
         );
     }
 }
@@ -110,7 +113,8 @@ fn what_is_not_a_json_object_is_refused() {
     for input in inputs {
         check_refused(
             input,
-            "The input must be exactly one whole JSON object, with nothing but white space around it. (1.9)",
+            "The input must be exactly one whole JSON object, with nothing but white space around \
+             it. (1.9)",
         );
     }
     // An error that quotes the beginning of the input must not cut a character in two.
@@ -132,8 +136,8 @@ fn what_is_not_a_json_object_is_refused() {
     ] {
         assert!(
             VectorClock::from_bytes(input.as_bytes()).is_err(),
-            "from_bytes of {what}: got a clock, expected DeserializationError, because the input is not one \
-             whole JSON object (1.9)"
+            "from_bytes of {what}: got a clock, expected DeserializationError, because the input \
+             is not one whole JSON object (1.9)"
         );
     }
 }

@@ -30,7 +30,8 @@ fn lamport_clocks_agree_with_the_reference() {
         let call = prop_oneof![
             2 => Just(Call::Tick),
             2 => Just(Call::Send),
-            3 => (select(times), select(nodes)).prop_map(|(time, node)| Call::Receive { time, node }),
+            3 => (select(times), select(nodes))
+                .prop_map(|(time, node)| Call::Receive { time, node }),
             1 => Just(Call::Restart),
         ];
         vec(call, 1..12)
@@ -68,14 +69,15 @@ fn a_receive_is_later_than_its_send_and_than_the_local_past() {
             received.time > sent.time && received.time > now,
             &format!("the result of receiving {sent:?} when the local time is {now}"),
             &received,
-            "a time greater than both the local time and the message's time, because both happened before the receive (1.10)",
+            "a time greater than both the local time and the message's time, because both \
+             happened before the receive (1.10)",
         );
         check_eq(
             &format!("the node in the timestamp that b returns when it receives {sent:?}"),
             received.node.as_str(),
             "b",
-            "A timestamp must carry the name of the clock's own node. If it carried another node's name, it \
-             could be equal to one of that node's timestamps. (1.10)",
+            "A timestamp must carry the name of the clock's own node. If it carried another \
+             node's name, it could be equal to one of that node's timestamps. (1.10)",
         );
         let stamps = [
             at(now, "b"),
@@ -88,7 +90,8 @@ fn a_receive_is_later_than_its_send_and_than_the_local_past() {
         check(
             stamps.is_sorted_by(|one, next| one.time < next.time && one < next),
             &format!(
-                "the starting time {now}, followed by the timestamps of two receives of {sent:?}, a tick, a send and a tick"
+                "the starting time {now}, followed by the timestamps of two receives of {sent:?}, \
+                 a tick, a send and a tick"
             ),
             &stamps,
             "each timestamp to be later than the one before it (1.10)",
@@ -114,7 +117,8 @@ fn an_event_that_happened_before_another_has_the_smaller_time() {
                     "the timestamps of events #{earlier} and #{later} of the history \"{history}\""
                 ),
                 &(first, second),
-                "the first time to be smaller, because the first event happened before the second (1.10)",
+                "the first time to be smaller, because the first event happened before the second \
+                 (1.10)",
             );
         }
     }
@@ -145,8 +149,8 @@ fn timestamps_of_two_nodes_never_tie() {
         let ties = left.cmp(&right) == Ordering::Equal
             || right.cmp(&left) == Ordering::Equal
             || (left < right) == (right < left);
-        let rule = "Timestamps of different nodes must never tie, so that all replicas agree on which write is later. \
-             At equal times, the node's name decides. (1.10)";
+        let rule = "Timestamps of different nodes must never tie, so that all replicas agree on \
+                    which write is later. At equal times, the node's name decides. (1.10)";
         check_eq(
             &format!("whether {left:?} and {right:?} tie"),
             ties,

@@ -43,9 +43,9 @@ impl Side<Call> for Node {
                 );
             }
         };
-        let rule = "Every event adds 1 to the clock's time. A receive first raises the time to the message's \
-                    time, if that is greater. The time never goes past u64::MAX. The timestamp carries the name \
-                    of the clock's own node. (1.10)";
+        let rule = "Every event adds 1 to the clock's time. A receive first raises the time to \
+                    the message's time, if that is greater. The time never goes past u64::MAX. \
+                    The timestamp carries the name of the clock's own node. (1.10)";
         view.equal("the timestamp", (stamp.time, &stamp.node), rule);
         view.equal(
             "now()",
@@ -59,7 +59,12 @@ impl Side<Call> for Node {
                 "cmp and partial_cmp of {} at {:?} and {} at {:?}",
                 other.time, other.node, stamp.time, stamp.node
             );
-            view.equal(name, orders, "Timestamps are ordered by time. If the times are equal, they are ordered by node. (1.10)");
+            view.equal(
+                name,
+                orders,
+                "Timestamps are ordered by time. If the times are equal, they are ordered by \
+                 node. (1.10)",
+            );
         }
     }
 }

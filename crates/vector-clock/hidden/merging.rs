@@ -23,8 +23,8 @@ fn the_receive_is_counted_on_top_of_the_maximum() {
     // Node a restarted with an empty clock, and learns its own earlier count from a peer.
     let mut receiver = VectorClock::new();
     receiver.merge(&message, &a);
-    let rule = "`merge` first takes the maximum of each count (here of 0 and 3), and then ticks the local node. In the \
-         opposite order, the tick would be lost. (1.4)";
+    let rule = "`merge` first takes the maximum of each count (here of 0 and 3), and then ticks \
+                the local node. In the opposite order, the tick would be lost. (1.4)";
     let counts = (receiver.get(&a), receiver.get(&b));
     check_eq(
         "get(a) and get(b) after node a, whose clock is {}, receives {a:3, b:1}",
@@ -34,7 +34,8 @@ fn the_receive_is_counted_on_top_of_the_maximum() {
     );
     receiver.merge(&message, &a);
     let counts = (receiver.get(&a), receiver.get(&b));
-    let rule = "Every receive counts as one event of the receiving node, even if the message brings nothing new. (1.4)";
+    let rule = "Every receive counts as one event of the receiving node, even if the message \
+                brings nothing new. (1.4)";
     check_eq(
         "get(a) and get(b) after the same message arrives again",
         counts,

@@ -25,8 +25,13 @@ fn a_clock_counts_thousands_of_nodes() {
 /// Counts near `u64::MAX` are confined to this test, so that an overflow costs points only once.
 #[test]
 fn a_full_count_stays_full() {
-    let rule = "A count that has reached u64::MAX stays there. A peer can send that count, so the next event must \
-         neither panic nor wrap around to 0. (1.3)";
+    no_event_overflows_a_count();
+    the_greatest_counts_are_compared_and_sent_exactly();
+}
+
+fn no_event_overflows_a_count() {
+    let rule = "A count that has reached u64::MAX stays there. A peer can send that count, so the \
+                next event must neither panic nor wrap around to 0. (1.3)";
     let json = r#"{"a":18446744073709551615,"b":18446744073709551614}"#;
     let full = VectorClock::from_bytes(json.as_bytes())
         .expect("from_bytes should accept this valid clock (1.7)");
@@ -39,6 +44,7 @@ fn a_full_count_stays_full() {
         u64::MAX,
         rule,
     );
+
     let mut receiver = VectorClock::new();
     receiver.merge(&full, &a);
     let counts = (receiver.get(&a), receiver.get(&b));
@@ -51,13 +57,15 @@ fn a_full_count_stays_full() {
     ticked.tick(&b);
     TimestampedEvent::new(&mut ticked, a, ());
     check_eq(
-        "the counts of a, b and c after a clock with a at u64::MAX and b at u64::MAX - 1 receives {c:1} at a, b \
-         ticks, and a creates an event",
+        "the counts of a, b and c after a clock with a at u64::MAX and b at u64::MAX - 1 receives \
+         {c:1} at a, b ticks, and a creates an event",
         ["a", "b", "c"].map(|node| ticked.get(&node.to_owned())),
         [u64::MAX, u64::MAX, 1],
         rule,
     );
+}
 
+fn the_greatest_counts_are_compared_and_sent_exactly() {
     // Expect whatever the submission returns for small counts, so that an unrelated bug in
     // `compare` does not fail this test too.
     let read = |count: u64| VectorClock::from_bytes(format!("{{\"a\":{count}}}").as_bytes()).ok();
@@ -67,9 +75,11 @@ fn a_full_count_stays_full() {
             &format!("compare of {{a: {smaller}}} with {{a: {greater}}}, and the other way round"),
             [order(smaller, greater), order(greater, smaller)],
             [order(1, 2), order(2, 1)],
-            "Clocks must be compared by their exact counts, even if the counts are very large. (1.5)",
+            "Clocks must be compared by their exact counts, even if the counts are very large. \
+             (1.5)",
         );
     }
+
     let sent = |count| {
         let back = VectorClock::from_bytes(&read(count)?.to_bytes()).ok()?;
         Some(back.get(&"a".to_owned()) == count)
