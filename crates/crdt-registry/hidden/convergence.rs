@@ -104,6 +104,7 @@ fn registers_show_the_last_of_the_writes_that_they_have_seen() {
 fn sets_show_the_insertions_whose_removal_they_have_not_seen() {
     converges("convergence::set", Kind::ORSet, false);
 
+    // A merge carries any number of insertions and removals.
     let all = set("a", &Vec::from_iter(0..MANY as u32));
     let mut few = merged(&set("b", &[]), &all);
     check_eq(
@@ -121,6 +122,8 @@ fn sets_show_the_insertions_whose_removal_they_have_not_seen() {
         Kind::ORSet.rule(),
     );
 
+    // A value stays if the removal has missed even one of its 70 insertions. The indices 70 and 71
+    // leave out none of them.
     let inserters: Vec<_> = many_names(70).map(|name| set(&name, &[1])).collect();
     let merge_all_but = |left_out| {
         let mut all = set(&format!("z{left_out}"), &[]);
@@ -179,6 +182,7 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
         );
     }
 
+    // Of two removals, a merge must keep the later timestamp.
     let [mut first, mut last] = ["a", "c"].map(|replica| map(replica, 5));
     first.remove(&7);
     last.remove(&7);
@@ -192,6 +196,7 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
          also holds when both writes are removals. (1.6, 1.12)",
     );
 
+    // Tombstones must be kept, however many and however old they are.
     let old = filled(
         "a",
         0,

@@ -1,4 +1,11 @@
-//! The hidden tests, one file per criterion, and what they share.
+//! The hidden tests check each type with scripted merges, and with two kinds of random runs.
+//! `replicas` makes the same changes and merges on the submission and on the reference. `world`
+//! delays, repeats and drops states, and checks each replica against the value that `model`
+//! computes from the changes it has seen.
+//!
+//! Each of the other modules tests one criterion, except for `racing`, which adds tests with
+//! threads to those of `clocks` and `tags`. This file builds small states and formats their
+//! contents.
 
 // generated: modules
 mod both_ways;
