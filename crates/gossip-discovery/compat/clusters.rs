@@ -11,3 +11,13 @@ pub(super) fn agree(test: &str, deletes: bool) {
     };
     compare_with_reference(test, workload);
 }
+
+#[track_caller]
+pub(super) fn copies_catch_up(test: &str, checks_deleted: bool) {
+    let guarantee = if checks_deleted {
+        Guarantee::StaysDeleted
+    } else {
+        Guarantee::NothingSkipped
+    };
+    copies_keep(test, guarantee);
+}

@@ -12,8 +12,11 @@ const NAMES: [&str; 3] = ["a", "b", "c"];
 const A: usize = 0;
 const B: usize = 1;
 const C: usize = 2;
+/// Tiny, huge and inexact numbers expose a solution that rounds or ignores small differences.
+const UNITS: [f64; 5] = [1.0, 1.0, 0.1, 1e-25, 1e15];
 const WEIGHTS: [f64; 4] = [1.0, 0.0, 0.5, 3.0];
 
+/// One call of a race. Nodes are indices into `NAMES`.
 #[derive(Clone, Copy, PartialEq)]
 enum Call {
     Exchange(usize, usize),
@@ -70,13 +73,20 @@ pub(super) fn the_sum_is_kept() {
 }
 
 fn set_value_adds_the_difference(weight: f64) -> bool {
-    let node = AggregateGossip::with_weight("a".into(), 2.0, weight);
+    // Only after an exchange does the estimate differ from the value.
+    let initial = 2.0;
+    let node = AggregateGossip::with_weight("a".into(), initial, weight);
     now(node.exchange(&AggregateGossip::with_weight("b".into(), 8.0, weight)));
-    let offset = *now(node.estimate.read()) - 2.0;
-    [4.0, 4.0, -9.0, 0.0, 1.0].into_iter().all(|value| {
+    let offset = *now(node.estimate.read()) - initial;
+
+    for value in [4.0, 4.0, -9.0, 0.0, 1.0] {
         now(node.set_value(value));
-        (*now(node.estimate.read()) - offset - value).abs() < 1e-9
-    })
+        let is_right = (*now(node.estimate.read()) - offset - value).abs() < 1e-9;
+        if !is_right {
+            return false;
+        }
+    }
+    true
 }
 
 pub(super) fn sum_of_estimates(nodes: &[AggregateGossip]) -> f64 {
@@ -97,12 +107,14 @@ fn cases() -> Vec<Case> {
     for pair in pairs(&typical) {
         for node in [A, B] {
             for field in FIELDS {
-                let locks = Access::BOTH.map(|access| HeldLock {
-                    node,
-                    field,
-                    access,
-                });
-                cases.extend(locks.map(|held| Case::of_pair(pair, held)));
+                for access in Access::BOTH {
+                    let held = HeldLock {
+                        node,
+                        field,
+                        access,
+                    };
+                    cases.push(Case::of_pair(pair, held));
+                }
             }
         }
     }
@@ -141,7 +153,7 @@ impl Case {
     }
 
     fn random(size: usize, random: &mut Random) -> Self {
-        let unit = random.pick(&[1.0, 1.0, 0.1, 1e-25, 1e15]);
+        let unit = random.pick(&UNITS);
         let mut held = Vec::new();
         for node in [A, B, C] {
             if random.below(3) > 0 {
@@ -221,6 +233,7 @@ impl Case {
         }
 
         let actual = sum_of_estimates(&nodes);
+        // `new_value` is positive, and has the same scale as the other values.
         let rounding = 1e-10 * self.new_value;
         check(
             (actual - expected).abs() < rounding,

@@ -10,11 +10,14 @@ use testbed::{check, check_eq};
 use tokio::sync::RwLock;
 
 use super::average_races::{self, sum_of_estimates};
+use super::overlaps::Access;
 use super::poll::{now, try_to_finish};
 use super::rules::CALLS_RETURN;
 use crate::AggregateGossip;
 
 const SEQUENCES: u32 = 120;
+
+type SharedNumber = Arc<RwLock<f64>>;
 
 #[derive(Clone, Copy)]
 enum Call {
@@ -110,15 +113,17 @@ fn nodes_for_locking() -> [AggregateGossip; 2] {
 /// Runs `scenario` once for each way to hold an estimate or a weight of two nodes. The scenario
 /// gets new nodes, and the guard of the lock that is held.
 fn with_each_lock(scenario: impl Fn(&[AggregateGossip; 2], Box<dyn Any>)) {
-    for index in 0..4 {
-        for is_exclusive in [false, true] {
-            let nodes = nodes_for_locking();
-            let [a, b] = &nodes;
-            let lock = Arc::clone([&a.estimate, &a.weight, &b.estimate, &b.weight][index]);
-            if is_exclusive {
-                scenario(&nodes, Box::new(now(lock.write_owned())));
-            } else {
-                scenario(&nodes, Box::new(now(lock.read_owned())));
+    let fields: [fn(&AggregateGossip) -> &SharedNumber; 2] =
+        [|node| &node.estimate, |node| &node.weight];
+    for node in 0..2 {
+        for field in fields {
+            for access in [Access::Read, Access::Write] {
+                let nodes = nodes_for_locking();
+                let lock = Arc::clone(field(&nodes[node]));
+                match access {
+                    Access::Read => scenario(&nodes, Box::new(now(lock.read_owned()))),
+                    Access::Write => scenario(&nodes, Box::new(now(lock.write_owned()))),
+                }
             }
         }
     }
@@ -126,10 +131,15 @@ fn with_each_lock(scenario: impl Fn(&[AggregateGossip; 2], Box<dyn Any>)) {
 
 #[test]
 fn no_exchange_changes_the_sum() {
-    an_exchange_keeps_the_sum([1e-30, 2e-30], [1.0, 1.0]);
-    an_exchange_keeps_the_sum([-3.0, 1e12], [0.0, 0.0]);
-    an_exchange_keeps_the_sum([0.0, 0.1], [0.25, 3.0]);
-    an_exchange_keeps_the_sum([1.0, 1.0 + 1e-10], [1.0, 1.0]);
+    // The values are tiny, far apart, inexact, or almost equal.
+    for (values, weights) in [
+        ([1e-30, 2e-30], [1.0, 1.0]),
+        ([-3.0, 1e12], [0.0, 0.0]),
+        ([0.0, 0.1], [0.25, 3.0]),
+        ([1.0, 1.0 + 1e-10], [1.0, 1.0]),
+    ] {
+        an_exchange_keeps_the_sum(values, weights);
+    }
     a_dropped_exchange_keeps_the_sum();
     average_races::the_sum_is_kept();
     an_exchange_has_an_effect();
@@ -250,7 +260,8 @@ fn check_average_during_update(node: &AggregateGossip, writes: [(&RwLock<f64>, f
     // A solution may keep exchanges out with one lock for all nodes, with the lock of
     // `local_value`, or with that of the second number. In those cases, nothing is written.
     let [b, c] = ["b", "c"].map(|id| AggregateGossip::new(id.into(), 1.0));
-    if try_to_finish(&mut pin!(b.exchange(&c))).is_some()
+    let others_can_exchange = try_to_finish(&mut pin!(b.exchange(&c))).is_some();
+    if others_can_exchange
         && node.local_value.try_write().is_ok()
         && let Ok(mut second) = second_lock.try_write()
     {

@@ -10,6 +10,15 @@ use super::super::rules::{NOTHING_SKIPPED, STAYS_DELETED};
 use super::{ALL, Call, NAMES};
 use api::{ChitchatCluster, Delta, NodeDelta, NodeDigest, NodeState};
 
+const SET: &str = "`set` stores the value in the node's own state, and raises the version of that \
+                   state by 1. (1.3)";
+const DELETE: &str = "`delete` removes the key and raises the version by 1. If the key is not \
+                      there, nothing changes. (1.4)";
+const PURGE: &str = "`purge(before)` raises the node's version by 1 if it finds a tombstone that \
+                     the node made before that time. Otherwise nothing changes. (1.4)";
+const MERGE: &str = "`merge` must have the same effect as applying the other state's whole answer \
+                     to this node's digest. (1.3)";
+
 /// Three nodes, and the deltas that were sent.
 pub struct Nodes {
     nodes: [ChitchatCluster; 3],
@@ -18,8 +27,6 @@ pub struct Nodes {
     time: u64,
     /// Whether a node's state is compared after each call that may change it.
     shows_states: bool,
-    /// The rule that applies to the last delta that was delivered.
-    rule_of_delivery: &'static str,
 }
 
 struct SentDelta {
@@ -34,7 +41,6 @@ impl Default for Nodes {
             sent: Vec::new(),
             time: 1,
             shows_states: true,
-            rule_of_delivery: "",
         }
     }
 }
@@ -42,11 +48,46 @@ impl Default for Nodes {
 impl Side<Call> for Nodes {
     fn apply(&mut self, call: &Call, view: &mut View) {
         self.time += 1;
-        let changed = self.perform(call, view);
-        if self.shows_states
-            && let Some(node) = changed
-        {
-            observe_state(&self.nodes[node], self.rule_for_call(call), view);
+        match *call {
+            Call::CatchUp { checks_deleted } => self.check_catching_up(checks_deleted, view),
+            Call::Set { node, key } => {
+                // Values may be empty, repeat, and contain spaces and non-ASCII letters.
+                let value = match self.time % 3 {
+                    0 => String::new(),
+                    _ => format!("välue {} ", self.time / 6),
+                };
+                now(self.nodes[node].set(key.into(), value));
+                self.observe(node, SET, view);
+            }
+            Call::Delete {
+                node,
+                key,
+                now: time,
+            } => {
+                now(self.nodes[node].delete(key, time));
+                self.observe(node, DELETE, view);
+            }
+            Call::Purge { node, before } => {
+                now(self.nodes[node].purge(before));
+                self.observe(node, PURGE, view);
+            }
+            Call::Restart { node } => {
+                // Like a real timestamp, the generation does not fit in 32 bits.
+                self.nodes[node] =
+                    ChitchatCluster::with_generation(NAMES[node].into(), self.time << 32);
+            }
+            Call::Send {
+                from,
+                to,
+                about,
+                most,
+            } => self.send(from, to, NAMES[about], most, view),
+            Call::DeliverAgain { nth } => self.deliver(nth, view),
+            Call::Merge { from, to } => {
+                let state = now(self.nodes[from].state.read()).clone();
+                now(self.nodes[to].merge(&state));
+                self.observe(to, MERGE, view);
+            }
         }
     }
 }
@@ -59,55 +100,6 @@ impl Nodes {
         }
     }
 
-    /// Performs a call, and returns the node whose state should be compared afterwards.
-    fn perform(&mut self, call: &Call, view: &mut View) -> Option<usize> {
-        match *call {
-            Call::CatchUp { checks_deleted } => {
-                self.check_catching_up(checks_deleted, view);
-                None
-            }
-            Call::Set { node, key } => {
-                // Values may be empty, repeat, and contain spaces and non-ASCII letters.
-                let value = match self.time % 3 {
-                    0 => String::new(),
-                    _ => format!("välue {} ", self.time / 6),
-                };
-                now(self.nodes[node].set(key.into(), value));
-                Some(node)
-            }
-            Call::Delete {
-                node,
-                key,
-                now: time,
-            } => {
-                now(self.nodes[node].delete(key, time));
-                Some(node)
-            }
-            Call::Purge { node, before } => {
-                now(self.nodes[node].purge(before));
-                Some(node)
-            }
-            Call::Restart { node } => {
-                // Like a real timestamp, the generation does not fit in 32 bits.
-                self.nodes[node] =
-                    ChitchatCluster::with_generation(NAMES[node].into(), self.time << 32);
-                None
-            }
-            Call::Send {
-                from,
-                to,
-                about,
-                most,
-            } => self.send(from, to, NAMES[about], most, view),
-            Call::DeliverAgain { nth } => self.deliver(nth),
-            Call::Merge { from, to } => {
-                let state = now(self.nodes[from].state.read()).clone();
-                now(self.nodes[to].merge(&state));
-                Some(to)
-            }
-        }
-    }
-
     fn check_catching_up(&self, checks_deleted: bool, view: &mut View) {
         let [owner, copies @ ..] = &self.nodes;
         let keys_at = |node: &ChitchatCluster| {
@@ -115,6 +107,7 @@ impl Nodes {
             state.map(|state| state.key_values).unwrap_or_default()
         };
         for copy in copies {
+            // One answer should be enough, but needing a few does not break an essential rule.
             for _ in 0..3 {
                 let delta = now(owner.delta(&now(copy.digest()), ALL));
                 now(copy.apply(delta));
@@ -141,15 +134,8 @@ impl Nodes {
         }
     }
 
-    /// Compares and delivers a delta about `owner`. Returns the receiver, unless nothing was sent.
-    fn send(
-        &mut self,
-        from: usize,
-        to: usize,
-        owner: &str,
-        max_changes: usize,
-        view: &mut View,
-    ) -> Option<usize> {
+    /// Compares and delivers a delta about `owner`.
+    fn send(&mut self, from: usize, to: usize, owner: &str, max_changes: usize, view: &mut View) {
         // The order of nodes in a delta is unspecified, so start from the sender's own digest,
         // which lacks nothing of the other two nodes.
         let mut digest = now(self.nodes[from].digest());
@@ -168,7 +154,7 @@ impl Nodes {
                 to,
                 delta: Delta::new(),
             });
-            return None;
+            return;
         }
 
         let delta = now(self.nodes[from].delta(&digest, max_changes));
@@ -176,36 +162,22 @@ impl Nodes {
         let rule = rule_for_sending(at_sender.as_ref(), at_receiver, max_changes);
         view.text("the delta", format!("[{}]", parts.join(", ")), rule);
         self.sent.push(SentDelta { to, delta });
-        self.deliver(self.sent.len() - 1)
+        self.deliver(self.sent.len() - 1, view);
     }
 
-    /// Delivers the `nth` delta, if there is one, and returns its receiver.
-    fn deliver(&mut self, nth: usize) -> Option<usize> {
-        let SentDelta { to, delta } = self.sent.get(nth)?;
-        self.rule_of_delivery = rule_for_applying(&self.nodes[*to], delta);
+    /// Delivers the `nth` delta, if there is one.
+    fn deliver(&self, nth: usize, view: &mut View) {
+        let Some(SentDelta { to, delta }) = self.sent.get(nth) else {
+            return;
+        };
+        let rule = rule_for_applying(&self.nodes[*to], delta);
         now(self.nodes[*to].apply(delta.clone()));
-        Some(*to)
+        self.observe(*to, rule, view);
     }
 
-    fn rule_for_call(&self, call: &Call) -> &'static str {
-        match call {
-            Call::Set { .. } => {
-                "`set` stores the value in the node's own state, and raises the version of that \
-                 state by 1. (1.3)"
-            }
-            Call::Delete { .. } => {
-                "`delete` removes the key and raises the version by 1. If the key is not there, \
-                 nothing changes. (1.4)"
-            }
-            Call::Purge { .. } => {
-                "`purge(before)` raises the node's version by 1 if it finds a tombstone that the \
-                 node made before that time. Otherwise nothing changes. (1.4)"
-            }
-            Call::Merge { .. } => {
-                "`merge` must have the same effect as applying the other state's whole answer to \
-                 this node's digest. (1.3)"
-            }
-            _ => self.rule_of_delivery,
+    fn observe(&self, node: usize, rule: &'static str, view: &mut View) {
+        if self.shows_states {
+            observe_state(&self.nodes[node], rule, view);
         }
     }
 }

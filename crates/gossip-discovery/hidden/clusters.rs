@@ -4,7 +4,8 @@ use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
-use super::explore::ALL;
+use super::explore::{ALL, B, C, OWNER};
+use super::rules::Guarantee;
 
 const SEQUENCES: u32 = 120;
 const NAMES: [&str; 3] = ["a", "b", "c"];
@@ -99,61 +100,89 @@ impl fmt::Debug for Call {
 testbed::sides!(pub(super) "cluster_side.rs");
 
 fn calls(workload: Workload) -> BoxedStrategy<Vec<Call>> {
-    let opening_length = select(match workload {
-        Workload::WithoutDeletions => vec![0, 4],
-        Workload::WithDeletions => vec![0, 5, 6, 7, 7, 9],
+    let opening = select(match workload {
+        Workload::WithoutDeletions => vec![Opening::Empty, Opening::Copied],
+        Workload::WithDeletions => vec![
+            Opening::Empty,
+            Opening::Deleted,
+            Opening::Purged,
+            Opening::PurgeCopied,
+            Opening::PurgeCopied,
+            Opening::Restarted,
+        ],
     });
-    (opening_length, vec(call(workload), 1..24))
-        .prop_map(|(length, calls)| with_times([&opening()[..length], &calls].concat()))
+    (opening, vec(call(workload), 1..24))
+        .prop_map(|(opening, calls)| with_times([opening.calls(), calls].concat()))
 }
 
-/// Random calls rarely get as far as a purge, so each run begins with a prefix of these calls.
-fn opening() -> [Call; 9] {
-    let set = |key| Call::Set { node: 0, key };
-    [
-        set("x"),
-        set("X"),
-        set(""),
-        Call::Merge { from: 0, to: 1 },
-        Call::Delete {
-            node: 0,
-            key: "X",
-            now: 0,
-        },
-        Call::Purge { node: 0, before: 0 },
-        Call::Merge { from: 0, to: 2 },
-        Call::Restart { node: 0 },
-        set("X"),
-    ]
+/// Random calls rarely get as far as a purge, so each run begins with a fixed history of node a.
+/// Each opening continues the one before it.
+#[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
+enum Opening {
+    Empty,
+    Copied,
+    Deleted,
+    Purged,
+    PurgeCopied,
+    Restarted,
 }
 
+impl Opening {
+    fn calls(self) -> Vec<Call> {
+        let node = OWNER;
+        let mut calls = Vec::new();
+        if self >= Self::Copied {
+            calls.extend(KEYS.map(|key| Call::Set { node, key }));
+            calls.push(Call::Merge { from: node, to: B });
+        }
+        if self >= Self::Deleted {
+            calls.push(Call::Delete {
+                node,
+                key: "X",
+                now: 0,
+            });
+        }
+        if self >= Self::Purged {
+            calls.push(Call::Purge { node, before: 0 });
+        }
+        if self >= Self::PurgeCopied {
+            calls.push(Call::Merge { from: node, to: C });
+        }
+        if self >= Self::Restarted {
+            calls.extend([Call::Restart { node }, Call::Set { node, key: "X" }]);
+        }
+        calls
+    }
+}
+
+/// Generates one call, whose time `with_times` fills in later.
 fn call(workload: Workload) -> BoxedStrategy<Call> {
     // Most changes happen at node a, so that they affect each other.
-    let node = || select(vec![0, 0, 0, 1, 2]);
-    let pair = || (0..3_usize, 1..3_usize).prop_map(|(from, by)| (from, (from + by) % 3));
+    let node = || select(vec![OWNER, OWNER, OWNER, B, C]);
+    let two_nodes = || (0..3_usize, 1..3_usize).prop_map(|(from, by)| (from, (from + by) % 3));
     let key = || select(KEYS.to_vec());
 
     let set = (node(), key()).prop_map(|(node, key)| Call::Set { node, key });
     let delete = (node(), key()).prop_map(|(node, key)| Call::Delete { node, key, now: 0 });
     let purge = (node(), 0..4_u64).prop_map(|(node, before)| Call::Purge { node, before });
-    let send = (pair(), node(), select(vec![1, 2, ALL, ALL]));
+    let send = (two_nodes(), node(), select(vec![1, 2, ALL, ALL]));
     let send = send.prop_map(|((from, to), about, most)| Call::Send {
         from,
         to,
         about,
         most,
     });
-    let merge = pair().prop_map(|(from, to)| Call::Merge { from, to });
+    let merge = two_nodes().prop_map(|(from, to)| Call::Merge { from, to });
 
-    let (deletions, restarts) = match workload {
+    let (deletion_weight, restart_weight) = match workload {
         Workload::WithoutDeletions => (0, 2),
         Workload::WithDeletions => (3, 1),
     };
     prop_oneof![
         4 => set,
-        deletions => delete,
-        deletions => purge,
-        restarts => node().prop_map(|node| Call::Restart { node }),
+        deletion_weight => delete,
+        deletion_weight => purge,
+        restart_weight => node().prop_map(|node| Call::Restart { node }),
         8 => send,
         3 => (0..9_usize).prop_map(|nth| Call::DeliverAgain { nth }),
         2 => merge,
@@ -181,7 +210,8 @@ pub(super) fn compare_with_reference(test: &str, workload: Workload) {
 
 /// Checks only that the copies end with the owner's keys, or without those that it has deleted.
 #[track_caller]
-pub(super) fn copies_catch_up(test: &str, checks_deleted: bool) {
+pub(super) fn copies_keep(test: &str, guarantee: Guarantee) {
+    let checks_deleted = guarantee == Guarantee::StaysDeleted;
     let calls = move || {
         calls(Workload::WithDeletions)
             .prop_map(move |calls| [calls, vec![Call::CatchUp { checks_deleted }]].concat())

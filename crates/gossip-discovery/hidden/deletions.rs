@@ -2,7 +2,7 @@
 
 use testbed::{MANY, check, check_eq};
 
-use super::clusters::{Workload, compare_with_reference, copies_catch_up};
+use super::clusters::{self, Workload, compare_with_reference};
 use super::diagram::check_every_order;
 use super::explore::ALL;
 use super::explore::Event::{Delete, ForgetTombstones, Set};
@@ -17,6 +17,11 @@ use crate::{ChitchatCluster, Delta, Digest};
 /// Ends a search even if a wrong solution keeps producing new states.
 const MAX_STATES: usize = 5_000;
 
+/// The time between two deletions. It is large, so that a time cannot pass for a version.
+const DELETION_INTERVAL: u64 = 100;
+/// The time at which the copies catch up, while the owner is still deleting its keys.
+const RELAY_TIME: u64 = 20 * DELETION_INTERVAL;
+
 #[test]
 fn nodes_that_delete_agree_with_the_reference() {
     compare_with_reference("deletions", Workload::WithDeletions);
@@ -30,7 +35,7 @@ fn no_order_of_messages_brings_a_deleted_key_back() {
         |owner, copy| !Guarantee::StaysDeleted.holds(owner, copy),
         STAYS_DELETED,
     );
-    copies_catch_up("deleted keys", true);
+    clusters::copies_keep("deleted keys", Guarantee::StaysDeleted);
     merging_an_old_state_does_not_undo_a_deletion();
     a_relay_passes_on_the_deletion_of_a_key_that_it_never_had();
     late_deltas::copies_keep(Guarantee::StaysDeleted);
@@ -38,9 +43,9 @@ fn no_order_of_messages_brings_a_deleted_key_back() {
     key_races::copies_keep(Guarantee::StaysDeleted);
 
     // The owner purges no tombstone, exactly those that the copies have, or all of them.
-    deletions_pass_through_a_relay(MANY, 0);
-    deletions_pass_through_a_relay(300, RELAY_TIME);
-    deletions_pass_through_a_relay(300, u64::MAX);
+    for (keys, purge_before) in [(MANY, 0), (300, RELAY_TIME), (300, u64::MAX)] {
+        deletions_pass_through_a_relay(keys, purge_before);
+    }
 }
 
 fn merging_an_old_state_does_not_undo_a_deletion() {
@@ -80,9 +85,6 @@ fn a_relay_passes_on_the_deletion_of_a_key_that_it_never_had() {
     );
 }
 
-/// The time at which the copies catch up, while the owner is still deleting its keys.
-const RELAY_TIME: u64 = 2_000;
-
 fn deletions_pass_through_a_relay(count: usize, purge_before: u64) {
     let [owner, relay, copy] = ["a", "b", "c"].map(start);
     let spread = || {
@@ -93,7 +95,7 @@ fn deletions_pass_through_a_relay(count: usize, purge_before: u64) {
     spread();
 
     for number in 0..count as u64 {
-        let time = number * 100;
+        let time = number * DELETION_INTERVAL;
         if time == RELAY_TIME {
             spread();
         }
@@ -121,7 +123,7 @@ fn nothing_is_kept_of_keys_that_were_deleted_long_ago() {
 
 /// Returns a copy whose `version` and `purged` are both 4, and a late delta with `purged` 0. That
 /// delta has the purged tombstone of "key 2" as change 4, and sets "port" as change 5.
-fn copy_that_ends_at_its_purge() -> (ChitchatCluster, Delta) {
+fn purged_copy_and_late_delta() -> (ChitchatCluster, Delta) {
     let [owner, copy] = ["a", "b"].map(start);
     let first_digest = now(copy.digest());
     set_keys(&owner, 3);
@@ -137,7 +139,7 @@ fn copy_that_ends_at_its_purge() -> (ChitchatCluster, Delta) {
 }
 
 fn a_late_delta_does_not_restore_a_purged_tombstone() {
-    let (copy, late) = copy_that_ends_at_its_purge();
+    let (copy, late) = purged_copy_and_late_delta();
 
     now(copy.apply(late));
 
@@ -250,7 +252,7 @@ fn each_delta_continues_the_reset() {
 }
 
 fn a_copy_is_complete_once_it_reaches_its_purge() {
-    let (copy, late) = copy_that_ends_at_its_purge();
+    let (copy, late) = purged_copy_and_late_delta();
 
     now(copy.apply(late));
 

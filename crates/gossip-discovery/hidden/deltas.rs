@@ -2,7 +2,7 @@
 
 use testbed::{MANY, check, check_eq};
 
-use super::clusters::{Workload, compare_with_reference, copies_catch_up};
+use super::clusters::{self, Workload, compare_with_reference};
 use super::diagram::check_every_order;
 use super::explore::ALL;
 use super::explore::Event::{self, Restart, Set};
@@ -23,6 +23,7 @@ fn nodes_agree_with_the_reference_and_merge_without_a_limit() {
     merge_has_no_limit();
 }
 
+/// The state has more than 1,024 nodes and 4,096 changes, to exceed any likely built-in limit.
 fn merge_has_no_limit() {
     let [hub, copy] = ["hub", "copy"].map(start);
     for id in 0..1_100 {
@@ -63,6 +64,7 @@ fn no_order_of_messages_hides_a_change() {
     }
 }
 
+/// Checks the essential rule that no change is skipped, together with each other feature.
 #[test]
 fn changes_of_many_nodes_arrive_in_parts() {
     for max_changes in [1, 2, 4, usize::MAX] {
@@ -71,7 +73,7 @@ fn changes_of_many_nodes_arrive_in_parts() {
     an_ignored_part_does_not_hide_the_rest_of_a_delta();
     a_key_that_was_set_again_survives_a_purge();
     tombstones_do_not_outlive_their_generation();
-    copies_catch_up("present keys", false);
+    clusters::copies_keep("present keys", Guarantee::NothingSkipped);
     late_deltas::copies_keep(Guarantee::NothingSkipped);
     random_runs::copies_keep(Guarantee::NothingSkipped);
     key_races::copies_keep(Guarantee::NothingSkipped);
@@ -82,7 +84,7 @@ fn changes_of_many_nodes_arrive_in_parts() {
 fn four_owners_share_each_delta(max_changes: usize) {
     let mut owners = ["a", "b", "c", "d"].map(start);
     let [hub, copy] = ["hub", "copy"].map(start);
-    let mut check_after = |calls: &str, perform: fn(&mut ChitchatCluster)| {
+    let mut change_and_check = |calls: &str, perform: fn(&mut ChitchatCluster)| {
         for owner in &mut owners {
             perform(owner);
             catch_up(&hub, owner, ALL);
@@ -106,16 +108,16 @@ fn four_owners_share_each_delta(max_changes: usize) {
         }
     };
 
-    check_after("set five keys", |owner| set_keys(owner, 5));
-    check_after("deleted one key and changed another", |owner| {
+    change_and_check("set five keys", |owner| set_keys(owner, 5));
+    change_and_check("deleted one key and changed another", |owner| {
         now(owner.delete("key 0", 1));
         set(owner, "key 1", &owner.node_id);
     });
-    check_after("deleted and purged a key, which forces a reset", |owner| {
+    change_and_check("deleted and purged a key, which forces a reset", |owner| {
         now(owner.delete("key 2", 2));
         now(owner.purge(3));
     });
-    check_after("restarted and set three keys", |owner| {
+    change_and_check("restarted and set three keys", |owner| {
         *owner = ChitchatCluster::with_generation(owner.node_id.clone(), 2);
         set_keys(owner, 3);
     });
@@ -195,7 +197,9 @@ fn tombstones_do_not_outlive_their_generation() {
 fn a_large_state_arrives_whole() {
     let owner = start("b");
     let large_value = "é".repeat(1_000_000);
-    set_keys(&owner, 3);
+    // The large value is in the middle of a delta, where a limit on bytes would cut it.
+    let earlier_keys = 3;
+    set_keys(&owner, earlier_keys);
     set(&owner, "large", &large_value);
     set_empty_values(&owner, MANY);
 
@@ -210,7 +214,7 @@ fn a_large_state_arrives_whole() {
                  up to {max_changes} changes"
             ),
             (keys.len(), keys.get("large").map(String::len)),
-            (MANY + 4, Some(large_value.len())),
+            (earlier_keys + 1 + MANY, Some(large_value.len())),
             NOTHING_SKIPPED,
         );
     }

@@ -28,7 +28,7 @@ pub(super) fn check_every_order(
         }
         Err(mut failure) => {
             failure.steps.extend(copies.failed);
-            let picture = picture(&copies, &failure.steps);
+            let picture = draw(&copies, &failure.steps);
             panic!(
                 "{} This is the shortest run that shows it.\n{picture}",
                 failure.message
@@ -38,7 +38,7 @@ pub(super) fn check_every_order(
 }
 
 /// Draws the moves, and marks the last delivery, which shows the mistake.
-fn picture(copies: &Copies, moves: &[Move]) -> Recording {
+fn draw(copies: &Copies, moves: &[Move]) -> Recording {
     let mut run = Recording::default();
     for (node, name) in (0..).zip(NODES) {
         run.name(node, name);
@@ -96,6 +96,7 @@ fn describe_event(event: Event) -> String {
     }
 }
 
+/// Describes a delta that is about one node at most.
 pub(super) fn describe_delta(delta: &Delta) -> String {
     let Some(delta) = delta.first() else {
         return "no changes".to_owned();

@@ -16,8 +16,8 @@ pub(super) const ALL: usize = 10_000;
 
 pub(super) const OWNER: usize = 0;
 pub(super) const NODES: [&str; 3] = ["a", "b", "c"];
-const B: usize = 1;
-const C: usize = 2;
+pub(super) const B: usize = 1;
+pub(super) const C: usize = 2;
 
 /// An index into `Copies::states`.
 type StateId = usize;
@@ -164,9 +164,9 @@ impl Copies {
 
         let mut digest = now(self.restore(to, state.nodes[to]).digest());
         digest.retain(|id, _| id == NODES[OWNER]);
-        let delta = of_owner(now(self
-            .restore(from, state.nodes[from])
-            .delta(&digest, max_changes)));
+        let sender = self.restore(from, state.nodes[from]);
+        let delta = of_owner(now(sender.delta(&digest, max_changes)));
+
         let id = self.delta_ids.id(format!("{delta:?}"));
         if id == self.deltas.len() {
             self.deltas.push(delta);
@@ -189,6 +189,7 @@ impl Copies {
     }
 
     /// Lets each copy ask the owner for all that it lacks, and fails if `is_wrong(owner, copy)`.
+    /// It then stores that exchange in `failed`, as the last move for the diagram.
     pub(super) fn check(
         &mut self,
         state: &State,

@@ -14,6 +14,11 @@ use crate::ChitchatCluster;
 
 const RANDOM_RACES: usize = 100;
 
+/// The time of the deletion that precedes each race.
+const SETUP_TIME: u64 = 0;
+/// The time of a deletion during a race.
+const RACE_TIME: u64 = 5;
+
 /// A point in the history of node b.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Stage {
@@ -44,8 +49,12 @@ const CALLS: [Call; 15] = [
     Call::Set("x"),
     Call::Set("deleted"),
     Call::Delete("old"),
-    Call::Purge { before: 1 },
-    Call::Purge { before: 9 },
+    Call::Purge {
+        before: SETUP_TIME + 1,
+    },
+    Call::Purge {
+        before: RACE_TIME + 1,
+    },
     Call::Merge(Stage::Changed),
     Call::Merge(Stage::Purged),
     Call::Apply(Stage::Started),
@@ -134,7 +143,7 @@ fn start_a_and_c() -> [ChitchatCluster; 2] {
     let [a, c] = ["a", "c"].map(start);
     set(&a, "old", "1");
     set(&a, "deleted", "1");
-    now(a.delete("deleted", 0));
+    now(a.delete("deleted", SETUP_TIME));
     pull(&c, &a, ALL);
     [a, c]
 }
@@ -180,7 +189,10 @@ impl Case {
                     format!("a.set({key:?}, \"1\")"),
                     a.set(key.into(), "1".into()),
                 ),
-                Call::Delete(key) => race.add(format!("a.delete({key:?}, 5)"), a.delete(key, 5)),
+                Call::Delete(key) => race.add(
+                    format!("a.delete({key:?}, {RACE_TIME})"),
+                    a.delete(key, RACE_TIME),
+                ),
                 Call::Purge { before } => race.add(format!("a.purge({before})"), a.purge(before)),
                 Call::Merge(stage) => {
                     let state = snapshot(&b_at(stage));

@@ -15,25 +15,28 @@ use super::poll::now;
 use super::rules::{Guarantee, STAYS_DELETED};
 use crate::{ChitchatCluster, Delta};
 
-/// No key is set again after its deletion, so a deleted key may never come back.
-const FIRST_GENERATION: &[Event] = &[
+// Each history is `FIRST_PURGE` followed by one of the other two parts. No key is set again after
+// its deletion, so a deleted key may never come back.
+const FIRST_PURGE: &[Event] = &[
     Set("w"),
     Set("x"),
     Set("y"),
     Set("z"),
     Delete("y"),
     ForgetTombstones,
-    Delete("x"),
-    ForgetTombstones,
-    Delete("w"),
 ];
+const SECOND_PURGE: &[Event] = &[Delete("x"), ForgetTombstones, Delete("w")];
 const SECOND_GENERATION: &[Event] = &[Restart, Set("p"), Set("q"), Delete("p"), ForgetTombstones];
 
 /// Ends the search even if a wrong solution keeps producing new states.
 const MAX_STATES: usize = 500;
 
-/// A generation and a version, which together order all of an owner's changes.
-type Position = (u64, u64);
+/// A point in the owner's history. Positions are ordered by generation, and then by version.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Hash)]
+struct Position {
+    generation: u64,
+    version: u64,
+}
 
 /// An owner, and all deltas that it has sent.
 struct History {
@@ -52,9 +55,9 @@ struct Receiver {
 }
 
 pub(super) fn copies_keep(guarantee: Guarantee) {
-    History::record(FIRST_GENERATION).search(guarantee);
-    let until_first_purge = &FIRST_GENERATION[..6];
-    History::record(&[until_first_purge, SECOND_GENERATION].concat()).search(guarantee);
+    for ending in [SECOND_PURGE, SECOND_GENERATION] {
+        History::record(&[FIRST_PURGE, ending].concat()).search(guarantee);
+    }
 }
 
 fn position(node: &ChitchatCluster) -> Position {
@@ -62,7 +65,10 @@ fn position(node: &ChitchatCluster) -> Position {
     state
         .nodes
         .get("a")
-        .map_or((0, 0), |copy| (copy.generation, copy.version))
+        .map_or_else(Position::default, |copy| Position {
+            generation: copy.generation,
+            version: copy.version,
+        })
 }
 
 impl History {
@@ -97,6 +103,7 @@ impl History {
         history
     }
 
+    /// Lets `node` pull from the owner, and keeps the delta for the search.
     fn answer(&mut self, node: &ChitchatCluster, max_changes: usize) {
         let delta = ask(node, &self.owner, max_changes);
         if !self.deltas.contains(&delta) {
@@ -119,7 +126,10 @@ impl History {
                 let purged = now(next.node.digest()).get("a").map(|copy| copy.purged);
                 let keys = copied_keys(&next.node, &self.owner);
                 let state = (position(&next.node), purged, keys, next.deleted.clone());
-                if seen.len() < MAX_STATES && seen.insert(state) {
+                if seen.len() == MAX_STATES {
+                    return;
+                }
+                if seen.insert(state) {
                     self.check(&next, guarantee);
                     queue.push_back(next);
                 }

@@ -34,6 +34,23 @@ pub(super) fn exchange(node: &GossipProtocol, peer: &GossipProtocol) {
     now(node.handle_data(answer));
 }
 
+/// Runs a round at every node. A message or an answer is lost unless `arrives(from, to)`.
+pub(super) fn run_round(nodes: &[GossipProtocol], mut arrives: impl FnMut(usize, usize) -> bool) {
+    for (from, node) in nodes.iter().enumerate() {
+        for (peer, message) in now(node.gossip_round()) {
+            let to = nodes.iter().position(|node| node.node_id == peer.id);
+            let to = to.expect("a round should contact only known members");
+            if !arrives(from, to) {
+                continue;
+            }
+            let answer = now(nodes[to].handle_data(message));
+            if arrives(to, from) {
+                now(node.handle_data(answer));
+            }
+        }
+    }
+}
+
 pub(super) fn select_peer_ids(node: &GossipProtocol) -> Vec<String> {
     let peers = now(node.select_peers());
     peers.into_iter().map(|peer| peer.id).collect()

@@ -127,7 +127,8 @@ fn random_race(size: usize, random: &mut Random) -> Overlap {
     let mode = random.pick(&MODES);
     let [a, b] = start_nodes(mode);
 
-    // Node a may have announced itself, and may consider b alive, suspect or dead.
+    // Node a may have announced itself, and may consider b alive, suspect or dead. After 9 or
+    // 29 rounds, the next one changes that state.
     let mut history = Race::default();
     let rounds = Call::Rounds(random.pick(&[1, 1, 9, 10, 29, 30]));
     for call in [Call::Announce, Call::HandlePush(OLD_B), rounds] {

@@ -20,6 +20,7 @@ pub(super) enum Scope {
 /// One step of a comparison. Nodes are indices into `NAMES`.
 #[derive(Clone, Copy)]
 pub(super) enum Call {
+    /// The node announces an address, and adds the port to its metadata. Port 0 clears them.
     Announce {
         node: usize,
         port: u8,
@@ -95,16 +96,15 @@ impl fmt::Debug for Call {
 testbed::sides!(pub(super) "members_side.rs");
 
 fn calls(scope: Scope) -> BoxedStrategy<Vec<Call>> {
-    let pair = || (0..3_usize, 1..3_usize).prop_map(|(from, by)| (from, (from + by) % 3));
+    let two_nodes = || (0..3_usize, 1..3_usize).prop_map(|(from, by)| (from, (from + by) % 3));
+    let one_in_three = select(vec![false, false, true]);
     let exchange =
-        (pair(), select(vec![false, false, true])).prop_map(|((from, to), answer_is_lost)| {
-            Call::Exchange {
-                from,
-                to,
-                answer_is_lost,
-            }
+        (two_nodes(), one_in_three).prop_map(|((from, to), answer_is_lost)| Call::Exchange {
+            from,
+            to,
+            answer_is_lost,
         });
-    let converge = pair().prop_map(|(node, with)| Call::CheckConvergence { node, with });
+    let converge = two_nodes().prop_map(|(node, with)| Call::CheckConvergence { node, with });
     // These counts add up to the limits for `Suspect` and `Dead`, or to one round less.
     let rounds = (0..3_usize, select(vec![1, 9, 10, 20]));
     let rounds_weight = match scope {

@@ -5,12 +5,15 @@ use std::time::UNIX_EPOCH;
 
 use testbed::{MANY, check, check_eq, check_items};
 
-use super::member_nodes::{self, exchange, look_up, push_to, select_peer_ids};
+use super::member_nodes::{self, exchange, look_up, push_to, run_round, select_peer_ids};
 use super::member_races;
 use super::members::{Scope, compare_with_reference};
 use super::poll::now;
 use super::rules::SAME_SEED;
 use crate::{ChitchatCluster, GossipMessage, GossipMode, GossipProtocol, MemberState};
+
+const SUSPECT_AFTER_ROUNDS: usize = 10;
+const DEAD_AFTER_ROUNDS: usize = 30;
 
 #[test]
 fn members_agree_with_the_reference_and_overlapping_calls_lose_nothing() {
@@ -59,7 +62,9 @@ fn both_sides_of_a_partition_find_each_other_again() {
     }
 
     let side = |node: usize| node / 2;
-    run_rounds(&nodes, 40, |from, to| side(from) == side(to));
+    for _ in 0..40 {
+        run_round(&nodes, |from, to| side(from) == side(to));
+    }
     check_eq(
         "how many members each of four nodes considers alive, 40 rounds after they were \
          partitioned into two pairs",
@@ -69,7 +74,9 @@ fn both_sides_of_a_partition_find_each_other_again() {
          only the two nodes on its side of the partition alive. (1.7)",
     );
 
-    run_rounds(&nodes, 30, |_, _| true);
+    for _ in 0..30 {
+        run_round(&nodes, |_, _| true);
+    }
     let alive = nodes.each_ref().map(count_alive);
     check(
         alive == [4; 4],
@@ -78,22 +85,6 @@ fn both_sides_of_a_partition_find_each_other_again() {
         &alive,
         "4 each, because every round also contacts one member that is not alive (1.7)",
     );
-}
-
-/// Runs `count` rounds at every node. A message is lost unless `is_connected(from, to)`.
-fn run_rounds(nodes: &[GossipProtocol], count: usize, is_connected: impl Fn(usize, usize) -> bool) {
-    for _ in 0..count {
-        for (from, node) in nodes.iter().enumerate() {
-            for (peer, message) in now(node.gossip_round()) {
-                let to = nodes.iter().position(|node| node.node_id == peer.id);
-                let to = to.expect("a round should contact only known members");
-                if is_connected(from, to) {
-                    let answer = now(nodes[to].handle_data(message));
-                    now(node.handle_data(answer));
-                }
-            }
-        }
-    }
 }
 
 fn count_alive(node: &GossipProtocol) -> usize {
@@ -111,7 +102,7 @@ fn add_five_members(node: &GossipProtocol) {
 }
 
 /// Runs rounds whose messages are all lost, and returns the ids of their receivers.
-fn contacts_in_rounds(node: &GossipProtocol, rounds: usize) -> Vec<String> {
+fn run_unanswered_rounds(node: &GossipProtocol, rounds: usize) -> Vec<String> {
     let messages = (0..rounds).flat_map(|_| now(node.gossip_round()));
     messages.map(|(peer, _)| peer.id).collect()
 }
@@ -119,9 +110,19 @@ fn contacts_in_rounds(node: &GossipProtocol, rounds: usize) -> Vec<String> {
 #[test]
 fn dead_members_are_kept_and_asked_at_random() {
     suspect_and_dead_members_are_both_contacted();
+    dead_members_are_kept_for(MANY);
+    dead_members_are_kept_for(200);
+    the_seed_decides_the_contacts();
+}
 
-    let first_run = dead_members_are_kept_for(MANY);
-    let second_run = dead_members_are_kept_for(200);
+fn the_seed_decides_the_contacts() {
+    let first_contacts = || {
+        let node = start("a", 1, "here");
+        add_five_members(&node);
+        run_unanswered_rounds(&node, 2 * DEAD_AFTER_ROUNDS)
+    };
+    let first_run = first_contacts();
+    let second_run = first_contacts();
     check_items(
         "the members that a second node with the same seed contacts",
         &second_run,
@@ -131,18 +132,21 @@ fn dead_members_are_kept_and_asked_at_random() {
 }
 
 fn suspect_and_dead_members_are_both_contacted() {
+    /// The rounds between two heartbeats of member b, which becomes suspect but never dead.
+    const PERIOD: usize = 24;
+    const UNTIL_SUSPECT: usize = SUSPECT_AFTER_ROUNDS + 1;
+
     let node = start("a", 1, "here");
     add_five_members(&node);
 
-    // Member b sends a heartbeat every 24 rounds, so it becomes suspect but never dead.
     let mut contacted = BTreeSet::new();
     let mut b = member_nodes::record("b");
     for period in 0..20 {
         b.heartbeat += 1;
         push_to(&node, vec![b.clone()]);
-        contacts_in_rounds(&node, 11);
-        let while_b_is_suspect = contacts_in_rounds(&node, 13);
-        let others_are_dead = period >= 2;
+        run_unanswered_rounds(&node, UNTIL_SUSPECT);
+        let while_b_is_suspect = run_unanswered_rounds(&node, PERIOD - UNTIL_SUSPECT);
+        let others_are_dead = period * PERIOD > DEAD_AFTER_ROUNDS;
         if others_are_dead {
             contacted.extend(while_b_is_suspect);
         }
@@ -158,12 +162,12 @@ fn suspect_and_dead_members_are_both_contacted() {
     );
 }
 
-/// Runs a node whose five members stay silent, and returns its first 60 contacts.
-fn dead_members_are_kept_for(rounds: usize) -> Vec<String> {
+/// Runs a node whose five members stay silent for this many rounds, before two of them return.
+fn dead_members_are_kept_for(rounds: usize) {
     let node = start("a", 1, "here");
     add_five_members(&node);
 
-    let mut contacts = contacts_in_rounds(&node, rounds);
+    let contacts = run_unanswered_rounds(&node, rounds);
     let recent: BTreeSet<_> = contacts.iter().rev().take(150).collect();
     check_eq(
         &format!("how many of five dead members are contacted in the last 150 of {rounds} rounds"),
@@ -189,9 +193,6 @@ fn dead_members_are_kept_for(rounds: usize) -> Vec<String> {
         "A node keeps the records of dead members forever, and a newer record makes a member \
          `Alive` again. (1.7, 1.8)",
     );
-
-    contacts.truncate(60);
-    contacts
 }
 
 #[test]
@@ -207,12 +208,10 @@ fn each_round_sends_a_new_heartbeat() {
             }
             _ => None,
         };
+        let messages = now(node.gossip_round());
         check_eq(
             &format!("the node's own heartbeat in the messages of round {round}"),
-            now(node.gossip_round())
-                .into_iter()
-                .map(own_heartbeat)
-                .collect(),
+            messages.into_iter().map(own_heartbeat).collect(),
             BTreeSet::from([Some(round + 1)]),
             "`gossip_round` must raise the node's own heartbeat by 1 before it builds the round's \
              messages. (1.7)",

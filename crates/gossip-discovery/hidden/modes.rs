@@ -5,15 +5,18 @@ use std::pin::pin;
 
 use testbed::{Random, check, check_eq, seed_for};
 
-use super::member_nodes::{MODES, exchange, push_to, record, select_peer_ids};
+use super::member_nodes::{MODES, exchange, push_to, record, run_round, select_peer_ids};
 use super::members::{Scope, compare_with_reference};
 use super::poll::{now, try_to_finish};
 use super::rules::{CALLS_RETURN, SAME_SEED};
 use super::{key_races, member_races};
-use crate::{GossipMessage, GossipMode, GossipProtocol, MemberInfo};
+use crate::{GossipMessage, GossipMode, GossipProtocol};
 
 const COVERS_ALL_MEMBERS: &str = "The message from `open_exchange` must cover every member that \
                                   the node knows, however many there are. (1.5)";
+
+/// This many members exceed a built-in limit such as 1,000 or 1,024.
+const MANY_MEMBERS: usize = 1_100;
 
 /// A simulation gives up if a record has not reached all nodes after this many rounds.
 const MAX_ROUNDS: usize = 60;
@@ -26,51 +29,57 @@ fn node(number: usize, mode: GossipMode, test: &str) -> GossipProtocol {
 #[test]
 fn all_modes_agree_with_the_reference_and_handle_1100_members() {
     compare_with_reference("modes", Scope::Records);
-
-    let [hub, mut copy] = [0, 1].map(|number| node(number, GossipMode::Pull, "many"));
-    let mut records: Vec<_> = (0..1_100).map(|id| record(&id.to_string())).collect();
-    records.push(record(&hub.node_id));
-    push_to(&hub, records);
-
-    a_pull_fetches_all_members(&copy, &hub);
-    any_fanout_is_respected(&mut copy);
-    each_mode_sends_all_members(&now(hub.members()));
+    a_pull_fetches_all_members();
+    any_fanout_is_respected();
+    each_mode_sends_all_members();
 }
 
-fn a_pull_fetches_all_members(copy: &GossipProtocol, hub: &GossipProtocol) {
-    exchange(copy, hub);
+fn node_with_many_members(mode: GossipMode) -> GossipProtocol {
+    let node = node(0, mode, "many");
+    let records = (0..MANY_MEMBERS).map(|id| record(&id.to_string()));
+    push_to(&node, records.collect());
+    node
+}
+
+fn a_pull_fetches_all_members() {
+    let hub = node_with_many_members(GossipMode::Pull);
+    push_to(&hub, vec![record(&hub.node_id)]);
+    let copy = node(1, GossipMode::Pull, "many");
+
+    exchange(&copy, &hub);
+
     let action = "the number of members that a node pulls from another one, which has received \
                   1,100 records and one about itself";
     check_eq(
         action,
         now(copy.members()).len(),
-        1_100,
+        MANY_MEMBERS,
         "The answer to a `Pull` must contain every record that the asking node lacks, however \
          many there are. A node ignores records about itself. (1.5)",
     );
 }
 
-fn any_fanout_is_respected(node: &mut GossipProtocol) {
+fn any_fanout_is_respected() {
+    let mut node = node_with_many_members(GossipMode::Pull);
     for fanout in [0, 300, 5_000] {
         node.fanout = fanout;
-        let peers: BTreeSet<_> = select_peer_ids(node).into_iter().collect();
+        let peers: BTreeSet<_> = select_peer_ids(&node).into_iter().collect();
         check_eq(
             &format!(
                 "the number of different peers that select_peers() chooses from 1,100 members \
                  with fanout {fanout}"
             ),
             peers.len(),
-            fanout.min(1_100),
+            fanout.min(MANY_MEMBERS),
             "`select_peers` chooses `fanout` different members that are alive, or all of them if \
              there are fewer. (1.5)",
         );
     }
 }
 
-fn each_mode_sends_all_members(members: &[MemberInfo]) {
+fn each_mode_sends_all_members() {
     for mode in MODES {
-        let sender = node(2, mode, "many");
-        push_to(&sender, members.to_vec());
+        let sender = node_with_many_members(mode);
         let sent = match now(sender.open_exchange()) {
             GossipMessage::Push(records) | GossipMessage::PushPull(records) => records.len(),
             GossipMessage::Pull(digest) => digest.len(),
@@ -79,7 +88,7 @@ fn each_mode_sends_all_members(members: &[MemberInfo]) {
         check_eq(
             &format!("the number of members in the `{mode:?}` message of a node that knows 1,100"),
             sent,
-            1_100,
+            MANY_MEMBERS,
             COVERS_ALL_MEMBERS,
         );
     }
@@ -100,8 +109,10 @@ fn rounds_to_spread(mode: GossipMode, test: &str) -> usize {
             let to = (from + 1 + random.below(nodes.len() - 1)) % nodes.len();
             messages.push((to, now(node.open_exchange())));
         }
-        let answer = |(to, message): (usize, GossipMessage)| now(nodes[to].handle_data(message));
-        let answers: Vec<_> = messages.into_iter().map(answer).collect();
+        let mut answers = Vec::new();
+        for (to, message) in messages {
+            answers.push(now(nodes[to].handle_data(message)));
+        }
         for (node, answer) in nodes.iter().zip(answers) {
             now(node.handle_data(answer));
         }
@@ -111,19 +122,20 @@ fn rounds_to_spread(mode: GossipMode, test: &str) -> usize {
 
 #[test]
 fn a_thousand_nodes_learn_of_a_member() {
-    check_spreading(GossipMode::Push, "18", 32);
-    check_spreading(GossipMode::Pull, "14", 32);
-    check_spreading(GossipMode::PushPull, "8 or 9", 13);
-}
-
-fn check_spreading(mode: GossipMode, average: &str, limit: usize) {
-    let rounds = rounds_to_spread(mode, &format!("spread by {mode:?}"));
-    check(
-        rounds <= limit,
-        &format!("rounds until 1,000 nodes know a member, by `{mode:?}`"),
-        &rounds,
-        &format!("{average} rounds on average, and at most {limit} (1.5)"),
-    );
+    // The limits are far above the averages, so that an unlucky seed does not reach them.
+    for (mode, average, limit) in [
+        (GossipMode::Push, 18, 32),
+        (GossipMode::Pull, 14, 32),
+        (GossipMode::PushPull, 9, 13),
+    ] {
+        let rounds = rounds_to_spread(mode, &format!("spread by {mode:?}"));
+        check(
+            rounds <= limit,
+            &format!("rounds until 1,000 nodes know a member, by `{mode:?}`"),
+            &rounds,
+            &format!("about {average} rounds, and at most {limit} (1.5)"),
+        );
+    }
 }
 
 #[test]
@@ -144,7 +156,7 @@ fn lost_messages_only_delay_a_record() {
     let mut random = Random::of("losses");
     let mut rounds = 0;
     while rounds < MAX_ROUNDS && !nodes.iter().all(knows_address) {
-        run_lossy_round(&nodes, &mut random);
+        run_round(&nodes, |_, _| random.below(5) > 0);
         rounds += 1;
     }
 
@@ -170,23 +182,6 @@ fn nodes_that_know_each_other(count: usize, test: &str) -> Vec<GossipProtocol> {
         push_to(node, records.clone());
     }
     nodes
-}
-
-/// Runs a round at every node, and loses one message in five.
-fn run_lossy_round(nodes: &[GossipProtocol], random: &mut Random) {
-    let mut arrives = || random.below(5) > 0;
-    for node in nodes {
-        for (peer, message) in now(node.gossip_round()) {
-            let peer = nodes.iter().find(|node| node.node_id == peer.id);
-            let peer = peer.expect("a round should contact only known members");
-            if arrives() {
-                let answer = now(peer.handle_data(message));
-                if arrives() {
-                    now(node.handle_data(answer));
-                }
-            }
-        }
-    }
 }
 
 const PEERS: [&str; 5] = ["b", "c", "d", "e", "f"];
@@ -259,6 +254,7 @@ fn the_seed_decides_the_choices(seed: u64) {
     );
 }
 
+/// Checks the essential rule that no call waits forever, for members and for keys.
 #[test]
 fn comparisons_that_cross_end() {
     two_nodes_compare_while_both_announce();

@@ -4,7 +4,7 @@
 //! so another call then gets in wherever one releases a lock or waits for the next.
 
 use std::pin::Pin;
-use std::task::{Context, Waker};
+use std::task::{Context, Poll, Waker};
 
 use testbed::{Random, check_eq, no_progress};
 use tokio::sync::RwLock;
@@ -63,7 +63,8 @@ impl<'a> Race<'a> {
     pub(super) fn run(self, schedule: Schedule) -> Overlap {
         let calls = format!("the overlapping calls {}", self.describe());
         let mut tasks = self.tasks;
-        tasks.retain_mut(is_still_pending);
+        // Begin each call in order, and keep those that have to wait.
+        tasks.retain_mut(|task| poll_once(task).is_pending());
 
         let mut random = match schedule {
             Schedule::RoundRobin => None,
@@ -77,7 +78,7 @@ impl<'a> Race<'a> {
                 .as_mut()
                 .map_or(0, |random| random.below(tasks.len()));
             let mut task = tasks.remove(next);
-            if is_still_pending(&mut task) {
+            if poll_once(&mut task).is_pending() {
                 tasks.push(task);
             }
         }
@@ -89,10 +90,9 @@ impl<'a> Race<'a> {
     }
 }
 
-/// Gives `task` one turn.
-fn is_still_pending(task: &mut Task<'_>) -> bool {
+fn poll_once(task: &mut Task<'_>) -> Poll<()> {
     let mut context = Context::from_waker(Waker::noop());
-    task.as_mut().poll(&mut context).is_pending()
+    task.as_mut().poll(&mut context)
 }
 
 async fn release_later<Guard>(guard: Guard) {
@@ -125,5 +125,6 @@ pub(super) fn pairs<T: Copy>(items: &[T]) -> impl Iterator<Item = [T; 2]> {
 /// Returns the number of calls for each of `count` random races. The small races come first, so
 /// that the first failure is easy to follow.
 pub(super) fn race_sizes(count: usize) -> impl Iterator<Item = usize> {
-    (0..count).map(move |race| 2 + 5 * race / count)
+    const SIZES: [usize; 5] = [2, 3, 4, 5, 6];
+    (0..count).map(move |race| SIZES[race * SIZES.len() / count])
 }

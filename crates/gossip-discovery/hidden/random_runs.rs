@@ -10,7 +10,7 @@ use std::fmt;
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{BrokenRule, compare, until_broken};
 
-use super::explore::{ALL, Keys, NODES, OWNER};
+use super::explore::{ALL, B, C, Keys, NODES, OWNER};
 use super::key_nodes::{ask, catch_up, clone_node, copied_keys, set, snapshot, start};
 use super::poll::now;
 use super::rules::Guarantee;
@@ -18,7 +18,7 @@ use crate::{ChitchatCluster, Delta};
 
 const RUNS: u32 = 100;
 const KEYS: [&str; 4] = ["x", "X", "", "y"];
-const COPIES: [usize; 2] = [1, 2];
+const COPIES: [usize; 2] = [B, C];
 
 /// One step of a run. Nodes are indices into `NODES`, and the time is the number of the step.
 #[derive(Clone, Copy)]
@@ -30,6 +30,7 @@ enum Step {
     Delete {
         key: &'static str,
     },
+    /// The owner purges, but keeps the tombstones of the last `age` steps.
     Purge {
         age: u64,
     },
@@ -97,12 +98,10 @@ pub(super) fn copies_keep(guarantee: Guarantee) {
         steps,
         move |steps| {
             let mut run = Run::new();
-            until_broken(steps, |&step| match (step, run.perform(step)) {
-                (Step::CatchUp { node }, _) => run.check_catching_up(node, guarantee),
-                (_, Some(node)) if guarantee == Guarantee::StaysDeleted => {
-                    run.check_no_key_came_back(node)
-                }
-                _ => Ok(()),
+            until_broken(steps, |&step| {
+                run.perform(step);
+                run.record_versions();
+                run.check_after(step, guarantee)
             })
         },
     );
@@ -129,22 +128,20 @@ fn change() -> BoxedStrategy<Step> {
         8 => (key(), value).prop_map(|(key, value)| Step::Set { key, value }),
         6 => key().prop_map(|key| Step::Delete { key }),
         4 => select(vec![0, 0, 2, 8]).prop_map(|age| Step::Purge { age }),
-        2 => select(vec![OWNER, OWNER, 1, 2]).prop_map(|node| Step::Restart { node }),
+        2 => select(vec![OWNER, OWNER, B, C]).prop_map(|node| Step::Restart { node }),
     ]
 }
 
 fn gossip() -> BoxedStrategy<Step> {
-    let link = || select(vec![(1, OWNER), (2, OWNER), (1, 2), (2, 1)]);
+    let link = || select(vec![(B, OWNER), (C, OWNER), (B, C), (C, B)]);
     let pull =
         (link(), select(vec![1, 1, 2, ALL])).prop_map(|((node, peer), max_changes)| Step::Pull {
             node,
             peer,
             max_changes,
         });
-    let receive = (
-        select(COPIES.to_vec()),
-        select(vec![0, 0, 0, 1, 2, 3, 5, 8]),
-    );
+    let age = select(vec![0, 0, 0, 1, 2, 3, 5, 8]);
+    let receive = (select(COPIES.to_vec()), age);
     prop_oneof![
         5 => pull,
         1 => link().prop_map(|(node, peer)| Step::Merge { node, peer }),
@@ -178,8 +175,7 @@ impl Run {
         }
     }
 
-    /// Performs a step, and returns the node whose copy it may have changed.
-    fn perform(&mut self, step: Step) -> Option<usize> {
+    fn perform(&mut self, step: Step) {
         self.time += 1;
         let owner = &self.nodes[OWNER];
         match step {
@@ -187,23 +183,20 @@ impl Run {
                 set(owner, key, value);
                 self.published.insert(key.into(), value.into());
                 self.deleted.remove(key);
-                None
             }
             Step::Delete { key } => {
                 now(owner.delete(key, self.time));
-                if self.published.remove(key).is_some() {
-                    self.deleted.insert(key, self.version_at(OWNER)?);
+                let was_published = self.published.remove(key).is_some();
+                if was_published && let Some(version) = self.version_at(OWNER) {
+                    self.deleted.insert(key, version);
                 }
-                None
             }
             Step::Purge { age } => {
                 now(owner.purge(self.time.saturating_sub(age)));
-                None
             }
-            Step::CatchUp { .. } => None,
+            Step::CatchUp { .. } => {}
             Step::Restart { node } => {
                 self.restart(node);
-                None
             }
             Step::Pull {
                 node,
@@ -213,16 +206,14 @@ impl Run {
                 let delta = ask(&self.nodes[node], &self.nodes[peer], max_changes);
                 self.sent.push(delta.clone());
                 now(self.nodes[node].apply(delta));
-                Some(node)
             }
             Step::Merge { node, peer } => {
                 now(self.nodes[node].merge(&snapshot(&self.nodes[peer])));
-                Some(node)
             }
             Step::Receive { node, age } => {
-                let delta = self.sent.iter().nth_back(age)?;
-                now(self.nodes[node].apply(delta.clone()));
-                Some(node)
+                if let Some(delta) = self.sent.iter().nth_back(age) {
+                    now(self.nodes[node].apply(delta.clone()));
+                }
             }
         }
     }
@@ -245,13 +236,32 @@ impl Run {
         (copy.generation == self.generation).then_some(copy.version)
     }
 
-    fn check_no_key_came_back(&mut self, node: usize) -> Result<(), BrokenRule> {
-        let Some(version) = self.version_at(node) else {
-            return Ok(());
-        };
-        let reached = self.reached[node].max(version);
-        self.reached[node] = reached;
+    fn record_versions(&mut self) {
+        for node in COPIES {
+            if let Some(version) = self.version_at(node) {
+                self.reached[node] = self.reached[node].max(version);
+            }
+        }
+    }
 
+    fn check_after(&self, step: Step, guarantee: Guarantee) -> Result<(), BrokenRule> {
+        match step {
+            Step::CatchUp { node } => self.check_catching_up(node, guarantee),
+            Step::Pull { node, .. } | Step::Merge { node, .. } | Step::Receive { node, .. }
+                if guarantee == Guarantee::StaysDeleted =>
+            {
+                self.check_no_key_came_back(node)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn check_no_key_came_back(&self, node: usize) -> Result<(), BrokenRule> {
+        if self.version_at(node).is_none() {
+            return Ok(());
+        }
+
+        let reached = self.reached[node];
         let keys = copied_keys(&self.nodes[node], &self.nodes[OWNER]);
         for (&key, &deletion) in &self.deleted {
             if deletion <= reached && keys.contains_key(key) {

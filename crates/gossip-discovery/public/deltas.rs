@@ -1,58 +1,7 @@
 //! Two nodes that publish keys.
 
+use super::network::ROOM_FOR_ALL;
 use crate::ChitchatCluster;
-
-/// Node `to` asks node `from` for all that it lacks, and returns how many changes that were.
-async fn ask(to: &ChitchatCluster, from: &ChitchatCluster) -> usize {
-    let delta = from.delta(&to.digest().await, 100).await;
-    let changes = delta.iter().map(|delta| delta.changes.len()).sum();
-    to.apply(delta).await;
-    changes
-}
-
-/// Section 1.3, no hint.
-#[tokio::test]
-async fn only_new_changes_are_sent() {
-    let [api, web] = ["api", "web"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
-    api.set("port".into(), "80".into()).await;
-    api.set("zone".into(), "north".into()).await;
-    assert_eq!(
-        ask(&web, &api).await,
-        2,
-        "the first delta should have both changes: the web server knows neither key"
-    );
-    api.set("port".into(), "81".into()).await;
-    assert_eq!(
-        ask(&web, &api).await,
-        1,
-        "the second delta should have one change: only the port is newer than the digest"
-    );
-    assert_eq!(
-        ask(&web, &api).await,
-        0,
-        "the third delta should have no change: the digest lacks nothing"
-    );
-}
-
-/// Section 1.4.
-#[tokio::test]
-async fn a_deletion_arrives() {
-    let [api, web] = ["api", "web"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
-    api.set("port".into(), "80".into()).await;
-    ask(&web, &api).await;
-    api.delete("port", 1).await;
-    assert_eq!(
-        ask(&web, &api).await,
-        1,
-        "the delta should have one change: a deletion is sent as a tombstone"
-    );
-    let copy = &web.node_states().await["api"];
-    assert_eq!(
-        copy.key_values.get("port"),
-        None,
-        "the copy should drop the key once it has received the tombstone"
-    );
-}
 
 fn node(id: &str, generation: u64) -> ChitchatCluster {
     ChitchatCluster::with_generation(id.into(), generation)
@@ -70,6 +19,61 @@ async fn copy_of_api(node: &ChitchatCluster) -> Vec<String> {
     pairs
 }
 
+/// Node `to` asks node `from` for all that it lacks, and returns how many changes that were.
+async fn ask(to: &ChitchatCluster, from: &ChitchatCluster) -> usize {
+    let delta = from.delta(&to.digest().await, ROOM_FOR_ALL).await;
+    let changes = delta.iter().map(|delta| delta.changes.len()).sum();
+    to.apply(delta).await;
+    changes
+}
+
+/// Section 1.3, no hint.
+#[tokio::test]
+async fn only_new_changes_are_sent() {
+    let (api, web) = (node("api", 1), node("web", 1));
+    api.set("port".into(), "80".into()).await;
+    api.set("zone".into(), "north".into()).await;
+    assert_eq!(
+        ask(&web, &api).await,
+        2,
+        "the first delta should have both changes: the web server knows neither key"
+    );
+
+    api.set("port".into(), "81".into()).await;
+    assert_eq!(
+        ask(&web, &api).await,
+        1,
+        "the second delta should have one change: only the port is newer than the digest"
+    );
+
+    assert_eq!(
+        ask(&web, &api).await,
+        0,
+        "the third delta should have no change: the digest lacks nothing"
+    );
+}
+
+/// Section 1.4.
+#[tokio::test]
+async fn a_deletion_arrives() {
+    let (api, web) = (node("api", 1), node("web", 1));
+    api.set("port".into(), "80".into()).await;
+    ask(&web, &api).await;
+    api.delete("port", 1).await;
+    assert_eq!(
+        ask(&web, &api).await,
+        1,
+        "the delta should have one change: a deletion is sent as a tombstone"
+    );
+
+    let copy = &web.node_states().await["api"];
+    assert_eq!(
+        copy.key_values.get("port"),
+        None,
+        "the copy should drop the key once it has received the tombstone"
+    );
+}
+
 /// Section 1.3, hint 1.
 #[tokio::test]
 async fn the_rest_of_a_cut_delta_arrives_later() {
@@ -83,6 +87,7 @@ async fn the_rest_of_a_cut_delta_arrives_later() {
         ["port=80", "zone=north"],
         "a delta with room for two changes should bring the two oldest"
     );
+
     ask(&web, &api).await;
     assert_eq!(
         copy_of_api(&web).await,
@@ -96,7 +101,7 @@ async fn the_rest_of_a_cut_delta_arrives_later() {
 async fn a_late_delta_does_not_undo_a_newer_one() {
     let (api, web) = (node("api", 1), node("web", 1));
     api.set("port".into(), "80".into()).await;
-    let late = api.delta(&web.digest().await, 100).await;
+    let late = api.delta(&web.digest().await, ROOM_FOR_ALL).await;
     api.set("port".into(), "81".into()).await;
     ask(&web, &api).await;
     web.apply(late).await;
@@ -113,7 +118,7 @@ async fn a_restart_replaces_the_old_keys() {
     let (api, web) = (node("api", 1), node("web", 1));
     api.set("zone".into(), "north".into()).await;
     api.set("port".into(), "80".into()).await;
-    let late = api.delta(&web.digest().await, 100).await;
+    let late = api.delta(&web.digest().await, ROOM_FOR_ALL).await;
     ask(&web, &api).await;
 
     let api = node("api", 2);
@@ -124,6 +129,7 @@ async fn a_restart_replaces_the_old_keys() {
         ["port=90"],
         "generation 2 should replace the copy, although its version is smaller"
     );
+
     web.apply(late).await;
     assert_eq!(
         copy_of_api(&web).await,
@@ -140,7 +146,7 @@ async fn a_delta_must_not_leave_a_gap() {
     api.set("port".into(), "80".into()).await;
     ask(&web, &api).await;
     api.set("load".into(), "7".into()).await;
-    let after_2 = api.delta(&web.digest().await, 100).await;
+    let after_2 = api.delta(&web.digest().await, ROOM_FOR_ALL).await;
 
     // The receiver restarts, and has only change 1 when the answer to its old digest arrives.
     let web = node("web", 2);

@@ -2,17 +2,23 @@
 
 use crate::{GossipMessage, GossipMode, GossipProtocol, MemberState};
 
+pub(super) fn start_member(id: &str, mode: GossipMode) -> GossipProtocol {
+    let generation = 1;
+    let seed = 7;
+    GossipProtocol::with_seed(id.into(), mode, generation, seed)
+}
+
 /// Section 1.5, hint 1.
 #[tokio::test]
 async fn both_learn_by_push_pull() {
-    let [one, other] =
-        ["one", "other"].map(|id| GossipProtocol::with_seed(id.into(), GossipMode::PushPull, 1, 7));
+    let [one, other] = ["one", "other"].map(|id| start_member(id, GossipMode::PushPull));
     one.announce("10.0.0.1:80".into()).await;
     other.announce("10.0.0.2:80".into()).await;
     assert!(
         !one.check_convergence(&other).await,
         "the nodes should differ before the exchange: neither knows the other"
     );
+
     let answer = other.handle_data(one.open_exchange().await).await;
     one.handle_data(answer).await;
     assert!(
@@ -23,7 +29,7 @@ async fn both_learn_by_push_pull() {
 
 /// The nodes `api` and `web`, after `web` has pushed its record to `api`.
 async fn api_that_knows_web(mode: GossipMode) -> [GossipProtocol; 2] {
-    let [api, web] = ["api", "web"].map(|id| GossipProtocol::with_seed(id.into(), mode, 1, 7));
+    let [api, web] = ["api", "web"].map(|id| start_member(id, mode));
     api.announce("api:80".into()).await;
     web.announce("web:80".into()).await;
     api.handle_data(GossipMessage::Push(web.members().await))
@@ -60,6 +66,7 @@ async fn a_dead_member_is_still_contacted() {
         Some(MemberState::Dead),
         "web should count as dead after 35 rounds without a newer record"
     );
+
     let messages = api.gossip_round().await;
     let receivers: Vec<_> = messages.iter().map(|(to, _)| to.id.as_str()).collect();
     assert_eq!(

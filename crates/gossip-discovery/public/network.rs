@@ -16,6 +16,7 @@ pub(super) const ROOM_FOR_ALL: usize = 100;
 
 pub(super) const NOTHING_SKIPPED: &str = "No change may be skipped (1.3)";
 pub(super) const STAYS_DELETED: &str = "A deleted key must disappear, and not come back (1.4)";
+const NO_OLD_KEYS: &str = "A copy must not keep keys of an older generation (1.3)";
 
 #[derive(Clone, Copy)]
 pub(super) struct Step {
@@ -38,7 +39,7 @@ pub(super) enum Action {
         before: u64,
     },
     Restart,
-    /// The node sends its digest to `peer`, and applies the answer.
+    /// The node sends its digest to `peer`, and applies an answer of up to `room` changes.
     Ask {
         peer: Name,
         room: usize,
@@ -71,11 +72,12 @@ impl fmt::Display for Step {
     }
 }
 
-/// What a copy must show for a key, once it has reached `version`.
-#[derive(Clone, Copy, Default)]
-struct Expected {
-    version: u64,
-    value: Option<&'static str>,
+/// The last change of a key in its owner's current generation.
+#[derive(Clone, Copy)]
+enum Expected {
+    NeverSet,
+    Set { version: u64, value: &'static str },
+    Deleted { version: u64 },
 }
 
 /// One start of a node.
@@ -92,27 +94,34 @@ impl Node {
         Self {
             cluster: ChitchatCluster::with_generation(name.into(), generation),
             generation,
-            published: KEYS.map(|key| (key, Expected::default())).into(),
+            published: KEYS.map(|key| (key, Expected::NeverSet)).into(),
             reached: BTreeMap::new(),
         }
     }
 
-    /// Sets a key, or deletes it if `value` is `None`.
-    fn publish(&mut self, key: Name, value: Option<&'static str>, time: u64) {
-        match value {
-            Some(value) => finish(self.cluster.set(key.into(), value.into())),
-            None => finish(self.cluster.delete(key, time)),
-        }
-        if value.is_some() || self.published[key].value.is_some() {
-            let own = finish(self.cluster.self_node_state());
-            let version = own.expect("a node should have its own state").version;
-            self.published.insert(key, Expected { version, value });
+    fn version(&self) -> u64 {
+        let own = finish(self.cluster.self_node_state());
+        own.expect("a node should have its own state").version
+    }
+
+    fn set(&mut self, key: Name, value: &'static str) {
+        finish(self.cluster.set(key.into(), value.into()));
+        let version = self.version();
+        self.published.insert(key, Expected::Set { version, value });
+    }
+
+    fn delete(&mut self, key: Name, time: u64) {
+        finish(self.cluster.delete(key, time));
+        if let Expected::Set { .. } = self.published[key] {
+            let version = self.version();
+            self.published.insert(key, Expected::Deleted { version });
         }
     }
 }
 
 struct Network {
     nodes: BTreeMap<Name, Node>,
+    /// Every delta so far, by the time at which it was sent.
     deltas: BTreeMap<u64, Delta>,
 }
 
@@ -125,9 +134,10 @@ pub(super) fn play(steps: &[Step]) -> Outcome {
     for &step in steps {
         network.perform(step);
         for owner in peers_of(step.node) {
-            network.check_copy(step.node, owner)?;
+            network.observe_copy(step.node, owner)?;
         }
     }
+
     for owner in NODES {
         for node in peers_of(owner) {
             network.check_catching_up(node, owner)?;
@@ -155,8 +165,8 @@ impl Network {
     fn perform(&mut self, Step { time, node, action }: Step) {
         let cluster = &self.nodes[node].cluster;
         match action {
-            Action::Set { key, value } => self.node(node).publish(key, Some(value), time),
-            Action::Delete { key } => self.node(node).publish(key, None, time),
+            Action::Set { key, value } => self.node(node).set(key, value),
+            Action::Delete { key } => self.node(node).delete(key, time),
             Action::Purge { before } => finish(cluster.purge(before)),
             Action::Restart => {
                 *self.node(node) = Node::start(node, time);
@@ -180,8 +190,9 @@ impl Network {
         }
     }
 
-    /// Checks that a copy has the changes up to its version, for which it will not ask again.
-    fn check_copy(&mut self, node: Name, owner: Name) -> Outcome {
+    /// Records the version of the copy that `node` has of `owner`. Fails if the copy lacks a change
+    /// up to that version, because it will not ask for that change again.
+    fn observe_copy(&mut self, node: Name, owner: Name) -> Outcome {
         let state = finish(self.nodes[node].cluster.state.clone().read_owned());
         let original = self.node(owner);
         let copy = match state.nodes.get(owner) {
@@ -193,16 +204,17 @@ impl Network {
 
         for (&key, expected) in &original.published {
             // A reset may take a value away for a while, but must not undo a deletion.
-            let version = match expected.value {
-                Some(_) => copy.version,
-                None => *reached,
+            let is_due = match *expected {
+                Expected::NeverSet => true,
+                Expected::Set { version, .. } => version <= copy.version,
+                Expected::Deleted { version } => version <= *reached,
             };
-            if version >= expected.version {
-                expected
-                    .check(key, copy.key_values.get(key))
-                    .map_err(|error| {
-                        format!("{node} has reached version {version} of {owner}, but {error}")
-                    })?;
+            if is_due && let Err(error) = expected.check(key, copy.key_values.get(key)) {
+                return Err(format!(
+                    "{node} has version {} of {owner} (the greatest so far is {reached}), but \
+                     {error}",
+                    copy.version
+                ));
             }
         }
         Ok(())
@@ -225,15 +237,14 @@ impl Network {
 
 impl Expected {
     fn check(self, key: Name, actual: Option<&String>) -> Outcome {
-        let expected = self.value;
+        let (expected, rule) = match self {
+            Self::NeverSet => (None, NO_OLD_KEYS),
+            Self::Set { value, .. } => (Some(value), NOTHING_SKIPPED),
+            Self::Deleted { .. } => (None, STAYS_DELETED),
+        };
         if actual.map(String::as_str) == expected {
             return Ok(());
         }
-        let rule = match expected {
-            Some(_) => NOTHING_SKIPPED,
-            None if self.version == 0 => "A copy must not keep keys of an older generation (1.3)",
-            None => STAYS_DELETED,
-        };
         Err(format!(
             "its copy has {actual:?} for the key {key:?}; expected {expected:?}. {rule}."
         ))

@@ -6,7 +6,8 @@ use std::pin::pin;
 use tokio::task::yield_now;
 
 use super::AVERAGING;
-use crate::{AggregateGossip, GossipMode, GossipProtocol};
+use super::members::start_member;
+use crate::{AggregateGossip, GossipMode};
 
 /// Gives a call 1,000 turns to run, and returns whether it has finished.
 async fn finishes(call: impl Future) -> bool {
@@ -22,7 +23,17 @@ async fn finishes(call: impl Future) -> bool {
     }
 }
 
-fn loads() -> [AggregateGossip; 2] {
+/// Lets the calls queue up behind `guard`, releases it, and returns whether they finish.
+async fn finishes_after_release<Guard>(calls: impl Future, guard: Guard) -> bool {
+    let mut calls = pin!(calls);
+    if finishes(&mut calls).await {
+        return true;
+    }
+    drop(guard);
+    finishes(calls).await
+}
+
+fn two_nodes() -> [AggregateGossip; 2] {
     [("a", 10.0), ("b", 20.0)].map(|(id, load)| AggregateGossip::new(id.into(), load))
 }
 
@@ -30,12 +41,13 @@ fn loads() -> [AggregateGossip; 2] {
 #[tokio::test]
 async fn a_dropped_exchange_keeps_the_sum() {
     let _turn = AVERAGING.lock().await;
-    let nodes = loads();
+    let nodes = two_nodes();
     let [a, b] = &nodes;
     for busy in &nodes {
         let reader = busy.estimate.read().await;
         finishes(a.exchange(b)).await;
         drop(reader);
+
         let estimates = nodes.each_ref().map(|node| {
             *node
                 .estimate
@@ -55,16 +67,17 @@ async fn a_dropped_exchange_keeps_the_sum() {
 #[tokio::test]
 async fn two_nodes_may_average_with_each_other_at_once() {
     let _turn = AVERAGING.lock().await;
-    let [a, b] = loads();
+    let [a, b] = two_nodes();
     let reader = a.estimate.read().await;
-    let mut both = pin!(async { tokio::join!(a.exchange(&b), b.exchange(&a)) });
-    let finished = finishes(&mut both).await;
-    drop(reader);
+    let both = async { tokio::join!(a.exchange(&b), b.exchange(&a)) };
+
+    let finished = finishes_after_release(both, reader).await;
     assert!(
-        finished || finishes(both).await,
+        finished,
         "`a.exchange(b)` and `b.exchange(a)` wait for each other: do both take the locks in the \
          same order?"
     );
+
     assert!(
         finishes(a.exchange(&a)).await,
         "`a.exchange(a)` should return: does it wait for a lock that it holds?"
@@ -74,20 +87,20 @@ async fn two_nodes_may_average_with_each_other_at_once() {
 /// Section 1.5, hint 3.
 #[tokio::test]
 async fn two_nodes_may_compare_with_each_other_at_once() {
-    let [a, b] = ["a", "b"].map(|id| GossipProtocol::with_seed(id.into(), GossipMode::Push, 1, 7));
+    let [a, b] = ["a", "b"].map(|id| start_member(id, GossipMode::Push));
     let writers = (a.members.write().await, b.members.write().await);
-    let mut all = pin!(async {
+    let all = async {
         tokio::join!(
             a.check_convergence(&b),
             b.check_convergence(&a),
             a.announce("a:80".into()),
             b.announce("b:80".into()),
         )
-    });
-    let finished = finishes(&mut all).await;
-    drop(writers);
+    };
+
+    let finished = finishes_after_release(all, writers).await;
     assert!(
-        finished || finishes(all).await,
+        finished,
         "two calls of `check_convergence` wait forever while both nodes announce themselves: a \
          reader queues behind a waiting writer, so do not hold one node's lock while you wait for \
          the other's"

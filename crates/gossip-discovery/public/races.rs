@@ -6,10 +6,11 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 
 use super::AVERAGING;
+use super::members::start_member;
 use super::network::{NOTHING_SKIPPED, ROOM_FOR_ALL, ask};
 use super::runner::{Outcome, finish, for_seeds, pick};
 use super::scheduler::{Race, cancel_after};
-use crate::{AggregateGossip, ChitchatCluster, Digest, GossipMessage, GossipMode, GossipProtocol};
+use crate::{AggregateGossip, ChitchatCluster, Digest, GossipMessage, GossipMode};
 
 /// Section 1.6.
 #[test]
@@ -31,6 +32,7 @@ fn racing_calls_about_keys_return_and_lose_no_change() {
 }
 
 fn race_averages(random: &mut SmallRng) -> Outcome {
+    // Tiny, huge and inexact numbers expose a solution that rounds or ignores small differences.
     let unit = pick(random, &[1.0, 1.0, 0.1, 1e-25, 1e15]);
     let initial = [-10.0 * unit, pick(random, &[0.0, 25.0 * unit]), 70.0 * unit];
     let weights = initial.map(|_| pick(random, &[1.0, 1.0, 0.0, 0.5]));
@@ -42,7 +44,7 @@ fn race_averages(random: &mut SmallRng) -> Outcome {
     hold_some_numbers(&mut race, random, &nodes);
     let mut values = initial;
     for _ in 0..random.random_range(1..=5) {
-        let index = random.random_range(0..3);
+        let index = random.random_range(0..nodes.len());
         let node = &nodes[index];
         let id = &node.node_id;
         let peer = pick(random, &nodes.each_ref());
@@ -65,7 +67,8 @@ fn race_averages(random: &mut SmallRng) -> Outcome {
 
     let actual: f64 = nodes.iter().map(|node| *finish(node.estimate.read())).sum();
     let expected: f64 = values.iter().sum();
-    if (actual - expected).abs() < 1e-10 * unit {
+    let rounding = 1e-10 * unit;
+    if (actual - expected).abs() < rounding {
         return Ok(());
     }
     Err(format!(
@@ -75,6 +78,7 @@ fn race_averages(random: &mut SmallRng) -> Outcome {
     ))
 }
 
+/// Holds at most one lock of each node while the calls start.
 fn hold_some_numbers<'a>(race: &mut Race<'a>, random: &mut SmallRng, nodes: &'a [AggregateGossip]) {
     for node in nodes {
         let (field, lock) = match random.random_range(0..6) {
@@ -92,13 +96,14 @@ fn race_members(random: &mut SmallRng) -> Outcome {
         random,
         &[GossipMode::Push, GossipMode::Pull, GossipMode::PushPull],
     );
-    let [a, b, c] = ["a", "b", "c"].map(|id| GossipProtocol::with_seed(id.into(), mode, 1, 7));
+    let [a, b, c] = ["a", "b", "c"].map(|id| start_member(id, mode));
     if random.random_bool(0.8) {
         finish(a.announce("old:80".into()));
     }
     finish(c.announce("c:80".into()));
 
-    // Sometimes a and c have met before, and c has since been silent for a while.
+    // Sometimes a and c have met before, and c has since been silent. The race then begins
+    // while c is alive, about to become suspect, about to become dead, or dead.
     if random.random_bool(0.5) {
         finish(a.handle_data(GossipMessage::Push(finish(c.members()))));
         finish(c.handle_data(GossipMessage::Push(finish(a.members()))));
@@ -147,19 +152,20 @@ fn race_keys(random: &mut SmallRng) -> Outcome {
 
     let mut race = Race::default();
     race.hold(random, "api.state", &api.state);
+    // No key is both set and deleted, so the order of the calls does not affect the final keys.
     for key in ["v", "w", "x", "y", "z"] {
         match random.random_range(0..12) {
-            0 => race.add("api.digest()".into(), api.digest()),
-            1 => race.add("api.node_states()".into(), api.node_states()),
-            2 => race.add("api.self_node_state()".into(), api.self_node_state()),
-            3 => race.add("api.merge(web.state)".into(), api.merge(&state)),
-            4 => race.add("api.apply(a delta of web)".into(), api.apply(delta.clone())),
-            5 => race.add("api.purge(2)".into(), api.purge(2)),
+            0 => race.add("api.digest()", api.digest()),
+            1 => race.add("api.node_states()", api.node_states()),
+            2 => race.add("api.self_node_state()", api.self_node_state()),
+            3 => race.add("api.merge(web.state)", api.merge(&state)),
+            4 => race.add("api.apply(a delta of web)", api.apply(delta.clone())),
+            5 => race.add("api.purge(2)", api.purge(2)),
             6 => {
                 expected.remove("old");
-                race.add("api.delete(\"old\", 1)".into(), api.delete("old", 1));
+                race.add("api.delete(\"old\", 1)", api.delete("old", 1));
             }
-            7 | 8 => race.add("web.apply(api.delta(web.digest(), 2))".into(), async {
+            7 | 8 => race.add("web.apply(api.delta(web.digest(), 2))", async {
                 web.apply(api.delta(&web.digest().await, 2).await).await;
             }),
             _ => {

@@ -4,7 +4,7 @@ use std::pin::{Pin, pin};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
-use std::{panic, thread};
+use std::{iter, panic, thread};
 
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -26,11 +26,13 @@ pub(super) fn for_seeds(count: u64, run: fn(&mut SmallRng) -> Outcome) {
         for seed in 0..count {
             let outcome = run(&mut SmallRng::seed_from_u64(seed));
             let has_failed = outcome.is_err();
-            if sender.send(outcome).is_err() || has_failed {
+            let sent = sender.send(outcome);
+            if has_failed || sent.is_err() {
                 break;
             }
         }
     });
+
     for seed in 0..count {
         match outcomes.recv_timeout(TIME_LIMIT) {
             Ok(Ok(())) => {}
@@ -49,6 +51,15 @@ pub(super) fn for_seeds(count: u64, run: fn(&mut SmallRng) -> Outcome) {
 
 pub(super) fn pick<T: Copy>(random: &mut SmallRng, choices: &[T]) -> T {
     choices[random.random_range(0..choices.len())]
+}
+
+/// Picks one of the choices, with a probability in proportion to the weight before it.
+pub(super) fn pick_weighted<T: Copy>(random: &mut SmallRng, choices: &[(usize, T)]) -> T {
+    let repeated: Vec<T> = choices
+        .iter()
+        .flat_map(|&(weight, choice)| iter::repeat_n(choice, weight))
+        .collect();
+    pick(random, &repeated)
 }
 
 pub(super) fn poll_once<F: Future + ?Sized>(future: Pin<&mut F>) -> Poll<F::Output> {

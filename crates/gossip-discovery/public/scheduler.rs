@@ -19,8 +19,8 @@ pub(super) struct Race<'a> {
 }
 
 impl<'a> Race<'a> {
-    pub(super) fn add(&mut self, name: String, call: impl Future + 'a) {
-        self.names.push(name);
+    pub(super) fn add(&mut self, name: impl Into<String>, call: impl Future + 'a) {
+        self.names.push(name.into());
         self.tasks.push(Box::pin(async { drop(call.await) }));
     }
 
@@ -42,8 +42,11 @@ impl<'a> Race<'a> {
             "The calls started in this order:\n  {}",
             self.names.join("\n  ")
         );
+
+        // Start each call in order, and keep those that have to wait.
         self.tasks
             .retain_mut(|task| poll_once(task.as_mut()).is_pending());
+
         for _ in 0..MAX_POLLS {
             if self.tasks.is_empty() {
                 return Ok(calls);

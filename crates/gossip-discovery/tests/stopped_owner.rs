@@ -2,13 +2,16 @@
 
 use gossip_discovery::ChitchatCluster;
 
+/// A `max_changes` with room for every change.
+const ALL: usize = 100;
+
 async fn ask(asker: &ChitchatCluster, peer: &ChitchatCluster, max_changes: usize) {
     let delta = peer.delta(&asker.digest().await, max_changes).await;
     asker.apply(delta).await;
 }
 
 #[tokio::test]
-async fn changes_that_a_copy_ignores_do_not_take_the_room_of_others() {
+async fn ignored_changes_do_not_crowd_out_other_nodes() {
     // Repeat the run, because each new hash map lists the nodes in a different order.
     for _ in 0..30 {
         let [api, web, db] =
@@ -17,7 +20,7 @@ async fn changes_that_a_copy_ignores_do_not_take_the_room_of_others() {
             api.set(key.into(), "1".into()).await;
         }
         api.delete("port", 1).await;
-        ask(&db, &api, 100).await;
+        ask(&db, &api, ALL).await;
 
         // Only web hears of the purge, and api stops before that copy is complete.
         api.purge(2).await;
@@ -51,11 +54,13 @@ async fn a_key_that_was_set_again_may_show_an_old_value_until_the_copy_catches_u
     };
     api.set("port".into(), "80".into()).await;
     api.set("zone".into(), "north".into()).await;
-    ask(&db, &api, 100).await;
+    ask(&db, &api, ALL).await;
     api.delete("port", 1).await;
-    ask(&web, &api, 100).await;
+    ask(&web, &api, ALL).await;
     assert_eq!(port_at_web().await, None, "web has applied the deletion");
 
+    // Short deltas take db past the purge, but not up to the new port, so it keeps the old one.
+    // Web misses the tombstone of the zone, and so needs a reset.
     api.delete("zone", 2).await;
     for key in ["load", "role", "port"] {
         api.set(key.into(), "81".into()).await;
@@ -63,14 +68,14 @@ async fn a_key_that_was_set_again_may_show_an_old_value_until_the_copy_catches_u
     ask(&db, &api, 1).await;
     api.purge(3).await;
     ask(&db, &api, 1).await;
-    ask(&web, &db, 100).await;
+    ask(&web, &db, ALL).await;
     assert_eq!(
         port_at_web().await.as_deref(),
         Some("80"),
         "web was reset from the copy of db"
     );
 
-    ask(&web, &api, 100).await;
+    ask(&web, &api, ALL).await;
     assert_eq!(
         port_at_web().await.as_deref(),
         Some("81"),

@@ -4,7 +4,7 @@ use gossip_discovery::AggregateGossip;
 use testbed::Random;
 
 const NODES: usize = 1_000;
-const CYCLES: i32 = 20;
+const ROUNDS: i32 = 20;
 
 async fn estimates(nodes: &[AggregateGossip]) -> Vec<f64> {
     let mut estimates = Vec::new();
@@ -25,28 +25,30 @@ fn variance(values: &[f64]) -> f64 {
 }
 
 #[tokio::test]
-async fn a_cycle_leaves_three_tenths_of_the_variance_and_the_whole_sum() {
+async fn each_round_reduces_the_variance_and_keeps_the_sum() {
     let mut random = Random::of("variance");
     let node = |number: usize| AggregateGossip::new(format!("node {number}"), number as f64);
     let nodes: Vec<_> = (0..NODES).map(node).collect();
     let before = estimates(&nodes).await;
 
-    for _ in 0..CYCLES {
+    for _ in 0..ROUNDS {
         for node in &nodes {
             node.exchange(&nodes[random.below(NODES)]).await;
         }
     }
 
     let after = estimates(&nodes).await;
-    let ratio = (variance(&after) / variance(&before)).powf(1.0 / f64::from(CYCLES));
-    println!("each cycle leaves {ratio:.3} of the variance");
+    let ratio = (variance(&after) / variance(&before)).powf(1.0 / f64::from(ROUNDS));
+    println!("each round leaves {ratio:.3} of the variance");
     // In theory, the ratio is 1 / (2 * sqrt(e)) = 0.303 (Jelasity and others, 2005).
     assert!(
         (0.28..0.33).contains(&ratio),
-        "each cycle leaves {ratio} of the variance, expected about 0.3"
+        "each round leaves {ratio} of the variance, expected about 0.3"
     );
     assert!(
         (mean(&after) - mean(&before)).abs() < 1e-9,
-        "the sum has changed"
+        "the mean of the estimates is {}, expected {}",
+        mean(&after),
+        mean(&before)
     );
 }

@@ -14,7 +14,7 @@ const HUGE_UNIT: f64 = f64::MAX / 128.0;
 pub fn run(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let size = 2 + random.below(3);
-    let unit = [1.0, 1e-30, HUGE_UNIT][random.below(3)];
+    let unit = random.pick(&[1.0, 1e-30, HUGE_UNIT]);
     let mut values: Vec<f64> = (0..size).map(|_| random.below(100) as f64).collect();
     // Some node needs a weight, and a huge estimate must not be divided by less than 1.
     let min_weight = |id| usize::from(id == 0 || unit == HUGE_UNIT);
@@ -36,7 +36,7 @@ pub fn run(faults: &Injector) -> Result<(), String> {
         exchange_or_cancel(&nodes[caller], &nodes[peer], faults);
     }
 
-    // Let the estimates converge.
+    // Forty passes around the ring bring the estimates well within the tolerance below.
     faults.stop();
     for id in (0..size).cycle().take(40 * size) {
         now(nodes[id].exchange(&nodes[(id + 1) % size]));

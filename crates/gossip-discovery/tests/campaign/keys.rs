@@ -22,8 +22,12 @@ enum Message {
     State(ClusterState),
 }
 
-/// A node's id and generation.
-type Start = (String, u64);
+/// One start of a node.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Start {
+    id: String,
+    generation: u64,
+}
 
 /// The version that has deleted each key, unless its owner has set it again. In that case the
 /// handout lets any earlier value return until the copy has caught up.
@@ -37,8 +41,8 @@ struct Node {
 
 pub fn run(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
-    let size = [2, 3, 3, 3, 4, 6][random.below(6)];
-    let max_changes = [1, 1, 2, 3, 100][random.below(5)];
+    let size = random.pick(&[2, 3, 3, 3, 4, 6]);
+    let max_changes = random.pick(&[1, 1, 2, 3, 100]);
     let mut nodes: Vec<_> = (0..size).map(|id| Node::new(id, 0)).collect();
     let mut network = Network::new(faults, size, FAULTS_END);
     let mut deletions = Deletions::new();
@@ -57,6 +61,8 @@ pub fn run(faults: &Injector) -> Result<(), String> {
                     nodes[id].change(network.round, &mut random, &mut deletions);
                 }
             }
+
+            // Once the faults have ended, digests alone must bring the copies up to date.
             let peer = (id + 1 + random.below(size - 1)) % size;
             let cluster = &nodes[id].cluster;
             let message = match random.below(12) {
@@ -78,7 +84,7 @@ pub fn run(faults: &Injector) -> Result<(), String> {
                 Message::Delta(delta) => now(nodes[to].cluster.apply(delta)),
                 Message::State(state) => now(nodes[to].cluster.merge(&state)),
             }
-            nodes[to].check_deletions(&deletions)?;
+            nodes[to].observe_copies(&deletions)?;
         }
 
         if network.is_fault_free() && check_copies(&nodes, &running).is_ok() {
@@ -99,8 +105,11 @@ impl Node {
     /// Makes a random call of `purge`, `delete` or `set`.
     fn change(&self, round: u64, random: &mut Random, deletions: &mut Deletions) {
         let own = now(self.cluster.self_node_state()).expect("a node has a state");
-        let key = ["w", "x", "y", "z"][random.below(4)].to_owned();
-        let name = ((own.id, own.generation), key.clone());
+        let key = random.pick(&["w", "x", "y", "z"]).to_owned();
+        let start = Start {
+            id: own.id,
+            generation: own.generation,
+        };
         match random.below(5) {
             0 => {
                 let before = (round + 1).saturating_sub(random.below(3) as u64);
@@ -108,20 +117,23 @@ impl Node {
             }
             1 | 2 if own.key_values.contains_key(&key) => {
                 now(self.cluster.delete(&key, round));
-                deletions.insert(name, own.version + 1);
+                deletions.insert((start, key), own.version + 1);
             }
             _ => {
                 let value = format!("{}.{}", own.generation, own.version);
-                now(self.cluster.set(key, value));
-                deletions.remove(&name);
+                now(self.cluster.set(key.clone(), value));
+                deletions.remove(&(start, key));
             }
         }
     }
 
-    /// Checks that no copy has a key whose deletion it has already passed.
-    fn check_deletions(&mut self, deletions: &Deletions) -> Result<(), String> {
+    /// Records each copy's version, and fails if a copy has a key whose deletion it has passed.
+    fn observe_copies(&mut self, deletions: &Deletions) -> Result<(), String> {
         for (id, copy) in &now(self.cluster.state.read()).nodes {
-            let start = (id.clone(), copy.generation);
+            let start = Start {
+                id: id.clone(),
+                generation: copy.generation,
+            };
             let reached = self.reached.entry(start.clone()).or_default();
             *reached = copy.version.max(*reached);
             for key in copy.key_values.keys() {

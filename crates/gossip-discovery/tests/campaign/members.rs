@@ -14,9 +14,9 @@ const DEADLINE: u64 = 300;
 
 pub fn run(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
-    let size = [2, 3, 3, 4, 6][random.below(5)];
+    let size = random.pick(&[2, 3, 3, 4, 6]);
     let fanout = 1 + random.below(4);
-    let mode = [GossipMode::Push, GossipMode::Pull, GossipMode::PushPull][random.below(3)];
+    let mode = random.pick(&[GossipMode::Push, GossipMode::Pull, GossipMode::PushPull]);
     let mut start = |id: usize, round: u64| {
         let mut node = GossipProtocol::with_seed(id.to_string(), mode, round, random.next());
         node.fanout = fanout;
