@@ -1,5 +1,5 @@
-//! Three nodes on loopback, one process each: writes, the primary's death, the failover, and the
-//! proof that nothing acknowledged is gone.
+//! Runs three nodes on loopback, each in its own process. It writes records, kills the primary, and
+//! checks that the failover loses none of them.
 //!
 //!     cargo run -p replication-manager --example three_nodes
 //!
@@ -20,12 +20,14 @@ type Outcome<T> = Result<T, Box<dyn Error>>;
 
 /// How long to wait for anything before the example gives up.
 const PATIENCE: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+const START_RETRIES: u32 = 20;
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let outcome = match arguments.as_slice() {
-        [] => direct(),
-        [id, addresses @ ..] => be_node(id, addresses),
+        [] => run_demo(),
+        [id, addresses @ ..] => run_node(id, addresses),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
@@ -36,9 +38,9 @@ fn main() -> ExitCode {
     }
 }
 
-// --- the director: starts the nodes, and speaks with them over their standard streams ---
+// The parent process starts the nodes, and controls them through their standard streams.
 
-/// A process that is one node. Killed when it is dropped, whatever happens.
+/// A node's process, which is killed when this value is dropped.
 struct Process {
     id: u64,
     child: Child,
@@ -54,10 +56,10 @@ impl Drop for Process {
 }
 
 impl Process {
-    /// Starts a node. Somebody else may hold its port for a moment, so a few attempts are made.
+    /// Starts a node. It retries, because another process may hold the port for a moment.
     fn start(id: u64, addresses: &[String]) -> Outcome<Process> {
         let mut attempt = Self::spawn(id, addresses);
-        for _ in 0..20 {
+        for _ in 0..START_RETRIES {
             if attempt.is_ok() {
                 break;
             }
@@ -76,6 +78,8 @@ impl Process {
             .spawn()?;
         let commands = child.stdin.take().ok_or("no standard input")?;
         let output = BufReader::new(child.stdout.take().ok_or("no standard output")?);
+
+        // A thread reads the answers, so that `ask` can wait for them with a timeout.
         let (sender, answers) = channel();
         std::thread::spawn(move || {
             for line in output.lines().map_while(Result::ok) {
@@ -84,6 +88,7 @@ impl Process {
                 }
             }
         });
+
         let mut process = Process {
             id,
             child,
@@ -141,7 +146,7 @@ impl Cluster {
     }
 
     /// Waits for a node that a majority accepts as primary.
-    fn primary(&mut self) -> Outcome<u64> {
+    fn await_primary(&mut self) -> Outcome<u64> {
         let until = Instant::now() + PATIENCE;
         while Instant::now() < until {
             for node in &mut self.nodes {
@@ -149,7 +154,7 @@ impl Cluster {
                     return Ok(node.id);
                 }
             }
-            std::thread::sleep(Duration::from_millis(20));
+            std::thread::sleep(POLL_INTERVAL);
         }
         Err("no primary was elected".into())
     }
@@ -165,7 +170,7 @@ impl Cluster {
     }
 
     /// Waits until the log of `id` holds everything that was acknowledged.
-    fn holds(&mut self, id: u64, acknowledged: &[String]) -> Outcome<()> {
+    fn await_records(&mut self, id: u64, acknowledged: &[String]) -> Outcome<()> {
         let until = Instant::now() + PATIENCE;
         loop {
             let log = self.node(id)?.log()?;
@@ -180,7 +185,7 @@ impl Cluster {
             if Instant::now() > until {
                 return Err(format!("LOST: node {id} lacks {missing:?}, and has {log:?}").into());
             }
-            std::thread::sleep(Duration::from_millis(20));
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -193,10 +198,10 @@ impl Cluster {
     }
 }
 
-fn direct() -> Outcome<()> {
+fn run_demo() -> Outcome<()> {
     println!("Three nodes start, each a process of its own.");
     let mut cluster = Cluster::start()?;
-    let first = cluster.primary()?;
+    let first = cluster.await_primary()?;
     cluster.show()?;
 
     println!("\nFive writes; each is acknowledged once a replica holds it.");
@@ -208,7 +213,7 @@ fn direct() -> Outcome<()> {
     println!("\nNode {first}, the primary, is killed.");
     let killed = Instant::now();
     cluster.nodes.retain(|node| node.id != first);
-    let second = cluster.primary()?;
+    let second = cluster.await_primary()?;
     println!(
         "  node {second} took over after {} ms",
         killed.elapsed().as_millis()
@@ -216,7 +221,7 @@ fn direct() -> Outcome<()> {
     cluster.show()?;
 
     println!("\nWhat the first primary acknowledged is on the new one.");
-    cluster.holds(second, &acknowledged)?;
+    cluster.await_records(second, &acknowledged)?;
 
     println!("\nThe new primary takes writes.");
     for number in 6..=8 {
@@ -228,7 +233,7 @@ fn direct() -> Outcome<()> {
     cluster.nodes.push(process);
     cluster.nodes.sort_by_key(|node| node.id);
     for id in 1..=3 {
-        cluster.holds(id, &acknowledged)?;
+        cluster.await_records(id, &acknowledged)?;
     }
     cluster.show()?;
 
@@ -242,14 +247,15 @@ fn direct() -> Outcome<()> {
     Ok(())
 }
 
-// --- a node: one manager, steered by lines on standard input ---
+// Each child process runs one manager, and answers the commands `write TEXT`, `log` and `status`.
 
 #[tokio::main(flavor = "current_thread")]
-async fn be_node(id: &str, addresses: &[String]) -> Outcome<()> {
-    let nodes = (1u64..).zip(addresses).map(|(id, address)| NodeConfig {
+async fn run_node(id: &str, addresses: &[String]) -> Outcome<()> {
+    let nodes = (1u64..).zip(addresses).zip([90, 80, 70]);
+    let nodes = nodes.map(|((id, address), priority)| NodeConfig {
         id: NodeId(id),
         address: address.clone(),
-        priority: 100 - 10 * u32::try_from(id).unwrap_or(9),
+        priority,
     });
     let manager = ReplicationManager::new(ReplicationConfig {
         node_id: NodeId(id.parse()?),
@@ -271,14 +277,14 @@ async fn be_node(id: &str, addresses: &[String]) -> Outcome<()> {
             }
         }
     });
-    // Ends when the director does, for the pipe is closed then.
+    // The pipe closes when the parent exits, which ends this process too.
     while let Some(command) = commands.recv().await {
-        println!("{}", obey(&manager, &command).await);
+        println!("{}", handle_command(&manager, &command).await);
     }
     Ok(())
 }
 
-async fn obey(manager: &ReplicationManager, command: &str) -> String {
+async fn handle_command(manager: &ReplicationManager, command: &str) -> String {
     match command.split_once(' ') {
         Some(("write", text)) => write(manager, text).await,
         _ if command == "log" => {
@@ -313,6 +319,7 @@ async fn status(manager: &ReplicationManager) -> String {
     } else {
         format!("{:?}", manager.role().await).to_lowercase()
     };
-    let (epoch, lsn) = (manager.epoch().await.0, manager.current_lsn().await.0);
+    let epoch = manager.epoch().await.0;
+    let lsn = manager.current_lsn().await.0;
     format!("{role} of epoch {epoch}, log up to LSN {lsn}")
 }

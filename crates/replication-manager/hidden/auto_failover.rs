@@ -7,10 +7,10 @@ use tokio::time::{Duration, Instant};
 use super::calls::Topic;
 use super::messages::agree;
 use super::{
-    Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, Link, Must, THREE_VOTERS, Watch, append, check,
-    config, durability, heartbeat_from, in_time, log_entry, record, response, takeovers,
+    Cluster, ELECTION, EMPTY_LOG, FIVE_VOTERS, HEARTBEAT, Link, Must, THREE_VOTERS, Watch, append,
+    check, durability, heartbeat_from, in_time, log_entry, lone_node, record, response, takeovers,
 };
-use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationManager, ReplicationMode};
+use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationMode};
 
 #[tokio::test(start_paused = true)]
 async fn a_dead_primary_is_replaced_without_anybody_asking() {
@@ -47,13 +47,12 @@ async fn two_primaries_crash_in_a_row() {
 async fn a_newer_log_takes_over_from_a_longer_one() {
     let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
     cluster.crash(1).await;
-    for (id, epoch, length) in [(2, 1, 3), (3, 2, 1)] {
-        let entries = (1..=length).map(|lsn| log_entry(epoch, lsn, "a")).collect();
-        cluster
-            .node(id)
-            .on_append(append((1, epoch), (0, 0), entries))
-            .await;
-    }
+    let longer = (1..=3).map(|lsn| log_entry(1, lsn, "a")).collect();
+    let longer = append((1, 1), EMPTY_LOG, longer);
+    cluster.node(2).on_append(longer).await;
+    let newer = append((1, 2), EMPTY_LOG, vec![log_entry(2, 1, "a")]);
+    cluster.node(3).on_append(newer).await;
+
     cluster.start().await;
     cluster.confirmed(&[2, 3]).await;
 }
@@ -129,9 +128,7 @@ async fn failovers_in_a_row_lose_nothing_that_was_acknowledged() {
 async fn a_node_takes_over_as_often_as_it_has_to() {
     let mock = Arc::new(MockReplicationClient::new());
     mock.set_response(NodeId(3), response(3, NodeRole::Replica, 0));
-    let config = config(2, &THREE_VOTERS, ReplicationMode::SemiSync);
-    let node = ReplicationManager::with_client(config, mock).await;
-    let node = node.must("with_client()");
+    let node = lone_node(2, &THREE_VOTERS, mock).await;
 
     for time in 1..=3 {
         let outcome = node.auto_failover().await;
@@ -188,9 +185,7 @@ fn two_empty_replicas() -> Arc<MockReplicationClient> {
 }
 
 async fn an_observer_never_takes_over() {
-    let observer = config(4, &[100, 90, 80, 0], ReplicationMode::SemiSync);
-    let observer = ReplicationManager::with_client(observer, two_empty_replicas()).await;
-    let observer = observer.must("with_client()");
+    let observer = lone_node(4, &[100, 90, 80, 0], two_empty_replicas()).await;
     observer.apply(record(1, "a")).await.must("apply(LSN 1)");
 
     let _ = observer.auto_failover().await;
@@ -204,11 +199,7 @@ async fn an_observer_never_takes_over() {
 }
 
 async fn the_lowest_priority_waits_longest() {
-    let mock = two_empty_replicas();
-    let config = config(5, &FIVE_VOTERS, ReplicationMode::SemiSync);
-    let last = ReplicationManager::with_client(config, mock)
-        .await
-        .must("with_client()");
+    let last = lone_node(5, &FIVE_VOTERS, two_empty_replicas()).await;
     last.apply(record(1, "a")).await.must("apply(LSN 1)");
     last.start().await.must("start()");
 
@@ -231,7 +222,7 @@ async fn a_node_that_is_behind_asks_the_better_one_to_stand() {
     let entries = vec![log_entry(1, 1, "a")];
     cluster
         .node(3)
-        .on_append(append((1, 1), (0, 0), entries))
+        .on_append(append((1, 1), EMPTY_LOG, entries))
         .await;
     tokio::time::sleep(ELECTION + HEARTBEAT).await;
 

@@ -123,12 +123,9 @@ fn receivers(topic: Topic) -> BoxedStrategy<Vec<u64>> {
 }
 
 fn new_primary() -> BoxedStrategy<Call> {
-    let fields = (
-        select(&PRIMARIES[..]),
-        recent_primary(),
-        0..3_usize,
-        0..4_usize,
-    );
+    let without = 0..3_usize;
+    let writes = 0..4_usize;
+    let fields = (select(&PRIMARIES[..]), recent_primary(), without, writes);
     fields.prop_map(|(id, log_of, without, writes)| Call::NewPrimary {
         id,
         log_of,
@@ -138,20 +135,17 @@ fn new_primary() -> BoxedStrategy<Call> {
 }
 
 fn append(topic: Topic) -> BoxedStrategy<Call> {
-    let fields = (
-        recent_primary(),
-        0..4_usize,
-        0..9_usize,
-        0..6_usize,
-        any::<u8>(),
-        receivers(topic),
-    );
+    let writes = 0..4_usize;
+    let last = 0..9_usize;
+    let count = 0..6_usize;
+    let gap = any::<u8>().prop_map(|roll| roll % 8 == 0);
+    let fields = (recent_primary(), writes, last, count, gap, receivers(topic));
     fields.prop_map(|(primary, writes, last, count, gap, to)| Call::Append {
         primary,
         writes,
         last,
         count,
-        gap: gap % 8 == 0,
+        gap,
         to,
     })
 }
@@ -166,6 +160,7 @@ fn replica_heartbeat() -> BoxedStrategy<Call> {
 }
 
 fn ballot() -> BoxedStrategy<Call> {
+    // Most ballots are for the node's own epoch, where a second vote is possible, or next to it.
     let ahead = select(&[0, 0, 1, 1, 1, 2, 2, 3_u64][..]);
     let fields = (select(&PEERS[..]), ahead, recent_primary(), 0..4_usize);
     fields.prop_map(|(candidate, ahead, log_of, without)| Call::Ballot {
@@ -189,6 +184,8 @@ fn wait(max: Duration) -> BoxedStrategy<Call> {
 fn call(topic: Topic) -> BoxedStrategy<Call> {
     let silence = Just(Call::Wait(ELECTION));
     let cut = subset_of(&PEERS).prop_map(Call::Cut);
+    // A weight of 0 leaves a call out.
+    let votes_only = u32::from(topic == Topic::Votes);
     match topic {
         Topic::Log | Topic::Answers => prop_oneof![1 => new_primary(), 4 => append(topic)].boxed(),
         Topic::Votes | Topic::ForbiddenVotes => prop_oneof![
@@ -197,9 +194,9 @@ fn call(topic: Topic) -> BoxedStrategy<Call> {
             2 => primary_heartbeat(topic),
             1 => replica_heartbeat(),
             6 => ballot(),
-            u32::from(topic == Topic::Votes) => vote(),
+            votes_only => vote(),
             2 => wait(LONGEST_WAIT),
-            2 * u32::from(topic == Topic::Votes) => silence,
+            2 * votes_only => silence,
         ]
         .boxed(),
         Topic::Elections => prop_oneof![

@@ -4,58 +4,17 @@ use std::sync::Arc;
 
 use tokio::time::sleep;
 
+use super::fake_voters::FakeVoters;
 use super::{
-    Cluster, LATENCY, Link, Must, THREE_VOTERS, append, ballot, check, config, durability,
-    heartbeat_from, log_entry, record, response, texts, voter, wait_briefly_for,
+    Cluster, EMPTY_LOG, LATENCY, Link, THREE_VOTERS, append, ballot, check, durability,
+    heartbeat_from, log_entry, lone_node, record, texts, voter, wait_briefly_for,
 };
-use crate::{
-    BallotReply, BallotRequest, Epoch, HeartbeatResponse, Lsn, NodeId, NodeRole, ReplicationClient,
-    ReplicationError, ReplicationManager, ReplicationMode, WalRecord,
-};
-
-/// A client whose nodes know no primary, and refuse each ballot after a while.
-struct Refusing {
-    /// How far the epoch in their answers is ahead of the ballot's.
-    ahead: u64,
-}
-
-#[async_trait::async_trait]
-impl ReplicationClient for Refusing {
-    async fn send_record(&self, _: NodeId, _: &WalRecord) -> Result<(), ReplicationError> {
-        Ok(())
-    }
-
-    async fn send_heartbeat(&self, node: NodeId) -> Result<HeartbeatResponse, ReplicationError> {
-        Ok(response(node.0, NodeRole::Replica, 0))
-    }
-
-    async fn request_vote(&self, _: NodeId, _: NodeId, _: Lsn) -> Result<bool, ReplicationError> {
-        Ok(false)
-    }
-
-    async fn ballot(
-        &self,
-        _: NodeId,
-        request: BallotRequest,
-    ) -> Result<BallotReply, ReplicationError> {
-        sleep(LATENCY * 10).await;
-        Ok(BallotReply {
-            epoch: Epoch(request.epoch.0 + self.ahead),
-            granted: false,
-        })
-    }
-}
-
-/// Node 2 of three, which gets no vote.
-async fn loser(ahead: u64) -> ReplicationManager {
-    let config = config(2, &THREE_VOTERS, ReplicationMode::SemiSync);
-    let manager = ReplicationManager::with_client(config, Arc::new(Refusing { ahead })).await;
-    manager.must("with_client()")
-}
+use crate::{Epoch, NodeRole, ReplicationMode};
 
 #[tokio::test(start_paused = true)]
 async fn a_node_is_a_candidate_while_it_waits_for_votes() {
-    let node = loser(0).await;
+    let voters = Arc::new(FakeVoters::Refusing { epochs_ahead: 0 });
+    let node = lone_node(2, &THREE_VOTERS, voters).await;
     let meanwhile = async {
         wait_briefly_for(async || node.role().await != NodeRole::Replica).await;
         node.role().await
@@ -94,20 +53,23 @@ async fn no_ballot_is_sent_for_an_adopted_epoch() {
 
 #[tokio::test(start_paused = true)]
 async fn a_node_that_has_stood_gives_no_vote_in_that_epoch() {
-    let node = loser(0).await;
+    let voters = Arc::new(FakeVoters::Refusing { epochs_ahead: 0 });
+    let node = lone_node(2, &THREE_VOTERS, voters).await;
     let _ = node.start_election().await;
     let epoch = node.epoch().await.0;
-    let reply = node.on_ballot(ballot(3, epoch, (0, 0))).await;
+    let reply = node.on_ballot(ballot(3, epoch, EMPTY_LOG)).await;
     let action =
         format!("on_ballot() of node 3 for epoch {epoch}, after start_election() has lost");
     let rule = "a refusal. A node that has stood for election in an epoch has already voted for \
                 itself in that epoch. (1.7)";
+    // A node that is still in epoch 0 has not stood, which other tests report.
     check(epoch == 0 || !reply.granted, &action, &reply, rule);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_candidate_adopts_the_newer_epoch_of_a_refusal() {
-    let node = loser(8).await;
+    let voters = Arc::new(FakeVoters::Refusing { epochs_ahead: 8 });
+    let node = lone_node(2, &THREE_VOTERS, voters).await;
     let _ = node.start_election().await;
     let epoch = node.epoch().await;
     let action = "epoch() after its ballots for epoch 1 were refused in epoch 9";
@@ -146,7 +108,7 @@ async fn a_node_that_votes_during_its_pre_vote_does_not_lead_that_epoch() {
     let node = cluster.node(2);
     let meanwhile = async {
         sleep(LATENCY * 10).await;
-        node.on_ballot(ballot(3, 1, (0, 0))).await.granted
+        node.on_ballot(ballot(3, 1, EMPTY_LOG)).await.granted
     };
     let (_, granted) = tokio::join!(node.start_election(), meanwhile);
 

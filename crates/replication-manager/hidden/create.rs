@@ -10,7 +10,7 @@ use tokio::time::sleep;
 use super::Run as _;
 use super::nodes::{Peers, ReferenceNode, SYNCHRONOUS, Settings, Subject, SubmittedNode, entry};
 use super::{Cluster, ELECTION, HEARTBEAT, Link, Must, SYNC, check, config, own_address, record};
-use crate::{NodeId, ReplicationManager, ReplicationMode};
+use crate::{ReplicationManager, ReplicationMode};
 
 #[tokio::test]
 async fn sockets_are_bound_by_start_and_freed_by_shutdown() {
@@ -61,15 +61,8 @@ async fn sockets_are_bound_by_start_and_freed_by_shutdown() {
 async fn a_node_may_have_any_id() {
     // A solution might reserve 0 or `u64::MAX` to mean "no node".
     let ids = [0, u64::MAX, 7];
-    let config_of = |id: u64| {
-        let mut config = config(id, &[90, 100, 80], ReplicationMode::Synchronous);
-        for (node, id) in config.nodes.iter_mut().zip(ids) {
-            node.id = NodeId(id);
-        }
-        config.node_id = config.nodes[id as usize - 1].id;
-        config
-    };
-    let cluster = Cluster::with(&[90, 100, 80], config_of).await;
+    let nodes: Vec<_> = ids.into_iter().zip([90, 100, 80]).collect();
+    let cluster = Cluster::with_ids(&nodes, ReplicationMode::Synchronous).await;
     cluster.start().await;
 
     for (primary, text) in [(u64::MAX, "a"), (0, "b")] {
@@ -190,17 +183,7 @@ async fn observe_new_node<N: Subject>(configuration: &Configuration, view: &mut 
     view.equal("whether any applied_lsn is above 0", has_records, rule);
 
     if role == "Observer" {
-        let results = (
-            node.make_primary().await.is_ok(),
-            node.elect().await.is_ok(),
-        );
-        let rule = "An observer never leads, so `promote` and `start_election` must return an \
-                    error on it. (1.13)";
-        view.equal(
-            "whether promote() and start_election() succeed",
-            results,
-            rule,
-        );
+        observe_observer(&node, view).await;
     }
 
     let voters = configuration
@@ -208,16 +191,34 @@ async fn observe_new_node<N: Subject>(configuration: &Configuration, view: &mut 
         .iter()
         .filter(|&&(_, priority)| priority > 0);
     if role == "Primary" && voters.count() == 1 {
-        let _ = node.start_node().await;
-        sleep(ELECTION).await;
-        let written = node.write(entry(0, 1, "a"), true).await;
-        let rule = "The only voter of a cluster elects itself, and its writes succeed without \
-                    waiting for another node. (1.13)";
-        view.equal("the result of replicate_sync()", written, rule);
-
-        let rule = "A node stands in the epoch after the highest that it has seen. (1.7)";
-        view.equal("epoch()", node.shows().await.epoch, rule);
+        observe_only_voter(&node, view).await;
     }
+}
+
+async fn observe_observer(node: &impl Subject, view: &mut View) {
+    let results = (
+        node.make_primary().await.is_ok(),
+        node.elect().await.is_ok(),
+    );
+    let rule = "An observer never leads, so `promote` and `start_election` must return an \
+                error on it. (1.13)";
+    view.equal(
+        "whether promote() and start_election() succeed",
+        results,
+        rule,
+    );
+}
+
+async fn observe_only_voter(node: &impl Subject, view: &mut View) {
+    let _ = node.start_node().await;
+    sleep(ELECTION).await;
+    let written = node.write(entry(0, 1, "a"), true).await;
+    let rule = "The only voter of a cluster elects itself, and its writes succeed without \
+                waiting for another node. (1.13)";
+    view.equal("the result of replicate_sync()", written, rule);
+
+    let rule = "A node stands in the epoch after the highest that it has seen. (1.7)";
+    view.equal("epoch()", node.shows().await.epoch, rule);
 }
 
 #[test]

@@ -11,6 +11,7 @@ pub(crate) struct Write {
     pub(crate) text: String,
 }
 
+/// Something that happened in a run.
 pub(crate) enum Event {
     Fault(String),
     /// A client calls `replicate_sync`.
@@ -172,10 +173,9 @@ impl Drawing {
 
     fn add_append(&mut self, from: u64, to: u64, epoch: u64, write: &Write, accepted: bool) {
         let verb = if accepted { "accepts" } else { "refuses" };
-        if self
-            .drawn
-            .insert((to, format!("{verb} {} in {epoch}", write.text)))
-        {
+        let step = format!("{verb} {} in {epoch}", write.text);
+        let is_new = self.drawn.insert((to, step));
+        if is_new {
             self.run.receive(to, from, append_text(write));
             self.run.set_state(to, format!("{verb} LSN {}", write.lsn));
             self.run.send(to, append_text(write));

@@ -4,7 +4,7 @@ use testbed::check_eq;
 use tokio::time::sleep;
 
 use super::board::Message;
-use super::cluster::{ElectionCall, priorities};
+use super::cluster::{ElectionCall, Observers, Voters, priorities};
 use super::{
     Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, append, check, heartbeat_from, texts,
 };
@@ -26,6 +26,7 @@ async fn after_crash(first_log: &[u64], second_log: &[u64]) -> Cluster {
 async fn write_without_election(cluster: &Cluster, count: usize) {
     cluster.board.part(&[1], &[2], Link::Cut);
     for _ in 0..count {
+        // A repeated promotion must not turn the earlier writes into ordinary records.
         ElectionCall::Promote.make(&cluster.node(1)).await;
         cluster.begin_write(1, "never elected").await;
     }
@@ -34,7 +35,10 @@ async fn write_without_election(cluster: &Cluster, count: usize) {
 
 /// Node 1 lacks a record that node 2 has acknowledged, and tries twice to be elected.
 pub(super) async fn no_call_elects_a_node_that_is_behind() {
-    for log in [&[1][..], &[1, 2], &[1, 1, 1, 1]] {
+    let shorter_and_older: &[u64] = &[1];
+    let shorter = &[1, 2];
+    let longer_but_older = &[1, 1, 1, 1];
+    for log in [shorter_and_older, shorter, longer_but_older] {
         for early_writes in [0, 3] {
             for call in ElectionCall::ALL {
                 let cluster = after_crash(log, &[1, 2, 2]).await;
@@ -167,7 +171,7 @@ pub(super) async fn any_message_deposes_a_running_primary() {
             from: OBSERVER,
         },
     ] {
-        let cluster = Cluster::of(&priorities(3, 1), SemiSync).await;
+        let cluster = Cluster::of(&priorities(Voters(3), Observers(1)), SemiSync).await;
         let primary = cluster.node(1);
         primary.start().await.must("start() on node 1");
         cluster.confirmed(&[1]).await;

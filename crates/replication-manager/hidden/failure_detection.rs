@@ -12,8 +12,8 @@ use tokio::time::{Duration, Instant};
 use super::Run as _;
 use super::leading::{self, Scope};
 use super::nodes::ASYNCHRONOUS;
-use super::{ELECTION, Must, config, heartbeat_from};
-use crate::{MockReplicationClient, NodeHealth, NodeRole, ReplicationManager, ReplicationMode};
+use super::{ELECTION, heartbeat_from, lone_node};
+use crate::{MockReplicationClient, NodeHealth, NodeRole, ReplicationManager};
 
 const PEERS: RangeInclusive<u64> = 2..=5;
 const OBSERVER: u64 = 5;
@@ -37,6 +37,7 @@ impl fmt::Debug for Call {
 }
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
+    // These waits add up to times just below, at and far above the election timeout of 500 ms.
     let wait = select(&[1, 100, 300, 499, 500, 1700, 3_600_000][..]);
     let call = prop_oneof![
         3 => PEERS.prop_map(Call::Heartbeat),
@@ -54,11 +55,9 @@ struct Detector {
 
 impl Detector {
     async fn new() -> Self {
-        let config = config(1, &[100, 90, 80, 70, 0], ReplicationMode::SemiSync);
         let client = Arc::new(MockReplicationClient::new());
-        let node = ReplicationManager::with_client(config, client).await;
         Self {
-            node: node.must("with_client()"),
+            node: lone_node(1, &[100, 90, 80, 70, 0], client).await,
             last_heard: PEERS.map(|id| (id, Instant::now())).collect(),
         }
     }

@@ -12,6 +12,7 @@ use super::journal::{Event, Journal, Write};
 use super::{Cluster, ELECTION, Link, Watch, record, texts};
 use crate::ReplicationMode;
 
+const RUNS: u32 = 24;
 /// How long a client waits for each write.
 const WRITE_TIMEOUT: Duration = Duration::from_millis(100);
 
@@ -38,6 +39,7 @@ struct Fault {
 impl Fault {
     /// Derives all fields from one random byte, so that a fault shrinks as a single number.
     fn from_byte(byte: u8) -> Self {
+        // The remainder by 3 selects the node, and the quotient the kind. One in four is a repair.
         let kind = match byte / 3 % 8 {
             0 => FaultKind::Isolate,
             1 => FaultKind::Silence,
@@ -50,6 +52,7 @@ impl Fault {
         Self {
             kind,
             node: u64::from(byte % 3) + 1,
+            // Up to 2 s, which is four election timeouts.
             pause: Duration::from_millis(u64::from(byte) * 8),
         }
     }
@@ -158,13 +161,7 @@ async fn survive(faults: &[Fault], journal: &Journal) -> Result<(), String> {
 }
 
 fn run(faults: &[Fault], journal: &Journal) -> Result<(), String> {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .start_paused(true)
-        .build();
-    runtime
-        .map_err(|error| error.to_string())?
-        .run(survive(faults, journal))
+    testbed::paused_runtime!().run(survive(faults, journal))
 }
 
 /// The broken rule and its picture, if these faults lose a record or give an epoch two primaries.
@@ -199,7 +196,7 @@ fn no_sequence_of_faults_loses_an_acknowledged_record() {
     let faults = vec((0u8..=u8::MAX).prop_map(Fault::from_byte), 8..24);
     testbed::property_with_picture(
         name,
-        24,
+        RUNS,
         faults,
         |faults| run(&faults, &Journal::default()),
         |faults| record_shortest_failure(faults),

@@ -1,21 +1,25 @@
 //! Criterion "heartbeat": heartbeats, the client's default methods, the mock and TCP frames (1.12).
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
-use tokio::time::{Duration, Instant, timeout};
+use tokio::time::Instant;
 
 use super::calls::Topic;
 use super::messages::agree;
+use super::plain_client::{self, PlainClient};
 use super::{
-    Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, append, check, config, log_entry,
-    own_address, record, response, tcp_node, texts,
+    Cluster, ELECTION, EMPTY_LOG, HEARTBEAT, Link, Must, THREE_VOTERS, append, check, frames,
+    log_entry, lone_node, own_address, record, response, tcp_node, texts,
 };
 use crate::{
-    HeartbeatResponse, Lsn, MockReplicationClient, NodeHealth, NodeId, NodeRole, ReplicaState,
-    ReplicationClient, ReplicationError, ReplicationManager, ReplicationMode, WalRecord,
+    Lsn, MockReplicationClient, NodeHealth, NodeId, NodeRole, ReplicaState, ReplicationClient,
+    ReplicationManager, ReplicationMode,
 };
+
+const PRIMARY_PORT: u16 = 5301;
+const REPLICA_PORT: u16 = PRIMARY_PORT + 1;
 
 async fn state_of(manager: &ReplicationManager, node: u64) -> ReplicaState {
     let states = manager.replica_states().await;
@@ -125,7 +129,7 @@ async fn calls_to_an_unreachable_node_fail() {
     let reply = mock
         .append(
             NodeId(2),
-            append((1, 1), (0, 0), vec![log_entry(1, 1, "a")]),
+            append((1, 1), EMPTY_LOG, vec![log_entry(1, 1, "a")]),
         )
         .await;
     check(
@@ -146,94 +150,12 @@ async fn calls_to_an_unreachable_node_fail() {
     );
 }
 
-/// A client that implements only the three required methods.
-#[derive(Default)]
-struct PlainClient {
-    received: Mutex<Vec<u64>>,
-    /// The LSN for which `send_record` fails.
-    failing_lsn: Option<Lsn>,
-}
-
-#[async_trait::async_trait]
-impl ReplicationClient for PlainClient {
-    async fn send_record(&self, _: NodeId, record: &WalRecord) -> Result<(), ReplicationError> {
-        if self.failing_lsn == Some(record.lsn) {
-            return Err(ReplicationError::Network("the record is lost".into()));
-        }
-        self.received.lock().unwrap().push(record.lsn.0);
-        Ok(())
-    }
-
-    async fn send_heartbeat(&self, node: NodeId) -> Result<HeartbeatResponse, ReplicationError> {
-        let applied = self.received.lock().unwrap().last().copied().unwrap_or(0);
-        Ok(response(node.0, NodeRole::Replica, applied))
-    }
-
-    async fn request_vote(&self, _: NodeId, _: NodeId, _: Lsn) -> Result<bool, ReplicationError> {
-        Ok(true)
-    }
-}
-
 #[tokio::test(start_paused = true)]
 async fn without_epochs_a_node_acknowledges_only_what_it_holds() {
-    the_default_append_sends_what_it_acknowledges().await;
-    the_default_append_stops_at_a_failed_record().await;
-    the_default_probe_acknowledges_no_later_record().await;
+    plain_client::the_default_append_sends_what_it_acknowledges().await;
+    plain_client::the_default_append_stops_at_a_failed_record().await;
+    plain_client::the_default_probe_acknowledges_no_later_record().await;
     apply_refuses_a_gap().await;
-}
-
-async fn the_default_append_sends_what_it_acknowledges() {
-    let entries = (1..=3).map(|lsn| log_entry(1, lsn, "a")).collect();
-    for (prev, entries) in [((0, 0), entries), ((1, 3), Vec::new())] {
-        let client = PlainClient::default();
-        let count = entries.len();
-        let (_, prev_lsn) = prev;
-        let reply = client
-            .append(NodeId(2), append((1, 1), prev, entries))
-            .await;
-        let received = client.received.lock().unwrap().clone();
-        let action = format!(
-            "the default append() of {count} entries after LSN {prev_lsn}, to an empty node that \
-             then holds {received:?}"
-        );
-        let is_accepted = matches!(&reply, Ok(reply) if reply.accepted);
-        let rule = "an error or a refusal, unless the node really holds LSNs 1 to 3 (1.12)";
-        check(
-            !is_accepted || (1..=3).all(|lsn| received.contains(&lsn)),
-            &action,
-            &reply,
-            rule,
-        );
-    }
-}
-
-async fn the_default_append_stops_at_a_failed_record() {
-    for failing in 1..=3 {
-        let client = PlainClient {
-            failing_lsn: Some(Lsn(failing)),
-            ..PlainClient::default()
-        };
-        let entries = (1..=3).map(|lsn| log_entry(1, lsn, "a")).collect();
-        let request = append((1, 1), (0, 0), entries);
-        let reply = client.append(NodeId(2), request).await;
-        let is_acknowledged =
-            matches!(&reply, Ok(reply) if reply.accepted && reply.lsn.0 >= failing);
-        let action =
-            format!("the default append() of LSN 1 to 3, if send_record() fails for LSN {failing}");
-        let rule = "no acknowledgement of that record (1.5, 1.12)";
-        check(!is_acknowledged, &action, &reply, rule);
-    }
-}
-
-async fn the_default_probe_acknowledges_no_later_record() {
-    let client = PlainClient::default();
-    client.received.lock().unwrap().push(4);
-    let probe = append((1, 1), (1, 2), Vec::new());
-    let reply = client.append(NodeId(2), probe).await;
-    let is_beyond_end = matches!(&reply, Ok(reply) if reply.accepted && reply.lsn > Lsn(2));
-    let action = "the default append() without entries after LSN 2, to a node at LSN 4";
-    let rule = "no acknowledgement beyond LSN 2, where the append ends (1.3, 1.5)";
-    check(!is_beyond_end, action, &reply, rule);
 }
 
 async fn apply_refuses_a_gap() {
@@ -252,9 +174,7 @@ async fn apply_refuses_a_gap() {
 #[tokio::test(start_paused = true)]
 async fn a_client_of_three_methods_is_enough() {
     let client = Arc::new(PlainClient::default());
-    let config = config(1, &[100, 90], ReplicationMode::SemiSync);
-    let manager = ReplicationManager::with_client(config, Arc::clone(&client) as _).await;
-    let manager = manager.must("with_client()");
+    let manager = lone_node(1, &[100, 90], Arc::clone(&client) as _).await;
     manager.start().await.must("start()");
     for (lsn, text) in [(1, "a"), (2, "b")] {
         let outcome = manager.replicate_sync(record(lsn, text)).await;
@@ -270,7 +190,7 @@ async fn a_client_of_three_methods_is_enough() {
         .append(NodeId(2), append((1, 1), (1, 2), entries))
         .await;
     let reply = reply.must("default append() of LSN 3 and 4");
-    let received = client.received.lock().unwrap().clone();
+    let received = client.received();
     let actual = (reply.accepted, reply.lsn.0, received.ends_with(&[3, 4]));
     let action =
         "(accepted, lsn, whether both records were sent) of the default append() of LSN 3 and 4";
@@ -281,8 +201,7 @@ async fn a_client_of_three_methods_is_enough() {
 
 #[tokio::test(start_paused = true)]
 async fn the_default_append_without_entries_asks_how_far_the_node_is() {
-    let client = PlainClient::default();
-    client.received.lock().unwrap().push(4);
+    let client = PlainClient::at_lsn(4);
     let mut actual = Vec::new();
     for prev_lsn in [3, 4, 5] {
         let reply = client.append(NodeId(2), append((1, 1), (1, prev_lsn), Vec::new()));
@@ -308,85 +227,12 @@ async fn the_default_append_without_entries_asks_how_far_the_node_is() {
     check(actual == [true, true, false], action, &actual, rule);
 }
 
-struct BadFrame {
-    description: &'static str,
-    bytes: &'static [u8],
-    /// Whether the sender closes its half of the connection afterwards.
-    ends_stream: bool,
-}
-
-const BAD_FRAMES: [BadFrame; 5] = [
-    BadFrame {
-        description: "a frame of 4 GiB",
-        bytes: &[0xff; 64],
-        ends_stream: false,
-    },
-    BadFrame {
-        description: "a frame of 16 MiB and one byte",
-        bytes: &[1, 0, 0, 1],
-        ends_stream: false,
-    },
-    BadFrame {
-        description: "an empty frame",
-        bytes: &[0; 4],
-        ends_stream: false,
-    },
-    BadFrame {
-        description: "a frame that is not JSON",
-        bytes: b"\0\0\0\x08{\"never\"",
-        ends_stream: false,
-    },
-    BadFrame {
-        description: "a frame that ends early",
-        bytes: b"\0\0\0\x08{",
-        ends_stream: true,
-    },
-];
-
-/// Enough connections to exhaust a server that leaks a slot for each.
-const MANY_CONNECTIONS: usize = 300;
-/// How long a node may take to close a connection, in real time.
-const CLOSE_TIMEOUT: Duration = Duration::from_secs(8);
-const PRIMARY_PORT: u16 = 5301;
-const REPLICA_PORT: u16 = PRIMARY_PORT + 1;
-
-async fn check_connection_is_closed(frame: &BadFrame) {
-    let what = frame.description;
-    let stream = TcpStream::connect(own_address(REPLICA_PORT)).await;
-    let mut stream = stream.unwrap_or_else(|error| {
-        panic!(
-            "connecting to node 2 to send {what}: got {error}, expected a connection: start() \
-             binds the address, and invalid input closes only its own connection (1.12, 1.13)"
-        )
-    });
-    // The node may have closed the connection already.
-    let _ = stream.write_all(frame.bytes).await;
-    if frame.ends_stream {
-        let _ = stream.shutdown().await;
-    }
-
-    let mut rest = Vec::new();
-    // The end of the stream or a reset: either way the other side closed it.
-    let Ok(closed) = timeout(CLOSE_TIMEOUT, stream.read_to_end(&mut rest)).await else {
-        let message = format!(
-            "the connection {CLOSE_TIMEOUT:?} after {what}: got an open one, expected the node to \
-             close it (1.12)"
-        );
-        panic!("{}", testbed::no_progress(message));
-    };
-    let action = format!("(bytes received, end of the stream) after {what}");
-    let rule = "0 bytes: the node closes the connection without an answer";
-    check(rest.is_empty(), &action, &(rest.len(), closed), rule);
-}
-
 #[tokio::test]
 async fn bad_input_closes_one_connection_and_harms_nobody() {
     let primary = tcp_node(1, PRIMARY_PORT).await;
     let replica = tcp_node(2, PRIMARY_PORT).await;
     replica.start().await.must("start() on node 2");
-    for frame in BAD_FRAMES.iter().cycle().take(MANY_CONNECTIONS) {
-        check_connection_is_closed(frame).await;
-    }
+    frames::check_bad_frames(&own_address(REPLICA_PORT)).await;
 
     // A connection that stalls in a frame holds up no other.
     let mut stalled = TcpStream::connect(own_address(REPLICA_PORT)).await;

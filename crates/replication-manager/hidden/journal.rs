@@ -13,25 +13,28 @@ use crate::LogEntry;
 pub(crate) struct Journal(Option<Arc<Mutex<Vec<Event>>>>);
 
 impl Journal {
+    /// Creates a journal that is switched on.
     pub(crate) fn recording() -> Self {
         Self(Some(Arc::default()))
     }
 
+    /// Adds an event, which is built only if the journal is switched on.
     pub(crate) fn add(&self, event: impl FnOnce() -> Event) {
         if let Some(events) = &self.0 {
             lock(events).push(event());
         }
     }
 
-    /// Returns the records of an append, or nothing if the journal is switched off.
+    /// Converts entries for an `Event::Append`. Returns nothing if the journal is switched off.
     pub(crate) fn writes(&self, entries: &[LogEntry]) -> Vec<Write> {
+        if self.0.is_none() {
+            return Vec::new();
+        }
         let write = |entry: &LogEntry| Write {
             lsn: entry.record.lsn.0,
             text: String::from_utf8_lossy(&entry.record.data).into_owned(),
         };
-        self.0
-            .as_ref()
-            .map_or_else(Vec::new, |_| entries.iter().map(write).collect())
+        entries.iter().map(write).collect()
     }
 
     /// The picture of a lost record or of two primaries in one epoch; `None` if the run had

@@ -1,183 +1,41 @@
 //! Compares started nodes under faults. Their peers never stand for election, so a node should lead
 //! whenever a majority answers it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use testbed::{Difference, View};
-use tokio::time::{Duration, Instant, sleep, timeout};
+use tokio::time::{Duration, Instant};
 
-use super::nodes::{
-    Known, Mode, ReferenceNode, SYNCHRONOUS, Settings, Subject, SubmittedNode, Way, World, entry,
-    result_text,
-};
+use super::nodes::{Mode, ReferenceNode, SYNCHRONOUS, Subject, SubmittedNode};
 use super::reference::Lsn;
 pub(super) use super::rounds::{Act, Call, Topic};
-use super::rounds::{OBSERVER, PEERS, VOTERS, calls};
+use super::rounds::{PEERS, VOTERS, calls};
+use super::started_node::{HEARTBEAT, NODE, SYNC, StartedNode, Written, settings};
 
-/// The node that is compared.
-const NODE: u64 = 5;
-
-const HEARTBEAT: Duration = Duration::from_millis(200);
-const ELECTION: Duration = Duration::from_millis(600);
-const SYNC: Duration = Duration::from_secs(3);
+/// The longest time that counts as "at once".
+const AT_ONCE: Duration = Duration::from_millis(10);
 /// The handout asks for a primary within ten election timeouts.
 const RECOVERY: Duration = Duration::from_secs(6);
 /// The time within which a node must notice a failed peer, or the loss of its majority.
 const DETECTION: Duration = Duration::from_millis(1100);
-/// `max_lag_bytes` in the comparison of lags.
-const MAX_LAG: u64 = 6;
-/// The longest time that counts as "at once".
-const AT_ONCE: Duration = Duration::from_millis(10);
-
-/// The pause after each write.
-const WRITE_INTERVAL: Duration = Duration::from_millis(20);
-
-/// The outcome of a write, and the state in which it was made.
-struct Written {
-    outcome: Result<(), String>,
-    took: Duration,
-    was_elected: bool,
-    was_empty: bool,
-    /// How many voting peers have the record.
-    holders: usize,
-}
-
-impl Written {
-    fn error(&self) -> Option<&str> {
-        self.outcome.as_ref().err().map(String::as_str)
-    }
-
-    fn text(&self) -> String {
-        result_text(self.outcome.clone().map(|()| "()".to_owned()))
-    }
-}
-
-/// One side of the comparison: a node, its peers, and the faults between them.
-struct Side<N> {
-    world: World<N>,
-    links: Vec<Way>,
-    mode: Mode,
-    topic: Topic,
-    /// The peers whose position the node has learned in its present lead.
-    located: BTreeSet<u64>,
-    /// When each peer that does not answer missed its first write.
-    behind_since: BTreeMap<u64, Instant>,
-    write_count: usize,
-}
 
 const NOT_PRIMARY: &str = "A primary that loses contact with a majority steps down. Its new \
                            writes and its waiting calls then return `NotPrimary`. (1.5, 1.9)";
 
-fn settings(mode: Mode, topic: Topic) -> Settings {
-    let voters = VOTERS.into_iter().zip([80, 80, 70]);
-    Settings {
-        id: NODE,
-        nodes: voters.chain([(OBSERVER, 0), (NODE, 100)]).collect(),
-        voters_to_wait_for: mode,
-        heartbeat: HEARTBEAT,
-        election: ELECTION,
-        sync: SYNC,
-        max_lag_bytes: if topic == Topic::LagLimit {
-            MAX_LAG
-        } else {
-            1 << 20
-        },
-    }
+/// When the lags are observed.
+#[derive(PartialEq)]
+enum Moment {
+    AfterWrite,
+    Settled,
 }
 
-impl<N: Subject> Side<N> {
-    fn new(mode: Mode, topic: Topic) -> Self {
-        let side = Self {
-            world: World::new(&settings(mode, topic), &PEERS),
-            links: vec![Way::Open; PEERS.len()],
-            mode,
-            topic,
-            located: BTreeSet::new(),
-            behind_since: BTreeMap::new(),
-            write_count: 0,
-        };
-        side.world.run(async |world| {
-            // If this fails, the first write reports it.
-            let _ = world.node.start_node().await;
-        });
-        side
-    }
-
-    fn open_voters(&self) -> usize {
-        let voters = &self.links[..VOTERS.len()];
-        voters.iter().filter(|&&way| way == Way::Open).count()
-    }
-
-    fn has_majority(&self) -> bool {
-        1 + self.open_voters() > VOTERS.len().div_ceil(2)
-    }
-
-    fn is_open(&self, id: u64) -> bool {
-        let mut links = PEERS.iter().zip(&self.links);
-        links.any(|(&peer, way)| peer == id && *way == Way::Open)
-    }
-
-    /// Waits up to `limit` for the node to react to the state of its links.
-    fn settle(&self, limit: Duration) {
-        self.world.run(async |world| {
-            let start = Instant::now();
-            while start.elapsed() < limit && !self.is_settled(world).await {
-                sleep(HEARTBEAT / 4).await;
-            }
-            sleep(HEARTBEAT / 4).await;
-        });
-    }
-
-    /// Whether the node's role, its view of the peers, and their logs all match the links.
-    async fn is_settled(&self, World { node, peers, .. }: &World<N>) -> bool {
-        let shown = node.shows().await;
-        if shown.is_elected != self.has_majority() {
-            return false;
-        }
-        for known in node.knows().await {
-            let is_open = self.is_open(known.id);
-            let is_right = if is_open {
-                known.is_healthy
-            } else {
-                known.has_failed
-            };
-            if !is_right {
-                return false;
-            }
-            let log = match peers.get(known.id) {
-                Some(peer) if is_open && shown.is_elected => peer.current_lsn().await.0,
-                _ => continue,
-            };
-            if log != shown.log.len() as u64 || known.applied != log {
-                return false;
-            }
-        }
-        true
-    }
-
-    fn set_links(&mut self, links: &[Way]) {
-        self.links = links.to_vec();
-        for (&peer, &way) in PEERS.iter().zip(links) {
-            self.world.peers.set(peer, way);
-        }
-    }
-
+impl<N: Subject> StartedNode<N> {
     fn play_round(&mut self, call: &Call, view: &mut View) {
         // Repair links and restart a peer, and let the cluster recover.
-        let opened = self
-            .links
-            .iter()
-            .zip(&call.links)
-            .map(|(before, after)| match after {
-                Way::Open => Way::Open,
-                _ => *before,
-            });
-        self.set_links(&opened.collect::<Vec<_>>());
+        self.repair_links(&call.links);
         if let Some(peer) = call.restarted {
             self.world
                 .run(async |world| world.peers.restart(PEERS[peer]).await);
         }
-        let old_epoch = self.world.run(async |world| world.node.shows().await.epoch);
+        let old_epoch = self.shown().epoch;
         self.settle(RECOVERY);
         self.update_located();
         let had_majority = self.has_majority();
@@ -186,22 +44,10 @@ impl<N: Subject> Side<N> {
         // Break links, and write before the node can notice.
         self.set_links(&call.links);
         self.write(call.act, view);
-        let old_epoch = self.world.run(async |world| world.node.shows().await.epoch);
+        let old_epoch = self.shown().epoch;
         self.settle(DETECTION);
         self.update_located();
         self.observe(had_majority, old_epoch, view);
-    }
-
-    /// Records the peers whose position the node must have learned by now.
-    fn update_located(&mut self) {
-        if !self.has_majority() {
-            self.located.clear();
-            return;
-        }
-        let open = PEERS.into_iter().filter(|&id| self.is_open(id));
-        let open: Vec<u64> = open.collect();
-        self.behind_since.retain(|id, _| !open.contains(id));
-        self.located.extend(open);
     }
 
     fn write(&mut self, act: Act, view: &mut View) {
@@ -226,64 +72,13 @@ impl<N: Subject> Side<N> {
             let name = format!("the result of write {}", self.write_count);
             match self.topic {
                 Topic::Writes => self.observe_waiting_write(act, &written, name, view),
-                Topic::Lags | Topic::LagTimes => self.observe_lags(false, view),
+                Topic::Lags | Topic::LagTimes => self.observe_lags(Moment::AfterWrite, view),
                 Topic::LagLimit if may_be_refused => view.open(name),
                 Topic::LagLimit => observe_lag_limit(&written, name, view),
                 Topic::Logs => observe_async_write(&written, name, view),
                 Topic::Failures | Topic::Quorum => {}
             }
         }
-    }
-
-    /// Whether voters answer, but the node has not yet sent them enough to keep their lag within
-    /// the limit.
-    fn sends_late(&self) -> bool {
-        let known = self.known();
-        let mut answering = known
-            .iter()
-            .filter(|known| known.id != OBSERVER && self.is_open(known.id));
-        self.open_voters() > 0 && answering.all(|known| known.lag_bytes > MAX_LAG)
-    }
-
-    /// Makes one call, and counts the voters that hold its record when it returns.
-    fn try_write(&self, act: Act, text: &str) -> Written {
-        self.world.run(async |World { node, peers, .. }| {
-            let shown = node.shows().await;
-            let last = shown.log.len() as u64;
-            let (lsn, waits) = match act {
-                Act::Misplaced { ahead } => (last + ahead, false),
-                _ => (last + 1, matches!(act, Act::ReplicateSync { .. })),
-            };
-            let start = Instant::now();
-            let outcome = timeout(SYNC * 2, async {
-                match act {
-                    Act::WaitForSync => node.wait_for(last).await,
-                    _ => node.write(entry(0, lsn, text), waits).await,
-                }
-            });
-            let outcome = outcome
-                .await
-                .unwrap_or(Err("no result within twice the sync_timeout".to_owned()));
-            let took = start.elapsed();
-
-            let mut holders = 0;
-            for peer in VOTERS.iter().filter_map(|&id| peers.get(id)) {
-                let records = peer.records_from(Lsn(last)).await;
-                let is_held = match act {
-                    Act::WaitForSync => last == 0 || !records.is_empty(),
-                    _ => records.iter().any(|record| record.data == text.as_bytes()),
-                };
-                holders += usize::from(is_held);
-            }
-            sleep(WRITE_INTERVAL).await;
-            Written {
-                outcome,
-                took,
-                was_elected: shown.is_elected,
-                was_empty: last == 0,
-                holders,
-            }
-        })
     }
 
     /// Records a waiting write. The essential rules use `View::holds`, which `Scope::Bounds`
@@ -356,13 +151,10 @@ impl<N: Subject> Side<N> {
         }
     }
 
-    fn known(&self) -> Vec<Known> {
-        self.world.run(async |world| world.node.knows().await)
-    }
-
     /// Records the lags. A primary may send records at any time, so the lag of a reachable peer is
     /// compared only once the cluster has settled.
-    fn observe_lags(&self, is_settled: bool, view: &mut View) {
+    fn observe_lags(&self, moment: Moment, view: &mut View) {
+        let is_settled = moment == Moment::Settled;
         let is_known = |id: &u64| self.located.contains(id) && (is_settled || !self.is_open(*id));
         let now = self.world.run(async |_| Instant::now());
         for known in self.known().into_iter().filter(|known| is_known(&known.id)) {
@@ -402,38 +194,19 @@ impl<N: Subject> Side<N> {
         }
     }
 
-    /// Whether the node shows the peer as `Failed`. A call that fails may change that until the
-    /// next failure detection.
-    fn has_failed(&self, id: u64) -> bool {
-        let has_failed = || {
-            self.known()
-                .iter()
-                .any(|known| known.id == id && known.has_failed)
-        };
-        if self.is_open(id) {
-            return has_failed();
-        }
-        (0..=20).any(|attempt| {
-            if attempt > 0 {
-                self.world.run(async |_| sleep(HEARTBEAT / 20).await);
-            }
-            has_failed()
-        })
-    }
-
     /// Records the state that belongs to the topic, once the cluster has settled.
     fn observe(&self, had_majority: bool, old_epoch: u64, view: &mut View) {
         match self.topic {
             Topic::Quorum => self.observe_role(had_majority, old_epoch, view),
             Topic::Failures => self.observe_failures(view),
             Topic::Logs if self.has_majority() => self.observe_logs(view),
-            Topic::Lags | Topic::LagTimes => self.observe_lags(true, view),
+            Topic::Lags | Topic::LagTimes => self.observe_lags(Moment::Settled, view),
             Topic::Logs | Topic::Writes | Topic::LagLimit => {}
         }
     }
 
     fn observe_role(&self, had_majority: bool, old_epoch: u64, view: &mut View) {
-        let shown = self.world.run(async |world| world.node.shows().await);
+        let shown = self.shown();
 
         let rule = if self.has_majority() {
             "While a majority of the voters answers, this node must be the elected primary. If it \
@@ -512,7 +285,7 @@ fn observe_async_write(written: &Written, name: String, view: &mut View) {
     );
 }
 
-impl<N: Subject> testbed::Side<Call> for Side<N> {
+impl<N: Subject> testbed::Side<Call> for StartedNode<N> {
     fn apply(&mut self, call: &Call, view: &mut View) {
         self.play_round(call, view);
     }
@@ -529,14 +302,15 @@ pub(super) enum Scope {
 /// Checks that the submission agrees with the reference on `topic`, in each of the `modes`.
 #[track_caller]
 pub(super) fn agree(name: &str, topic: Topic, modes: &[Mode], scope: Scope) {
+    // Waiting writes are slow, because many of them run into their timeout.
     let sequences = match topic {
         Topic::Writes => 6,
         _ => 40,
     };
     for &mode in modes {
         let differs = move |calls: &[Call]| -> Result<(), Difference> {
-            let mut reference = Side::<ReferenceNode>::new(mode, topic);
-            let mut submission = Side::<SubmittedNode>::new(mode, topic);
+            let mut reference = StartedNode::<ReferenceNode>::new(mode, topic);
+            let mut submission = StartedNode::<SubmittedNode>::new(mode, topic);
             let compared = match scope {
                 Scope::Everything => testbed::lockstep(calls, &mut reference, &mut submission),
                 Scope::Bounds => testbed::lockstep_bounds(calls, &mut reference, &mut submission),

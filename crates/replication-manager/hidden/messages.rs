@@ -55,19 +55,12 @@ fn compare_run(calls: &[Call], priority: u32, topic: Topic) -> Result<(), Differ
         is_clear,
         is_reference: false,
     };
+
+    // The script's first primary leads epoch 1, so the peers must know that epoch.
     let opening = Act::Announce(1);
-    perform(
-        &reference,
-        &opening,
-        on_reference(true),
-        &mut View::default(),
-    );
-    perform(
-        &submission,
-        &opening,
-        on_submission(true),
-        &mut View::default(),
-    );
+    let mut ignored = View::default();
+    perform(&reference, &opening, on_reference(true), &mut ignored);
+    perform(&submission, &opening, on_submission(true), &mut ignored);
 
     let mut acts = vec![opening];
     let mut has_diverged = false;
@@ -106,6 +99,7 @@ fn compare_run(calls: &[Call], priority: u32, topic: Topic) -> Result<(), Differ
         Step::Compare
     });
 
+    // The whole run is a single step of the outer comparison.
     compared.map_err(|difference| Difference {
         after: 1,
         message: describe_failure(&difference.message, &settings, answering, &acts),
@@ -139,6 +133,7 @@ pub(super) fn agree(name: &str, topic: Topic) {
         Topic::Elections | Topic::Primaries => &[MIDDLE_PRIORITY, HIGHEST_PRIORITY],
         _ => &[MIDDLE_PRIORITY],
     };
+    // Topics that are tried with two priorities get fewer runs.
     let sequences = match topic {
         Topic::Elections => 40,
         Topic::Primaries => 60,

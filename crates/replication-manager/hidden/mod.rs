@@ -7,8 +7,9 @@
 //! - **Scenarios** run a `cluster` of the submission's nodes on a faulty network, the `board`. If a
 //!   random run fails, its `journal` becomes a `diagram`. `waiting_writes`, `majorities`, `voter`,
 //!   `takeovers` and `durability` combine the essential rules with each call and message.
+//!   `fake_voters`, `plain_client` and `frames` stand in for the peers of a single node.
 //! - **Comparisons** give one submitted node and one reference node the same inputs, among passive
-//!   peers (`nodes`). `leading` compares started primaries on random `rounds` of faults and writes.
+//!   peers (`nodes`). `leading` compares a `started_node` on random `rounds` of faults and writes.
 //!   `messages` compares nodes that are not started: it draws `calls`, lets a `script` turn them
 //!   into `acts`, and records their `outcomes`.
 
@@ -24,7 +25,9 @@ mod diagram;
 mod durability;
 mod election;
 mod failure_detection;
+mod fake_voters;
 mod faults;
+mod frames;
 mod heartbeat;
 mod journal;
 mod lag;
@@ -33,18 +36,21 @@ mod majorities;
 mod messages;
 mod nodes;
 mod outcomes;
+mod plain_client;
 mod quorum;
 mod replicate_async;
 mod replicate_sync;
 mod rounds;
 mod script;
 mod split_brain;
+mod started_node;
 mod takeovers;
 mod voter;
 mod waiting_writes;
 // end generated
 
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 
 use ::replication_manager as reference;
 pub(crate) use testbed::check;
@@ -54,8 +60,8 @@ use self::board::Link;
 use self::cluster::{Cluster, Watch};
 use crate::{
     AppendRequest, BallotRequest, Epoch, HeartbeatRequest, HeartbeatResponse, LogEntry, Lsn,
-    NodeConfig, NodeId, NodeRole, ReplicationConfig, ReplicationError, ReplicationManager,
-    ReplicationMode, WalRecord,
+    NodeConfig, NodeId, NodeRole, ReplicationClient, ReplicationConfig, ReplicationError,
+    ReplicationManager, ReplicationMode, WalRecord,
 };
 
 pub(crate) const HEARTBEAT: Duration = Duration::from_millis(100);
@@ -71,6 +77,9 @@ pub(crate) const PATIENCE: Duration = Duration::from_secs(10);
 /// The priorities of the usual clusters, in which node 1 is the first primary.
 const THREE_VOTERS: [u32; 3] = [100, 90, 80];
 const FIVE_VOTERS: [u32; 5] = [100, 90, 80, 70, 60];
+
+/// The (epoch, LSN) at which an empty log ends, and after which every log starts.
+const EMPTY_LOG: (u64, u64) = (0, 0);
 
 /// The configuration of node `id`, among the nodes 1, 2, … with these priorities.
 pub(crate) fn config(id: u64, priorities: &[u32], mode: ReplicationMode) -> ReplicationConfig {
@@ -90,6 +99,17 @@ pub(crate) fn config(id: u64, priorities: &[u32], mode: ReplicationMode) -> Repl
     }
 }
 
+/// Creates node `id` in `SemiSync` mode, with `client` in place of its peers.
+async fn lone_node(
+    id: u64,
+    priorities: &[u32],
+    client: Arc<dyn ReplicationClient>,
+) -> ReplicationManager {
+    let config = config(id, priorities, ReplicationMode::SemiSync);
+    let node = ReplicationManager::with_client(config, client).await;
+    node.must("with_client()")
+}
+
 /// A loopback address that is derived from the process id, so that graders can run in parallel.
 /// Tests within one process must use different ports.
 pub(crate) fn own_address(port: u16) -> String {
@@ -97,6 +117,7 @@ pub(crate) fn own_address(port: u16) -> String {
         // Its loopback interface has no other address.
         return format!("127.0.0.1:{port}");
     }
+    // The factor frees the lowest bits, so that the last byte is neither 0 nor 255.
     let [_, high, middle, low] = std::process::id().wrapping_mul(4).to_be_bytes();
     // Never 127.0.0.*, where other services listen.
     let ip = Ipv4Addr::new(127, high | 0x80, middle, low | 1);
@@ -117,7 +138,8 @@ async fn tcp_node(id: u64, first_port: u16) -> ReplicationManager {
 
 /// Waits up to a second for `condition`. The caller checks the resulting state.
 async fn wait_briefly_for(condition: impl AsyncFn() -> bool) {
-    for _ in 0..1000 {
+    let start = tokio::time::Instant::now();
+    while start.elapsed() < Duration::from_secs(1) {
         if condition().await {
             return;
         }
@@ -184,6 +206,7 @@ pub(crate) fn ballot(
     }
 }
 
+/// A heartbeat from a node whose log is empty.
 pub(crate) fn heartbeat_from(node: u64, role: NodeRole, epoch: u64) -> HeartbeatRequest {
     HeartbeatRequest {
         node_id: NodeId(node),

@@ -9,12 +9,12 @@ use testbed::lock;
 use tokio::runtime::Runtime;
 use tokio::time::Duration;
 
-use super::Run as _;
 use super::reference::{
     AppendReply, AppendRequest, BallotReply, BallotRequest, Epoch, HeartbeatReply,
     HeartbeatRequest, LogEntry, Lsn, MockReplicationClient, NodeConfig, NodeId, NodeRole,
     ReplicationConfig, ReplicationManager, ReplicationMode, WalRecord,
 };
+use super::{EMPTY_LOG, Run as _};
 
 testbed::sides!("node_side.rs");
 
@@ -105,12 +105,19 @@ pub(super) trait Subject: Sized {
     async fn vote_for(&self, candidate: u64, lsn: u64) -> bool;
     /// `replicate`, or `replicate_sync` if it `waits` in every mode.
     async fn write(&self, entry: LogEntry, waits: bool) -> Result<(), String>;
+    /// Calls `wait_for_sync`.
     async fn wait_for(&self, lsn: u64) -> Result<(), String>;
+    /// Calls `start_election`.
     async fn elect(&self) -> Result<u64, String>;
+    /// Calls `auto_failover`.
     async fn fail_over(&self) -> Result<u64, String>;
+    /// Calls `promote`.
     async fn make_primary(&self) -> Result<(), String>;
+    /// Calls `demote`.
     async fn make_replica(&self) -> Result<(), String>;
+    /// Takes a snapshot of the node's own state.
     async fn shows(&self) -> Shown;
+    /// Calls `replica_states`.
     async fn knows(&self) -> Vec<Known>;
     async fn highest_lag(&self) -> u64;
 }
@@ -223,7 +230,7 @@ impl Peers {
 
     /// The request that stands in for `send_heartbeat`, which carries no epoch.
     fn plain_heartbeat(&self) -> HeartbeatRequest {
-        heartbeat(self.settings.id, NodeRole::Replica, 0, (0, 0))
+        heartbeat(self.settings.id, NodeRole::Replica, 0, EMPTY_LOG)
     }
 }
 

@@ -3,11 +3,11 @@
 use testbed::View;
 use tokio::time::{Duration, Instant, sleep, timeout};
 
-use super::LATENCY;
 use super::acts::Act;
 use super::calls::{LONGEST_WAIT, NODE, OBSERVER, PEERS, PRIMARIES, Topic};
 use super::nodes::{Subject, Way, World, heartbeat, result_text};
 use super::reference::{AppendRequest, BallotReply, BallotRequest, HeartbeatRequest, NodeRole};
+use super::{EMPTY_LOG, LATENCY};
 
 /// Selects the results of an act that are compared.
 #[derive(Clone, Copy)]
@@ -48,7 +48,7 @@ async fn observe_leadership(node: &impl Subject, act: &Act, view: &mut View) {
     let state = format!("({}, {}, {})", shown.role, shown.is_elected, shown.epoch);
     view.text("(role(), is_confirmed(), epoch())", state, act.rule());
 
-    let question = heartbeat(OBSERVER, NodeRole::Observer, 0, (0, 0));
+    let question = heartbeat(OBSERVER, NodeRole::Observer, 0, EMPTY_LOG);
     let reply = node.heartbeat(question).await;
     let rule = "A heartbeat reports the epoch and LSN of the last log entry. Records that a \
                 primary accepts before its election are left out until it is elected, and then \
@@ -67,7 +67,7 @@ async fn inform_peers<N: Subject>(World { node, peers, .. }: &World<N>) {
         NodeRole::Replica
     };
     for peer in PEERS.into_iter().filter_map(|id| peers.get(id)) {
-        peer.on_heartbeat(heartbeat(NODE, role, shown.epoch, (0, 0)))
+        peer.on_heartbeat(heartbeat(NODE, role, shown.epoch, EMPTY_LOG))
             .await;
     }
 }
@@ -80,7 +80,7 @@ async fn dispatch<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &
             for peer in PEERS.into_iter().filter_map(|id| peers.get(id)) {
                 // This also keeps the peers from naming the node itself as their primary, which the
                 // node may or may not believe.
-                let news = heartbeat(NODE, NodeRole::Replica, *epoch, (0, 0));
+                let news = heartbeat(NODE, NodeRole::Replica, *epoch, EMPTY_LOG);
                 peer.on_heartbeat(news).await;
             }
         }
@@ -144,7 +144,8 @@ async fn send_ballot(
     let rule = rule_of_ballot(request, &reply, own_epoch);
     match focus.topic {
         // Only a vote that the reference refuses breaks the essential rule.
-        Topic::ForbiddenVotes if reply.granted == focus.is_reference => view.open(name),
+        Topic::ForbiddenVotes if focus.is_reference && reply.granted => view.open(name),
+        Topic::ForbiddenVotes if !focus.is_reference && !reply.granted => view.open(name),
         Topic::ForbiddenVotes => view.equal(name, reply.granted, rule),
         Topic::Votes => {
             view.equal(name, reply.granted, rule);
@@ -177,10 +178,14 @@ fn rule_of_ballot(request: &BallotRequest, reply: &BallotReply, own_epoch: u64) 
 
 async fn start_election(node: &impl Subject, topic: Topic, view: &mut View) {
     let before = node.shows().await.elections;
-    let outcome = node.elect().await.map(describe_winner);
+    let outcome = node.elect().await.map(Winner::from_id);
     if topic == Topic::Elections {
         let rule = rule_of_election(&outcome);
-        view.text("the result of start_election()", result_text(outcome), rule);
+        view.text(
+            "the result of start_election()",
+            result_text(outcome.map(Winner::text)),
+            rule,
+        );
 
         let shown = node.shows().await;
         view.equal("epoch()", shown.epoch, Act::StartElection.rule());
@@ -199,7 +204,7 @@ async fn start_election(node: &impl Subject, topic: Topic, view: &mut View) {
 
 async fn auto_failover<N: Subject>(world: &World<N>, topic: Topic, view: &mut View) {
     let World { node, peers, .. } = world;
-    let outcome = node.fail_over().await.map(describe_winner);
+    let outcome = node.fail_over().await.map(Winner::from_id);
     let nominated = peers.take_nominated();
     if topic == Topic::Failover {
         let rule = "If a majority answers and no node knows a living primary, `auto_failover()` \
@@ -209,14 +214,18 @@ async fn auto_failover<N: Subject>(world: &World<N>, topic: Topic, view: &mut Vi
         view.equal("the list of nodes that got nominate()", nominated, rule);
 
         let rule = match &outcome {
-            Ok(winner) if winner != LIVING => {
+            Ok(Winner::Node(_)) => {
                 "`auto_failover()` returns the best voter that answers, once that voter is \
                  elected. Voters are ranked by the epoch of their last entry, then by LSN, then by \
                  priority. (1.8)"
             }
             _ => rule_of_election(&outcome),
         };
-        view.text("the result of auto_failover()", result_text(outcome), rule);
+        view.text(
+            "the result of auto_failover()",
+            result_text(outcome.map(Winner::text)),
+            rule,
+        );
 
         let rule = "`auto_failover()` makes this node `Primary` only if this node is the best \
                     voter that answers and a majority votes for it. A primary that learns of a \
@@ -333,12 +342,10 @@ async fn send_heartbeat(
     }
 }
 
-const LIVING: &str = "a living primary";
-
 /// Why an election has this outcome.
-fn rule_of_election(outcome: &Result<String, String>) -> &'static str {
+fn rule_of_election(outcome: &Result<Winner, String>) -> &'static str {
     match outcome {
-        Ok(winner) if winner == LIVING => {
+        Ok(Winner::LivingPrimary) => {
             "If this node, or any node that answers, knows a living primary, the call returns \
              that primary and holds no election. (1.7)"
         }
@@ -353,12 +360,26 @@ fn rule_of_election(outcome: &Result<String, String>) -> &'static str {
     }
 }
 
-/// Names an election's winner. Peers may know different living primaries, and any of them is a
-/// correct result, so these all get the same text.
-fn describe_winner(id: u64) -> String {
-    if PRIMARIES.contains(&id) {
-        LIVING.to_owned()
-    } else {
-        format!("NodeId({id})")
+/// The node that an election returns.
+enum Winner {
+    /// Peers may know different living primaries, and any of them is a correct result.
+    LivingPrimary,
+    Node(u64),
+}
+
+impl Winner {
+    fn from_id(id: u64) -> Self {
+        if PRIMARIES.contains(&id) {
+            Self::LivingPrimary
+        } else {
+            Self::Node(id)
+        }
+    }
+
+    fn text(self) -> String {
+        match self {
+            Self::LivingPrimary => "a living primary".to_owned(),
+            Self::Node(id) => format!("NodeId({id})"),
+        }
     }
 }

@@ -7,10 +7,10 @@ use super::leading::{self, Scope};
 use super::messages::agree;
 use super::nodes::ASYNCHRONOUS;
 use super::{
-    Cluster, HEARTBEAT, Link, Must, PATIENCE, Run as _, THREE_VOTERS, append, check,
+    Cluster, EMPTY_LOG, HEARTBEAT, Link, Must, PATIENCE, Run as _, THREE_VOTERS, append, check,
     heartbeat_from, log_entry, record, tcp_node, texts,
 };
-use crate::{Lsn, NodeRole, ReplicationManager, ReplicationMode, WalRecord};
+use crate::{Epoch, Lsn, NodeRole, ReplicationManager, ReplicationMode, WalRecord};
 
 /// More records than a batch or a bounded channel is likely to hold.
 const LONG_LOG: u64 = 4200;
@@ -51,7 +51,9 @@ async fn apply_takes_records_in_order_and_once() {
 
 /// Continues with a replica that holds LSNs 1 and 2.
 async fn apply_uses_the_current_epoch(replica: &ReplicationManager) {
-    replica.on_append(append((1, 7), (0, 0), Vec::new())).await;
+    replica
+        .on_append(append((1, 7), EMPTY_LOG, Vec::new()))
+        .await;
     for lsn in [3, 4, 3] {
         replica
             .apply(record(lsn, ""))
@@ -156,17 +158,17 @@ async fn many_records_arrive_in_order() {
 async fn a_log_larger_than_a_frame_is_split() {
     let cluster = Cluster::three(ReplicationMode::SemiSync).await;
     cluster.board.part(&[3], &[1, 2], Link::Cut);
-    for length in [0, 1_100_000].into_iter().chain([200_000; 90]) {
+    // An empty record, one that exceeds a likely batch size, and then more than a frame holds.
+    let lengths = [vec![0, 1_100_000], vec![200_000; 90]].concat();
+    let last_lsn = lengths.len() as u64;
+    for length in lengths {
         cluster.write(1, &"x".repeat(length)).await;
     }
     cluster.board.heal();
-    let lsn = catch_up(&cluster, 92).await;
-    check(
-        lsn == 92,
-        "current_lsn() of a node that had missed 19 MB",
-        &lsn,
-        "92, because a node that was unreachable must get all the records that it missed (1.6)",
-    );
+    let lsn = catch_up(&cluster, last_lsn).await;
+    let action = "current_lsn() of a node that had missed 19 MB";
+    let rule = "A node that was unreachable must get all the records that it missed. (1.6)";
+    testbed::check_eq(action, lsn, last_lsn, rule);
 
     let largest = cluster.board.largest_append();
     check(
@@ -225,9 +227,9 @@ fn appends_leave_the_log_of_the_reference_and_truncate_a_long_log() {
 async fn truncate_a_long_log() {
     let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
     let node = cluster.node(2);
-    for (epoch, count, expected) in [(1, LONG_LOG, LONG_LOG), (1, 1, LONG_LOG), (2, 1, 1)] {
+    let check_append = async |Epoch(epoch), count, Lsn(expected)| {
         let entries = (1..=count).map(|lsn| log_entry(epoch, lsn, "")).collect();
-        let reply = node.on_append(append((1, epoch), (0, 0), entries)).await;
+        let reply = node.on_append(append((1, epoch), EMPTY_LOG, entries)).await;
         let actual = (reply.accepted, node.current_lsn().await.0);
         let action = format!(
             "(accepted, current_lsn()) after LSN 1 to 4200 of epoch 1; the last append has LSN 1 \
@@ -237,7 +239,12 @@ async fn truncate_a_long_log() {
                     the same LSN but different epochs. It truncates at the first such LSN, however \
                     long the log is. (1.4)";
         testbed::check_eq(&action, actual, (true, expected), rule);
-    }
+    };
+
+    check_append(Epoch(1), LONG_LOG, Lsn(LONG_LOG)).await;
+    // A duplicate of the first entry changes nothing, but a conflicting one replaces the whole log.
+    check_append(Epoch(1), 1, Lsn(LONG_LOG)).await;
+    check_append(Epoch(2), 1, Lsn(1)).await;
 }
 
 #[test]

@@ -9,8 +9,8 @@ use super::leading::{self, Scope};
 use super::messages::agree;
 use super::nodes::{ASYNCHRONOUS, SEMI_SYNC, SYNCHRONOUS};
 use super::{
-    Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, Run as _, SYNC,
-    THREE_VOTERS, append, check, config, heartbeat_from, in_time, log_entry, record, texts,
+    Cluster, ELECTION, EMPTY_LOG, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, Run as _,
+    SYNC, THREE_VOTERS, append, check, config, heartbeat_from, in_time, log_entry, record, texts,
     waiting_writes,
 };
 use crate::{Lsn, NodeRole, ReplicationError, ReplicationMode};
@@ -19,6 +19,8 @@ use crate::{Lsn, NodeRole, ReplicationError, ReplicationMode};
 async fn a_replica_counts_once_however_often_it_acknowledges() {
     let cluster = Cluster::three(ReplicationMode::Synchronous).await;
     cluster.board.part(&[3], &[1, 2], Link::Cut);
+
+    // Node 2's answers are lost for a while, so it gets the first record several times.
     cluster.board.set(1, 2, Link::LosesAnswers);
     let primary = cluster.node(1);
     let first = tokio::spawn(async move { primary.replicate(record(1, "a")).await });
@@ -100,13 +102,12 @@ async fn an_old_acknowledgement_is_discarded(stale: u64, arrival: Arrival) {
     if is_late {
         cluster.board.part(&[1], &[third], Link::Cut);
         cluster.board.set(1, stale, Link::AnswersLate);
-    }
-    cluster.write(1, "a").await;
-    if is_late {
+        cluster.write(1, "a").await;
         // The replica has the record, and its answer is in flight.
         tokio::time::sleep(LATENCY * 5).await;
         cluster.board.heal();
     } else {
+        cluster.write(1, "a").await;
         let outcome = primary.wait_for_sync(Lsn(1)).await;
         outcome.must("wait_for_sync(LSN 1) on node 1");
     }
@@ -114,7 +115,11 @@ async fn an_old_acknowledgement_is_discarded(stale: u64, arrival: Arrival) {
     // The replica follows another primary for a moment, and node 1 is elected again.
     cluster.board.part(&[stale], &[1, third], Link::Cut);
     let epoch = primary.epoch().await.0 + 1;
-    let other = append((third, epoch), (0, 0), vec![log_entry(epoch, 1, "other")]);
+    let other = append(
+        (third, epoch),
+        EMPTY_LOG,
+        vec![log_entry(epoch, 1, "other")],
+    );
     let reply = replica.on_append(other).await;
     let action = "on_append() of a newer epoch on a replica";
     check(
@@ -163,7 +168,7 @@ async fn an_acknowledgement_covers_no_more_than_what_was_sent() {
     let replica = cluster.node(2);
     let old = ["a", "b", "never acknowledged"];
     let old = (1..).zip(old).map(|(lsn, text)| log_entry(1, lsn, text));
-    let old = append((1, 1), (0, 0), old.collect());
+    let old = append((1, 1), EMPTY_LOG, old.collect());
     replica.on_append(old).await;
 
     // The appends come first from the primary that wrote the log, and then from its successor.
@@ -246,13 +251,16 @@ fn a_write_succeeds_only_if_enough_replicas_hold_it() {
     testbed::paused_runtime!().run(waiting_writes::replicas_of_any_id_and_priority_acknowledge());
 }
 
+/// More writes than fit into a table or a channel of 32 waiters.
+const MANY_WRITES: usize = 35;
+
 /// The result of a write, or `Elapsed` if its caller has cancelled it.
 type TimedWrite = Result<Result<(), ReplicationError>, Elapsed>;
 
-/// Begins 35 overlapping writes on node 1, and cancels each after `limit`.
+/// Begins overlapping writes on node 1, and cancels each after `limit`.
 async fn begin_many_writes(cluster: &Cluster, limit: Duration) -> Vec<JoinHandle<TimedWrite>> {
     let mut writes = Vec::new();
-    for _ in 0..35 {
+    for _ in 0..MANY_WRITES {
         let node = cluster.node(1);
         let lsn = node.current_lsn().await.0 + 1;
         writes.push(tokio::spawn(async move {
@@ -284,8 +292,8 @@ async fn many_writes_wait_and_fail() {
             if has_lost_lead().await {
                 return;
             }
-            let action = "one of 35 synchronous writes while node 3 gets no append, but reports a \
-                          long log of epoch 0";
+            let action = "one of many synchronous writes while node 3 gets no append, but reports \
+                          a long log of epoch 0";
             let rule = "an error or no result, because node 3 has not acknowledged the record. A \
                         heartbeat that reports a long log is not an acknowledgement. (1.5)";
             check(!matches!(outcome, Ok(Ok(()))), action, &outcome, rule);
@@ -301,7 +309,7 @@ async fn many_writes_wait_and_fail() {
             return;
         }
         let action =
-            "one of 35 synchronous writes after 70 earlier writes have failed or were cancelled";
+            "one of many synchronous writes after dozens of others have failed or were cancelled";
         let rule = "Ok, because all replicas answer again (1.5)";
         check(matches!(outcome, Ok(Ok(()))), action, &outcome, rule);
     }

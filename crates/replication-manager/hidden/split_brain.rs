@@ -7,9 +7,9 @@ use tokio::time::sleep;
 use super::calls::Topic;
 use super::messages::agree;
 use super::{
-    Cluster, ELECTION, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, THREE_VOTERS, Watch,
-    append, check, config, durability, heartbeat_from, in_time, log_entry, majorities, record,
-    response, voter, wait_briefly_for,
+    Cluster, ELECTION, EMPTY_LOG, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, THREE_VOTERS,
+    Watch, append, check, config, durability, heartbeat_from, in_time, log_entry, lone_node,
+    majorities, record, response, voter, wait_briefly_for,
 };
 use crate::{
     AppendReply, AppendRequest, Epoch, HeartbeatResponse, Lsn, MockReplicationClient, NodeId,
@@ -49,12 +49,13 @@ async fn neither_half_of_an_even_cluster_takes_writes() {
 async fn an_older_epoch_is_refused() {
     let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
     let replica = cluster.node(2);
+    // Node 3 replaces node 1 in epoch 5, and node 1 takes the lead back in epoch 9.
     for (old, new, epoch) in [(1, 3, 5), (3, 1, 9)] {
         let heartbeat = heartbeat_from(new, NodeRole::Primary, epoch);
         replica.on_heartbeat(heartbeat).await;
         let log = vec![log_entry(epoch - 1, 1, "z")];
         let reply = replica
-            .on_append(append((old, epoch - 1), (0, 0), log))
+            .on_append(append((old, epoch - 1), EMPTY_LOG, log))
             .await;
         let actual = (reply.accepted, reply.epoch.0);
         let action = format!("(accepted, epoch) of an append of epoch {}", epoch - 1);
@@ -79,9 +80,7 @@ async fn an_older_epoch_is_refused() {
 async fn a_primary_that_meets_another_one_steps_down() {
     let mock = Arc::new(MockReplicationClient::new());
     mock.set_response(NodeId(2), response(2, NodeRole::Replica, 0));
-    let config = config(1, &THREE_VOTERS, ReplicationMode::SemiSync);
-    let node = ReplicationManager::with_client(config, Arc::clone(&mock) as _).await;
-    let node = node.must("with_client()");
+    let node = lone_node(1, &THREE_VOTERS, Arc::clone(&mock) as _).await;
     let outcome = node.start_election().await;
     outcome.must("start_election() on node 1, for which node 2 votes");
 

@@ -4,7 +4,7 @@ use testbed::no_progress;
 use tokio::time::{Duration, Instant, sleep};
 
 use super::board::Message;
-use super::cluster::priorities;
+use super::cluster::{Observers, Voters, priorities};
 use super::{Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, config};
 use crate::ReplicationConfig;
 use crate::ReplicationMode::SemiSync;
@@ -13,6 +13,7 @@ use crate::ReplicationMode::SemiSync;
 /// otherwise split the vote forever, which no real clock would let them do.
 const SKEW: Duration = Duration::from_millis(130);
 
+/// Checks that a node of `majority` is elected within ten election timeouts from now.
 async fn check_takeover(
     cluster: &Cluster,
     majority: &[u64],
@@ -38,12 +39,19 @@ async fn check_takeover(
 }
 
 pub(super) async fn any_bare_majority_takes_over() {
-    fail_all_voters_but(&[2, 3], &priorities(3, 2), ELECTION).await;
+    fail_all_voters_but(&[2, 3], &priorities(Voters(3), Observers(2)), ELECTION).await;
     fail_all_voters_but(&[2, 3], &[100, 50, 50], ELECTION).await;
-    fail_all_voters_but(&[4, 5, 6, 7], &priorities(7, 0), HEARTBEAT * 2).await;
+    // The largest cluster and the shortest timeout for which the handout sets the limit.
+    fail_all_voters_but(
+        &[4, 5, 6, 7],
+        &priorities(Voters(7), Observers(0)),
+        HEARTBEAT * 2,
+    )
+    .await;
 }
 
-/// The voters that fail, and any observers, have a longer log than the `survivors`.
+/// Silences the nodes whose ids are below those of the `survivors`. They, and any observers, have a
+/// longer log than the survivors, and must still not be waited for.
 async fn fail_all_voters_but(survivors: &[u64], priorities: &[u32], election_timeout: Duration) {
     let config_of = |id| ReplicationConfig {
         election_timeout,
@@ -55,6 +63,7 @@ async fn fail_all_voters_but(survivors: &[u64], priorities: &[u32], election_tim
         sleep(SKEW / 10).await;
     }
     cluster.confirmed(&cluster.ids()).await;
+
     cluster
         .board
         .set_for(Message::Records, survivors, Link::Cut);
@@ -94,7 +103,7 @@ pub(super) async fn lost_elections_are_repeated() {
 }
 
 pub(super) async fn a_demoted_primary_returns_if_no_other_node_can_win() {
-    let cluster = Cluster::running(&priorities(2, 0), SemiSync).await;
+    let cluster = Cluster::running(&priorities(Voters(2), Observers(0)), SemiSync).await;
     cluster.board.set_for(Message::Records, &[2], Link::Cut);
     cluster.begin_write(1, "a").await;
     sleep(HEARTBEAT * 2).await;

@@ -7,13 +7,15 @@ use tokio::time::{sleep, timeout};
 
 use super::cluster::ElectionCall;
 use super::{
-    ELECTION, LATENCY, Must, THREE_VOTERS, append, ballot, config, heartbeat_from, log_entry,
-    record, response, texts,
+    ELECTION, EMPTY_LOG, LATENCY, Must, THREE_VOTERS, append, ballot, config, heartbeat_from,
+    log_entry, record, response, texts,
 };
 use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationManager, ReplicationMode};
 
 /// The epoch and LSN at which the voter's log ends.
 const LOG_END: (u64, u64) = (1, 2);
+/// The end of a log that is ahead of the voter's, even after the voter's own writes.
+const LONGER_LOG: (u64, u64) = (1, 9);
 /// The epoch in which the voter uses its vote.
 const EPOCH: u64 = 2;
 
@@ -81,7 +83,7 @@ impl Voter {
         let node = ReplicationManager::with_client(config, Arc::clone(&peers) as _).await;
         let node = node.must("with_client()");
         let entries = vec![log_entry(1, 1, "a"), log_entry(1, 2, "b")];
-        node.on_append(append((1, 1), (0, 0), entries)).await;
+        node.on_append(append((1, 1), EMPTY_LOG, entries)).await;
         sleep(ELECTION * 2).await;
         Self { node, peers }
     }
@@ -96,15 +98,16 @@ impl Voter {
                 self.hear(NodeRole::Primary, EPOCH).await;
                 true
             }
-            VoteUse::PrimaryAppend => self.accepts_probe(EPOCH).await,
-            VoteUse::LostElection => self.stand_against_log_of(9).await,
-            VoteUse::WonElection => self.stand_against_log_of(0).await,
+            VoteUse::PrimaryAppend => self.send_probe(EPOCH).await,
+            VoteUse::LostElection => self.stand_against(LONGER_LOG).await,
+            VoteUse::WonElection => self.stand_against(EMPTY_LOG).await,
         }
     }
 
-    /// Stands for election while only node 3 answers, which has `length` records.
-    async fn stand_against_log_of(&self, length: u64) -> bool {
-        let answer = response(3, NodeRole::Replica, length);
+    /// Stands for election while only node 3 answers, whose log has the given end. Returns whether
+    /// the node has stood in `EPOCH`.
+    async fn stand_against(&self, (_, last_lsn): (u64, u64)) -> bool {
+        let answer = response(3, NodeRole::Replica, last_lsn);
         self.peers.set_response(NodeId(3), answer);
         ElectionCall::StartElection.make(&self.node).await;
         self.peers.set_unreachable(NodeId(3));
@@ -115,7 +118,8 @@ impl Voter {
         self.node.on_heartbeat(heartbeat_from(1, role, epoch)).await;
     }
 
-    async fn accepts_probe(&self, epoch: u64) -> bool {
+    /// Sends a probe that matches the log, and returns whether it is accepted.
+    async fn send_probe(&self, epoch: u64) -> bool {
         let probe = append((1, epoch), LOG_END, Vec::new());
         self.node.on_append(probe).await.accepted
     }
@@ -134,9 +138,12 @@ impl Voter {
                 Event::StartElection => ElectionCall::StartElection.make(node).await,
                 Event::ReplicaHeartbeat => self.hear(NodeRole::Replica, EPOCH).await,
                 Event::OldHeartbeat => self.hear(NodeRole::Primary, 1).await,
-                Event::OldBallot => drop(node.on_ballot(ballot(3, 1, (0, 0))).await),
+                Event::OldBallot => {
+                    node.on_ballot(ballot(3, 1, EMPTY_LOG)).await;
+                }
                 Event::DuplicateApply => drop(node.apply(record(1, "a")).await),
             }
+            // Let any living primary expire, so that it is not the reason for a refusal.
             sleep(ELECTION * 3 / 2).await;
         }
     }
@@ -146,7 +153,8 @@ pub(super) async fn no_event_allows_a_forbidden_vote() {
     for how in VOTE_USES {
         for events in event_pairs() {
             let voter = Voter::new().await;
-            if !voter.use_vote(how).await {
+            let has_voted = voter.use_vote(how).await;
+            if !has_voted {
                 continue;
             }
             voter.undergo(events).await;
@@ -155,7 +163,7 @@ pub(super) async fn no_event_allows_a_forbidden_vote() {
                  after the events {events:?}"
             );
 
-            let reply = voter.node.on_ballot(ballot(3, EPOCH, (1, 9))).await;
+            let reply = voter.node.on_ballot(ballot(3, EPOCH, LONGER_LOG)).await;
             let action = format!("`granted` for another ballot of that epoch, at {history}");
             let rule = "Only a newer epoch gives a voter another vote. (1.7, 1.14)";
             check_eq(&action, reply.granted, false, rule);
@@ -171,13 +179,14 @@ pub(super) async fn no_event_allows_a_forbidden_vote() {
 pub(super) async fn a_vote_fences_off_the_old_primary() {
     for how in VOTE_USES {
         let voter = Voter::new().await;
-        if voter.use_vote(how).await {
+        let has_voted = voter.use_vote(how).await;
+        if has_voted {
             let action = format!(
                 "`accepted` for an append of epoch 1, at a node that has used its vote in epoch \
                  {EPOCH} ({how:?})"
             );
             let rule = "A node refuses an append from an older epoch. (1.4)";
-            check_eq(&action, voter.accepts_probe(1).await, false, rule);
+            check_eq(&action, voter.send_probe(1).await, false, rule);
         }
     }
 }
@@ -188,7 +197,7 @@ pub(super) async fn only_unelected_writes_are_dropped() {
             let voter = Voter::new().await;
             voter.undergo(events).await;
             let epoch = voter.node.epoch().await.0 + epochs_ahead;
-            voter.accepts_probe(epoch).await;
+            voter.send_probe(epoch).await;
 
             let action = format!(
                 "the log of an isolated replica after the events {events:?}, and a matching probe \

@@ -4,13 +4,13 @@ use testbed::check_eq;
 use tokio::time::{Duration, sleep, timeout};
 
 use super::board::Message;
-use super::cluster::priorities;
+use super::cluster::{Observers, Voters, priorities};
 use super::{
     Cluster, ELECTION, HEARTBEAT, LATENCY, Link, Must, THREE_VOTERS, check, config, heartbeat_from,
     in_time, record,
 };
 use crate::ReplicationMode::{self, Asynchronous, SemiSync, Synchronous};
-use crate::{Lsn, NodeId, NodeRole, ReplicationConfig};
+use crate::{Lsn, NodeRole, ReplicationConfig};
 
 /// Shorter than in other tests, because many calls here have to time out.
 const SYNC_TIMEOUT: Duration = Duration::from_secs(2);
@@ -40,7 +40,7 @@ impl WaitingCall {
     }
 
     /// Makes the call on node 1, and checks that it returns in time. Returns whether it succeeded.
-    async fn succeeds(self, cluster: &Cluster) -> bool {
+    async fn make(self, cluster: &Cluster) -> bool {
         let node = cluster.node(1);
         let last = node.current_lsn().await;
         let call = async {
@@ -61,7 +61,7 @@ impl WaitingCall {
 pub(super) async fn each_call_waits_for_its_replicas() {
     for voters in [1, 2, 4] {
         for mode in [Synchronous, SemiSync, Asynchronous] {
-            let priorities = priorities(voters, 1);
+            let priorities = priorities(Voters(voters), Observers(1));
             let config_of = |id| ReplicationConfig {
                 sync_timeout: SYNC_TIMEOUT,
                 ..config(id, &priorities, mode)
@@ -69,7 +69,9 @@ pub(super) async fn each_call_waits_for_its_replicas() {
             let cluster = Cluster::with(&priorities, config_of).await;
             cluster.node(1).start().await.must("start() on node 1");
             cluster.confirmed(&[1]).await;
-            check_overlapping_calls(&cluster, mode, voters - 1, voters - 1).await;
+            let replicas = voters - 1;
+            let mut reachable = replicas;
+            check_overlapping_calls(&cluster, mode, replicas, reachable).await;
 
             for id in (2..=voters).rev() {
                 // Nodes 2 and 3 still answer heartbeats, so node 1 keeps its majority.
@@ -78,32 +80,14 @@ pub(super) async fn each_call_waits_for_its_replicas() {
                     3 => cluster.board.set_for(Message::Records, &[id], Link::Cut),
                     _ => cluster.board.set(1, id, Link::Cut),
                 }
-                check_overlapping_calls(&cluster, mode, voters - 1, id - 2).await;
+                reachable -= 1;
+                check_overlapping_calls(&cluster, mode, replicas, reachable).await;
             }
         }
     }
 }
 
-pub(super) async fn replicas_of_any_id_and_priority_acknowledge() {
-    let priorities = [100, 50, 50];
-    let config_of = |number| {
-        let mut config = config(number, &priorities, Synchronous);
-        config.nodes[1].id = NodeId(0);
-        config.nodes[2].id = NodeId(u64::MAX);
-        config.node_id = config.nodes[number as usize - 1].id;
-        config
-    };
-    let cluster = Cluster::with(&priorities, config_of).await;
-    cluster.start().await;
-    let primary = cluster.confirmed(&cluster.ids()).await;
-
-    let action = "a Synchronous write among the voters 1, 0 and u64::MAX, of which two have the \
-                  same priority";
-    let outcome = in_time(action, cluster.node(primary).replicate(record(1, "a"))).await;
-    let rule = "Ok, because all replicas answer (1.5, 1.13)";
-    check(outcome.is_ok(), action, &outcome, rule);
-}
-
+/// Makes three overlapping calls on node 1, whose records get to `reachable` of its `replicas`.
 async fn check_overlapping_calls(
     cluster: &Cluster,
     mode: ReplicationMode,
@@ -113,7 +97,7 @@ async fn check_overlapping_calls(
     let epoch = cluster.led_epoch(1).await;
     let check_call = async |call: WaitingCall, delay| {
         sleep(delay).await;
-        let has_succeeded = call.succeeds(cluster).await;
+        let has_succeeded = call.make(cluster).await;
         // Whether the primary keeps its lead is another rule.
         if !has_succeeded && (epoch.is_none() || cluster.led_epoch(1).await != epoch) {
             return;
@@ -139,8 +123,21 @@ async fn check_overlapping_calls(
     );
 }
 
+pub(super) async fn replicas_of_any_id_and_priority_acknowledge() {
+    let cluster = Cluster::with_ids(&[(1, 100), (0, 50), (u64::MAX, 50)], Synchronous).await;
+    cluster.start().await;
+    let primary = cluster.confirmed(&cluster.ids()).await;
+
+    let action = "a Synchronous write among the voters 1, 0 and u64::MAX, of which two have the \
+                  same priority";
+    let outcome = in_time(action, cluster.node(primary).replicate(record(1, "a"))).await;
+    let rule = "Ok, because all replicas answer (1.5, 1.13)";
+    check(outcome.is_ok(), action, &outcome, rule);
+}
+
 /// Node 2 reports LSNs in heartbeats and refusals, but its records are not the primary's.
 pub(super) async fn a_diverged_log_acknowledges_nothing() {
+    // Its log is shorter than the primary's, as long, or longer.
     for length in [2, 3, 9] {
         let cluster = Cluster::of(&THREE_VOTERS, Synchronous).await;
         cluster.give_log(1, 2, &[2, 2, 2]).await;
@@ -194,17 +191,21 @@ async fn replace_a_waiting_write(cause: Cause, blocked: Message) {
     sleep(HEARTBEAT * 2).await;
     let write = cluster.begin_write(1, "lost").await;
 
+    // Node 1 steps down, at the latest when the append of a newer primary replaces its record.
     let epoch = node.epoch().await.0 + 1;
     let news = heartbeat_from(2, NodeRole::Replica, epoch);
     match cause {
         Cause::Demotion => drop(node.demote().await),
-        Cause::NewerHeartbeat => drop(node.on_heartbeat(news.clone()).await),
+        Cause::NewerHeartbeat => {
+            node.on_heartbeat(news.clone()).await;
+        }
         Cause::NewerAppend => {}
     }
     cluster.give_log(1, epoch, &[epoch]).await;
     cluster.give_log(2, epoch, &[]).await;
     cluster.node(3).on_heartbeat(news).await;
 
+    // Node 1 is the only node that runs, so it leads again, and replicates the other record.
     cluster.board.heal();
     cluster.confirmed(&[1]).await;
     cluster.begin_write(1, "later").await;

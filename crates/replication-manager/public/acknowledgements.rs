@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::basics::{answer, record};
-use super::cluster::{Cluster, Writes};
+use super::cluster::{Cluster, Observers, Voters, Writes};
 use super::fencing::heartbeat;
 use super::logs::append;
 use super::network::{Fate, Kind, config};
@@ -17,7 +17,13 @@ use crate::{MockReplicationClient, NodeId, NodeRole, ReplicationManager};
 fn overlapping_writes_wait_for_the_required_replicas() {
     for_seeds(20, async |run| {
         let mode = run.pick(&[Synchronous, SemiSync, Asynchronous]);
-        let cluster = Cluster::new(run, run.draw(1..=5), run.draw(0..=1), mode).await;
+        let cluster = Cluster::new(
+            run,
+            Voters(run.draw(1..=5)),
+            Observers(run.draw(0..=1)),
+            mode,
+        )
+        .await;
         cluster.start_up_to(1).await;
         write_without(run, &cluster, Vec::new()).await;
         let missing = (2..=cluster.voters).filter(|_| run.chance(50)).collect();
@@ -46,6 +52,8 @@ async fn write_without(run: &Run, cluster: &Cluster, missing: Vec<u64>) {
     let lsn = cluster.node(1).current_lsn().await;
     let synced = cluster.node(1).wait_for_sync(lsn).await;
     let outcomes = writes.join_all().await;
+
+    // Writes may fail if node 1 has lost the lead. Other tests check whether it should have.
     if epoch.is_none() || cluster.led_epoch(1).await != epoch {
         return;
     }
@@ -93,7 +101,13 @@ fn overlapping_writes_wait_for_replicas_of_any_id_and_priority() {
 #[test]
 fn a_primary_that_is_elected_again_starts_counting_from_scratch() {
     for_seeds(12, async |run| {
-        let cluster = Cluster::new(run, 5, 0, run.pick(&[SemiSync, Asynchronous])).await;
+        let cluster = Cluster::new(
+            run,
+            Voters(5),
+            Observers(0),
+            run.pick(&[SemiSync, Asynchronous]),
+        )
+        .await;
         cluster.start_up_to(1).await;
         let mut writes = Writes::new();
 
@@ -141,9 +155,12 @@ async fn interrupt_lead(run: &Run, cluster: &Cluster) {
         .await;
     let outcome = cluster.node(1).start_election().await;
     run.note(format!("start_election() on node 1 returns {outcome:?}"));
+
+    // A node that has just stepped down may wait before it stands again.
     for _ in 0..10 {
-        if !cluster.node(1).is_confirmed().await {
-            run.wait(200).await;
+        if cluster.node(1).is_confirmed().await {
+            break;
         }
+        run.wait(200).await;
     }
 }

@@ -1,34 +1,23 @@
 //! First tests with the mock, on paused time.
 
 use std::sync::Arc;
-use std::time::Duration;
 
-use super::network::in_time;
+use super::network::{config, in_time};
 use crate::{
-    Epoch, HeartbeatResponse, Lsn, MockReplicationClient, NodeConfig, NodeId, NodeRole,
-    ReplicationConfig, ReplicationError, ReplicationManager, ReplicationMode, WalRecord,
+    Epoch, HeartbeatResponse, Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationError,
+    ReplicationManager, ReplicationMode, WalRecord,
 };
 
+/// Creates node `id` of three voters, whose peers are played by `mock`.
 pub(super) async fn manager(id: u64, mock: &Arc<MockReplicationClient>) -> ReplicationManager {
-    let node = |id, priority| NodeConfig {
-        id: NodeId(id),
-        address: format!("127.0.0.1:{}", 5000 + id),
-        priority,
-    };
-    let config = ReplicationConfig {
-        node_id: NodeId(id),
-        nodes: vec![node(1, 100), node(2, 90), node(3, 80)],
-        mode: ReplicationMode::SemiSync,
-        heartbeat_interval: Duration::from_millis(100),
-        election_timeout: Duration::from_millis(500),
-        max_lag_bytes: 1024 * 1024,
-        sync_timeout: Duration::from_secs(5),
-    };
+    let mut config = config(id, &[100, 90, 80], ReplicationMode::SemiSync);
+    config.max_lag_bytes = 1 << 20;
     ReplicationManager::with_client(config, Arc::clone(mock) as _)
         .await
         .expect("`with_client` should accept a valid configuration")
 }
 
+/// Makes node `id` reachable, with this role and a log up to the LSN `applied`.
 pub(super) fn answer(mock: &MockReplicationClient, id: u64, role: NodeRole, applied: u64) {
     let node_id = NodeId(id);
     let applied_lsn = Lsn(applied);
@@ -43,6 +32,7 @@ pub(super) fn answer(mock: &MockReplicationClient, id: u64, role: NodeRole, appl
     );
 }
 
+/// A record with ten bytes of data.
 pub(super) fn record(lsn: u64) -> WalRecord {
     WalRecord {
         lsn: Lsn(lsn),
@@ -95,6 +85,7 @@ async fn a_candidate_wins_with_a_majority() {
         refused,
         "start_election() on node 2: got {outcome:?}, expected Err(NoQuorum): no node answers"
     );
+
     answer(&mock, 3, NodeRole::Replica, 0);
     let outcome = candidate.start_election().await;
     assert!(

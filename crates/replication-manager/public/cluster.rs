@@ -16,6 +16,15 @@ const TICK: Duration = Duration::from_millis(100);
 
 pub(super) type Writes = JoinSet<Result<(), ReplicationError>>;
 
+pub(super) struct Voters(pub(super) u64);
+pub(super) struct Observers(pub(super) u64);
+
+/// The percentages of calls that fail.
+pub(super) struct Loss {
+    pub(super) heartbeats: u64,
+    pub(super) others: u64,
+}
+
 /// The nodes 1 to `voters` have descending priorities. Any further nodes are observers.
 #[derive(Clone)]
 pub(super) struct Cluster {
@@ -27,7 +36,12 @@ pub(super) struct Cluster {
 
 impl Cluster {
     /// Creates the nodes. Until a node is started, it acts only when it is called.
-    pub(super) async fn new(run: &Run, voters: u64, observers: u64, mode: ReplicationMode) -> Self {
+    pub(super) async fn new(
+        run: &Run,
+        Voters(voters): Voters,
+        Observers(observers): Observers,
+        mode: ReplicationMode,
+    ) -> Self {
         run.note(format!(
             "voters: {voters}, observers: {observers}, mode: {mode:?}"
         ));
@@ -56,8 +70,8 @@ impl Cluster {
         sleep(2 * TICK).await;
     }
 
-    /// Delays all calls, and loses these percentages of the heartbeats and of the other calls.
-    pub(super) fn inject_faults(&self, heartbeats: u64, others: u64) {
+    /// Delays all calls, and lets some of them fail.
+    pub(super) fn inject_faults(&self, Loss { heartbeats, others }: Loss) {
         let run = self.run.clone();
         run.note(format!(
             "calls are slow, and {heartbeats}% of heartbeats and {others}% of the others fail"
@@ -107,12 +121,17 @@ impl Cluster {
                 continue;
             };
             self.network.history().leads.insert(Lead { epoch, node });
+
+            // With more voters, a failover may lose a record that only one replica has (1.5).
+            if self.voters > 3 {
+                continue;
+            }
             let acknowledged = self.network.history().acknowledged.clone();
             let log = self.node(node).records_from(Lsn(1)).await;
             for (written_in, WalRecord { lsn, data, .. }) in acknowledged {
                 let is_held = log.iter().any(|held| held.lsn == lsn && held.data == data);
                 assert!(
-                    is_held || epoch < written_in || self.voters > 3,
+                    is_held || epoch < written_in,
                     "node {node} leads {epoch:?}, so it should hold the record that was \
                      acknowledged at {lsn:?} in {written_in:?} (1.5){run}"
                 );
@@ -139,16 +158,19 @@ impl Cluster {
         }
     }
 
+    /// Makes a waiting write, and checks that it ends in time and succeeds only with enough copies.
     async fn write(self, id: u64) -> Result<(), ReplicationError> {
         let run = &self.run;
         let node = self.node(id);
         let lsn = Lsn(node.current_lsn().await.0 + 1);
+        // Random data tells this record apart from others with the same LSN.
         let data = run.draw(1..=u64::MAX).to_be_bytes().to_vec();
         let record = WalRecord {
             lsn,
             data,
             timestamp: 0,
         };
+
         let outcome = if self.mode == ReplicationMode::Asynchronous || run.chance(50) {
             run.note(format!("replicate_sync({lsn:?}) on node {id}"));
             timeout(SYNC_TIMEOUT + TICK, node.replicate_sync(record.clone())).await

@@ -32,6 +32,7 @@ pub(super) struct History {
 impl History {
     /// Checks the elections of a cluster in which the nodes 1 to `voters` have a vote.
     pub(super) fn check_elections(&self, voters: u64, run: &Run) {
+        // No node votes for two candidates in one epoch.
         let mut choices = BTreeMap::new();
         for vote in &self.votes {
             if let Some(rival) = choices.insert((vote.epoch, vote.voter), vote.candidate) {
@@ -42,6 +43,8 @@ impl History {
                 );
             }
         }
+
+        // Each primary has a majority. Its own vote counts unless it went to another node.
         for &Lead { epoch, node } in &self.leads {
             let is_supporter = |&voter: &u64| match choices.get(&(epoch, voter)) {
                 Some(&candidate) => candidate == node,

@@ -3,7 +3,7 @@
 use tokio::task::JoinSet;
 
 use super::basics::record;
-use super::cluster::{Cluster, Writes};
+use super::cluster::{Cluster, Loss, Observers, Voters, Writes};
 use super::fencing::heartbeat;
 use super::network::{Fate, Kind};
 use super::seeded::{Run, for_seeds};
@@ -48,8 +48,13 @@ async fn disturb(run: Run, cluster: Cluster, id: u64) {
 fn overlapping_elections_end_and_are_won_only_by_a_majority() {
     for_seeds(120, async |run| {
         let voters = run.pick(&[3, 3, 4, 5]);
-        let cluster = Cluster::new(run, voters, run.draw(0..=1), SemiSync).await;
-        cluster.inject_faults(run.pick(&[0, 20]), run.pick(&[0, 60]));
+        let cluster = Cluster::new(run, Voters(voters), Observers(run.draw(0..=1)), SemiSync).await;
+        cluster.inject_faults(Loss {
+            heartbeats: run.pick(&[0, 20]),
+            others: run.pick(&[0, 60]),
+        });
+
+        // Most calls go to the same node as the previous one, so that they overlap there.
         let mut calls = JoinSet::new();
         let mut id = 1;
         for _ in 0..7 {
@@ -69,7 +74,7 @@ fn overlapping_elections_end_and_are_won_only_by_a_majority() {
 #[test]
 fn no_call_elects_an_isolated_observer() {
     for_seeds(16, async |run| {
-        let cluster = Cluster::new(run, 1, 1, SemiSync).await;
+        let cluster = Cluster::new(run, Voters(1), Observers(1), SemiSync).await;
         cluster.network.cut_off(&[2]);
         disturb(run.clone(), cluster.clone(), 2).await;
         assert!(
@@ -82,43 +87,52 @@ fn no_call_elects_an_isolated_observer() {
 /// Section 1.8.
 #[test]
 fn each_majority_finds_a_primary_with_the_acknowledged_records() {
+    const ROUNDS: u64 = 3;
     for_seeds(16, async |run| {
         let voters = run.pick(&[3, 3, 3, 3, 3, 5]);
         let observers = u64::from(run.chance(20));
         let mode = run.pick(&[SemiSync, Asynchronous]);
-        let cluster = Cluster::new(run, voters, observers, mode).await;
+        let cluster = Cluster::new(run, Voters(voters), Observers(observers), mode).await;
         cluster.start_up_to(voters + observers).await;
         let mut writes = Writes::new();
         let mut primary = 1;
-        for round in 0..3 {
+        for round in 0..ROUNDS {
             if run.chance(25) {
-                cluster.inject_faults(30, 30);
+                cluster.inject_faults(Loss {
+                    heartbeats: 30,
+                    others: 30,
+                });
                 cluster.begin_writes(primary, 2, &mut writes).await;
                 run.wait(run.draw(100..=800)).await;
             }
 
-            let is_failover = round == 1 || run.chance(40);
-            let lone = if is_failover {
+            // Cut off one voter. In the middle round it is always the primary.
+            let is_failover = round == ROUNDS / 2 || run.chance(40);
+            let isolated = if is_failover {
                 primary
             } else {
                 run.draw(1..=voters)
             };
-            run.note(format!("node {lone} is cut off, and all other links work"));
-            cluster.network.cut_off(&[lone]);
+            run.note(format!(
+                "node {isolated} is cut off, and all other links work"
+            ));
+            cluster.network.cut_off(&[isolated]);
             cluster.network.set_fates(|_, _| Fate::Prompt);
             cluster
                 .begin_writes(primary, run.draw(1..=3), &mut writes)
                 .await;
 
-            let majority: Vec<u64> = (1..=voters).filter(|&id| id != lone).collect();
+            let majority: Vec<u64> = (1..=voters).filter(|&id| id != isolated).collect();
             primary = cluster.await_primary(&majority).await;
             cluster.begin_writes(primary, 1, &mut writes).await;
             run.wait(600).await;
-            if round < 2 && run.chance(60) {
-                run.note(format!("promote() on node {lone}"));
-                let _ = cluster.node(lone).promote().await;
+
+            // Give the isolated node a long log of its own, which must not win the next round.
+            if round + 1 < ROUNDS && run.chance(60) {
+                run.note(format!("promote() on node {isolated}"));
+                let _ = cluster.node(isolated).promote().await;
                 cluster
-                    .begin_writes(lone, run.draw(2..=5), &mut writes)
+                    .begin_writes(isolated, run.draw(2..=5), &mut writes)
                     .await;
             }
             cluster.check_primaries().await;
@@ -131,7 +145,7 @@ fn each_majority_finds_a_primary_with_the_acknowledged_records() {
 #[test]
 fn a_newer_epoch_in_an_answer_deposes_the_primary() {
     for_seeds(8, async |run| {
-        let cluster = Cluster::new(run, 4, 1, Asynchronous).await;
+        let cluster = Cluster::new(run, Voters(4), Observers(1), Asynchronous).await;
         cluster.start_up_to(1).await;
 
         let channel = run.pick(&[Kind::Append, Kind::Heartbeat]);
@@ -169,7 +183,7 @@ fn a_newer_epoch_in_an_answer_deposes_the_primary() {
 #[test]
 fn early_writes_wait_for_the_election_and_join_its_epoch() {
     for_seeds(4, async |run| {
-        let cluster = Cluster::new(run, run.draw(4..=5), 0, SemiSync).await;
+        let cluster = Cluster::new(run, Voters(run.draw(4..=5)), Observers(0), SemiSync).await;
         let node = cluster.node(1);
         run.note("start() on node 1, which reaches only node 2");
         cluster.network.cut_off(&[1, 2]);

@@ -2,7 +2,7 @@
 //! and each primary that appears.
 
 use super::basics::record;
-use super::cluster::{Cluster, Writes};
+use super::cluster::{Cluster, Observers, Voters, Writes};
 use super::logs::append;
 use super::network::{Fate, Kind, in_time};
 use super::seeded::for_seeds;
@@ -14,13 +14,14 @@ use crate::ReplicationMode::{SemiSync, Synchronous};
 fn a_primary_steps_down_whenever_it_is_in_the_minority() {
     for_seeds(4, async |run| {
         let voters = run.draw(4..=5);
-        let cluster = Cluster::new(run, voters, 1, SemiSync).await;
+        let cluster = Cluster::new(run, Voters(voters), Observers(1), SemiSync).await;
         cluster.start_up_to(2).await;
         let mut writes = Writes::new();
         for _ in 0..3 {
             let primary = cluster.await_primary(&[1, 2]).await;
             run.note("nodes 1 and 2 and the observer are cut off");
             cluster.network.cut_off(&[1, 2, voters + 1]);
+            // For four election timeouts, only the minority answers the writes.
             for _ in 0..5 {
                 cluster.begin_writes(primary, 1, &mut writes).await;
                 run.wait(400).await;
@@ -40,7 +41,7 @@ fn a_primary_steps_down_whenever_it_is_in_the_minority() {
 #[test]
 fn the_voters_take_over_even_if_their_first_elections_fail() {
     for_seeds(8, async |run| {
-        let cluster = Cluster::new(run, 3, 1, SemiSync).await;
+        let cluster = Cluster::new(run, Voters(3), Observers(1), SemiSync).await;
         let mut writes = Writes::new();
         if run.chance(70) {
             cluster.start_up_to(4).await;
@@ -79,7 +80,7 @@ fn the_voters_take_over_even_if_their_first_elections_fail() {
 #[test]
 fn acknowledged_records_survive_the_restart_of_each_primary() {
     for_seeds(3, async |run| {
-        let cluster = Cluster::new(run, 3, 0, SemiSync).await;
+        let cluster = Cluster::new(run, Voters(3), Observers(0), SemiSync).await;
         cluster.start_up_to(3).await;
         let mut writes = Writes::new();
         for _ in 0..3 {
@@ -113,8 +114,9 @@ fn acknowledged_records_survive_the_restart_of_each_primary() {
 #[test]
 fn a_diverged_replica_neither_wins_nor_acknowledges_until_it_is_repaired() {
     for_seeds(8, async |run| {
-        let cluster = Cluster::new(run, 3, 0, Synchronous).await;
-        let (ahead, behind) = (cluster.node(1), cluster.node(2));
+        let cluster = Cluster::new(run, Voters(3), Observers(0), Synchronous).await;
+        let ahead = cluster.node(1);
+        let behind = cluster.node(2);
         let stale = "z".repeat(run.draw(1..=5) as usize);
         run.note(format!(
             "node 1 holds \"abc\" of epoch 3, and node 2 holds {stale:?} of epoch 2"
@@ -146,7 +148,9 @@ fn a_diverged_replica_neither_wins_nor_acknowledges_until_it_is_repaired() {
 
         run.note("appends work again, and node 1 writes LSN 4");
         cluster.network.set_fates(|_, _| Fate::Prompt);
-        if in_time(ahead.replicate(record(4))).await.is_ok() {
+        let outcome = in_time(ahead.replicate(record(4))).await;
+        // After long pauses between retries the write may time out, and then proves nothing.
+        if outcome.is_ok() {
             let probe = append(behind.epoch().await.0 + 1, (3, 3), "");
             assert!(
                 behind.on_append(probe).await.accepted,

@@ -1,7 +1,6 @@
 //! Managers that talk to each other in memory, for the other tests.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
@@ -66,8 +65,8 @@ type Fates = Box<dyn Fn(Kind, u64) -> Fate + Send>;
 pub(super) struct Network {
     configs: Vec<ReplicationConfig>,
     nodes: Mutex<BTreeMap<u64, Arc<ReplicationManager>>>,
-    /// Bit n says on which side of the partition node n is.
-    sides: AtomicU64,
+    /// The nodes on one side of the partition. All others are on the other side.
+    cut_off: Mutex<Vec<u64>>,
     fates: Mutex<Option<Fates>>,
     history: Mutex<History>,
 }
@@ -126,8 +125,7 @@ impl Network {
 
     /// Separates these nodes from the others, and heals any earlier partition.
     pub(super) fn cut_off(&self, ids: &[u64]) {
-        let sides = ids.iter().map(|id| 1 << id).sum();
-        self.sides.store(sides, Ordering::SeqCst);
+        *self.cut_off.lock().unwrap() = ids.to_vec();
     }
 
     /// Lets `fates` decide about each further call, given its kind and its receiver.
@@ -150,8 +148,8 @@ impl Client {
     async fn reach(&self, node: NodeId) -> Arc<Network> {
         tokio::time::sleep(Duration::from_millis(1)).await;
         if let Some(network) = self.network.upgrade() {
-            let side = |id: u64| (network.sides.load(Ordering::SeqCst) >> id) & 1;
-            if side(self.id) == side(node.0) {
+            let cut_off = network.cut_off.lock().unwrap().clone();
+            if cut_off.contains(&self.id) == cut_off.contains(&node.0) {
                 return network;
             }
         }

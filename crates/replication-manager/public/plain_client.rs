@@ -49,8 +49,10 @@ fn the_default_append_acknowledges_what_the_replica_has_applied() {
             run.note(format!(
                 "append of {count} entries after LSN {prev}, to a log of {before}"
             ));
-            let request = append(1, (prev.min(1), prev), &"a".repeat(count as usize));
+            let prev_epoch = if prev == 0 { 0 } else { 1 };
+            let request = append(1, (prev_epoch, prev), &"a".repeat(count as usize));
             let reply = client.append(NodeId(2), request).await;
+
             let acknowledged = reply
                 .ok()
                 .filter(|reply| reply.accepted)

@@ -16,7 +16,10 @@ use crate::{
 
 /// The other voters. Ids may be any numbers.
 const PEERS: [u64; 3] = [1, 0, u64::MAX];
+/// The number of requests in a run. Each can raise the epoch by one.
 const STEPS: u64 = 14;
+/// Longer than the election timeout, so that the voter no longer knows a living primary.
+const SILENCE_MS: u64 = 600;
 /// Takes the place of the epoch in a record that the voter wrote without being elected.
 const UNELECTED: u64 = 0;
 
@@ -55,6 +58,7 @@ impl Voter {
 
         let mut primary_logs = vec![Vec::new()];
         for epoch in 1..=STEPS {
+            // Keep a prefix of one of the two previous logs, and add a few entries.
             let mut log = primary_logs[epoch.saturating_sub(run.draw(1..=2)) as usize].clone();
             log.truncate(run.draw(0..=4) as usize);
             log.extend(vec![epoch; run.draw(1..=4) as usize]);
@@ -72,6 +76,7 @@ impl Voter {
         records.iter().map(|record| record.timestamp).collect()
     }
 
+    /// The log without the records that the node wrote itself.
     async fn replicated_log(&self) -> Vec<u64> {
         let mut log = self.log().await;
         log.retain(|&epoch| epoch != UNELECTED);
@@ -100,6 +105,7 @@ impl Voter {
         let lsns = prev + 1..=run.draw(prev..=len);
         let mut entries: Vec<_> = lsns.map(|lsn| entry(lsn, log[lsn as usize - 1])).collect();
         if entries.len() > 1 && run.chance(15) {
+            // Leave a gap before the last entry.
             entries.remove(entries.len() - 2);
         }
         let lsns: Vec<u64> = entries.iter().map(|entry| entry.record.lsn.0).collect();
@@ -115,6 +121,7 @@ impl Voter {
         }
     }
 
+    /// Sends a random append, and checks the reply and the resulting log.
     async fn check_append(&mut self, run: &Run) {
         let request = self.draw_append(run).await;
         let epoch = request.epoch.0;
@@ -136,6 +143,7 @@ impl Voter {
             "a node in epoch {own_epoch} with the log {before:?} should accept an append exactly \
              if it is not older, matches the log, and leaves no gap (1.4, 1.6){run}"
         );
+
         if reply.accepted {
             self.spent.insert(epoch);
             let sent = &source[..end];
@@ -151,6 +159,7 @@ impl Voter {
                  write (shown as 0), and be acknowledged up to the append's end (1.4, 1.5){run}"
             );
         } else {
+            // A current primary's append may remove conflicting entries even if it is refused.
             let pairs = before.iter().zip(source);
             let common = pairs.take_while(|(own, sent)| own == sent).count();
             let kept = if epoch < own_epoch {
@@ -165,18 +174,21 @@ impl Voter {
         }
     }
 
+    /// Asks for a vote, and checks that it is not a forbidden one. A refusal is always safe.
     async fn check_ballot(&mut self, run: &Run) {
         let own_epoch = self.epoch().await;
         let log = self.replicated_log().await;
-        let own_end = (log.last().copied().unwrap_or(0), log.len() as u64);
+        let own_last_epoch = log.last().copied().unwrap_or(0);
+        let own_end = (own_last_epoch, log.len() as u64);
         let candidate = NodeId(run.pick(&PEERS));
         let mut epoch = self.draw_epoch(run).await;
         let mut last_epoch = run.draw(epoch.saturating_sub(2)..=epoch - 1);
         let last_lsn = Lsn(if last_epoch == 0 { 0 } else { run.draw(1..=5) });
 
         let is_granted = if run.chance(20) {
+            // `vote` carries no epochs, and implies these two (1.7).
             epoch = own_epoch + 1;
-            last_epoch = own_end.0;
+            last_epoch = own_last_epoch;
             run.note(format!("vote({candidate:?}, {last_lsn:?})"));
             self.node.vote(candidate, last_lsn).await
         } else {
@@ -189,14 +201,17 @@ impl Voter {
             run.note(format!("{request:?}"));
             self.node.on_ballot(request).await.granted
         };
+
         if is_granted {
             run.note("the vote is granted");
+            let is_first_vote = self.spent.insert(epoch);
             assert!(
-                epoch >= own_epoch && self.spent.insert(epoch),
+                epoch >= own_epoch && is_first_vote,
                 "the vote should be refused: the node has already voted in epoch {epoch}, \
                  followed its primary, or seen a newer epoch (1.7){run}"
             );
             assert!(
+                // Logs are compared by their last epoch first, as these tuples are.
                 (last_epoch, last_lsn.0) >= own_end,
                 "the vote should be refused: the candidate is behind the log {log:?} (1.7){run}"
             );
@@ -219,7 +234,7 @@ impl Voter {
                     .await;
             }
             3 => {
-                run.wait(600).await;
+                run.wait(SILENCE_MS).await;
                 run.note("promote() and replicate(), while no other node answers");
                 let _ = self.node.promote().await;
                 let lsn = self.node.current_lsn().await.0 + 1;
@@ -233,7 +248,7 @@ impl Voter {
                 run.note("apply() of the first record again");
                 let _ = self.node.apply(entry(1, before[0]).record).await;
             }
-            _ => run.wait(600).await,
+            _ => run.wait(SILENCE_MS).await,
         }
         let after = self.replicated_log().await;
         assert_eq!(

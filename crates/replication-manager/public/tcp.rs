@@ -6,7 +6,15 @@ use tokio::net::TcpSocket;
 
 use super::basics::record;
 use super::network::{config, in_time};
-use crate::{Lsn, NodeId, ReplicationManager, ReplicationMode};
+use crate::{Lsn, NodeConfig, NodeId, ReplicationManager, ReplicationMode};
+
+/// Gives `node` a free address, which stays reserved until the socket is dropped.
+fn reserve_port(node: &mut NodeConfig) -> TcpSocket {
+    let socket = TcpSocket::new_v4().expect("a socket");
+    socket.bind(([127, 0, 0, 1], 0).into()).expect("a port");
+    node.address = socket.local_addr().expect("an address").to_string();
+    socket
+}
 
 /// Section 1.12, hint 2.
 #[tokio::test]
@@ -15,16 +23,13 @@ async fn a_heartbeat_crosses_a_real_socket() {
     // No deadline should expire just because the machine is busy.
     config.heartbeat_interval = Duration::from_secs(10);
     config.election_timeout = Duration::from_secs(50);
-    let [_reserved, free] = [0, 1].map(|index| {
-        let socket = TcpSocket::new_v4().expect("a socket");
-        socket.bind(([127, 0, 0, 1], 0).into()).expect("a port");
-        config.nodes[index].address = socket.local_addr().expect("an address").to_string();
-        socket
-    });
+    let _primary_port = reserve_port(&mut config.nodes[0]);
+    let replica_port = reserve_port(&mut config.nodes[1]);
+
     let replica = ReplicationManager::new(config.clone()).await;
     let replica = replica.expect("the configuration is valid");
     replica.apply(record(1)).await.expect("LSN 1 is the next");
-    drop(free);
+    drop(replica_port);
     in_time(replica.start()).await.expect("the address is free");
 
     config.node_id = NodeId(1);

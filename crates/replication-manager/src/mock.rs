@@ -1,8 +1,7 @@
 //! A client with predefined answers.
 
 use std::collections::HashMap;
-// The setters are synchronous, and tokio's `blocking_write` panics inside a runtime.
-use std::sync::{PoisonError, RwLock};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use crate::client::ReplicationClient;
 use crate::error::ReplicationError;
@@ -17,16 +16,26 @@ use crate::record::{Lsn, WalRecord};
 /// applied LSN of its response, unless that response is a primary's.
 ///
 /// ```
-/// use replication_manager::{MockReplicationClient, NodeId, ReplicationClient};
+/// use replication_manager::{
+///     HeartbeatResponse, Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationClient,
+/// };
 ///
 /// # #[tokio::main(flavor = "current_thread")] async fn main() {
 /// let client = MockReplicationClient::new();
-/// assert!(client.send_heartbeat(NodeId(2)).await.is_err());
+/// let node_id = NodeId(2);
+/// assert!(client.send_heartbeat(node_id).await.is_err());
+///
+/// let role = NodeRole::Replica;
+/// let response = HeartbeatResponse { node_id, role, applied_lsn: Lsn(7), timestamp: 0 };
+/// client.set_response(node_id, response);
+/// assert!(client.request_vote(node_id, NodeId(1), Lsn(7)).await.unwrap());
+/// assert!(!client.request_vote(node_id, NodeId(1), Lsn(6)).await.unwrap());
 /// # }
 /// ```
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub struct MockReplicationClient {
-    responses: RwLock<HashMap<NodeId, HeartbeatResponse>>,
+    /// The setters are synchronous, so they cannot use one of tokio's locks.
+    responses: Mutex<HashMap<NodeId, HeartbeatResponse>>,
 }
 
 impl MockReplicationClient {
@@ -38,28 +47,22 @@ impl MockReplicationClient {
 
     /// Sets the response of `node`, which is reachable from now on.
     pub fn set_response(&self, node: NodeId, response: HeartbeatResponse) {
-        let mut responses = self
-            .responses
-            .write()
-            .unwrap_or_else(PoisonError::into_inner);
-        responses.insert(node, response);
+        self.responses().insert(node, response);
     }
 
     /// Removes the response of `node`: every call to it fails from now on.
     pub fn set_unreachable(&self, node: NodeId) {
-        let mut responses = self
-            .responses
-            .write()
-            .unwrap_or_else(PoisonError::into_inner);
-        responses.remove(&node);
+        self.responses().remove(&node);
+    }
+
+    fn responses(&self) -> MutexGuard<'_, HashMap<NodeId, HeartbeatResponse>> {
+        self.responses
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     fn response(&self, node: NodeId) -> Result<HeartbeatResponse, ReplicationError> {
-        let responses = self
-            .responses
-            .read()
-            .unwrap_or_else(PoisonError::into_inner);
-        let response = responses.get(&node).cloned();
+        let response = self.responses().get(&node).cloned();
         response.ok_or(ReplicationError::NodeUnreachable(node))
     }
 }

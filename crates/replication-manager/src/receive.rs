@@ -13,25 +13,28 @@ use crate::record::{Epoch, LogEntry, Lsn, WalRecord};
 use crate::state::{State, Tenure};
 
 impl Node {
-    /// Handles an append. Unless its epoch is stale, this node follows the sender, and stores the
-    /// entries if the logs match.
+    /// Handles an append. If the sender is the current primary, this node follows it, and stores
+    /// the entries if the logs match.
     pub(crate) async fn on_append(&self, request: AppendRequest) -> AppendReply {
         let mut state = self.state.lock().await;
-        let stale = request.epoch < state.epoch || !self.config.is_voter(request.primary);
-        if stale
-            || !self
-                .follow_primary(&mut state, request.primary, request.epoch)
-                .await
-        {
-            let lsn = state.log.last_lsn();
-            return AppendReply {
-                epoch: state.epoch,
-                accepted: false,
-                lsn,
-            };
+        let primary = request.primary;
+
+        // The sender has been replaced, which the epoch in the refusal tells it.
+        if request.epoch < state.epoch {
+            return refusal(&state);
+        }
+        // Only a voter can have been elected, so no other node may change the log.
+        if !self.config.is_voter(primary) {
+            return refusal(&state);
+        }
+        // If both nodes were elected in this epoch, log matching cannot tell their entries apart.
+        let followed = self
+            .follow_primary(&mut state, primary, request.epoch)
+            .await;
+        if followed.is_err() {
+            return refusal(&state);
         }
 
-        let primary = request.primary;
         let prev = request.prev_lsn;
         let reply = state.accept(request);
 
@@ -46,7 +49,7 @@ impl Node {
     pub(crate) async fn on_heartbeat(&self, request: HeartbeatRequest) -> HeartbeatReply {
         let mut state = self.state.lock().await;
         if self.config.knows(request.node_id) {
-            self.record_heartbeat(&mut state, &request).await;
+            self.process_heartbeat(&mut state, &request).await;
         }
         HeartbeatReply {
             response: self.heartbeat_response(&state).await,
@@ -56,16 +59,22 @@ impl Node {
         }
     }
 
-    /// Updates the epoch, the known primary and the sender's state from a heartbeat.
-    async fn record_heartbeat(&self, state: &mut State, request: &HeartbeatRequest) {
+    /// Updates the epoch, the known primary and the sender's state from a heartbeat. A newer
+    /// epoch or another primary makes this node step down. The sender's role is taken on trust,
+    /// since an observer never reports `Primary`.
+    async fn process_heartbeat(&self, state: &mut State, request: &HeartbeatRequest) {
         let sender = request.node_id;
         if request.role == NodeRole::Primary && request.epoch >= state.epoch {
-            self.follow_primary(state, sender, request.epoch).await;
+            // After a `SplitBrain` this node has stepped down, and its reply shows that.
+            let _ = self.follow_primary(state, sender, request.epoch).await;
         } else {
             self.see_epoch(state, request.epoch).await;
         }
+
+        // A primary that reports another role has stepped down, so there is no need to wait for its
+        // timeout. This ignores the epoch, because a restarted primary reports epoch 0. A heartbeat
+        // from before its election looks the same, but can at worst allow a needless election.
         if request.role != NodeRole::Primary && state.primary == Some(sender) {
-            // The primary has stepped down, so there is no need to wait for its timeout.
             state.primary = None;
         }
 
@@ -77,11 +86,16 @@ impl Node {
         self.record_contact(state, sender, role, applied).await;
     }
 
-    /// Follows the primary of `epoch`, which must not be stale. Returns false if this node was
-    /// elected in the same epoch.
-    async fn follow_primary(&self, state: &mut State, primary: NodeId, epoch: Epoch) -> bool {
+    /// Follows the primary of `epoch`, which must not be stale. If this node was elected in the
+    /// same epoch, it only steps down, and returns `SplitBrain`.
+    async fn follow_primary(
+        &self,
+        state: &mut State,
+        primary: NodeId,
+        epoch: Epoch,
+    ) -> Result<(), ReplicationError> {
         self.see_epoch(state, epoch).await;
-        self.meet_primary(state, primary).await.is_ok()
+        self.meet_primary(state, primary).await
     }
 
     async fn heartbeat_response(&self, state: &State) -> HeartbeatResponse {
@@ -98,8 +112,8 @@ impl Node {
     pub(crate) async fn on_ballot(&self, request: BallotRequest) -> BallotReply {
         let mut state = self.state.lock().await;
         let now = Instant::now();
-        let voters = [request.candidate, self.config.node_id];
-        let may_vote = voters.iter().all(|&node| self.config.is_voter(node));
+        let parties = [request.candidate, self.config.node_id];
+        let may_vote = parties.iter().all(|&node| self.config.is_voter(node));
         let living = state.living_primary(now, self.config.election_timeout);
         if !may_vote || living.is_some() {
             return BallotReply {
@@ -130,7 +144,8 @@ impl Node {
         self.on_ballot(request).await.granted
     }
 
-    /// Appends one record to a replica's log, and ignores a duplicate.
+    /// Appends one record to a replica's log, and ignores a duplicate. Fails with `SplitBrain` on a
+    /// primary, and with `Wal` if the record leaves a gap or its LSN holds a different record.
     pub(crate) async fn apply(&self, record: WalRecord) -> Result<(), ReplicationError> {
         let mut state = self.state.lock().await;
         if state.tenure != Tenure::Follower {
@@ -140,7 +155,7 @@ impl Node {
         let lsn = record.lsn;
         let next = state.log.last_lsn().next();
         if let Some(held) = state.log.get(lsn) {
-            return same_record(&held.record, &record);
+            return check_duplicate(&held.record, &record);
         }
         if lsn != next {
             let why = format!("record {} does not follow: the next is {}", lsn.0, next.0);
@@ -154,8 +169,17 @@ impl Node {
     }
 }
 
+/// The reply to an append whose sender this node does not follow.
+fn refusal(state: &State) -> AppendReply {
+    AppendReply {
+        epoch: state.epoch,
+        accepted: false,
+        lsn: state.log.last_lsn(),
+    }
+}
+
 /// Checks that `record` is a duplicate of the record that the log holds at its LSN.
-fn same_record(held: &WalRecord, record: &WalRecord) -> Result<(), ReplicationError> {
+fn check_duplicate(held: &WalRecord, record: &WalRecord) -> Result<(), ReplicationError> {
     if held.data == record.data && held.timestamp == record.timestamp {
         return Ok(());
     }

@@ -27,6 +27,7 @@ impl Node {
     pub(crate) async fn serve(self: Arc<Self>, listener: TcpListener) {
         let mut connections = JoinSet::new();
         loop {
+            // Wait for a free slot, and collect the tasks of connections that have ended.
             while connections.len() >= MAX_CONNECTIONS {
                 connections.join_next().await;
             }

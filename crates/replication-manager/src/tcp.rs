@@ -43,6 +43,7 @@ impl TcpClient {
         TcpClient { peers }
     }
 
+    /// Sends `call` on the open connection for its kind, or on a new one, and awaits the answer.
     async fn call(&self, node: NodeId, call: &Call) -> Result<Answer, ReplicationError> {
         let peer = self
             .peers
@@ -81,6 +82,7 @@ async fn connect(node: NodeId, address: &str) -> Result<TcpStream, ReplicationEr
     Ok(stream)
 }
 
+/// Writes one call, and reads its answer.
 async fn ask(stream: &mut TcpStream, call: &Call) -> Result<Answer, ReplicationError> {
     write_frame(stream, call).await?;
     read_frame(stream)

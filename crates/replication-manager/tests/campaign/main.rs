@@ -14,6 +14,9 @@ use testbed::campaign::{Campaign, Injector};
 use testbed::{Random, lock, ms, paused_runtime};
 use tokio::time::{Instant, sleep};
 
+/// The length of the workload in one run.
+const STEPS: u32 = 30;
+
 /// A snapshot of a node's state.
 #[derive(Debug)]
 struct View {
@@ -49,8 +52,13 @@ struct Cluster {
     acknowledged: Mutex<Vec<Acknowledged>>,
 }
 
+fn pick<T: Copy>(choices: &[T], random: &mut Random) -> T {
+    choices[random.below(choices.len())]
+}
+
 fn draw_config(random: &mut Random) -> ReplicationConfig {
-    let voters = [3, 3, 2 + random.below(6)][random.below(3)];
+    // Most clusters have three voters, and the others two to seven. Priorities may be equal.
+    let voters = pick(&[3, 3, 2 + random.below(6)], random);
     let mut priorities: Vec<_> = (0..voters).map(|_| 1 + random.below(5) as u32).collect();
     if random.below(4) == 0 {
         // An observer.
@@ -71,11 +79,12 @@ fn draw_config(random: &mut Random) -> ReplicationConfig {
     ReplicationConfig {
         node_id: NodeId(1),
         nodes: nodes.collect(),
-        mode: modes[random.below(modes.len())],
+        mode: pick(&modes, random),
         heartbeat_interval: ms(heartbeat as u64),
         election_timeout: ms((2 * heartbeat + random.below(3 * heartbeat)) as u64),
-        max_lag_bytes: [1 << 20, random.below(40) as u64][random.below(2)],
-        sync_timeout: ms([5000, 100 + random.below(400) as u64][random.below(2)]),
+        // Each limit is either generous, or so tight that writes run into it.
+        max_lag_bytes: pick(&[1 << 20, random.below(40) as u64], random),
+        sync_timeout: ms(pick(&[5000, 100 + random.below(400) as u64], random)),
     }
 }
 
@@ -90,8 +99,8 @@ impl Cluster {
         self.network.state().running.clone()
     }
 
-    /// Takes a snapshot of each running node, and checks the safety rules.
-    async fn snapshot(&self) -> Result<BTreeMap<NodeId, View>, String> {
+    /// Checks the safety rules, and returns a snapshot of each running node.
+    async fn check_safety(&self) -> Result<BTreeMap<NodeId, View>, String> {
         let mut views = BTreeMap::new();
         for (id, node) in self.running() {
             let records = node.records_from(Lsn(1)).await.into_iter();
@@ -130,7 +139,7 @@ impl Cluster {
 
     /// Restarts the nodes whose time has come, as far as the handout allows it. Returns whether
     /// none is down.
-    async fn restart(
+    async fn restart_due(
         &self,
         views: &BTreeMap<NodeId, View>,
         is_due: impl Fn(Instant) -> bool,
@@ -201,7 +210,7 @@ impl Cluster {
     }
 
     /// Waits for `condition`, but for ten election timeouts at most (1.8).
-    async fn until(
+    async fn wait_until(
         &self,
         expected: &str,
         condition: impl AsyncFn(&BTreeMap<NodeId, View>) -> bool,
@@ -209,7 +218,7 @@ impl Cluster {
         let limit = self.network.config.election_timeout * 10;
         let end = Instant::now() + limit;
         loop {
-            let views = self.snapshot().await?;
+            let views = self.check_safety().await?;
             if condition(&views).await {
                 return Ok(views);
             }
@@ -247,19 +256,19 @@ async fn run_workload(
     random: &mut Random,
 ) -> Result<(), String> {
     let network = &cluster.network;
-    let steps_per_write = [1, 3, 10][random.below(3)];
-    for step in 0..30 {
+    let steps_per_write = pick(&[1, 3, 10], random);
+    for step in 0..STEPS {
         network.disturb("time passes", ids);
-        let views = cluster.snapshot().await?;
+        let views = cluster.check_safety().await?;
         cluster
-            .restart(&views, |earliest| earliest <= Instant::now())
+            .restart_due(&views, |earliest| earliest <= Instant::now())
             .await;
 
         let writes = random.below(steps_per_write) == 0;
-        let call = WRITE_CALLS[random.below(WRITE_CALLS.len())];
+        let call = pick(&WRITE_CALLS, random);
         // Each of the operator's three commands comes up once in 25 steps.
         let command = random.below(25);
-        let target = ids[random.below(ids.len())];
+        let target = pick(ids, random);
         for (id, node) in cluster.running() {
             let is_primary = node.is_primary().await;
             if is_primary && writes {
@@ -273,7 +282,7 @@ async fn run_workload(
                 _ => {}
             }
         }
-        sleep(ms([2, 30, 100, 250][random.below(4)])).await;
+        sleep(ms(pick(&[2, 30, 100, 250], random))).await;
     }
     Ok(())
 }
@@ -284,19 +293,19 @@ async fn check_recovery(cluster: &Arc<Cluster>, ids: &[NodeId]) -> Result<(), St
     network.end_faults();
 
     // Force one more failover, if a majority remains without the primary.
-    let absent = elected(&cluster.snapshot().await?).map_or(ids[0], |(&id, _)| id);
+    let absent = elected(&cluster.check_safety().await?).map_or(ids[0], |(&id, _)| id);
     let is_cut_off = network.cut_off(absent);
     let has_primary = async |views: &BTreeMap<NodeId, View>| {
         elected(views).is_some_and(|(&id, _)| !is_cut_off || id != absent)
     };
     cluster
-        .until("a primary in the majority (1.8)", has_primary)
+        .wait_until("a primary in the majority (1.8)", has_primary)
         .await?;
 
     network.end_faults();
-    let all_run = async |views: &BTreeMap<_, _>| cluster.restart(views, |_| true).await;
+    let all_run = async |views: &BTreeMap<_, _>| cluster.restart_due(views, |_| true).await;
     cluster
-        .until("the primary's log on each voter (1.6)", all_run)
+        .wait_until("the primary's log on each voter (1.6)", all_run)
         .await?;
 
     network.deliver_late_messages();
@@ -310,7 +319,7 @@ async fn check_recovery(cluster: &Arc<Cluster>, ids: &[NodeId]) -> Result<(), St
         })
     };
     let views = cluster
-        .until("the primary's log on each node (1.6)", agree)
+        .wait_until("the primary's log on each node (1.6)", agree)
         .await?;
 
     let (&id, _) = elected(&views).expect("the nodes agree with a primary");
@@ -324,7 +333,7 @@ async fn check_recovery(cluster: &Arc<Cluster>, ids: &[NodeId]) -> Result<(), St
         return Err("a write without faults has failed, expected Ok (1.5)".into());
     }
     cluster
-        .until("the last record on each node (1.6)", agree)
+        .wait_until("the last record on each node (1.6)", agree)
         .await
         .map(drop)
 }
