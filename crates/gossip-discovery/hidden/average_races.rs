@@ -99,6 +99,7 @@ fn cases() -> Vec<Case> {
         Call::Exchange(A, B),
         Call::Exchange(B, A),
         Call::Exchange(B, C),
+        Call::Exchange(A, A),
         Call::SetValue(A),
         Call::Average(A),
         Call::Average(B),

@@ -12,7 +12,6 @@ use tokio::sync::RwLock;
 use super::average_races::{self, sum_of_estimates};
 use super::overlaps::Access;
 use super::poll::{now, try_to_finish};
-use super::rules::CALLS_RETURN;
 use crate::AggregateGossip;
 
 const SEQUENCES: u32 = 120;
@@ -220,24 +219,7 @@ fn an_exchange_that_was_given_up_changes_nothing() {
 
 #[test]
 fn exchanges_that_cross_end() {
-    two_nodes_exchange_with_each_other_and_themselves();
     average_races::all_calls_return();
-}
-
-fn two_nodes_exchange_with_each_other_and_themselves() {
-    with_each_lock(|[one, other], guard| {
-        let mut calls = pin!(async { tokio::join!(one.exchange(other), other.exchange(one)) });
-        let returned = try_to_finish(&mut calls).is_some();
-        drop(guard);
-        let returned = returned || try_to_finish(&mut calls).is_some();
-        let action = "whether both calls return when two nodes start an exchange with each other \
-                      at the same time";
-        check_eq(&testbed::no_progress(action), returned, true, CALLS_RETURN);
-
-        let returned = try_to_finish(&mut pin!(one.exchange(one))).is_some();
-        let action = "whether an exchange of a node with itself returns";
-        check_eq(&testbed::no_progress(action), returned, true, CALLS_RETURN);
-    });
 }
 
 #[test]

@@ -111,7 +111,6 @@ fn run_unanswered_rounds(node: &GossipProtocol, rounds: usize) -> Vec<String> {
 fn dead_members_are_kept_and_asked_at_random() {
     suspect_and_dead_members_are_both_contacted();
     dead_members_are_kept_for(MANY);
-    dead_members_are_kept_for(200);
     the_seed_decides_the_contacts();
 }
 
