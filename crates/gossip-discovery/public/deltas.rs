@@ -176,3 +176,40 @@ async fn a_copy_that_missed_a_tombstone_is_reset() {
         "a copy at version 2 should be reset when the owner has purged up to version 3"
     );
 }
+
+/// Section 1.4, no hint.
+#[tokio::test]
+async fn a_restart_discards_the_old_tombstones() {
+    let (api, web) = (node("api", 1), node("web", 1));
+    for key in ["port", "role"] {
+        api.set(key.into(), "old".into()).await;
+        api.delete(key, 10).await;
+    }
+    ask(&web, &api).await;
+
+    // The new port has both the name and the version of an old tombstone.
+    let api = node("api", 2);
+    api.set("zone".into(), "north".into()).await;
+    api.set("port".into(), "90".into()).await;
+    ask(&web, &api).await;
+    assert_eq!(
+        ask(&node("db", 1), &web).await,
+        2,
+        "web should pass on the two changes of generation 2, and no tombstone of generation 1"
+    );
+
+    // The copy gets the new tombstone before the purge, so no reset clears the old ones.
+    api.delete("zone", 20).await;
+    ask(&web, &api).await;
+    api.purge(30).await;
+    ask(&web, &api).await;
+
+    let db = node("db", 2);
+    ask(&db, &web).await;
+    assert_eq!(
+        copy_of_api(&db).await,
+        ["port=90"],
+        "web should still pass on the port after the purge: did its copy keep a tombstone of \
+         generation 1?"
+    );
+}
