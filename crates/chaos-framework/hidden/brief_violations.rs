@@ -105,25 +105,24 @@ async fn register(lab: &Lab, glitch_time: Duration) -> Arc<Mutex<bool>> {
         lab.runner.register_invariant(name, invariant).await;
     }
     for (name, is_broken) in [("break", true), ("restore", false)] {
-        lab.probe_with(name, flag.clone(), move |flag| async move {
+        lab.action_with(name, flag.clone(), move |flag| async move {
             *lock(&flag) = is_broken;
-            String::new()
         })
         .await;
     }
 
+    // A glitch breaks the invariants in the middle of a step, between two checks of real time.
     let glitch = move |(clock, flag): (Arc<ClockSimulator>, Arc<Mutex<bool>>)| async move {
         clock.sleep(ms(13)).await;
         *lock(&flag) = true;
         clock.sleep(glitch_time).await;
         *lock(&flag) = false;
-        String::new()
     };
     let shared = (lab.clock.clone(), flag.clone());
-    lab.probe_with("glitch", shared.clone(), glitch).await;
-    lab.probe_with("spawn glitch", shared, move |shared| {
+    lab.action_with("glitch", shared.clone(), glitch).await;
+    lab.action_with("spawn glitch", shared, move |shared| {
         tokio::spawn(glitch(shared));
-        async { String::new() }
+        async {}
     })
     .await;
     flag
@@ -140,6 +139,7 @@ pub(super) async fn check_reported(mode: SimulationMode, moments: &[When]) {
     let lab = Lab::with(config, quiet_network(), 1.0, &["a"]).await;
     let glitch_time = match mode {
         SimulationMode::Simulated => Duration::from_nanos(1),
+        // This spans two of the checks, which come at least every 10 ms.
         SimulationMode::RealTime => ms(25),
     };
     // Neither a run without invariants nor a cancelled one may switch off later checks.

@@ -5,12 +5,12 @@ use testbed::MANY;
 use super::hits::{chance, hits, hits_of, point};
 use super::lab::Lab;
 use super::{
-    check, check_eq, fault, give_turns, id, lasting, latency_rule, ms, quiet_network,
+    check, check_eq, drop_rule, fault, give_turns, id, lasting, latency_rule, ms, quiet_network,
     random_sources, scenario, simulated,
 };
 use crate::{
-    ChaosConfig, DropRule, FailpointCondition, FailpointRegistry, FaultSpec, FaultTarget,
-    FaultType, LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder,
+    ChaosConfig, FailpointCondition, FailpointRegistry, FaultSpec, FaultTarget, FaultType,
+    LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder,
 };
 
 /// A seed that differs from 0 only in its upper 32 bits.
@@ -112,13 +112,7 @@ async fn network_with_every_random_rule() -> NetworkSimulator {
         };
         network.add_latency(rule).await;
     }
-    let rule = DropRule {
-        from: None,
-        to: None,
-        drop_rate: 0.2,
-        corrupt_rate: 0.2,
-    };
-    network.add_drop_rule(rule).await;
+    network.add_drop_rule(drop_rule(None, 0.2, 0.2)).await;
     network
 }
 
@@ -153,9 +147,13 @@ async fn traffic_on_other_links_shifts_nothing() {
          numbers (1.4)",
     );
 
-    let long = arrivals(&network, "b", MANY as u32).await;
-    let repeats = long.windows(alone.len()).any(|window| window == alone);
-    let last = &long[long.len() - 60..];
+    later_losses_do_not_repeat(&network, &alone).await;
+}
+
+async fn later_losses_do_not_repeat(network: &NetworkSimulator, first: &[bool]) {
+    let long = arrivals(network, "b", MANY as u32).await;
+    let repeats = long.windows(first.len()).any(|window| window == first);
+    let last = &long[long.len() - first.len()..];
     check(
         !repeats && last.windows(2).any(|pair| pair == [true, false]),
         "the last of 4,200 more messages",
@@ -354,16 +352,10 @@ async fn real_time_does_not_change_a_simulated_run() {
     let mut runs = Vec::new();
     for delay in [ms(0), ms(5_000)] {
         let lab = Lab::with(simulated(42), quiet_network(), 1.0, &["a"]).await;
-        lab.probe_with("compute", delay, |delay| async move {
-            tokio::time::advance(delay).await;
-            String::new()
-        })
-        .await;
-        runs.push(
-            lab.run(scenario().action("compute").wait(ms(1)))
-                .await
-                .duration,
-        );
+        lab.action_with("compute", delay, tokio::time::advance)
+            .await;
+        let report = lab.run(scenario().action("compute").wait(ms(1))).await;
+        runs.push(report.duration);
     }
     check(
         runs[0] == runs[1],

@@ -60,6 +60,12 @@ fn with_probability(share: f64) -> Option<FailpointCondition> {
 
 #[tokio::test(start_paused = true)]
 async fn probabilities_are_met() {
+    the_given_share_of_hits_acts().await;
+    every_hit_acts_at_100_percent().await;
+    only_hits_that_act_use_up_the_count().await;
+}
+
+async fn the_given_share_of_hits_acts() {
     for (name, action, condition, expected) in [
         ("at 0 %", chance(0), None, 0..=0),
         ("at 30 %", chance(30), None, 70..=170),
@@ -78,7 +84,9 @@ async fn probabilities_are_met() {
             &format!("a number in {expected:?} (1.13)"),
         );
     }
+}
 
+async fn every_hit_acts_at_100_percent() {
     let certain = hits_of(point("p", chance(100), None), 2_000).await;
     check_eq(
         "how many of 2,000 hits act at 100 %",
@@ -86,7 +94,9 @@ async fn probabilities_are_met() {
         2_000,
         "`Probability` performs its action in the given percentage of the hits. (1.13)",
     );
+}
 
+async fn only_hits_that_act_use_up_the_count() {
     let limited = Failpoint {
         count: Some(3),
         ..point("p", failing(), with_probability(0.2))
@@ -164,18 +174,9 @@ async fn many_failpoints_are_kept_apart() {
         );
     }
 
-    for expected in [1, 0] {
-        for n in 0..MANY {
-            check_eq(
-                "`hit_count` of one of them, before and after `reset_counts`",
-                registry.hit_count(&format!("p{n}")).await,
-                expected,
-                "`hit_count` includes each call of `maybe_fail`, and `reset_counts` resets the \
-                 counters of all failpoints. (1.13)",
-            );
-        }
-        registry.reset_counts().await;
-    }
+    check_hit_counts(&registry, "after one hit each", 1).await;
+    registry.reset_counts().await;
+    check_hit_counts(&registry, "after `reset_counts`", 0).await;
     check_eq(
         "`hit_count` of a name that was never used",
         registry.hit_count("unused").await,
@@ -183,6 +184,19 @@ async fn many_failpoints_are_kept_apart() {
         "`hit_count` returns how often a failpoint has been checked, which is 0 for a name that \
          has never been used. (1.13)",
     );
+}
+
+async fn check_hit_counts(registry: &FailpointRegistry, when: &str, expected: u64) {
+    let action = format!("`hit_count` of one of {MANY} failpoints {when}");
+    for n in 0..MANY {
+        check_eq(
+            &action,
+            registry.hit_count(&format!("p{n}")).await,
+            expected,
+            "`hit_count` includes each call of `maybe_fail`, and `reset_counts` resets the \
+             counters of all failpoints. (1.13)",
+        );
+    }
 }
 
 #[tokio::test(start_paused = true)]

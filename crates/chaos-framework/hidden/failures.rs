@@ -10,6 +10,7 @@ fn invalid_scenarios() -> Vec<ScenarioBuilder> {
     vec![
         scenario().action("unknown"),
         scenario().repeat(0, |never| never.action("unknown")),
+        // The name is inside 40 nested loops.
         (0..40).fold(scenario().action("unknown"), |inner, _| {
             scenario().repeat(1, |round| round.include(inner.build()))
         }),
@@ -94,6 +95,7 @@ async fn empty_rounds_count_as_steps(lab: &Lab) {
 }
 
 async fn branches_share_the_limit_but_runs_do_not(lab: &Lab) {
+    // A branch takes 52,000 steps, so one stays below the limit and two exceed it.
     let branch = scenario()
         .repeat(26_000, |round| round.repeat(0, |never| never))
         .build();

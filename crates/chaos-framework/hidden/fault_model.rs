@@ -19,7 +19,8 @@ use crate::{ChaosStep, FaultSpec, FaultTarget, FaultType, LatencyConfig};
 const SECOND: Duration = Duration::from_secs(1);
 const EXAMINE: &str = "try every call for 1 s";
 
-/// Every kind of fault, each strong enough to be noticed. A few of them never cancel out.
+/// Every kind of fault, each strong enough to be noticed. The skews differ so much that
+/// overlapping ones cannot cancel out.
 pub(super) const KINDS: [FaultType; 13] = [
     FaultType::NetworkPartition(Bidirectional),
     FaultType::NetworkPartition(AsymmetricAtoB),
@@ -84,14 +85,14 @@ fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
 
 /// The model's state at one point of the scenario.
 #[derive(Clone, Default)]
-struct Moment {
+struct Checkpoint {
     /// The steps that led here, one on each line.
-    past: String,
+    trace: String,
     /// The active faults, each with its remaining duration.
     active: Vec<FaultSpec>,
 }
 
-impl Moment {
+impl Checkpoint {
     fn is_stopped(&self, node: &str) -> bool {
         self.active
             .iter()
@@ -115,16 +116,17 @@ impl Moment {
             .active
             .iter()
             .find(|fault| disturbs(fault, node, *call));
+        let expected = match cause {
+            Some(fault) => format!("{:?}", fault.fault_type),
+            None => "no fault".to_string(),
+        };
         assert!(
             symptom.is_some() == cause.is_some(),
             "{call:?} on node {node} {}, but {} should affect it. A fault affects each of its \
              targets, and no other node, as long as it lasts. (1.9)\nThe steps, {setting}:{}",
             symptom.as_deref().unwrap_or("works normally"),
-            cause.map_or("no fault".to_string(), |fault| format!(
-                "{:?}",
-                fault.fault_type
-            )),
-            self.past
+            expected,
+            self.trace
         );
     }
 }
@@ -134,8 +136,8 @@ impl Moment {
 #[derive(Default)]
 pub(super) struct Plan {
     steps: Vec<ChaosStep>,
-    now: Moment,
-    examinations: Vec<Moment>,
+    now: Checkpoint,
+    examinations: Vec<Checkpoint>,
 }
 
 impl Plan {
@@ -158,24 +160,24 @@ impl Plan {
     }
 
     pub(super) fn wait(&mut self, time: Duration) -> &mut Self {
-        self.pass(time);
+        self.elapse(time);
         self.push(ChaosStep::Wait(time))
     }
 
     /// Compares all nodes with the model, which takes one second.
     pub(super) fn examine(&mut self) -> &mut Self {
         self.examinations.push(self.now.clone());
-        self.pass(SECOND);
+        self.elapse(SECOND);
         self.push(act(EXAMINE))
     }
 
     fn push(&mut self, step: ChaosStep) -> &mut Self {
-        self.now.past += &format!("\n  {step:?}");
+        self.now.trace += &format!("\n  {step:?}");
         self.steps.push(step);
         self
     }
 
-    fn pass(&mut self, time: Duration) {
+    fn elapse(&mut self, time: Duration) {
         self.now.active.retain_mut(|fault| {
             fault.duration = fault.duration.map(|left| left.saturating_sub(time));
             fault.duration != Some(Duration::ZERO)
@@ -187,10 +189,9 @@ impl Plan {
     pub(super) async fn run(&self, lab: &Lab, nesting: Nesting, setting: &str) {
         let findings = Arc::new(Mutex::new(Vec::new()));
         let shared = (Cluster::new(lab).await, findings.clone());
-        lab.probe_with(EXAMINE, shared, |(cluster, findings)| async move {
+        lab.action_with(EXAMINE, shared, |(cluster, findings)| async move {
             let found = cluster.examine().await;
             lock(&findings).push(found);
-            String::new()
         })
         .await;
 

@@ -6,7 +6,7 @@ use testbed::strategy::{
     BoxedStrategy, Just, Strategy, option, prop_oneof, select, subsequence, vec,
 };
 
-use super::ms;
+use super::{DAY_MS, ms};
 
 const NODES: [&str; 3] = ["a", "b", "c"];
 
@@ -54,7 +54,7 @@ pub(super) fn steps() -> BoxedStrategy<Vec<Step>> {
     ];
 
     let id = || select(vec!["one", "two", "three"]);
-    let duration = option::of(select(vec![5, 15, 35, 105, 86_400_005]));
+    let duration = option::of(select(vec![5, 15, 35, 105, DAY_MS + 5]));
     let nodes = subsequence(NODES.to_vec(), 1..=NODES.len());
     let inject = (id(), kind, nodes, duration);
     let inject = inject.prop_map(|(id, kind, mut nodes, duration_ms)| {
@@ -62,8 +62,8 @@ pub(super) fn steps() -> BoxedStrategy<Vec<Step>> {
         // message between two targets is delayed twice.
         nodes.truncate(match kind {
             Kind::NetworkLatency(_) => 1,
-            Kind::Bidirectional | Kind::AsymmetricAtoB | Kind::AsymmetricBtoA => 2,
-            _ => 3,
+            Kind::Bidirectional | Kind::AsymmetricAtoB | Kind::AsymmetricBtoA => NODES.len() - 1,
+            _ => NODES.len(),
         });
         Step::InjectFault {
             id,
@@ -76,7 +76,7 @@ pub(super) fn steps() -> BoxedStrategy<Vec<Step>> {
     let step = prop_oneof![
         4 => inject,
         1 => id().prop_map(Step::RemoveFault),
-        2 => select(vec![10, 20, 100, 86_400_000]).prop_map(|time| Step::Wait(ms(time))),
+        2 => select(vec![10, 20, 100, DAY_MS]).prop_map(|time| Step::Wait(ms(time))),
         4 => Just(Step::Look),
     ];
     vec(step, 1..20)

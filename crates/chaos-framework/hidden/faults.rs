@@ -10,12 +10,11 @@ use super::lab::{Lab, Nesting, check_notes};
 use super::partitions::partition;
 use super::symptoms::NODES;
 use super::{
-    check, check_eq, fault, give_turns, id, interruptions, lasting, latency_rule, ms, on,
-    quiet_network, real_time, scenario, unobserved,
+    check, check_eq, drop_rule, fault, give_turns, id, interruptions, lasting, latency_rule, ms,
+    on, quiet_network, real_time, scenario, unobserved,
 };
 use crate::{
-    DropRule, FaultSpec, FaultTarget, FaultType, LatencyConfig, PartitionType, ProcessState,
-    ScenarioBuilder,
+    FaultSpec, FaultTarget, FaultType, LatencyConfig, PartitionType, ProcessState, ScenarioBuilder,
 };
 
 fn nodes(names: &[&str]) -> FaultTarget {
@@ -39,6 +38,7 @@ async fn only_targets_are_affected(kind: &FaultType, nesting: Nesting) {
     let spec = |target| fault("f", kind.clone(), target);
     let mut plan = Plan::default();
     plan.inject(lasting(spec(nodes(&["n1", "n2", "n1"])), 1_500));
+    // The fault expires between the second examination and the third.
     plan.examine().examine().examine();
     // Whichever nodes this draws, replacing the fault must release them.
     plan.inject(spec(FaultTarget::Random { count: 2 }));
@@ -70,23 +70,29 @@ async fn a_fault_lasts_until_its_own_end(kind: &FaultType) {
 
     let lab = Lab::new(&NODES).await;
     for plan in [
+        // Other faults expire before it.
         Plan::default()
             .inject(spec("f", 10))
             .inject(spec("f2", WEEKS))
             .inject(spec("", 10)),
+        // It replaces a shorter fault.
         Plan::default()
             .inject(spec("f", 10))
             .inject(spec("f", WEEKS)),
+        // Another fault is removed twice.
         Plan::default()
             .inject(spec("f2", WEEKS))
             .inject(spec("f", 10))
             .remove("f")
             .remove("f"),
+        // It expires at once.
         Plan::default().inject(spec("f", 0)),
+        // One removal ends it, although it was injected twice.
         Plan::default()
             .inject(spec("f", WEEKS))
             .inject(spec("f", WEEKS))
             .remove("f"),
+        // An injection ends it even if the new fault does not happen.
         Plan::default().inject(spec("f", WEEKS)).inject(never),
     ] {
         plan.wait(LONG).examine();
@@ -99,18 +105,16 @@ async fn other_faults_and_calls_do_not_end_it(kind: &FaultType) {
     const NO_OPS: &str = "heal_expired, and add a latency, a drop rate and a skew of 0";
     let lab = Lab::new(&NODES).await;
     let shared = (lab.network.clone(), lab.clock.clone());
-    lab.probe_with(NO_OPS, shared, |(network, clock)| async move {
+    lab.action_with(NO_OPS, shared, |(network, clock)| async move {
         network.heal_expired().await;
         let no_delay = latency_rule(None, None, LatencyConfig::Fixed(ms(0)));
         network.add_latency(no_delay).await;
-        network.add_drop_rule(drop_everywhere(0.0)).await;
+        network.add_drop_rule(drop_rule(None, 0.0, 0.0)).await;
         clock.set_clock_skew(&id("n1"), 0).await;
-        String::new()
     })
     .await;
-    lab.probe_with("heal_all", lab.network.clone(), |network| async move {
+    lab.action_with("heal_all", lab.network.clone(), |network| async move {
         network.heal_all().await;
-        String::new()
     })
     .await;
 
@@ -137,15 +141,6 @@ async fn other_faults_and_calls_do_not_end_it(kind: &FaultType) {
     plan.inject(fault("f", kind.clone(), on("n2")));
     plan.remove("other").examine();
     plan.run(&lab, Nesting::TopLevel, "on a new runner").await;
-}
-
-fn drop_everywhere(drop_rate: f64) -> DropRule {
-    DropRule {
-        from: None,
-        to: None,
-        drop_rate,
-        corrupt_rate: 0.0,
-    }
 }
 
 /// Injects random faults, most of which are of the `usual` kind.
@@ -176,6 +171,7 @@ async fn random_faults_overlap(usual: &FaultType, random: &mut Random) {
 async fn targets_are_found_among_many_nodes() {
     let lab = Lab::new(&[]).await;
     let mut all = Vec::new();
+    // These are more nodes than fit in a `u64` that is used as a set.
     for number in 0..70 {
         all.push(lab.node(&number.to_string()).await);
     }
@@ -388,7 +384,7 @@ async fn direct_settings_outlast_a_run(lab: &Lab) {
     lab.clock.set_clock_skew(&id("n1"), 7).await;
     let cut = partition(&["n1"], &["n2"], PartitionType::Bidirectional);
     lab.network.partition(cut).await;
-    lab.network.add_drop_rule(drop_everywhere(1.0)).await;
+    lab.network.add_drop_rule(drop_rule(None, 1.0, 0.0)).await;
     lab.run(all_faults()).await;
 
     let reaches_n2 = lab.network.can_communicate(&id("n1"), &id("n2")).await;

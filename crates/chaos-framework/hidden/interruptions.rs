@@ -108,12 +108,12 @@ async fn interrupt(lab: &Lab, call: Call, faults: ScenarioBuilder) -> Outcome {
             lab.clock.clone(),
             outcomes.clone(),
         );
-        lab.probe_with(name, shared, move |(node, network, clock, outcomes)| {
+        lab.action_with(name, shared, move |(node, network, clock, outcomes)| {
             tokio::spawn(async move {
                 let outcome = make_call(call, node, network, clock).await;
                 lock(&outcomes)[index] = outcome;
             });
-            async { String::new() }
+            async {}
         })
         .await;
     }

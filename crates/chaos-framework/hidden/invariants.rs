@@ -10,7 +10,7 @@ use testbed::{LONG, lock};
 use tokio::sync::RwLock;
 
 use super::brief_violations::{AROUND_STEPS, DURING_STEPS, check_reported};
-use super::lab::{Lab, NotNegative};
+use super::lab::{BROKEN, HOLDS, Lab, NotNegative};
 use super::played::{self, Topic};
 use super::{check, check_eq, ms, quiet_network, real_time, scenario};
 use crate::{ChaosReport, ChaosStep, Invariant, InvariantViolation, SimulationMode};
@@ -18,21 +18,13 @@ use crate::{ChaosReport, ChaosStep, Invariant, InvariantViolation, SimulationMod
 /// The number that a `NotNegative` invariant watches.
 type Number = Arc<Mutex<i64>>;
 
-const HOLDS: i64 = 0;
-const BROKEN: i64 = -1;
-
 fn set(number: &Number, value: i64) {
     *lock(number) = value;
 }
 
 /// Registers the invariant `name`, and the actions `break name` and `restore name`.
 async fn add_invariant(lab: &Lab, name: &'static str) -> Number {
-    let number = Number::default();
-    let invariant = NotNegative {
-        name,
-        number: Arc::clone(&number),
-    };
-    lab.runner.register_invariant(name, invariant).await;
+    let number = lab.invariant(name, HOLDS).await;
     for (action, value) in [("break", BROKEN), ("restore", HOLDS)] {
         let number = Arc::clone(&number);
         let setter = move || {
@@ -71,10 +63,8 @@ async fn check_all_invariants_finds_any_broken_one() {
     for broken in ["a", "b", "c"] {
         let lab = Lab::new(&["a"]).await;
         for name in ["a", "b", "c"] {
-            let number = Arc::new(Mutex::new(if name == broken { BROKEN } else { HOLDS }));
-            lab.runner
-                .register_invariant(name, NotNegative { name, number })
-                .await;
+            let number = if name == broken { BROKEN } else { HOLDS };
+            lab.invariant(name, number).await;
         }
         let actual = lab.runner.check_all_invariants().await;
         check(
@@ -90,6 +80,16 @@ async fn check_all_invariants_finds_any_broken_one() {
 
 #[tokio::test(start_paused = true)]
 async fn a_violation_in_the_middle_of_a_wait_is_seen() {
+    both_violations_of_one_wait_are_reported().await;
+    a_nanosecond_late_in_a_second_run_is_checked().await;
+    check_reported(SimulationMode::Simulated, &DURING_STEPS).await;
+    // A check that comes too early races with the task, so this is tried several times.
+    for _ in 0..5 {
+        a_violation_late_in_an_instant_is_seen().await;
+    }
+}
+
+async fn both_violations_of_one_wait_are_reported() {
     let lab = Lab::new(&["a"]).await;
     let one = add_invariant(&lab, "one").await;
     let two = add_invariant(&lab, "two").await;
@@ -106,25 +106,22 @@ async fn a_violation_in_the_middle_of_a_wait_is_seen() {
         "false, with both invariants listed as violated, because invariants are checked whenever \
          the time moves, and even a brief violation stays in the report (1.10)",
     );
-
-    lab.clock.advance(ms(1)).await;
-    a_nanosecond_late_in_a_second_run_is_checked(&lab, one).await;
-    check_reported(SimulationMode::Simulated, &DURING_STEPS).await;
-    // A check that comes too early races with the task, so this is tried several times.
-    for _ in 0..5 {
-        a_violation_late_in_an_instant_is_seen().await;
-    }
 }
 
-async fn a_nanosecond_late_in_a_second_run_is_checked(lab: &Lab, number: Number) {
+async fn a_nanosecond_late_in_a_second_run_is_checked() {
+    let lab = Lab::new(&["a"]).await;
+    let number = lab.invariant("one", HOLDS).await;
+    lab.run(scenario().wait(ms(1))).await;
+    lab.clock.advance(ms(1)).await;
+
+    // The violation comes after hundreds of instants, in case a runner limits its checks.
     let shared = (lab.clock.clone(), number);
-    lab.probe_with("long", shared, |(clock, number)| async move {
+    lab.action_with("long", shared, |(clock, number)| async move {
         clock.sleep(LONG).await;
         for sleep in 1..=310 {
             set(&number, if sleep == 302 { BROKEN } else { HOLDS });
             clock.sleep(Duration::from_nanos(1)).await;
         }
-        String::new()
     })
     .await;
 
@@ -139,9 +136,9 @@ async fn a_nanosecond_late_in_a_second_run_is_checked(lab: &Lab, number: Number)
 }
 
 /// Reads its number only after the tasks that are awake have had a turn.
-struct Slow(NotNegative);
+struct SlowToRead(NotNegative);
 
-impl Invariant for Slow {
+impl Invariant for SlowToRead {
     fn check(&self) -> Result<(), InvariantViolation> {
         std::thread::sleep(ms(1));
         self.0.check()
@@ -156,12 +153,12 @@ async fn a_violation_late_in_an_instant_is_seen() {
     let lab = Lab::new(&[]).await;
     let clock = Arc::clone(&lab.clock);
     let number = Number::default();
-    let slow = Slow(NotNegative {
+    let slow = SlowToRead(NotNegative {
         name: "one",
         number: Arc::clone(&number),
     });
     lab.runner.register_invariant("one", slow).await;
-    lab.spawn(Box::pin(async move {
+    tokio::spawn(async move {
         clock.sleep(ms(100)).await;
         for _ in 0..4 {
             tokio::task::yield_now().await;
@@ -171,8 +168,7 @@ async fn a_violation_late_in_an_instant_is_seen() {
         set(&number, BROKEN);
         clock.sleep(ms(1)).await;
         set(&number, HOLDS);
-        String::new()
-    }));
+    });
 
     let report = lab.run(scenario().wait(ms(110))).await;
     check(
@@ -228,9 +224,9 @@ async fn real_time_is_watched_too() {
 }
 
 /// Blocks on a lock of tokio's, which must not be done on the runtime's thread.
-struct Sum(Arc<RwLock<i64>>);
+struct BlockingSum(Arc<RwLock<i64>>);
 
-impl Invariant for Sum {
+impl Invariant for BlockingSum {
     fn check(&self) -> Result<(), InvariantViolation> {
         let message = match catch_unwind(AssertUnwindSafe(|| *self.0.blocking_read())) {
             Ok(100) => return Ok(()),
@@ -257,15 +253,14 @@ async fn an_invariant_may_block() {
     let lab = Lab::new(&["a"]).await;
     let value = Arc::new(RwLock::new(100));
     lab.runner
-        .register_invariant("sum", Sum(Arc::clone(&value)))
+        .register_invariant("sum", BlockingSum(Arc::clone(&value)))
         .await;
 
     let held = Arc::clone(&value).write_owned().await;
-    lab.spawn(Box::pin(async move {
+    tokio::spawn(async move {
         tokio::task::yield_now().await;
         drop(held);
-        "released".to_string()
-    }));
+    });
     let first_success = lab.run(scenario().wait(ms(1))).await.success;
 
     *value.write().await = 50;
@@ -286,13 +281,13 @@ async fn an_invariant_may_block() {
 
 #[test]
 fn violations_agree_with_the_reference() {
-    played::agrees("invariants", 15, Topic::Violations);
+    played::compare_with_reference("invariants", 15, Topic::Violations);
 }
 
 /// Counts its checks, and fails each of them with a different message.
-struct Counted(Arc<Mutex<i64>>);
+struct AlwaysViolated(Arc<Mutex<i64>>);
 
-impl Invariant for Counted {
+impl Invariant for AlwaysViolated {
     fn check(&self) -> Result<(), InvariantViolation> {
         let mut checks = lock(&self.0);
         *checks += 1;
@@ -314,9 +309,14 @@ async fn each_step_is_followed_by_a_check_and_each_violation_is_one_entry() {
     let checks = Number::default();
     add_invariant(&lab, "one").await;
     lab.runner
-        .register_invariant("counted", Counted(Arc::clone(&checks)))
+        .register_invariant("counted", AlwaysViolated(Arc::clone(&checks)))
         .await;
 
+    each_step_is_followed_by_a_check(&lab, checks).await;
+    each_violation_is_one_entry(&lab).await;
+}
+
+async fn each_step_is_followed_by_a_check(lab: &Lab, checks: Number) {
     for step in [
         ChaosStep::CheckInvariant("one".to_string()),
         ChaosStep::Wait(ms(0)),
@@ -332,7 +332,9 @@ async fn each_step_is_followed_by_a_check_and_each_violation_is_one_entry() {
             "one check before the first step, and one after each step (1.10)",
         );
     }
+}
 
+async fn each_violation_is_one_entry(lab: &Lab) {
     let report = lab
         .run(scenario().repeat(130, |round| round.action("break one").action("restore one")))
         .await;
@@ -352,18 +354,13 @@ async fn real_time_is_checked_every_10_ms_during_an_action() {
     let checks = Number::default();
 
     lab.runner
-        .register_invariant("counted", Counted(Arc::clone(&checks)))
+        .register_invariant("counted", AlwaysViolated(Arc::clone(&checks)))
         .await;
-    lab.probe("slow", || {
-        Box::pin(async {
-            tokio::time::sleep(ms(500)).await;
-            String::new()
-        })
-    })
-    .await;
+    lab.action_with("slow", ms(500), tokio::time::sleep).await;
 
     lab.run(scenario().action("slow")).await;
     let checks = *lock(&checks);
+    // There would be 50 checks, but each timer may be a millisecond late.
     check(
         checks >= 45,
         "the number of checks during an action that takes 500 ms of real time",

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use testbed::lock;
 
-use super::lab::{Lab, NotNegative};
+use super::lab::{HOLDS, Lab};
 use super::script::{Register, checker};
 use super::{check, check_eq, fault, id, lasting, ms, on, scenario};
 use crate::{
@@ -84,6 +84,7 @@ async fn run_client(
 ) -> String {
     let client = node as u64;
     for round in 0..12 {
+        // Each client has its own pace, so that their operations overlap in different ways.
         clock.sleep(ms(7 + 3 * client)).await;
         let key = id("x");
         if node == WRITER && round % 2 == 0 {
@@ -115,11 +116,7 @@ struct Outcome {
 async fn test_register(consistency: Consistency) -> Outcome {
     let lab = Lab::new(&NODES).await;
     // This invariant always holds, but its checks must not disturb the clients' timing.
-    let invariant = NotNegative {
-        name: "sum",
-        number: Arc::default(),
-    };
-    lab.runner.register_invariant("sum", invariant).await;
+    lab.invariant("sum", HOLDS).await;
 
     let history = Arc::new(History::new());
     let store = Arc::new(Replicated {

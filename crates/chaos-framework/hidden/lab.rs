@@ -18,6 +18,10 @@ use crate::{
 /// Longer than any scenario. Tokio's clock is paused, so a run that is stuck fails at once.
 const MAX_RUN_TIME: Duration = Duration::from_secs(365 * 86_400);
 
+/// Numbers for which a `NotNegative` invariant holds, and does not hold.
+pub(super) const HOLDS: i64 = 0;
+pub(super) const BROKEN: i64 = -1;
+
 /// Work whose result becomes a note.
 pub(super) type Boxed = Pin<Box<dyn Future<Output = String> + Send>>;
 pub(super) type Probe = Box<dyn Fn() -> Boxed + Send + Sync>;
@@ -54,8 +58,11 @@ pub(super) struct Lab {
     pub(super) network: Arc<NetworkSimulator>,
     pub(super) clock: Arc<ClockSimulator>,
     pub(super) failpoints: Arc<FailpointRegistry>,
+    /// The results of probes and spawned tasks, each with its time.
     pub(super) notes: Notes,
+    /// The same results without their times.
     pub(super) results: Arc<Mutex<Vec<Noted>>>,
+    /// Whether each message of a `probe_link` action has arrived.
     pub(super) arrivals: Arc<Mutex<Vec<bool>>>,
 }
 
@@ -144,6 +151,26 @@ impl Lab {
             .await;
     }
 
+    /// Registers an action that has no result, and so leaves an empty note.
+    pub(super) async fn action_with<T, Fut>(
+        &self,
+        name: &str,
+        subject: T,
+        action: impl Fn(T) -> Fut + Send + Sync + 'static,
+    ) where
+        T: Clone + Send + Sync + 'static,
+        Fut: Future<Output = ()> + Send + 'static,
+    {
+        self.probe_with(name, subject, move |subject| {
+            let work = action(subject);
+            async move {
+                work.await;
+                String::new()
+            }
+        })
+        .await;
+    }
+
     /// Registers a boxed probe, so that `register_action` is compiled only once for all probes.
     pub(super) async fn add_probe(&self, name: &str, probe: Probe) {
         let record = self.recorder(Noted::Probe);
@@ -180,6 +207,17 @@ impl Lab {
             nodes.iter().map(|node| node.id().as_str()).collect()
         })
         .await;
+    }
+
+    /// Registers a `NotNegative` invariant, and returns its number, which starts at `initial`.
+    pub(super) async fn invariant(&self, name: &'static str, initial: i64) -> Arc<Mutex<i64>> {
+        let number = Arc::new(Mutex::new(initial));
+        let invariant = NotNegative {
+            name,
+            number: Arc::clone(&number),
+        };
+        self.runner.register_invariant(name, invariant).await;
+        number
     }
 
     /// Registers the action `fail`, which returns an error.

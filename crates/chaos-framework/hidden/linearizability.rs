@@ -4,7 +4,7 @@ use std::fmt;
 
 use testbed::strategy::{Strategy, any, vec};
 
-use super::orders::{Drawn, accepts, agrees, choices, correct_choices};
+use super::orders::{Drawn, check_accepted, check_against_brute_force, choices, correct_choices};
 use super::recorded::{Mix, histories, reference_side, submission_side};
 use super::script::VerdictKind::{self, Linearizable, Violation};
 use super::script::{Register, SHORTHAND, checker, history, kind_of};
@@ -45,14 +45,11 @@ fn reads_see_what_was_written_before_them() {
     );
 
     let many = "a:w1 a. a:w2 a. ".repeat(60);
-    let cases = [
-        (format!("{many}b:r2 b."), Linearizable),
-        (format!("{many}b:r1 b."), Violation),
-    ];
     check_verdicts(
-        &cases
-            .each_ref()
-            .map(|(script, expected)| (script.as_str(), *expected)),
+        &[
+            (&format!("{many}b:r2 b."), Linearizable),
+            (&format!("{many}b:r1 b."), Violation),
+        ],
         "A read that returns an overwritten value is a violation, however many operations came \
          before it. (1.12)",
     );
@@ -188,45 +185,48 @@ fn keys_are_objects_of_their_own() {
     );
 }
 
-/// Turns three random numbers into an operation on a register.
-fn operation((kind, value, new): (u64, u64, u64)) -> RegisterOp {
-    let key = id("x");
-    match kind {
-        0 => RegisterOp::Write { key, value },
-        1 => RegisterOp::CompareAndSet {
-            key,
-            expected: value,
-            new,
-        },
-        _ => RegisterOp::Read { key },
-    }
+/// Generates operations on one register with three values. Half of them are reads.
+fn operations() -> impl Strategy<Value = RegisterOp> {
+    (0..4_u64, 0..3_u64, 0..3_u64).prop_map(|(kind, value, new)| {
+        let key = id("x");
+        match kind {
+            0 => RegisterOp::Write { key, value },
+            1 => RegisterOp::CompareAndSet {
+                key,
+                expected: value,
+                new,
+            },
+            _ => RegisterOp::Read { key },
+        }
+    })
 }
 
 #[test]
 fn verdicts_agree_with_trying_all_orders() {
-    let operations = || (0..4_u64, 0..3_u64, 0..3_u64).prop_map(operation);
     testbed::property(
         "linearizability::verdicts_agree_with_trying_all_orders",
         400,
         choices(operations()).prop_map(Drawn),
-        |Drawn(choices)| agrees(&RegisterModel { initial: 0 }, &choices),
+        |Drawn(choices)| check_against_brute_force(&RegisterModel { initial: 0 }, &choices),
     );
     testbed::property(
         "linearizability::correct_registers",
         200,
         correct_choices(operations()).prop_map(Drawn),
-        |Drawn(choices)| accepts(&RegisterModel { initial: 1 }, &choices),
+        |Drawn(choices)| check_accepted(&RegisterModel { initial: 1 }, &choices),
     );
 }
 
-/// A model with three states and three operations. Its table holds the next state and the result
-/// for each combination.
+const STATES: usize = 3;
+const OPS: usize = 3;
+
+/// A model whose table holds the next state and the result for each state and operation.
 #[derive(Clone)]
 struct TableModel(Vec<(usize, bool)>);
 
 impl fmt::Debug for TableModel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let table: Vec<_> = self.0.chunks(3).collect();
+        let table: Vec<_> = self.0.chunks(OPS).collect();
         write!(
             f,
             "a model whose `init` is 0 and whose `apply` returns {table:?}[state][op]"
@@ -244,24 +244,24 @@ impl Model for TableModel {
     }
 
     fn apply(&self, state: &usize, op: &usize) -> (usize, bool) {
-        self.0[state * 3 + op]
+        self.0[state * OPS + op]
     }
 }
 
 #[test]
 fn verdicts_agree_for_machines_of_every_kind() {
-    let machine = || vec((0..3_usize, any::<bool>()), 9);
+    let machine = || vec((0..STATES, any::<bool>()), STATES * OPS);
     testbed::property(
         "linearizability::verdicts_agree_for_machines_of_every_kind",
         750,
-        (machine(), choices(0..3_usize)).prop_map(Drawn),
-        |Drawn((machine, choices))| agrees(&TableModel(machine), &choices),
+        (machine(), choices(0..OPS)).prop_map(Drawn),
+        |Drawn((machine, choices))| check_against_brute_force(&TableModel(machine), &choices),
     );
     testbed::property(
         "linearizability::correct_machines",
         200,
-        (machine(), correct_choices(0..3_usize)).prop_map(Drawn),
-        |Drawn((machine, choices))| accepts(&TableModel(machine), &choices),
+        (machine(), correct_choices(0..OPS)).prop_map(Drawn),
+        |Drawn((machine, choices))| check_accepted(&TableModel(machine), &choices),
     );
 }
 
@@ -325,10 +325,13 @@ fn record_chain(count: u64, keys: u64, chain: Chain) -> Register {
     history
 }
 
+/// More operations than fit in a `u128` that is used as a set.
+const CONCURRENT: u64 = 140;
 const CHAIN_RULE: &str =
     "This history is a violation only if a read returned a value that was never written. (1.12)";
 
 fn long_chains_are_judged_correctly() {
+    // There are more keys than a `u8` can count, and the wrong read comes late in the history.
     for keys in [270, 1] {
         for (chain, expected) in [
             (Chain::Correct, Linearizable),
@@ -348,8 +351,8 @@ fn long_chains_are_judged_correctly() {
 /// too long.
 fn a_chain_of_open_operations_is_linearizable() {
     check_eq(
-        "140 open compare-and-sets on one key, each followed by a read",
-        kind_of(&checker().check(&record_chain(140, 1, Chain::Open))),
+        &format!("{CONCURRENT} open compare-and-sets on one key, each followed by a read"),
+        kind_of(&checker().check(&record_chain(CONCURRENT, 1, Chain::Open))),
         Linearizable,
         CHAIN_RULE,
     );
@@ -357,7 +360,7 @@ fn a_chain_of_open_operations_is_linearizable() {
 
 fn many_overlapping_reads_are_linearizable() {
     // A script names each client with one letter, and ASCII has too few of them.
-    let readers = || ('\u{100}'..).take(140);
+    let readers = || ('\u{100}'..).take(CONCURRENT as usize);
     let begin: String = readers().map(|reader| format!("{reader}:r0 ")).collect();
     let end: String = readers().map(|reader| format!("{reader}. ")).collect();
     check_verdicts(

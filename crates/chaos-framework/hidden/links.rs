@@ -1,4 +1,7 @@
 //! Criterion "links": latency, losses, corruption and bandwidth.
+//!
+//! The statistical bounds lie several standard deviations from the expected values, so that any
+//! reasonable random generator passes.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -6,17 +9,8 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use super::link_calls::{calls, reference_side, submission_side};
-use super::{check, check_eq, describe, id, latency_rule, ms, network, quiet_network};
-use crate::{DropRule, LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator};
-
-fn lossy(from: &str, drop_rate: f64, corrupt_rate: f64) -> DropRule {
-    DropRule {
-        from: Some(id(from)),
-        to: None,
-        drop_rate,
-        corrupt_rate,
-    }
-}
+use super::{check, check_eq, drop_rule, id, latency_rule, ms, network, quiet_network};
+use crate::{LatencyConfig, LatencyRule, NetworkConfig, NetworkError, NetworkSimulator};
 
 const MESSAGES: usize = 400;
 
@@ -31,11 +25,11 @@ struct Counts {
 async fn count_results(network: &NetworkSimulator, from: &str) -> Counts {
     let mut counts = Counts::default();
     for _ in 0..MESSAGES {
-        match describe(network.send(&id(from), &id("z"), 1).await).as_str() {
-            "ok" => counts.arrived += 1,
-            "Packet dropped" => counts.dropped += 1,
-            "Packet corrupted" => counts.corrupted += 1,
-            _ => {}
+        match network.send(&id(from), &id("z"), 1).await {
+            Ok(_) => counts.arrived += 1,
+            Err(NetworkError::Dropped) => counts.dropped += 1,
+            Err(NetworkError::Corrupted) => counts.corrupted += 1,
+            Err(_) => {}
         }
     }
     counts
@@ -60,10 +54,10 @@ async fn a_node_reaches_itself() {
 
 async fn each_rule_affects_its_own_sender() {
     let network = network(quiet_network());
-    network.add_drop_rule(lossy("a", 0.5, 0.0)).await;
-    network.add_drop_rule(lossy("b", 0.5, 0.0)).await;
-    network.add_drop_rule(lossy("b", 0.5, 0.0)).await;
-    network.add_drop_rule(lossy("c", 0.0, 0.5)).await;
+    network.add_drop_rule(drop_rule(Some("a"), 0.5, 0.0)).await;
+    network.add_drop_rule(drop_rule(Some("b"), 0.5, 0.0)).await;
+    network.add_drop_rule(drop_rule(Some("b"), 0.5, 0.0)).await;
+    network.add_drop_rule(drop_rule(Some("c"), 0.0, 0.5)).await;
 
     let a = count_results(&network, "a").await;
     let b = count_results(&network, "b").await;
@@ -87,7 +81,7 @@ async fn each_rate_is_drawn_independently() {
         base_drop_rate: 0.5,
         ..quiet_network()
     });
-    network.add_drop_rule(lossy("a", 0.5, 0.5)).await;
+    network.add_drop_rule(drop_rule(Some("a"), 0.5, 0.5)).await;
 
     let actual = count_results(&network, "a").await;
     check(
@@ -134,10 +128,7 @@ async fn latencies_have_their_distribution() {
     a_normal_latency_has_both_tails().await;
     a_negative_draw_does_not_wrap_around().await;
     the_default_network_is_that_of_the_handout();
-    // The first size overflows if it is multiplied by 10^9, and the second takes 1.5 ms, which must
-    // not be rounded.
-    check_transmission(1, 1 << 37, 1 << 24).await;
-    check_transmission(2_000, 15, 10_000).await;
+    transmission_times_neither_overflow_nor_round().await;
 }
 
 async fn jitter_is_uniform_around_the_base() {
@@ -171,6 +162,7 @@ async fn each_rule_draws_from_its_distribution() {
     for (latency, probability, range, expected_share) in [
         (uniform, 1.0, 150.0..250.0, 0.5),
         (normal, 1.0, 150.0..250.0, 0.68),
+        // The median of this distribution is 200 ms × ln 2.
         (LatencyConfig::Exponential { mean }, 1.0, 0.0..139.0, 0.5),
         (LatencyConfig::Fixed(mean), 0.5, 150.0..250.0, 0.5),
     ] {
@@ -254,15 +246,45 @@ fn the_default_network_is_that_of_the_handout() {
     );
 }
 
-/// Sends several messages at once on one link, and checks when the last one arrives.
-async fn check_transmission(messages: usize, bytes: u64, bandwidth: u64) {
+/// Messages of `bytes` bytes each, which are sent at once on one link.
+struct Burst {
+    messages: usize,
+    bytes: u64,
+    bandwidth: u64,
+}
+
+async fn transmission_times_neither_overflow_nor_round() {
+    // This size overflows a `u64` if it is multiplied by 10^9.
+    let huge = Burst {
+        messages: 1,
+        bytes: 1 << 37,
+        bandwidth: 1 << 24,
+    };
+    check_last_arrival(huge).await;
+
+    // Each of these takes 1.5 ms, which must not be rounded down.
+    let small = Burst {
+        messages: 2_000,
+        bytes: 15,
+        bandwidth: 10_000,
+    };
+    check_last_arrival(small).await;
+}
+
+async fn check_last_arrival(burst: Burst) {
+    let Burst {
+        messages,
+        bytes,
+        bandwidth,
+    } = burst;
     let link = Arc::new(network(NetworkConfig {
         bandwidth: Some(bandwidth),
         ..quiet_network()
     }));
     let start = Instant::now();
     let mut sends = Vec::new();
-    for link in vec![link; messages] {
+    for _ in 0..messages {
+        let link = Arc::clone(&link);
         sends.push(tokio::spawn(async move {
             link.send_sized(&id("a"), &id("b"), 1, bytes).await.is_ok()
         }));

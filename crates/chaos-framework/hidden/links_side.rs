@@ -11,6 +11,11 @@ use super::super::PausedTime;
 use super::{Call, Latency};
 use api::{DropRule, LatencyConfig, LatencyRule, NetworkConfig, NetworkError, NetworkSimulator};
 
+const PAYLOAD: u8 = 7;
+const LATENCY_TOLERANCE_MS: f64 = 2.0;
+/// A message may wait for four transmissions and its latency, and each timer may be 1 ms late.
+const DELIVERY_TOLERANCE_MS: f64 = 5.0;
+
 /// A network in a runtime whose time is paused.
 pub struct Network {
     runtime: PausedTime,
@@ -115,7 +120,7 @@ impl Network {
         view.near(
             format!("get_latency from {from} to {to} in ms"),
             latency.as_secs_f64() * 1_000.0,
-            2.0,
+            LATENCY_TOLERANCE_MS,
             "A link's latency is the base latency plus the latencies of all rules that match the \
              link. (1.6)",
         );
@@ -157,8 +162,6 @@ impl Network {
     }
 }
 
-const PAYLOAD: u8 = 7;
-
 /// What happened to one message.
 struct Delivery {
     from: &'static str,
@@ -187,7 +190,7 @@ impl Delivery {
             view.near(
                 format!("duration of {name} in ms"),
                 self.took.as_secs_f64() * 1_000.0,
-                5.0,
+                DELIVERY_TOLERANCE_MS,
                 "A link transmits one message at a time, and each transmission takes the \
                  message's size divided by the bandwidth. The link's latency is added after that. \
                  (1.6)",

@@ -1,4 +1,8 @@
 //! Random workloads on two machines under random faults, for comparisons with the reference.
+//!
+//! The handout leaves the order of events at one instant open. So time is divided into slots of
+//! 10 ms: steps run at the start of a slot, faults expire in its middle, and each client begins
+//! its requests 1 ms after one of these two instants.
 
 use std::fmt;
 use std::time::Duration;
@@ -9,6 +13,11 @@ use super::ms;
 
 pub(super) const NODES: [&str; 2] = ["a", "b"];
 pub(super) const FAULTS: [&str; 3] = ["one", "two", "three"];
+
+const SLOT_MS: u64 = 10;
+const CLIENT_OFFSETS_MS: [u64; 2] = [1, SLOT_MS / 2 + 1];
+const DISK_CAPACITY: u64 = 8;
+const MEMORY_LIMIT: u64 = 100;
 
 /// What a fault does to node a.
 #[derive(Debug, Clone, Copy)]
@@ -22,7 +31,7 @@ pub(super) enum Kind {
     ClockSkew(i64),
 }
 
-/// A step of the scenario. Steps run at multiples of 10 ms, and faults end between them.
+/// A step of the scenario.
 #[derive(Debug, Clone)]
 pub(super) enum Step {
     InjectFault {
@@ -104,21 +113,21 @@ impl fmt::Debug for Request {
 
 /// One case of the comparison.
 #[derive(Clone)]
-pub(super) struct Play {
+pub(super) struct Case {
     pub(super) steps: Vec<Step>,
     /// The requests of two clients, which run concurrently with the scenario.
     pub(super) clients: [Vec<Request>; 2],
 }
 
-impl fmt::Debug for Play {
+impl fmt::Debug for Case {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let steps = &self.steps;
         let [one, two] = &self.clients;
         write!(
             f,
             "a run of {steps:?} with faults on a, while client 1 calls {one:?} and client 2 calls \
-             {two:?}; each client has its own files, and each node 8 bytes of disk and 100 of \
-             memory"
+             {two:?}; each client has its own files, and each node {DISK_CAPACITY} bytes of disk \
+             and {MEMORY_LIMIT} of memory"
         )
     }
 }
@@ -128,8 +137,11 @@ testbed::sides!(pub(super) "machines_side.rs");
 /// What a comparison is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Topic {
+    /// Crashes and pauses.
     Processes,
+    /// The limits of disk and memory.
     Storage,
+    /// Slow disks, throttled processors and skewed clocks.
     Speed,
 }
 
@@ -162,8 +174,9 @@ fn requests(topic: Topic) -> BoxedStrategy<Request> {
         )
     };
     // Writes that waited for a pause resume in any order, so all of them must fit.
+    let capacity = DISK_CAPACITY as usize;
     let sizes = match topic {
-        Topic::Storage => vec![0, 1, 4, 5, 8, 9],
+        Topic::Storage => vec![0, 1, capacity / 2, capacity / 2 + 1, capacity, capacity + 1],
         Topic::Processes | Topic::Speed => vec![0, 1, 2],
     };
 
@@ -172,12 +185,19 @@ fn requests(topic: Topic) -> BoxedStrategy<Request> {
     let read = (node(), 0..2_u8).prop_map(|(node, file)| Request::Read { node, file });
     let sleep = time().prop_map(Request::Sleep);
     let work = (node(), time()).prop_map(|(node, time)| Request::Work { node, time });
-    let allocate = (
-        node(),
-        select(vec![10, 20, 20, 40, 40, 60, 100, 101, u64::MAX]),
-    );
-
-    let allocate = allocate.prop_map(|(node, bytes)| Request::Allocate { node, bytes });
+    let too_much = MEMORY_LIMIT + 1;
+    let amount = select(vec![
+        10,
+        20,
+        20,
+        40,
+        40,
+        60,
+        MEMORY_LIMIT,
+        too_much,
+        u64::MAX,
+    ]);
+    let allocate = (node(), amount).prop_map(|(node, bytes)| Request::Allocate { node, bytes });
     let free = (node(), select(vec![10, 50, 200]));
     let free = free.prop_map(|(node, bytes)| Request::Free { node, bytes });
 
@@ -213,7 +233,8 @@ fn requests(topic: Topic) -> BoxedStrategy<Request> {
     }
 }
 
-fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
+/// Generates one case. It is in a list because a comparison expects a sequence of calls.
+fn cases(topic: Topic) -> BoxedStrategy<Vec<Case>> {
     // Storage requests take no time, so it takes more of them to span several faults.
     let (waits, max_requests) = match topic {
         Topic::Storage => (vec![10, 10, 20], 14),
@@ -233,11 +254,11 @@ fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
         vec((step, select(waits)), 0..8).prop_map(move |steps| avoid_unspecified(topic, steps));
 
     let client = || vec(requests(topic), 0..max_requests);
-    let play = (steps, client(), client()).prop_map(|(steps, one, other)| Play {
+    let case = (steps, client(), client()).prop_map(|(steps, one, other)| Case {
         steps,
         clients: [one, other],
     });
-    vec(play, 1..=1)
+    vec(case, 1..=1)
 }
 
 /// Follows each step with its wait in ms, and avoids two unspecified cases: removing a fault that
@@ -251,7 +272,7 @@ fn avoid_unspecified(topic: Topic, drawn: Vec<(Step, u64)>) -> Vec<Step> {
             Step::RemoveFault(id) if !injected.contains(&id) => {}
             Step::InjectFault { id, .. } => {
                 if topic == Topic::Processes && injected.contains(&id) {
-                    steps.extend([Step::RemoveFault(id), Step::Wait(ms(10))]);
+                    steps.extend([Step::RemoveFault(id), Step::Wait(ms(SLOT_MS))]);
                 }
                 injected.push(id);
                 steps.push(step);
@@ -264,6 +285,6 @@ fn avoid_unspecified(topic: Topic, drawn: Vec<(Step, u64)>) -> Vec<Step> {
 }
 
 /// Runs random work on both sides, and compares each result and its time.
-pub(super) fn agree(name: &'static str, sequences: u32, topic: Topic) {
-    testbed::compare_sides!(name, sequences, move || plays(topic), Machines);
+pub(super) fn compare_with_reference(name: &'static str, sequences: u32, topic: Topic) {
+    testbed::compare_sides!(name, sequences, move || cases(topic), Machines);
 }

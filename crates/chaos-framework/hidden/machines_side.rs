@@ -8,7 +8,9 @@ use std::time::Duration;
 use testbed::{Side, View, lock};
 
 use super::super::{PausedTime, give_turns};
-use super::{Kind, NODES, Play, Request, Step};
+use super::{
+    CLIENT_OFFSETS_MS, Case, DISK_CAPACITY, Kind, MEMORY_LIMIT, NODES, Request, SLOT_MS, Step,
+};
 use api::{
     ClockSimulator, FaultSpec, FaultTarget, FaultType, NetworkError, NetworkSimulator, NodeError,
     NodeSpec, ScenarioBuilder, SimNode,
@@ -28,6 +30,7 @@ struct Completed {
 
 type Results = Arc<Mutex<Vec<Completed>>>;
 
+/// Allows for rounding, but is less than the 1 ms that a slow disk adds.
 const TOLERANCE_MS: f64 = 0.6;
 const SLEEP_RULE: &str = "`sleep(d)` must return as soon as the clock has moved by `d`. (1.5)";
 
@@ -97,11 +100,11 @@ impl Reply {
     }
 }
 
-impl Side<Play> for Machines {
-    fn apply(&mut self, play: &Play, view: &mut View) {
+impl Side<Case> for Machines {
+    fn apply(&mut self, case: &Case, view: &mut View) {
         let runtime = PausedTime::new();
-        let outcome = runtime.run(run(play));
-        for (index, requests) in play.clients.iter().enumerate() {
+        let outcome = runtime.run(run(case));
+        for (index, requests) in case.clients.iter().enumerate() {
             for (request, completed) in requests.iter().zip(lock(&outcome.results[index]).iter()) {
                 completed.show(index + 1, request, view);
             }
@@ -211,13 +214,13 @@ struct Outcome {
     usage: Vec<Usage>,
 }
 
-async fn run(play: &Play) -> Outcome {
+async fn run(case: &Case) -> Outcome {
     let (runner, network, clock) = simulation();
     let mut nodes = Vec::new();
     for node in NODES {
         let spec = NodeSpec {
-            disk_capacity: 8,
-            memory_limit: 100,
+            disk_capacity: DISK_CAPACITY,
+            memory_limit: MEMORY_LIMIT,
         };
         nodes.push(runner.register_node(node, spec).await);
     }
@@ -227,10 +230,9 @@ async fn run(play: &Play) -> Outcome {
 
     let results = [Results::default(), Results::default()];
     let allocated = Arc::new(Mutex::new([0; NODES.len()]));
-    for (number, (requests, results)) in play.clients.iter().zip(&results).enumerate() {
+    for (number, (requests, results)) in case.clients.iter().zip(&results).enumerate() {
         let client = Client {
-            // No fault begins or ends in these milliseconds.
-            offset_ms: [1, 6][number],
+            offset_ms: CLIENT_OFFSETS_MS[number],
             nodes: nodes.clone(),
             network: Arc::clone(&network),
             clock: Arc::clone(&clock),
@@ -242,7 +244,7 @@ async fn run(play: &Play) -> Outcome {
     // Let the clients begin their first sleep before the run starts.
     give_turns().await;
 
-    let _ = runner.run(scenario(play).build()).await;
+    let _ = runner.run(scenario(case).build()).await;
     // A second run, without faults, gives the clients the time to finish.
     let rest = ScenarioBuilder::new("rest").wait(Duration::from_secs(10));
     let _ = runner.run(rest.build()).await;
@@ -258,9 +260,9 @@ async fn run(play: &Play) -> Outcome {
     }
 }
 
-fn scenario(play: &Play) -> ScenarioBuilder {
+fn scenario(case: &Case) -> ScenarioBuilder {
     let mut scenario = ScenarioBuilder::new("machines");
-    for step in &play.steps {
+    for step in &case.steps {
         scenario = match *step {
             Step::InjectFault {
                 id,
@@ -341,8 +343,8 @@ impl Client {
     /// Sleeps until the client may begin another request, and returns that time in ms.
     async fn wait_for_next_slot(&self) -> f64 {
         let now = self.clock.now().await.saturating_sub(ClockSimulator::START);
-        let slot = (now.as_millis() as u64 + 10 - self.offset_ms) / 10;
-        let start = Duration::from_millis(slot * 10 + self.offset_ms);
+        let slot = (now.as_millis() as u64 + SLOT_MS - self.offset_ms) / SLOT_MS;
+        let start = Duration::from_millis(slot * SLOT_MS + self.offset_ms);
         self.clock.sleep(start.saturating_sub(now)).await;
         start.as_millis() as f64
     }
@@ -384,12 +386,7 @@ impl Client {
                 Reply::ok("()".to_owned())
             }
             Request::Room { node } => {
-                let node = &self.nodes[node];
-                let mut sizes = (1..=10).rev().map(|tens| tens * 10);
-                let largest = sizes
-                    .find(|&bytes| node.allocate(bytes).is_ok())
-                    .unwrap_or(0);
-                node.free(largest);
+                let largest = largest_allocation(&self.nodes[node]);
                 Reply::ok(format!("room for {largest} bytes"))
             }
             Request::SendToA => Reply::of_network(self.network.send(&c, &a, 7).await),
@@ -401,6 +398,17 @@ impl Client {
             }
         }
     }
+}
+
+/// Returns the largest multiple of 10 bytes that the node can allocate.
+fn largest_allocation(node: &SimNode) -> u64 {
+    for bytes in (1..=MEMORY_LIMIT).rev().step_by(10) {
+        if node.allocate(bytes).is_ok() {
+            node.free(bytes);
+            return bytes;
+        }
+    }
+    0
 }
 
 async fn since_start(clock: &ClockSimulator) -> f64 {

@@ -57,9 +57,11 @@ use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
 
 use crate::{
-    ChaosConfig, ChaosStep, ClockSimulator, FaultSpec, FaultTarget, FaultType, LatencyConfig,
-    LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder, SimulationMode,
+    ChaosConfig, ChaosStep, ClockSimulator, DropRule, FaultSpec, FaultTarget, FaultType,
+    LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder, SimulationMode,
 };
+
+const DAY_MS: u64 = 86_400_000;
 
 fn id(node: &str) -> String {
     node.to_string()
@@ -132,6 +134,15 @@ fn latency_rule(from: Option<&str>, to: Option<&str>, latency: LatencyConfig) ->
         to: to.map(id),
         latency,
         probability: 1.0,
+    }
+}
+
+fn drop_rule(from: Option<&str>, drop_rate: f64, corrupt_rate: f64) -> DropRule {
+    DropRule {
+        from: from.map(id),
+        to: None,
+        drop_rate,
+        corrupt_rate,
     }
 }
 

@@ -2,12 +2,14 @@
 
 use std::fmt::{self, Debug};
 
-use testbed::strategy::{BoxedStrategy, Strategy, select, vec};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, vec};
 
 use super::script::{VerdictKind, kind_of};
 use crate::{History, LinearizabilityChecker, Model};
 
 const CLIENTS: usize = 4;
+/// An operation is invoked, takes effect, and ends.
+const MOVES_PER_OPERATION: usize = 3;
 
 /// The next move of one client. An idle client invokes `op`. Otherwise, its operation takes effect,
 /// or ends if it already has.
@@ -36,14 +38,10 @@ impl<T> Debug for Drawn<T> {
 pub(super) fn choices<O: Clone + Debug + 'static>(
     op: impl Strategy<Value = O>,
 ) -> BoxedStrategy<Vec<Choice<O>>> {
-    let choice = (0..CLIENTS, op, 0..18_usize, 0..8_u64);
-    let choice = choice.prop_map(|(client, op, stale, late)| Choice {
-        client,
-        op,
-        stale: stale.saturating_sub(14),
-        returns: late > 0,
-    });
-    vec(choice, 0..28)
+    // Of the 18 values, the last three make a result stale by one, two or three operations.
+    let stale = (0..18_usize).prop_map(|draw| draw.saturating_sub(14));
+    let returns = (0..8_u64).prop_map(|draw| draw > 0);
+    vec(choice(op, stale, returns), 0..9 * MOVES_PER_OPERATION + 1)
 }
 
 /// Generates the choices for up to about 14 operations with correct results, a third of which stay
@@ -51,16 +49,21 @@ pub(super) fn choices<O: Clone + Debug + 'static>(
 pub(super) fn correct_choices<O: Clone + Debug + 'static>(
     op: impl Strategy<Value = O>,
 ) -> BoxedStrategy<Vec<Choice<O>>> {
-    let choice =
-        (0..CLIENTS, op, select(vec![true, true, false])).prop_map(|(client, op, returns)| {
-            Choice {
-                client,
-                op,
-                stale: 0,
-                returns,
-            }
-        });
-    vec(choice, 0..42)
+    let returns = (0..3_u64).prop_map(|draw| draw > 0);
+    vec(choice(op, Just(0), returns), 0..14 * MOVES_PER_OPERATION)
+}
+
+fn choice<O: Clone + Debug + 'static>(
+    op: impl Strategy<Value = O>,
+    stale: impl Strategy<Value = usize>,
+    returns: impl Strategy<Value = bool>,
+) -> BoxedStrategy<Choice<O>> {
+    (0..CLIENTS, op, stale, returns).prop_map(|(client, op, stale, returns)| Choice {
+        client,
+        op,
+        stale,
+        returns,
+    })
 }
 
 struct Operation<M: Model> {
@@ -189,7 +192,7 @@ impl<M: Model> Recording<M> {
 }
 
 /// Checks that the checker and the brute-force search agree on the history of these choices.
-pub(super) fn agrees<M: Model + Clone + Debug>(
+pub(super) fn check_against_brute_force<M: Model + Clone + Debug>(
     model: &M,
     choices: &[Choice<M::Op>],
 ) -> Result<(), String> {
@@ -199,7 +202,7 @@ pub(super) fn agrees<M: Model + Clone + Debug>(
 
 /// Checks that the checker accepts a history without stale results. Such a history needs no
 /// brute-force search, so it may be longer.
-pub(super) fn accepts<M: Model + Clone + Debug>(
+pub(super) fn check_accepted<M: Model + Clone + Debug>(
     model: &M,
     choices: &[Choice<M::Op>],
 ) -> Result<(), String> {

@@ -90,6 +90,7 @@ async fn overlapping_partitions_each_last_until_their_end() {
             duration,
             ..partition(&["a"], &[peer], kind)
         });
+        let created_at = Instant::now();
         // Durations count from `created_at`, and not from the call of `partition`.
         tokio::time::sleep(ms(10_000)).await;
         for partition in partitions {
@@ -101,6 +102,7 @@ async fn overlapping_partitions_each_last_until_their_end() {
             (20, [false, true, false]),
             (30, [true, true, false]),
         ] {
+            tokio::time::sleep_until(created_at + ms(1_000) * second).await;
             if calls_heal_expired {
                 network.heal_expired().await;
             }
@@ -119,7 +121,6 @@ async fn overlapping_partitions_each_last_until_their_end() {
                 expected,
                 "Each partition cuts its directions until its own duration is over. (1.6)",
             );
-            tokio::time::sleep(ms(10_000)).await;
         }
 
         network.heal_all().await;

@@ -1,16 +1,36 @@
 //! Random nested scenarios, for comparing their actions, violations and events with the reference.
+//!
+//! The handout leaves the order of events at one instant open, so concurrent events must not
+//! coincide. Waits and sleeps take whole multiples of `TICK`, and everything else is shifted by
+//! an offset of its own:
+//!
+//! | Event | Offset |
+//! |---|---|
+//! | the branches of an outer `Parallel` | 1, 2 or 3 ms |
+//! | the branches of an inner `Parallel` | 1, 2 or 3 µs |
+//! | the end of a fault | 5 ms, plus 100, 200 or 300 µs |
+//! | a transient violation | 8 ms, plus 500 or 600 µs |
+//!
+//! Later steps inherit the offsets of branches, so the milliseconds can add up to any value. The
+//! hundreds of microseconds keep the last two rows apart from the steps even then.
 
 use std::fmt;
 use std::time::Duration;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 
-use super::ms;
+use super::{DAY_MS, ms};
 
 pub(super) const INVARIANTS: [&str; 2] = ["balance", "total"];
 pub(super) const FAULTS: [&str; 3] = ["crash-1", "crash-2", "crash-3"];
 /// The durations of the `Sleep` actions, in milliseconds.
 pub(super) const SLEEPS: [u64; 3] = [0, 20, 3_600_000];
+
+const TICK: Duration = Duration::from_millis(10);
+/// The offset between two branches at each level of nesting, starting with the outermost.
+const BRANCH_OFFSETS: [Duration; 2] = [Duration::from_millis(1), Duration::from_micros(1)];
+const FAULT_END_OFFSETS_US: [u64; FAULTS.len()] = [5_100, 5_200, 5_300];
+const VIOLATION_OFFSETS_US: [u64; INVARIANTS.len()] = [8_500, 8_600];
 
 /// A step of a scenario. `invariant` and `fault` are indices into `INVARIANTS` and `FAULTS`.
 #[derive(Clone)]
@@ -81,20 +101,21 @@ impl fmt::Debug for Step {
 
 /// A task outside the scenario: it breaks an invariant, and restores it a millisecond later.
 #[derive(Debug, Clone)]
-pub(super) struct Slip {
+pub(super) struct TransientViolation {
     pub(super) invariant: usize,
     pub(super) after: Duration,
 }
 
 /// One case of the comparison.
 #[derive(Clone)]
-pub(super) struct Play {
+pub(super) struct Case {
     pub(super) check_invariants: bool,
-    pub(super) slips: Vec<Slip>,
+    /// The violations that tasks outside the scenario cause.
+    pub(super) slips: Vec<TransientViolation>,
     pub(super) steps: Vec<Step>,
 }
 
-impl fmt::Debug for Play {
+impl fmt::Debug for Case {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let steps = &self.steps;
         let checks = self.check_invariants;
@@ -102,7 +123,7 @@ impl fmt::Debug for Play {
             f,
             "two runs of {steps:?} on one runner, with check_invariants {checks}"
         )?;
-        for Slip { invariant, after } in &self.slips {
+        for TransientViolation { invariant, after } in &self.slips {
             write!(
                 f,
                 "; a task breaks {} at {after:?} for 1 ms",
@@ -118,55 +139,69 @@ testbed::sides!(pub(super) "played_side.rs");
 /// What a comparison is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Topic {
+    /// Which actions finish at which times, and how the run ends.
     Steps,
+    /// The violations in the report.
     Violations,
+    /// The events in the report.
     Events,
 }
 
-/// Generates one scenario. The order of events at one instant is unspecified, so odd microseconds
-/// keep the tasks and the ends of faults apart from the steps.
-pub(super) fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
-    let slip = (0..INVARIANTS.len(), 0..30_u64).prop_map(|(invariant, tens)| Slip {
-        invariant,
-        after: ms(tens * 10 + 8) + Duration::from_micros(500 + 100 * invariant as u64),
+/// Generates `true` in `times` of `out_of` cases.
+fn sometimes(times: usize, out_of: usize) -> BoxedStrategy<bool> {
+    select((0..out_of).map(|index| index < times).collect::<Vec<_>>())
+}
+
+/// Generates one case. It is in a list because `testbed::compare` expects a sequence of calls.
+pub(super) fn cases(topic: Topic) -> BoxedStrategy<Vec<Case>> {
+    let violation = (0..INVARIANTS.len(), 0..30_u64).prop_map(|(invariant, ticks)| {
+        let offset = Duration::from_micros(VIOLATION_OFFSETS_US[invariant]);
+        TransientViolation {
+            invariant,
+            after: TICK * ticks as u32 + offset,
+        }
     });
-    let slips = match topic {
-        Topic::Violations => vec(slip, 0..3).boxed(),
+    let violations = match topic {
+        Topic::Violations => vec(violation, 0..3).boxed(),
         _ => Just(Vec::new()).boxed(),
     };
     let check_invariants = match topic {
         Topic::Steps => Just(false).boxed(),
-        Topic::Violations => select(vec![true, true, true, false]).boxed(),
-        Topic::Events => select(vec![true, false, false]).boxed(),
+        Topic::Violations => sometimes(3, 4),
+        Topic::Events => sometimes(1, 3),
     };
 
-    let play = (check_invariants, slips, steps(topic, 2));
-    let play = play.prop_map(|(check_invariants, slips, steps)| Play {
+    let case = (check_invariants, violations, steps(topic, &BRANCH_OFFSETS));
+    let case = case.prop_map(|(check_invariants, violations, steps)| Case {
         check_invariants,
-        slips,
+        slips: violations,
         steps,
     });
-    vec(play, 1..=1)
+    vec(case, 1..=1)
 }
 
-/// Generates steps that are nested up to this depth.
-fn steps(topic: Topic, depth: u32) -> BoxedStrategy<Vec<Step>> {
+/// Generates steps with one level of nesting for each of the `branch_offsets`.
+fn steps(topic: Topic, branch_offsets: &[Duration]) -> BoxedStrategy<Vec<Step>> {
     let invariant = || 0..INVARIANTS.len();
     let fault = || 0..FAULTS.len();
-    let wait = select(vec![0, 10, 20, 50, 86_400_000]).prop_map(|time| Step::Wait(ms(time)));
-    let inject = (fault(), option::weighted(0.7, select(vec![5, 25, 45])));
-    let inject = inject.prop_map(|(fault, duration)| Step::InjectFault {
-        fault,
-        duration: duration.map(|time| ms(time) + Duration::from_micros(100 + 100 * fault as u64)),
+    let wait = select(vec![0, 10, 20, 50, DAY_MS]).prop_map(|time| Step::Wait(ms(time)));
+    let ticks = option::weighted(0.7, select(vec![0_u32, 2, 4]));
+    let inject = (fault(), ticks).prop_map(|(fault, ticks)| {
+        let offset = Duration::from_micros(FAULT_END_OFFSETS_US[fault]);
+        Step::InjectFault {
+            fault,
+            duration: ticks.map(|ticks| TICK * ticks + offset),
+        }
     });
 
+    // A failed run has no report, so it would leave no violations or events to compare.
     let (break_weight, fail_weight) = match topic {
         Topic::Steps => (1, 1),
         Topic::Violations | Topic::Events => (4, 0),
     };
     let simple = prop_oneof![
         5 => wait,
-        2 => select(SLEEPS.to_vec()).prop_map(|ms| Step::Sleep { ms }),
+        2 => select(SLEEPS.to_vec()).prop_map(|millis| Step::Sleep { ms: millis }),
         break_weight => invariant().prop_map(|invariant| Step::Break { invariant }),
         break_weight => invariant().prop_map(|invariant| Step::Restore { invariant }),
         1 => invariant().prop_map(|invariant| Step::CheckInvariant { invariant }),
@@ -174,16 +209,11 @@ fn steps(topic: Topic, depth: u32) -> BoxedStrategy<Vec<Step>> {
         1 => fault().prop_map(|fault| Step::RemoveFault { fault }),
         fail_weight => Just(Step::Fail),
     ];
-    if depth == 0 {
+    let Some((&offset, inner_offsets)) = branch_offsets.split_first() else {
         return vec(simple, 0..4).boxed();
-    }
-
-    let inner = || steps(topic, depth - 1);
-    // Each branch starts at its own offset, so that no two of them act at the same instant.
-    let offset = match depth {
-        1 => Duration::from_micros(1),
-        _ => ms(1),
     };
+
+    let inner = || steps(topic, inner_offsets);
     let branches = vec(inner(), 0..4).prop_map(move |mut branches| {
         for (branch, number) in branches.iter_mut().zip(1..) {
             branch.insert(0, Step::Wait(offset * number));
@@ -211,15 +241,15 @@ pub(super) fn injects(steps: &[Step], fault: usize) -> bool {
 }
 
 /// Runs random scenarios on both sides, and compares what the topic is about.
-pub(super) fn agrees(name: &'static str, sequences: u32, topic: Topic) {
+pub(super) fn compare_with_reference(name: &'static str, sequences: u32, topic: Topic) {
     testbed::compare(
         name,
         sequences,
-        move || plays(topic),
-        move |plays| {
+        move || cases(topic),
+        move |cases| {
             let mut reference = reference_side::Player { topic };
             let mut submission = submission_side::Player { topic };
-            testbed::lockstep(plays, &mut reference, &mut submission)
+            testbed::lockstep(cases, &mut reference, &mut submission)
         },
     );
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use testbed::{Side, View, lock};
 
 use super::super::{PausedTime, give_turns};
-use super::{FAULTS, INVARIANTS, Play, SLEEPS, Slip, Step, Topic, injects};
+use super::{Case, FAULTS, INVARIANTS, SLEEPS, Step, Topic, TransientViolation, injects};
 use api::{
     ChaosConfig, ChaosError, ChaosEvent, ChaosEventType, ChaosReport, ChaosRunner, ChaosScenario,
     ChaosStep, ClockSimulator, FailpointRegistry, FaultSpec, FaultTarget, FaultType, Invariant,
@@ -28,15 +28,15 @@ type Notes = Arc<Mutex<Vec<String>>>;
 /// Whether each invariant currently holds.
 type Holds = Arc<Mutex<[bool; INVARIANTS.len()]>>;
 
-impl Side<Play> for Player {
-    fn apply(&mut self, play: &Play, view: &mut View) {
+impl Side<Case> for Player {
+    fn apply(&mut self, case: &Case, view: &mut View) {
         let runtime = PausedTime::new();
         runtime.run(async {
-            let fixture = Fixture::new(play).await;
+            let fixture = Fixture::new(case).await;
             for run in ["first run", "second run"] {
                 let scenario = ChaosScenario {
-                    name: "play".to_owned(),
-                    steps: api_steps(&play.steps, &play.steps),
+                    name: "case".to_owned(),
+                    steps: api_steps(&case.steps, &case.steps),
                 };
                 let result = fixture.runner.run(scenario).await;
                 let notes = std::mem::take(&mut *lock(&fixture.notes));
@@ -64,12 +64,12 @@ struct Fixture {
 }
 
 impl Fixture {
-    async fn new(play: &Play) -> Self {
+    async fn new(case: &Case) -> Self {
         let config = ChaosConfig {
             seed: Some(42),
             mode: SimulationMode::Simulated,
             enable_tracing: true,
-            check_invariants: play.check_invariants,
+            check_invariants: case.check_invariants,
         };
         let clock = Arc::new(ClockSimulator::new(0.0));
         let runner = ChaosRunner::new(
@@ -96,9 +96,9 @@ impl Fixture {
         for ms in SLEEPS {
             fixture.register_sleep(ms).await;
         }
-        for slip in &play.slips {
+        for violation in &case.slips {
             tokio::spawn(break_briefly(
-                slip.clone(),
+                violation.clone(),
                 fixture.clock.clone(),
                 fixture.holds.clone(),
             ));
@@ -149,11 +149,11 @@ impl Fixture {
     }
 }
 
-async fn break_briefly(slip: Slip, clock: Arc<ClockSimulator>, holds: Holds) {
-    clock.sleep(slip.after).await;
-    set(&holds, slip.invariant, false);
+async fn break_briefly(violation: TransientViolation, clock: Arc<ClockSimulator>, holds: Holds) {
+    clock.sleep(violation.after).await;
+    set(&holds, violation.invariant, false);
     clock.sleep(Duration::from_millis(1)).await;
-    set(&holds, slip.invariant, true);
+    set(&holds, violation.invariant, true);
 }
 
 fn set(holds: &Holds, invariant: usize, value: bool) {
@@ -162,10 +162,10 @@ fn set(holds: &Holds, invariant: usize, value: bool) {
 
 async fn note(notes: &Notes, clock: &ClockSimulator, text: &str) {
     let time = clock.now().await.saturating_sub(ClockSimulator::START);
-    let mut notes = lock(notes);
-    notes.push(format!("{text} at {time:?}"));
+    lock(notes).push(format!("{text} at {time:?}"));
 }
 
+/// An invariant that reads its own entry of `Holds`.
 struct Flag {
     number: usize,
     holds: Holds,

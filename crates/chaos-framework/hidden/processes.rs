@@ -133,19 +133,20 @@ async fn a_host_starts_anew_after_each_crash_and_finds_its_disk() {
          wrote before. (1.7)",
     );
 
+    // These are more crashes than a `u8` can count.
     let run = scenario().repeat(300, |round| round.inject(crash("a", 1)).wait(ms(2)));
     lab.run(run).await;
     check_eq(
         "the number of starts of the hosted process after 300 more crashes",
         lab.notes().len(),
-        304,
+        4 + 300,
         "A hosted process must start again after each crash, however many there are. (1.7)",
     );
 }
 
 #[test]
 fn work_under_crashes_and_pauses_agrees_with_the_reference() {
-    machines::agree("processes", 30, Topic::Processes);
+    machines::compare_with_reference("processes", 30, Topic::Processes);
 }
 
 #[tokio::test(start_paused = true)]

@@ -4,7 +4,8 @@
 use super::hits::{chance, failing, hits, point};
 use super::lab::Lab;
 use super::{
-    check_eq, describe, fault, id, latency_rule, ms, on, quiet_network, scenario, simulated,
+    check_eq, describe, drop_rule, fault, id, latency_rule, ms, on, quiet_network, scenario,
+    simulated,
 };
 use crate::{
     DropRule, FailpointCondition, FaultSpec, FaultTarget, FaultType, LatencyConfig, LatencyRule,
@@ -26,14 +27,7 @@ enum Source {
 }
 
 fn sources() -> Vec<Source> {
-    let losses = |drop_rate, corrupt_rate| {
-        Source::Losses(DropRule {
-            from: None,
-            to: None,
-            drop_rate,
-            corrupt_rate,
-        })
-    };
+    let losses = |drop_rate, corrupt_rate| Source::Losses(drop_rule(None, drop_rate, corrupt_rate));
     let delays = |latency, probability| {
         Source::Delays(LatencyRule {
             probability,

@@ -2,6 +2,7 @@
 
 use testbed::strategy::{BoxedStrategy, Strategy, any, vec};
 
+/// These keys collide if a checker ignores case, or treats the empty key specially.
 pub(super) const KEYS: [&str; 3] = ["x", "X", ""];
 const CLIENTS: usize = 5;
 /// Registers hold the values below this one.
@@ -47,8 +48,10 @@ testbed::sides!(pub(super) "recorded_side.rs");
 /// What the histories contain.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Mix {
+    /// How many of the `KEYS` are used.
     pub(super) keys: usize,
     pub(super) compare_and_set: bool,
+    /// Whether operations may end with `History::fail`.
     pub(super) fail: bool,
 }
 
@@ -59,28 +62,31 @@ struct Choice {
     client: usize,
     key: usize,
     op: Op,
-    /// A number below 50 that selects the rare outcomes.
-    chance: u32,
+    mishap: Option<Mishap>,
 }
 
-impl Choice {
-    fn fails(&self) -> bool {
-        matches!(self.chance, 3 | 18 | 33 | 48)
-    }
+/// A rare outcome of a move. It is ignored if the operation is at a stage where it cannot happen.
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Mishap {
+    WrongResult,
+    Failure,
+    NoReturn,
+}
 
-    fn has_wrong_result(&self) -> bool {
-        self.chance < 2
-    }
-
-    fn stays_open(&self) -> bool {
-        self.chance == 4
-    }
+/// Generates wrong results in 4% of the moves, failures in 8%, and missing returns in 2%.
+fn mishaps() -> BoxedStrategy<Option<Mishap>> {
+    (0..50_u32).prop_map(|draw| match draw {
+        0 | 1 => Some(Mishap::WrongResult),
+        4 => Some(Mishap::NoReturn),
+        3 | 18 | 33 | 48 => Some(Mishap::Failure),
+        _ => None,
+    })
 }
 
 /// An operation in progress. It has a result once it has taken effect.
 #[derive(Debug, Clone, Copy)]
 struct InProgress {
-    operation: usize,
+    number: usize,
     key: usize,
     op: Op,
     ret: Option<Ret>,
@@ -89,6 +95,7 @@ struct InProgress {
 /// Generates histories of up to a third as many operations as `choices`. Half of them have no wrong
 /// result.
 pub(super) fn histories(mix: Mix, choices: usize) -> BoxedStrategy<Vec<Call>> {
+    // Reads are twice as likely as writes. The last kind, compare-and-set, is optional.
     let kinds = if mix.compare_and_set { 4 } else { 3 };
     let op = (0..kinds, 0..VALUES, 0..VALUES).prop_map(|(kind, one, other)| match kind {
         0 => Op::Write(one),
@@ -98,12 +105,12 @@ pub(super) fn histories(mix: Mix, choices: usize) -> BoxedStrategy<Vec<Call>> {
         },
         _ => Op::Read,
     });
-    let choice = (0..CLIENTS, 0..mix.keys, op, 0..50_u32);
-    let choice = choice.prop_map(|(client, key, op, chance)| Choice {
+    let choice = (0..CLIENTS, 0..mix.keys, op, mishaps());
+    let choice = choice.prop_map(|(client, key, op, mishap)| Choice {
         client,
         key,
         op,
-        chance,
+        mishap,
     });
     let choices = (any::<bool>(), vec(choice, 1..choices));
     choices.prop_map(move |(allows_wrong_results, choices)| {
@@ -121,7 +128,7 @@ fn record(mix: Mix, allows_wrong_results: bool, choices: &[Choice]) -> Vec<Call>
         let client = choice.client;
         let Some(mut operation) = clients[client].take() else {
             clients[client] = Some(InProgress {
-                operation: invoked,
+                number: invoked,
                 key: choice.key,
                 op: choice.op,
                 ret: None,
@@ -135,18 +142,18 @@ fn record(mix: Mix, allows_wrong_results: bool, choices: &[Choice]) -> Vec<Call>
             continue;
         };
 
-        let number = operation.operation;
+        let number = operation.number;
         let value = &mut values[operation.key];
         match operation.ret {
-            None if mix.fail && choice.fails() => {
+            None if mix.fail && choice.mishap == Some(Mishap::Failure) => {
                 calls.push(Call::Fail { operation: number });
             }
             None => {
-                let is_wrong = allows_wrong_results && choice.has_wrong_result();
+                let is_wrong = allows_wrong_results && choice.mishap == Some(Mishap::WrongResult);
                 operation.ret = Some(apply(operation.op, value, is_wrong));
                 clients[client] = Some(operation);
             }
-            Some(_) if choice.stays_open() && open < MAX_OPEN => open += 1,
+            Some(_) if choice.mishap == Some(Mishap::NoReturn) && open < MAX_OPEN => open += 1,
             Some(ret) => calls.push(Call::Ok {
                 operation: number,
                 ret,

@@ -133,7 +133,8 @@ async fn tiny_shares_are_exact(lab: &Lab) {
     })
     .await;
 
-    for (share, millis) in [(0.0, 100_010), (1.0 / 4_096.0, 40_960)] {
+    // Without any share, the work begins only when the fault ends.
+    for (share, millis) in [(0.0, 100_000 + 10), (1.0 / 4_096.0, 10 * 4_096)] {
         let steps = scenario().inject(lasting(throttle("slow", share), 100_000));
         let took = lab.run(steps.action("work")).await.duration;
         check(
@@ -168,10 +169,10 @@ async fn a_throttle_does_not_slow_the_disk(lab: &Lab) {
 
 #[test]
 fn disks_and_memory_agree_with_the_reference() {
-    machines::agree("resources::storage", 30, Topic::Storage);
+    machines::compare_with_reference("resources::storage", 30, Topic::Storage);
 }
 
 #[test]
 fn slow_disks_and_processors_and_skewed_clocks_agree_with_the_reference() {
-    machines::agree("resources::speed", 23, Topic::Speed);
+    machines::compare_with_reference("resources::speed", 23, Topic::Speed);
 }

@@ -1,12 +1,11 @@
 //! Criterion "scenarios": the order and the timing of steps.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use testbed::LONG;
 use tokio::time::Instant;
 
-use super::lab::{Lab, NotNegative, check_notes};
+use super::lab::{HOLDS, Lab, check_notes};
 use super::played::{self, Topic};
 use super::{
     check, check_eq, describe, fault, lasting, ms, on, quiet_network, real_time, scenario,
@@ -34,6 +33,7 @@ async fn a_simulated_runner_freezes_its_clock() {
 async fn simulated_waits_take_no_real_time() {
     let lab = Lab::with_actions().await;
     a_day_passes_at_once(&lab).await;
+    // A finished `advance` must not keep later runs from moving the time.
     lab.clock.advance(ms(1)).await;
     parallel_waits_are_exact_to_the_nanosecond(&lab).await;
 }
@@ -76,6 +76,9 @@ async fn parallel_waits_are_exact_to_the_nanosecond(lab: &Lab) {
     );
 }
 
+/// Enough turns for any runner to find the run idle.
+const MANY_TURNS: u32 = 200;
+
 async fn take_turns(turns: u32) -> String {
     for _ in 0..turns {
         tokio::task::yield_now().await;
@@ -92,11 +95,7 @@ async fn the_time_moves_while_an_action_waits_for_it() {
 
 async fn each_check_restarts_the_count_of_idle_turns() {
     let lab = Lab::new(&["a"]).await;
-    let invariant = NotNegative {
-        name: "sum",
-        number: Arc::default(),
-    };
-    lab.runner.register_invariant("sum", invariant).await;
+    lab.invariant("sum", HOLDS).await;
     lab.probe_with("take turns", 4, take_turns).await;
 
     let steps = scenario()
@@ -116,7 +115,7 @@ async fn paused_work_does_not_send_the_clock_to_infinity() {
     let lab = Lab::new(&["a"]).await;
     let node = lab.node("a").await;
     lab.spawn(Box::pin(async move { describe(node.work(ms(10)).await) }));
-    lab.probe_with("take turns", 200, take_turns).await;
+    lab.probe_with("take turns", MANY_TURNS, take_turns).await;
 
     let pause = fault("pause", FaultType::ProcessPause, on("a"));
     let report = lab.run(scenario().inject(pause).action("take turns")).await;
@@ -138,7 +137,7 @@ async fn the_time_jumps_only_to_live_deadlines() {
         }
     })
     .await;
-    lab.probe_with("take turns", 200, take_turns).await;
+    lab.probe_with("take turns", MANY_TURNS, take_turns).await;
 
     let run = scenario()
         .action("send")
@@ -207,5 +206,5 @@ async fn real_time_waits_last() {
 
 #[test]
 fn steps_agree_with_the_reference() {
-    played::agrees("scenarios", 30, Topic::Steps);
+    played::compare_with_reference("scenarios", 30, Topic::Steps);
 }

@@ -11,6 +11,7 @@ use crate::{ClockSimulator, NetworkSimulator, ProcessState, SimNode};
 
 /// One name is a prefix of another, in case a submission matches them loosely.
 pub(super) const NODES: [&str; 3] = ["n1", "n10", "n2"];
+const MESSAGE_BYTES: u64 = 9;
 /// A call that takes longer than this counts as disturbed.
 const PATIENCE: Duration = Duration::from_millis(40);
 
@@ -126,6 +127,7 @@ impl Cluster {
             Call::Read => failure(node.read("log").await),
             Call::WriteNewFile => failure(node.write(&format!("{now:?}"), b"x").await),
             Call::WriteLongerFile => {
+                // The length grows with the time, so each examination needs more room.
                 let length = 1 + since_start(&self.clock).await as usize / 100;
                 failure(node.write("log", &vec![0; length]).await)
             }
@@ -135,9 +137,11 @@ impl Cluster {
                 (skew > ms(1_000)).then(|| format!("is off by {skew:?}"))
             }
             Call::SendTo(peer) => failure(network.send(node.id(), &id(peer), 1).await),
-            Call::SendSizedTo(peer) => {
-                failure(network.send_sized(node.id(), &id(peer), 1, 9).await)
-            }
+            Call::SendSizedTo(peer) => failure(
+                network
+                    .send_sized(node.id(), &id(peer), 1, MESSAGE_BYTES)
+                    .await,
+            ),
             Call::CanCommunicateWith(peer) => {
                 let is_cut = !network.can_communicate(node.id(), &id(peer)).await;
                 is_cut.then(|| "returns false".to_string())

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::histories::{read, write};
 use crate::{
     ChaosConfig, ChaosError, ChaosEventType, ChaosRunner, ClockSimulator, FailpointRegistry,
     FaultSpec, FaultTarget, FaultType, History, LinearizabilityChecker, NetworkConfig,
-    NetworkSimulator, NodeError, NodeSpec, ProcessState, RegisterModel, RegisterOp, RegisterRet,
+    NetworkSimulator, NodeError, NodeSpec, ProcessState, RegisterModel, RegisterRet,
     ScenarioBuilder, SimulationMode, Verdict,
 };
 
@@ -64,6 +65,7 @@ async fn a_crashed_node_refuses_to_write() {
             }
         })
         .await;
+
     let crash = FaultSpec {
         id: "crash".to_string(),
         fault_type: FaultType::ProcessCrash,
@@ -87,21 +89,9 @@ async fn a_crashed_node_refuses_to_write() {
 #[test]
 fn a_stale_read_is_not_linearizable() {
     let history = History::new();
-    let write = history.invoke(
-        1,
-        RegisterOp::Write {
-            key: "x".to_string(),
-            value: 7,
-        },
-    );
-    history.ok(write, RegisterRet::Written);
-    let read = history.invoke(
-        2,
-        RegisterOp::Read {
-            key: "x".to_string(),
-        },
-    );
-    history.ok(read, RegisterRet::Value(0));
+    history.ok(history.invoke(1, write("x", 7)), RegisterRet::Written);
+    history.ok(history.invoke(2, read("x")), RegisterRet::Value(0));
+
     let checker = LinearizabilityChecker::new(RegisterModel { initial: 0 });
     let verdict = checker.check(&history);
     assert!(
@@ -122,6 +112,7 @@ async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
     runner
         .register_action("complain", || async { Err("a is down".to_string()) })
         .await;
+
     let crash = FaultSpec {
         id: "crash".to_string(),
         fault_type: FaultType::ProcessCrash,
@@ -138,6 +129,7 @@ async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
         .run(scenario)
         .await
         .expect("the run should succeed, because node a runs again after 1 s");
+
     let injected = |kind: &ChaosEventType| matches!(kind, ChaosEventType::FaultInjected);
     assert!(
         report

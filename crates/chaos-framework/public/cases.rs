@@ -39,14 +39,18 @@ pub(super) fn for_seeds(count: usize, test: impl Fn(usize, &mut StdRng) + Send +
     }
 }
 
-/// Like `for_seeds`, but gives each seed a tokio runtime whose clock is paused.
-pub(super) fn simulate(count: usize, test: impl AsyncFn(usize, &mut StdRng) + Send + 'static) {
-    for_seeds(count, move |seed, rng| {
+/// Runs `test` for each case, in a tokio runtime whose clock is paused. A case's index is its seed.
+pub(super) fn simulate<T: Clone + Send + 'static>(
+    cases: impl IntoIterator<Item = T>,
+    test: impl AsyncFn(T, &mut StdRng) + Send + 'static,
+) {
+    let cases: Vec<T> = cases.into_iter().collect();
+    for_seeds(cases.len(), move |seed, rng| {
         let mut builder = tokio::runtime::Builder::new_current_thread();
         let runtime = builder.enable_time().start_paused(true).build();
         runtime
             .expect("the runtime should start")
-            .block_on(test(seed, rng));
+            .block_on(test(cases[seed].clone(), rng));
     });
 }
 

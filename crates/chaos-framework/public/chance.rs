@@ -6,7 +6,7 @@ use std::time::Duration;
 use rand::RngExt;
 
 use super::cases::simulate;
-use super::rig::{CONFIG, Results, Rig, SECOND, fault};
+use super::rig::{CONFIG, Results, Rig, SECOND, one_second_fault};
 use crate::{
     ChaosConfig, DropRule, Failpoint, FailpointAction, FailpointCondition, FaultSpec, FaultTarget,
     FaultType, LatencyConfig, LatencyRule, NetworkConfig, ProcessState, ScenarioBuilder,
@@ -45,7 +45,7 @@ fn sources() -> Vec<Source> {
     let mean = SECOND / 10;
     let std_dev = mean / 4;
     let exponential = LatencyConfig::Exponential { mean };
-    let crash = || fault(FaultType::ProcessCrash, &["c"]);
+    let crash = || one_second_fault(FaultType::ProcessCrash, &["c"]);
     vec![
         Source::Jitter,
         losses(0.5, 0.0),
@@ -61,8 +61,11 @@ fn sources() -> Vec<Source> {
         delays(LatencyConfig::Normal { mean, std_dev }, 1.0),
         Source::FailpointAction,
         Source::FailpointCondition,
-        Source::Fault(fault(FaultType::NetworkDrop(0.5), &["a"])),
-        Source::Fault(fault(FaultType::NetworkLatency(exponential), &["a"])),
+        Source::Fault(one_second_fault(FaultType::NetworkDrop(0.5), &["a"])),
+        Source::Fault(one_second_fault(
+            FaultType::NetworkLatency(exponential),
+            &["a"],
+        )),
         Source::Fault(FaultSpec {
             probability: 0.5,
             ..crash()
@@ -136,53 +139,67 @@ fn scenario(source: &Source) -> ScenarioBuilder {
     })
 }
 
-/// Runs a scenario this many times on a new runner, and returns the rounds of the last run.
-async fn play(source: &Source, seed: u64, runs: usize) -> Vec<Round> {
+/// Runs the scenario on a new runner, and returns its rounds.
+async fn run_with_seed(source: &Source, seed: u64) -> Vec<Round> {
     let rig = rig_with(source, Some(seed)).await;
     let rounds = record_rounds(&rig).await;
-    for _ in 0..runs {
-        rounds.take();
-        rig.run(scenario(source)).await;
-    }
+    rig.run(scenario(source)).await;
     rounds.take()
 }
 
 /// Section 1.4, hints 2 and 3.
 #[test]
 fn each_random_choice_follows_the_seed() {
-    simulate(sources().len(), async |index, rng| {
-        let source = &sources()[index];
+    simulate(sources(), async |source, rng| {
         let seed = rng.random_range(0..1_000);
-        let first = play(source, seed, 1).await;
-        assert!(
-            play(source, seed + 1, 1).await != first,
-            "seed {seed} and the next seed gave the same {ROUNDS} rounds; they should make \
-             different choices for {source:?} (1.4)"
-        );
-        for (round, expected) in play(source, seed, 1).await.iter().zip(&first) {
-            assert_eq!(
-                round, expected,
-                "two runners with seed {seed} should make the same choices for {source:?} (1.4)"
-            );
-        }
-
-        let unseeded = rig_with(source, None).await;
-        let rounds = record_rounds(&unseeded).await;
-        let drawn = unseeded.run(scenario(source)).await.seed;
-        assert!(
-            play(source, drawn, 1).await == rounds.take(),
-            "`report.seed`, {drawn}, should repeat the choices of a runner without a seed for \
-             {source:?} (1.4)"
-        );
-
-        if let Source::Fault(fault) = source {
-            for (round, expected) in play(source, seed, 2).await.iter().zip(&first) {
-                assert_eq!(
-                    round.states, expected.states,
-                    "with seed {seed}, a second run should make the same choices for {fault:?} \
-                     (1.4)"
-                );
-            }
+        only_the_same_seed_repeats_a_run(&source, seed).await;
+        the_reported_seed_repeats_a_run(&source).await;
+        if matches!(source, Source::Fault(_)) {
+            a_second_run_has_the_same_faults(&source, seed).await;
         }
     });
+}
+
+async fn only_the_same_seed_repeats_a_run(source: &Source, seed: u64) {
+    let first = run_with_seed(source, seed).await;
+    let second = run_with_seed(source, seed).await;
+    for (round, expected) in second.iter().zip(&first) {
+        assert_eq!(
+            round, expected,
+            "two runners with seed {seed} should make the same choices for {source:?} (1.4)"
+        );
+    }
+
+    let other = run_with_seed(source, seed + 1).await;
+    assert!(
+        other != first,
+        "seed {seed} and the next seed should make different choices for {source:?} (1.4)"
+    );
+}
+
+async fn the_reported_seed_repeats_a_run(source: &Source) {
+    let unseeded = rig_with(source, None).await;
+    let rounds = record_rounds(&unseeded).await;
+    let seed = unseeded.run(scenario(source)).await.seed;
+
+    let repeated = run_with_seed(source, seed).await;
+    assert!(
+        repeated == rounds.take(),
+        "`report.seed`, {seed}, should repeat an unseeded runner's choices for {source:?} (1.4)"
+    );
+}
+
+async fn a_second_run_has_the_same_faults(source: &Source, seed: u64) {
+    let rig = rig_with(source, Some(seed)).await;
+    let rounds = record_rounds(&rig).await;
+    rig.run(scenario(source)).await;
+    let first = rounds.take();
+
+    rig.run(scenario(source)).await;
+    for (round, expected) in rounds.take().iter().zip(&first) {
+        assert_eq!(
+            round.states, expected.states,
+            "with seed {seed}, a second run should make the same choices for {source:?} (1.4)"
+        );
+    }
 }

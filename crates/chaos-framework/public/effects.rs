@@ -1,13 +1,12 @@
 //! What faults do to their targets, and to no other node.
 
-use super::rig::{Rig, SECOND, fault};
+use super::rig::{CONFIG, Rig, SECOND, one_second_fault};
 use crate::{
-    ChaosStep, FaultSpec, FaultTarget, FaultType, LatencyConfig, NetworkConfig, NetworkError,
-    NetworkPartition, NetworkSimulator, NodeError, PartitionType, ProcessState, ScenarioBuilder,
-    SimNode,
+    ChaosStep, FaultSpec, FaultTarget, FaultType, NetworkConfig, NetworkError, NetworkPartition,
+    NetworkSimulator, NodeError, PartitionType, ProcessState, ScenarioBuilder, SimNode,
 };
 
-/// Probes once while the fault acts, and once after its end.
+/// Probes once while a fault of one second acts, and once after its end.
 fn during_and_after(fault: FaultSpec) -> ScenarioBuilder {
     let during = ScenarioBuilder::new("fault").inject(fault).action("probe");
     during.wait(2 * SECOND).action("probe")
@@ -26,8 +25,12 @@ async fn two_of_three_disks_are_full_for_a_second() {
             ]
         })
         .await;
-    rig.run(during_and_after(fault(FaultType::DiskFull, &["a", "b"])))
-        .await;
+
+    rig.run(during_and_after(one_second_fault(
+        FaultType::DiskFull,
+        &["a", "b"],
+    )))
+    .await;
     let full = Err(NodeError::DiskFull);
     assert_eq!(
         writes.take(),
@@ -48,8 +51,9 @@ async fn the_targets_of_a_partition_stay_together() {
             ]
         })
         .await;
+
     let partition = FaultType::NetworkPartition(PartitionType::Bidirectional);
-    rig.run(during_and_after(fault(partition, &["a", "b"])))
+    rig.run(during_and_after(one_second_fault(partition, &["a", "b"])))
         .await;
     assert_eq!(
         links.take(),
@@ -70,9 +74,10 @@ async fn a_crashed_node_is_off_the_network() {
             ]
         })
         .await;
+
     let crash = FaultSpec {
         duration: None,
-        ..fault(FaultType::ProcessCrash, &["a"])
+        ..one_second_fault(FaultType::ProcessCrash, &["a"])
     };
     rig.run(ScenarioBuilder::new("crash").inject(crash).action("probe"))
         .await;
@@ -93,9 +98,10 @@ async fn work_does_not_outlive_a_short_crash() {
     let work = rig
         .probe(|[a, ..], _| async move { a.work(10 * SECOND).await })
         .await;
+
     let crash = vec![
         ChaosStep::Wait(3 * SECOND),
-        ChaosStep::InjectFault(fault(FaultType::ProcessCrash, &["a"])),
+        ChaosStep::InjectFault(one_second_fault(FaultType::ProcessCrash, &["a"])),
         ChaosStep::Wait(2 * SECOND),
     ];
     let branches = vec![vec![ChaosStep::Action("probe".to_owned())], crash];
@@ -116,10 +122,11 @@ async fn a_random_target_is_as_many_nodes_as_it_says() {
     let counts = rig
         .probe(move |nodes, _| async move { nodes.iter().filter(is_down).count() })
         .await;
+
     for count in 1..=3 {
         let crash = FaultSpec {
             target: FaultTarget::Random { count },
-            ..fault(FaultType::ProcessCrash, &[])
+            ..one_second_fault(FaultType::ProcessCrash, &[])
         };
         rig.run(
             ScenarioBuilder::new("crashes").repeat(10, |round| round.inject(crash).action("probe")),
@@ -134,13 +141,13 @@ async fn a_random_target_is_as_many_nodes_as_it_says() {
 }
 
 /// Runs the probe, and injects a fault on a from 1 s to 21 s.
-fn interrupt_probe(before: ScenarioBuilder, kind: FaultType) -> ScenarioBuilder {
+fn interrupt_probe(kind: FaultType) -> ScenarioBuilder {
     let interruption = FaultSpec {
         id: "interruption".to_owned(),
         duration: Some(20 * SECOND),
-        ..fault(kind, &["a"])
+        ..one_second_fault(kind, &["a"])
     };
-    before.parallel(vec![
+    ScenarioBuilder::new("interruption").parallel(vec![
         vec![ChaosStep::Action("probe".to_owned())],
         vec![
             ChaosStep::Wait(SECOND),
@@ -156,7 +163,8 @@ async fn work_that_has_begun_is_slowed_while_a_fault_lasts() {
         let rig = Rig::new().await;
         rig.probe(|[a, ..], _| async move { a.work(10 * SECOND).await })
             .await;
-        let scenario = interrupt_probe(ScenarioBuilder::new("work"), kind.clone());
+
+        let scenario = interrupt_probe(kind.clone());
         let took = rig.run(scenario).await.duration;
         assert!(
             (28..=32).contains(&took.as_secs()),
@@ -168,14 +176,16 @@ async fn work_that_has_begun_is_slowed_while_a_fault_lasts() {
 /// Section 1.6, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_message_in_flight_does_not_reach_a_crashed_node() {
-    let rig = Rig::new().await;
+    let slow = NetworkConfig {
+        base_latency: 10 * SECOND,
+        ..NetworkConfig::default()
+    };
+    let rig = Rig::with(CONFIG, slow).await;
     let arrived = rig
         .probe(|[a, b, _], network| async move { network.send(b.id(), a.id(), ()).await.is_ok() })
         .await;
-    let latency = FaultType::NetworkLatency(LatencyConfig::Fixed(10 * SECOND));
-    let slow = ScenarioBuilder::new("slow").inject(fault(latency, &["b"]));
-    rig.run(interrupt_probe(slow, FaultType::ProcessCrash))
-        .await;
+
+    rig.run(interrupt_probe(FaultType::ProcessCrash)).await;
     assert_eq!(
         arrived.take(),
         [false],
@@ -188,7 +198,9 @@ async fn a_message_in_flight_does_not_reach_a_crashed_node() {
 async fn overlapping_partitions_end_one_by_one() {
     let network = NetworkSimulator::new(NetworkConfig::default(), Some(42));
     let [a, b] = ["a", "b"].map(String::from);
-    let created_at = tokio::time::Instant::now().into_std();
+    let created_at = tokio::time::Instant::now();
+
+    // Durations count from `created_at`, and not from the later call of `partition`.
     tokio::time::sleep(2 * SECOND).await;
     for (partition_type, seconds) in [
         (PartitionType::AsymmetricAtoB, 5),
@@ -199,13 +211,14 @@ async fn overlapping_partitions_end_one_by_one() {
             group_b: [b.clone()].into(),
             partition_type,
             duration: Some(seconds * SECOND),
-            created_at,
+            created_at: created_at.into_std(),
         };
         network.partition(partition).await;
     }
     network.heal_expired().await;
 
     for (second, expected) in [(2, [false, false]), (4, [false, true]), (6, [true, true])] {
+        tokio::time::sleep_until(created_at + second * SECOND).await;
         assert_eq!(
             [
                 network.can_communicate(&a, &b).await,
@@ -215,6 +228,5 @@ async fn overlapping_partitions_end_one_by_one() {
             "whether a reaches b and b reaches a, {second} s after the `created_at` of partitions \
              from a to b for 5 s, and in both directions for 3 s"
         );
-        tokio::time::sleep(2 * SECOND).await;
     }
 }

@@ -15,6 +15,11 @@ pub(super) fn read(key: &str) -> RegisterOp {
     RegisterOp::Read { key }
 }
 
+pub(super) fn compare_and_set(key: &str, expected: u64, new: u64) -> RegisterOp {
+    let key = key.to_owned();
+    RegisterOp::CompareAndSet { key, expected, new }
+}
+
 /// Client 0 invokes an operation, which returns before anything else happens.
 fn call(history: &History<RegisterOp, RegisterRet>, op: RegisterOp, ret: RegisterRet) {
     history.ok(history.invoke(0, op), ret);
@@ -38,11 +43,8 @@ fn assert_linearizable(history: &History<RegisterOp, RegisterRet>, why: &str) {
 fn the_model_behaves_like_a_register() {
     let model = RegisterModel { initial: 5 };
     assert_eq!(model.init(), 5, "a register should start with `initial`");
-    let swap = |expected, new| RegisterOp::CompareAndSet {
-        key: "x".to_owned(),
-        expected,
-        new,
-    };
+
+    let swap = |expected, new| compare_and_set("x", expected, new);
     for (op, expected) in [
         (read("x"), (3, Value(3))),
         (write("x", 0), (0, Written)),
@@ -108,8 +110,7 @@ fn a_refused_write_must_not_be_read() {
 fn a_lost_compare_and_set_changes_nothing() {
     let history = History::new();
     for (new, swapped) in [(1, true), (2, false)] {
-        let (key, expected) = ("x".to_owned(), 0);
-        let op = RegisterOp::CompareAndSet { key, expected, new };
+        let op = compare_and_set("x", 0, new);
         call(&history, op, Swapped(swapped));
     }
     call(&history, read("x"), Value(1));

@@ -6,12 +6,14 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 
 use super::cases::{pick, simulate};
-use super::rig::{Rig, SECOND, fault, in_time};
+use super::rig::{Rig, SECOND, in_time, one_second_fault};
 use crate::{
     ChaosStep, ClockSimulator, FaultSpec, FaultType, NodeError, ProcessState, ScenarioBuilder,
     SimNode,
 };
 
+const SEEDS_PER_CALL: usize = 4;
+const RUNS_PER_SEED: usize = 6;
 const CALL_TIME: Duration = Duration::from_secs(10);
 const OUTAGE_START: Duration = Duration::from_secs(2);
 const OUTAGE_TIME: Duration = Duration::from_secs(20);
@@ -63,7 +65,7 @@ fn scenario(outage: Outage) -> ScenarioBuilder {
     let on_a = |id: &str, kind| FaultSpec {
         id: id.to_owned(),
         duration: Some(OUTAGE_TIME),
-        ..fault(kind, &["a"])
+        ..one_second_fault(kind, &["a"])
     };
     let crash = on_a("crash", FaultType::ProcessCrash);
     let pause = on_a("pause", FaultType::ProcessPause);
@@ -80,29 +82,29 @@ fn scenario(outage: Outage) -> ScenarioBuilder {
         .parallel(vec![call, steps.build().steps])
 }
 
-fn check_call(outage: Outage, result: Result<(), NodeError>, took: Duration, past: &str) {
+fn check_call(outage: Outage, result: Result<(), NodeError>, took: Duration, trace: &str) {
     if outage == Outage::Pause {
         assert!(
             result.is_ok() && took >= OUTAGE_START + OUTAGE_TIME,
             "got {result:?} after {took:?}; expected `Ok`, but only after the pause of \
-             {OUTAGE_TIME:?}, which makes the node's work wait (1.7).\n{past}"
+             {OUTAGE_TIME:?}, which makes the node's work wait (1.7).\n{trace}"
         );
     } else {
         assert!(
             result == Err(NodeError::Crashed) && took < OUTAGE_START + SECOND,
             "got {result:?} after {took:?}; expected `Crashed` at the time of the crash, because \
-             every crash immediately ends the node's work (1.7).\n{past}"
+             every crash immediately ends the node's work (1.7).\n{trace}"
         );
     }
 }
 
-async fn check_node(node: &SimNode, outage: Outage, allocated: u64, past: &str) {
+async fn check_node(node: &SimNode, outage: Outage, allocated: u64, trace: &str) {
     // The run's cleanup may happen in another task.
     tokio::time::sleep(SECOND).await;
     assert_eq!(
         node.state(),
         ProcessState::Running,
-        "every fault should end with its run (1.9).\n{past}"
+        "every fault should end with its run (1.9).\n{trace}"
     );
     let expected = if outage == Outage::Pause {
         allocated
@@ -112,12 +114,12 @@ async fn check_node(node: &SimNode, outage: Outage, allocated: u64, past: &str) 
     assert_eq!(
         node.memory_used(),
         expected,
-        "a crash should free the node's memory, and a pause should keep it (1.7).\n{past}"
+        "a crash should free the node's memory, and a pause should keep it (1.7).\n{trace}"
     );
     assert_eq!(
         in_time(node.read("data")).await,
         Ok(Some(b"kept".to_vec())),
-        "a file should survive crashes and pauses (1.7).\n{past}"
+        "a file should survive crashes and pauses (1.7).\n{trace}"
     );
 }
 
@@ -125,8 +127,7 @@ async fn check_node(node: &SimNode, outage: Outage, allocated: u64, past: &str) 
 #[test]
 fn a_crash_spares_only_files_and_a_pause_spares_everything() {
     let calls = [Call::Work, Call::Run, Call::Host, Call::Read, Call::Write];
-    simulate(4 * calls.len(), async move |seed, rng| {
-        let call = calls[seed % calls.len()];
+    simulate(calls.repeat(SEEDS_PER_CALL), async |call, rng| {
         let mut outages = vec![
             Outage::Crash,
             Outage::CrashRemovedAtOnce,
@@ -136,6 +137,7 @@ fn a_crash_spares_only_files_and_a_pause_spares_everything() {
         if !matches!(call, Call::Read | Call::Write) {
             outages.push(Outage::Pause);
         }
+
         let rig = Rig::new().await;
         let clock = Arc::clone(&rig.clock);
         let results = rig
@@ -146,21 +148,21 @@ fn a_crash_spares_only_files_and_a_pause_spares_everything() {
             .await
             .expect("the disk should have room");
 
-        let mut past = format!("Seed {seed}, with one run for each line:");
-        for _ in 0..6 {
+        let mut trace = "The runs so far:".to_owned();
+        for _ in 0..RUNS_PER_SEED {
             let outage = pick(rng, &outages);
-            past += &format!("\n  {call:?} of {CALL_TIME:?}, {outage:?} after {OUTAGE_START:?}");
+            trace += &format!("\n  {call:?} of {CALL_TIME:?}, {outage:?} after {OUTAGE_START:?}");
             assert_eq!(
                 node.allocate(100),
                 Ok(()),
-                "the node should work between two runs (1.9).\n{past}"
+                "the node should work between two runs (1.9).\n{trace}"
             );
             let allocated = node.memory_used();
             let report = rig.run(scenario(outage)).await;
 
             let result = results.take().pop().expect("the action should have run");
-            check_call(outage, result, report.duration, &past);
-            check_node(node, outage, allocated, &past).await;
+            check_call(outage, result, report.duration, &trace);
+            check_node(node, outage, allocated, &trace).await;
         }
     });
 }

@@ -72,12 +72,11 @@ impl Rig {
     {
         let list = Arc::new(Mutex::new(Vec::new()));
         let results = Results(Arc::clone(&list));
-        let (nodes, network) = (self.nodes.clone(), Arc::clone(&self.network));
+        let nodes = self.nodes.clone();
+        let network = Arc::clone(&self.network);
         let action = move || {
-            let (list, result) = (
-                Arc::clone(&list),
-                probe(nodes.clone(), Arc::clone(&network)),
-            );
+            let list = Arc::clone(&list);
+            let result = probe(nodes.clone(), Arc::clone(&network));
             async move {
                 let result = result.await;
                 list.lock().expect("the lock is not poisoned").push(result);
@@ -97,8 +96,8 @@ impl<T> Results<T> {
     }
 }
 
-/// A fault that lasts one second.
-pub(super) fn fault(fault_type: FaultType, targets: &[&str]) -> FaultSpec {
+/// A fault with the id "fault", which always happens.
+pub(super) fn one_second_fault(fault_type: FaultType, targets: &[&str]) -> FaultSpec {
     FaultSpec {
         id: "fault".to_owned(),
         fault_type,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::rig::{CONFIG, Rig, SECOND, fault, in_time};
+use super::rig::{CONFIG, Rig, SECOND, in_time, one_second_fault};
 use super::syllabus::lost_messages;
 use crate::{
     ChaosRunner, ClockSimulator, Failpoint, FailpointAction, FailpointCondition, FailpointRegistry,
@@ -32,7 +32,9 @@ async fn a_ping_on_another_link_changes_no_loss() {
     let mut lost = Vec::new();
     for number in 0..100 {
         let sent = in_time(network.send(&a, &b, number)).await;
-        lost.extend(sent.is_err().then_some(number));
+        if sent.is_err() {
+            lost.push(number);
+        }
     }
     assert_eq!(
         lost,
@@ -51,7 +53,7 @@ async fn a_second_run_crashes_the_same_nodes() {
     let scenario = || {
         let crash = FaultSpec {
             target: FaultTarget::Random { count: 1 },
-            ..fault(FaultType::ProcessCrash, &[])
+            ..one_second_fault(FaultType::ProcessCrash, &[])
         };
         ScenarioBuilder::new("random crashes").repeat(10, |round| {
             round.inject(crash).action("probe").wait(2 * SECOND)

@@ -57,7 +57,8 @@ async fn a_failpoint_fails_until_it_is_disabled() {
 #[tokio::test]
 async fn a_failpoint_fails_half_the_time() {
     const NAME: &str = "maybe::fail";
-    let (percent, action) = (50, Box::new(returns_error()));
+    let percent = 50;
+    let action = Box::new(returns_error());
     let registry = registry_with(NAME, FailpointAction::Probability { percent, action }).await;
     let failed = failures(&registry, NAME, 100).await;
     assert!(
@@ -123,7 +124,8 @@ async fn an_asymmetric_partition_cuts_one_way() {
 /// Section 1.6, hints 3 and 4.
 #[tokio::test]
 async fn a_latency_rule_makes_a_link_slower() {
-    let (slow, added) = ("slow_node".to_owned(), Duration::from_millis(100));
+    let slow = "slow_node".to_owned();
+    let added = Duration::from_millis(100);
     let rule = LatencyRule {
         from: Some(slow.clone()),
         to: None,
@@ -142,7 +144,8 @@ async fn a_latency_rule_makes_a_link_slower() {
 /// Section 1.5.
 #[tokio::test(start_paused = true)]
 async fn a_clock_can_be_advanced() {
-    let (clock, step) = (ClockSimulator::new(1.0), Duration::from_secs(10));
+    let clock = ClockSimulator::new(1.0);
+    let step = Duration::from_secs(10);
     let earliest = clock.now().await + step;
     clock.advance(step).await;
     let now = clock.now().await;
@@ -209,11 +212,14 @@ pub(super) async fn lost_messages(seed: u64) -> Vec<u32> {
         base_drop_rate: 0.1,
         ..NetworkConfig::default()
     };
-    let (network, mut lost) = (NetworkSimulator::new(config, Some(seed)), Vec::new());
+    let network = NetworkSimulator::new(config, Some(seed));
+    let mut lost = Vec::new();
     let (from, to) = ("a".to_owned(), "b".to_owned());
     for number in 0..100 {
         let sent = network.send(&from, &to, number).await;
-        lost.extend(sent.is_err().then_some(number));
+        if sent.is_err() {
+            lost.push(number);
+        }
     }
     lost
 }
@@ -259,7 +265,8 @@ async fn an_invariant_holds_until_it_does_not() {
         enable_tracing: true,
         check_invariants: true,
     };
-    let (clock, failpoints) = (ClockSimulator::new(1.0), FailpointRegistry::new());
+    let clock = ClockSimulator::new(1.0);
+    let failpoints = FailpointRegistry::new();
     let runner = ChaosRunner::new(config, network().into(), clock.into(), failpoints.into());
     let sum = Arc::new(RwLock::new(0));
     let invariant = SumIs100(Arc::clone(&sum));

@@ -91,6 +91,7 @@ async fn try_call(
         // A new file needs more room on the disk.
         Call::Write => failure(node.write(&format!("log {now:?}"), b"x").await),
         Call::Overwrite => {
+            // The length grows with the time, so each probe needs more room.
             let length = 1 + (now - ClockSimulator::START).as_millis() as usize;
             failure(node.write("log", &vec![0; length]).await)
         }

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rand::RngExt;
 use rand::rngs::StdRng;
 
 use super::cases::{pick, simulate};
-use super::rig::{CONFIG, NAMES, Rig, SECOND, fault, in_time};
+use super::rig::{CONFIG, NAMES, Results, Rig, SECOND, in_time, one_second_fault};
 use super::symptoms::{Call, Finding, examine};
 use crate::PartitionType::{AsymmetricAtoB, AsymmetricBtoA, Bidirectional};
 use crate::{
@@ -16,7 +17,9 @@ use crate::{
 
 const RULE: &str =
     "A fault affects each of its targets, and no other node, as long as it lasts (1.9).";
+const MAX_STEPS: u32 = 100_000;
 const IDS: [&str; 3] = ["f", "f1", "f2"];
+/// Every kind of fault, each strong enough to be noticed. Overlapping skews cannot cancel out.
 const KINDS: [FaultType; 13] = [
     FaultType::NetworkPartition(Bidirectional),
     FaultType::NetworkPartition(AsymmetricAtoB),
@@ -47,14 +50,11 @@ fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
         FaultTarget::All | FaultTarget::Random { .. } => true,
     };
     match (&fault.fault_type, call) {
-        (NetworkPartition(kind), SendTo(peer) | CanCommunicateWith(peer)) => {
-            let spares_sender = if hits(node) {
-                AsymmetricBtoA
-            } else {
-                AsymmetricAtoB
-            };
-            hits(node) != hits(peer) && *kind != spares_sender
-        }
+        (NetworkPartition(kind), SendTo(peer) | CanCommunicateWith(peer)) => match kind {
+            Bidirectional => hits(node) != hits(peer),
+            AsymmetricAtoB => hits(node) && !hits(peer),
+            AsymmetricBtoA => !hits(node) && hits(peer),
+        },
         (NetworkLatency(_) | NetworkDrop(_) | ProcessCrash | ProcessPause, SendTo(peer)) => {
             hits(node) || hits(peer)
         }
@@ -70,13 +70,13 @@ fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
 
 /// A point at which the nodes are examined.
 #[derive(Clone)]
-struct Moment {
+struct Checkpoint {
     /// The steps that led here.
-    past: String,
+    trace: String,
     active: Vec<FaultSpec>,
 }
 
-impl Moment {
+impl Checkpoint {
     fn check(&self, findings: Vec<Finding>) {
         for Finding {
             node,
@@ -90,10 +90,16 @@ impl Moment {
                 "{call:?} on node {node} {}, but {} should affect it. {RULE}\n{}",
                 symptom.as_deref().unwrap_or("worked normally"),
                 cause.map_or("no fault".to_owned(), |it| format!("{:?}", it.fault_type)),
-                self.past
+                self.trace
             );
         }
     }
+}
+
+async fn probe_all_calls(rig: &Rig) -> Results<Vec<Finding>> {
+    let clock = Arc::clone(&rig.clock);
+    rig.probe(move |nodes, network| examine(nodes, network, Arc::clone(&clock)))
+        .await
 }
 
 fn random_fault(rng: &mut StdRng, id: &str, fault_type: FaultType) -> FaultSpec {
@@ -102,6 +108,7 @@ fn random_fault(rng: &mut StdRng, id: &str, fault_type: FaultType) -> FaultSpec 
         FaultTarget::Node(name()),
         FaultTarget::Nodes(vec![name(), name()]),
     ];
+    // The handout does not say what a partition with all nodes on one side does.
     if !matches!(fault_type, FaultType::NetworkPartition(_)) {
         targets.push(pick(
             rng,
@@ -118,42 +125,38 @@ fn random_fault(rng: &mut StdRng, id: &str, fault_type: FaultType) -> FaultSpec 
         fault_type,
         target: pick(rng, &targets),
         duration: millis.map(Duration::from_millis),
-        probability: pick(rng, &[0.0, 1.0, 1.0, 1.0, 1.0, 1.0]),
-    }
-}
-
-fn mode_for(seed: usize) -> SimulationMode {
-    if seed < 2 * KINDS.len() {
-        SimulationMode::Simulated
-    } else {
-        SimulationMode::RealTime
+        probability: if rng.random_ratio(1, 6) { 0.0 } else { 1.0 },
     }
 }
 
 /// Injects or removes a fault every second. Most faults are of one kind, so that they overlap.
-fn random_scenario(seed: usize, rng: &mut StdRng) -> (ScenarioBuilder, Vec<Moment>) {
+fn random_scenario(
+    mode: SimulationMode,
+    usual: &FaultType,
+    rng: &mut StdRng,
+) -> (ScenarioBuilder, Vec<Checkpoint>) {
     let mut scenario = ScenarioBuilder::new("random faults");
-    let mut moments = Vec::new();
+    let mut checkpoints = Vec::new();
     let mut injected = Vec::new();
-    let mut now = Moment {
-        past: format!(
-            "Seed {seed}, {:?} mode, with a wait of 1 s after each step:",
-            mode_for(seed)
-        ),
+    let mut now = Checkpoint {
+        trace: format!("In {mode:?} mode, with a wait of 1 s after each step:"),
         active: Vec::new(),
     };
     for round in 0..8 {
         let id = pick(rng, &IDS);
+        // Both a removal and an injection end the active fault with this id.
         now.active.retain(|fault| fault.id != id);
         if round % 3 == 2 && injected.contains(&id) {
-            now.past += &format!("\n  remove {id:?}");
+            now.trace += &format!("\n  remove {id:?}");
             scenario = scenario.remove_fault(id);
         } else {
-            let usual = &KINDS[seed % KINDS.len()];
-            let other = pick(rng, &KINDS);
-            let kind = pick(rng, &[usual, usual, usual, &other]).clone();
+            let kind = if rng.random_ratio(3, 4) {
+                usual.clone()
+            } else {
+                pick(rng, &KINDS)
+            };
             let fault = random_fault(rng, id, kind);
-            now.past += &format!("\n  inject {fault:?}");
+            now.trace += &format!("\n  inject {fault:?}");
             if fault.probability > 0.0 {
                 now.active.push(fault.clone());
             }
@@ -166,28 +169,32 @@ fn random_scenario(seed: usize, rng: &mut StdRng) -> (ScenarioBuilder, Vec<Momen
             fault.duration = fault.duration.map(|left| left.saturating_sub(SECOND));
             fault.duration != Some(Duration::ZERO)
         });
-        moments.push(now.clone());
+        checkpoints.push(now.clone());
     }
-    (scenario, moments)
+    (scenario, checkpoints)
 }
 
 /// Section 1.9, hints 1 and 2.
 #[test]
 fn random_faults_disturb_their_targets_while_they_last() {
-    simulate(3 * KINDS.len(), async |seed, rng| {
-        let mode = mode_for(seed);
+    let simulated = KINDS.map(|kind| (SimulationMode::Simulated, kind));
+    let real_time = KINDS.map(|kind| (SimulationMode::RealTime, kind));
+    // Each simulated case runs with two seeds.
+    let cases = [simulated.clone(), simulated, real_time].concat();
+    simulate(cases, async |(mode, usual), rng| {
         let rig = Rig::with(ChaosConfig { mode, ..CONFIG }, NetworkConfig::default()).await;
-        let clock = Arc::clone(&rig.clock);
-        let probes = rig
-            .probe(move |nodes, network| examine(nodes, network, Arc::clone(&clock)))
-            .await;
-        let (scenario, moments) = random_scenario(seed, rng);
+        let probes = probe_all_calls(&rig).await;
+        let (scenario, checkpoints) = random_scenario(mode, &usual, rng);
         rig.run(scenario).await;
 
         let probes = probes.take();
-        assert_eq!(probes.len(), moments.len(), "each action should run once");
-        for (moment, findings) in moments.iter().zip(probes) {
-            moment.check(findings);
+        assert_eq!(
+            probes.len(),
+            checkpoints.len(),
+            "each action should run once"
+        );
+        for (checkpoint, findings) in checkpoints.iter().zip(probes) {
+            checkpoint.check(findings);
         }
     });
 }
@@ -195,16 +202,13 @@ fn random_faults_disturb_their_targets_while_they_last() {
 /// Section 1.9, hint 2.
 #[test]
 fn a_second_fault_neither_hides_nor_ends_the_first() {
-    simulate(KINDS.len(), async |index, _| {
+    simulate(KINDS, async |kind, _| {
         let rig = Rig::new().await;
-        let clock = Arc::clone(&rig.clock);
-        let probes = rig
-            .probe(move |nodes, network| examine(nodes, network, Arc::clone(&clock)))
-            .await;
+        let probes = probe_all_calls(&rig).await;
 
-        let first = fault(KINDS[index].clone(), &["a"]);
-        let same_kind_elsewhere = fault(KINDS[index].clone(), &["b"]);
-        let on_same_node = KINDS.map(|kind| fault(kind, &["a"]));
+        let first = one_second_fault(kind.clone(), &["a"]);
+        let same_kind_elsewhere = one_second_fault(kind.clone(), &["b"]);
+        let on_same_node = KINDS.map(|kind| one_second_fault(kind, &["a"]));
         for mut second in on_same_node.into_iter().chain([same_kind_elsewhere]) {
             second.id = "second".to_owned();
             let scenario = ScenarioBuilder::new("two faults")
@@ -215,16 +219,16 @@ fn a_second_fault_neither_hides_nor_ends_the_first() {
                 .action("probe");
             rig.run(scenario).await;
 
-            let both = Moment {
-                past: format!("  inject {first:?}\n  inject {second:?}"),
+            let both = Checkpoint {
+                trace: format!("  inject {first:?}\n  inject {second:?}"),
                 active: vec![first.clone(), second],
             };
-            let afterwards = Moment {
-                past: format!("{}\n  remove the second fault", both.past),
+            let afterwards = Checkpoint {
+                trace: format!("{}\n  remove the second fault", both.trace),
                 active: vec![first.clone()],
             };
-            for (moment, findings) in [both, afterwards].iter().zip(probes.take()) {
-                moment.check(findings);
+            for (checkpoint, findings) in [both, afterwards].iter().zip(probes.take()) {
+                checkpoint.check(findings);
             }
         }
     });
@@ -249,17 +253,18 @@ async fn run_all_faults(rig: &Rig, ending: Ending) {
             scenario = scenario.inject(FaultSpec {
                 id,
                 duration,
-                ..fault(kind.clone(), &["a", "c"])
+                ..one_second_fault(kind.clone(), &["a", "c"])
             });
         }
     }
     let scenario = match ending {
         Ending::Success => scenario,
         Ending::FailedAction => scenario.action("fail"),
-        Ending::TooManySteps => scenario.repeat(100_001, |round| round),
+        Ending::TooManySteps => scenario.repeat(MAX_STEPS + 1, |round| round),
         Ending::DroppedFuture => scenario.action("probe"),
     };
 
+    // The probe never returns, so the `select!` drops a run that reaches it.
     let (stuck, mut is_stuck) = tokio::sync::mpsc::unbounded_channel();
     rig.probe(move |_, _| {
         let _ = stuck.send(());
@@ -283,7 +288,7 @@ fn the_end_of_a_run_undoes_its_faults_and_nothing_else() {
         Ending::TooManySteps,
         Ending::DroppedFuture,
     ];
-    simulate(endings.len(), async move |seed, _| {
+    simulate(endings, async |ending, _| {
         let rig = Rig::new().await;
         rig.clock.set_clock_skew(&"c".to_owned(), 5_000).await;
         let partition = NetworkPartition {
@@ -294,7 +299,7 @@ fn the_end_of_a_run_undoes_its_faults_and_nothing_else() {
             created_at: tokio::time::Instant::now().into_std(),
         };
         rig.network.partition(partition).await;
-        let ending = endings[seed];
+
         run_all_faults(&rig, ending).await;
 
         // Without a run, the test has to move the clock once the calls have begun.
@@ -305,14 +310,14 @@ fn the_end_of_a_run_undoes_its_faults_and_nothing_else() {
         ));
         tokio::time::sleep(SECOND).await;
         in_time(rig.clock.advance(SECOND)).await;
-        let afterwards = Moment {
-            past: format!(
+        let afterwards = Checkpoint {
+            trace: format!(
                 "The test called `set_clock_skew` for c, and `partition` from c to a and b. Then \
                  a run injected every kind of fault on a and c, and ended with {ending:?}."
             ),
             active: vec![
-                fault(FaultType::ClockSkew(5_000), &["c"]),
-                fault(FaultType::NetworkPartition(AsymmetricAtoB), &["c"]),
+                one_second_fault(FaultType::ClockSkew(5_000), &["c"]),
+                one_second_fault(FaultType::NetworkPartition(AsymmetricAtoB), &["c"]),
             ],
         };
         afterwards.check(in_time(findings).await.expect("no call should panic"));

@@ -8,7 +8,11 @@ use rand::rngs::StdRng;
 use crate::{History, Model};
 
 /// The time from one operation's effect to the next one's.
-pub(super) const GAP: usize = 10;
+const GAP: usize = 10;
+/// The share of open operations that take effect.
+const OPEN_EFFECT_SHARE: f64 = 0.8;
+const FAILED_SHARE: f64 = 0.1;
+/// A failure message shows this many operations on each side of the one that it is about.
 const MAX_DISTANCE_SHOWN: usize = 14;
 
 pub(super) enum Outcome<R> {
@@ -25,12 +29,16 @@ pub(super) struct Operation<M: Model> {
     pub(super) outcome: Outcome<M::Ret>,
 }
 
-pub(super) struct Timeline<M: Model>(pub(super) Vec<Operation<M>>);
+pub(super) struct Timeline<M: Model> {
+    /// The operations, in the order of their start times.
+    pub(super) operations: Vec<Operation<M>>,
+}
 
 impl<M: Model> Timeline<M> {
     /// Applies `ops` in order, and gives each a random interval around its effect. The result is
     /// therefore linearizable.
     pub(super) fn random(rng: &mut StdRng, model: &M, ops: Vec<M::Op>, open_share: f64) -> Self {
+        // The wider the intervals are, the more operations overlap.
         let spread = GAP * rng.random_range(1..=4);
         let mut states = BTreeMap::new();
         let mut operations = Vec::new();
@@ -41,12 +49,13 @@ impl<M: Model> Timeline<M> {
             let mut start = effect - rng.random_range(1..spread);
             let end = effect + rng.random_range(1..spread);
             let outcome = if rng.random_bool(open_share) {
+                // An open operation may have been invoked long before its effect.
                 start = rng.random_range(0..=start);
-                if rng.random_bool(0.8) {
+                if rng.random_bool(OPEN_EFFECT_SHARE) {
                     *state = next;
                 }
                 Outcome::Open
-            } else if rng.random_bool(0.1) {
+            } else if rng.random_bool(FAILED_SHARE) {
                 Outcome::Failed
             } else {
                 *state = next;
@@ -60,13 +69,25 @@ impl<M: Model> Timeline<M> {
             });
         }
         operations.sort_by_key(|operation| operation.start);
-        Self(operations)
+        Self { operations }
+    }
+
+    /// Adds an operation that starts after all others have ended.
+    pub(super) fn append(&mut self, op: M::Op, outcome: Outcome<M::Ret>) {
+        let last_end = self.operations.iter().map(|operation| operation.end).max();
+        let start = last_end.unwrap_or(0) + GAP;
+        self.operations.push(Operation {
+            op,
+            start,
+            end: start + 1,
+            outcome,
+        });
     }
 
     /// Records the history. An operation that starts just as another ends overlaps it.
     pub(super) fn record(&self) -> History<M::Op, M::Ret> {
-        let mut by_start = self.0.iter().zip(0..).peekable();
-        let mut by_end: Vec<_> = self.0.iter().enumerate().collect();
+        let mut by_start = self.operations.iter().zip(0..).peekable();
+        let mut by_end: Vec<_> = self.operations.iter().enumerate().collect();
         by_end.sort_by_key(|(_, operation)| operation.end);
 
         let history = History::new();
@@ -86,7 +107,7 @@ impl<M: Model> Timeline<M> {
     /// Lists the operations around the one with the number `focus`.
     pub(super) fn describe(&self, focus: usize) -> String {
         let mut lines = Vec::new();
-        for (number, operation) in self.0.iter().enumerate() {
+        for (number, operation) in self.operations.iter().enumerate() {
             let Operation { op, start, end, .. } = operation;
             let ending = match &operation.outcome {
                 Outcome::Open => "stays open".to_owned(),

@@ -7,12 +7,17 @@ use rand::RngExt;
 use rand::rngs::StdRng;
 
 use super::cases::{for_seeds, pick};
-use super::histories::{read, write};
-use super::timeline::{GAP, Operation, Outcome, Timeline};
+use super::histories::{compare_and_set, read, write};
+use super::timeline::{Operation, Outcome, Timeline};
 use crate::RegisterRet::{Value, Written};
 use crate::{LinearizabilityChecker, Model, RegisterModel, RegisterOp, Verdict};
 
 const REGISTER: RegisterModel = RegisterModel { initial: 1 };
+/// A history of this length is short enough to try all of its orders.
+const SHORT_LEN: usize = 5;
+/// Shares of the operations that never return.
+const MANY_OPEN: f64 = 0.3;
+const FEW_OPEN: f64 = 0.005;
 
 /// A dial with three positions, which starts at 0. Each turn returns whether it ended there.
 #[derive(Debug, Clone)]
@@ -41,29 +46,34 @@ fn turns(rng: &mut StdRng, count: usize) -> Vec<Turn> {
 }
 
 fn register_ops(rng: &mut StdRng, count: usize) -> Vec<RegisterOp> {
-    let keys = pick(rng, &[["x", "x"], ["x", "x"], ["x", "y"]]);
+    let keys: &[&str] = if rng.random_ratio(1, 3) {
+        &["x", "y"]
+    } else {
+        &["x"]
+    };
     let random_op = |_| {
-        let key = pick(rng, &keys);
+        let key = pick(rng, keys);
         let new = rng.random_range(0..3);
         match rng.random_range(0..3) {
             0 => read(key),
             1 => write(key, new),
-            _ => RegisterOp::CompareAndSet {
-                key: key.to_owned(),
-                expected: rng.random_range(0..3),
-                new,
-            },
+            _ => compare_and_set(key, rng.random_range(0..3), new),
         }
     };
     (0..count).map(random_op).collect()
 }
 
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Expected {
+    Linearizable,
+    Violation,
+}
+
 /// Checks one verdict. It may be `Unknown` only if the test sets a `budget`.
 fn check<M: Model + Clone + Debug>(
-    seed: usize,
     model: &M,
     timeline: &Timeline<M>,
-    is_linearizable: bool,
+    expected: Expected,
     budget: Option<u64>,
 ) {
     let mut checker = LinearizabilityChecker::new(model.clone());
@@ -72,26 +82,22 @@ fn check<M: Model + Clone + Debug>(
     }
     let verdict = checker.check(&timeline.record());
     let is_right = match verdict {
-        Verdict::Linearizable => is_linearizable,
-        Verdict::Violation { .. } => !is_linearizable,
+        Verdict::Linearizable => expected == Expected::Linearizable,
+        Verdict::Violation { .. } => expected == Expected::Violation,
         Verdict::Unknown => budget.is_some(),
     };
     let focus = match verdict {
         Verdict::Violation { operation, .. } => operation,
-        _ => timeline.0.len(),
+        _ => timeline.operations.len(),
+    };
+    let or_unknown = match budget {
+        Some(calls) => format!(", or `Unknown` after {calls} calls"),
+        None => String::new(),
     };
     assert!(
         is_right,
-        "expected `{}`, the verdict of an exhaustive search{} (1.12); got {verdict:?}.\n\
-         Seed {seed}, {model:?}:\n{}",
-        if is_linearizable {
-            "Linearizable"
-        } else {
-            "Violation"
-        },
-        budget.map_or(String::new(), |calls| format!(
-            ", or `Unknown` after {calls} calls"
-        )),
+        "expected `{expected:?}`, the verdict of an exhaustive search{or_unknown} (1.12); got \
+         {verdict:?}.\n{model:?}:\n{}",
         timeline.describe(focus)
     );
 }
@@ -111,52 +117,66 @@ fn all_orders(count: usize) -> Vec<Vec<usize>> {
 
 /// Whether this one order meets the definition in section 1.12.
 fn explains<M: Model>(order: &[usize], model: &M, operations: &[Operation<M>]) -> bool {
-    let mut latest_start = 0;
-    let keeps_real_time = |&number: &usize| {
-        let operation = &operations[number];
-        latest_start = operation.start.max(latest_start);
-        matches!(operation.outcome, Outcome::Open) || operation.end >= latest_start
-    };
     let is_accounted_for = |number: usize| match operations[number].outcome {
         Outcome::Returned(_) => order.contains(&number),
         Outcome::Failed => !order.contains(&number),
         Outcome::Open => true,
     };
+    if !(0..operations.len()).all(is_accounted_for) {
+        return false;
+    }
+
+    let mut latest_start = 0;
     let mut states = BTreeMap::new();
-    let gives_its_result = |&number: &usize| {
-        let Operation { op, outcome, .. } = &operations[number];
-        let state = states.entry(model.key(op)).or_insert_with(|| model.init());
-        let (next, result) = model.apply(state, op);
+    for &number in order {
+        let operation = &operations[number];
+        let state = states
+            .entry(model.key(&operation.op))
+            .or_insert_with(|| model.init());
+        let (next, result) = model.apply(state, &operation.op);
         *state = next;
-        !matches!(outcome, Outcome::Returned(recorded) if *recorded != result)
-    };
-    order.iter().all(keeps_real_time)
-        && (0..operations.len()).all(is_accounted_for)
-        && order.iter().all(gives_its_result)
+
+        if let Outcome::Returned(recorded) = &operation.outcome {
+            let breaks_real_time = operation.end < latest_start;
+            if breaks_real_time || *recorded != result {
+                return false;
+            }
+        }
+        latest_start = latest_start.max(operation.start);
+    }
+    true
 }
 
-/// Checks histories of five operations, some of which answer from one of the `states` at random.
-fn check_unreliable<M>(
+/// Checks short histories, in which some operations answer from one of the `states` at random.
+fn check_short_histories<M>(
     model: M,
     states: [M::State; 3],
     random_ops: fn(&mut StdRng, usize) -> Vec<M::Op>,
 ) where
     M: Model<State: Send> + Clone + Debug + Send + 'static,
 {
-    let orders = all_orders(5);
-    for_seeds(500, move |seed, rng| {
-        let ops = random_ops(rng, 5);
-        let mut timeline = Timeline::random(rng, &model, ops, 0.2);
-        for Operation { op, outcome, .. } in &mut timeline.0 {
+    let orders = all_orders(SHORT_LEN);
+    for_seeds(500, move |_, rng| {
+        let ops = random_ops(rng, SHORT_LEN);
+        let mut timeline = Timeline::random(rng, &model, ops, MANY_OPEN);
+        for Operation { op, outcome, .. } in &mut timeline.operations {
             if let Outcome::Returned(result) = outcome
                 && rng.random()
             {
                 (_, *result) = model.apply(&pick(rng, &states), op);
             }
         }
-        let expected = orders.iter().any(|it| explains(it, &model, &timeline.0));
+
+        let is_explained = orders
+            .iter()
+            .any(|order| explains(order, &model, &timeline.operations));
+        let expected = if is_explained {
+            Expected::Linearizable
+        } else {
+            Expected::Violation
+        };
         for budget in [None, Some(rng.random_range(0..10))] {
-            check(seed, &model, &timeline, expected, budget);
+            check(&model, &timeline, expected, budget);
         }
     });
 }
@@ -164,8 +184,8 @@ fn check_unreliable<M>(
 /// Section 1.12, hints 1, 2 and 3.
 #[test]
 fn short_histories_are_judged_by_the_definition() {
-    check_unreliable(REGISTER, [0, 1, 2], register_ops);
-    check_unreliable(Dial, [0, 1, 2], turns);
+    check_short_histories(REGISTER, [0, 1, 2], register_ops);
+    check_short_histories(Dial, [0, 1, 2], turns);
 }
 
 /// Section 1.12, hints 2 and 3.
@@ -175,38 +195,29 @@ fn a_correct_system_is_never_accused() {
         // The histories grow, so that the first failure is a short one.
         let count = 3 + seed / 100;
         let ops = register_ops(rng, count);
-        let timeline = Timeline::random(rng, &REGISTER, ops, 0.3);
-        check(seed, &REGISTER, &timeline, true, None);
+        let timeline = Timeline::random(rng, &REGISTER, ops, MANY_OPEN);
+        check(&REGISTER, &timeline, Expected::Linearizable, None);
 
         let ops = turns(rng, count);
-        let timeline = Timeline::random(rng, &Dial, ops, 0.3);
-        check(seed, &Dial, &timeline, true, None);
+        let timeline = Timeline::random(rng, &Dial, ops, MANY_OPEN);
+        check(&Dial, &timeline, Expected::Linearizable, None);
     });
 }
 
 /// Section 1.12, hint 2.
 #[test]
 fn the_last_read_of_a_long_history_counts() {
-    for_seeds(4, |seed, rng| {
+    for_seeds(4, |_, rng| {
+        // The budget keeps the test fast, even with a slow search.
+        let budget = Some(50_000);
         let ops = register_ops(rng, 300);
-        let mut timeline = Timeline::random(rng, &REGISTER, ops, 0.005);
-        check(seed, &REGISTER, &timeline, true, Some(50_000));
+        let mut timeline = Timeline::random(rng, &REGISTER, ops, FEW_OPEN);
+        check(&REGISTER, &timeline, Expected::Linearizable, budget);
 
-        // Long after the others, 7 is written for the only time, overwritten, and then read.
-        let mut start = 400 * GAP;
-        for (op, result) in [
-            (write("x", 7), Written),
-            (write("x", 8), Written),
-            (read("x"), Value(7)),
-        ] {
-            timeline.0.push(Operation {
-                op,
-                start,
-                end: start + 1,
-                outcome: Outcome::Returned(result),
-            });
-            start += GAP;
-        }
-        check(seed, &REGISTER, &timeline, false, Some(50_000));
+        // After all the others, 7 is written for the only time, overwritten, and then read.
+        timeline.append(write("x", 7), Outcome::Returned(Written));
+        timeline.append(write("x", 8), Outcome::Returned(Written));
+        timeline.append(read("x"), Outcome::Returned(Value(7)));
+        check(&REGISTER, &timeline, Expected::Violation, budget);
     });
 }

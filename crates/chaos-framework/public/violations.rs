@@ -9,7 +9,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 
 use super::cases::{pick, simulate};
-use super::rig::{CONFIG, NAMES, Rig, SECOND, fault};
+use super::rig::{CONFIG, NAMES, Rig, SECOND, one_second_fault};
 use crate::SimulationMode::{RealTime, Simulated};
 use crate::{
     ChaosConfig, FaultType, Invariant, InvariantViolation, NetworkConfig, ProcessState,
@@ -66,30 +66,30 @@ const MOMENTS: [When; 6] = [
 ];
 
 #[derive(Debug, Clone, Copy)]
-enum Inside {
+enum Nesting {
     Scenario,
     Loop,
     If,
     Parallel,
 }
 
-fn scenario(when: When, inside: Inside, node: &str) -> ScenarioBuilder {
+fn scenario(when: When, nesting: Nesting, node: &str) -> ScenarioBuilder {
     let add_steps = |steps: ScenarioBuilder| match when {
         When::BeforeFirstStep => steps.action("repair"),
         When::BetweenActions => steps.action("break").action("repair"),
         When::BetweenInjectionAndRemoval => steps
-            .inject(fault(FaultType::ProcessCrash, &[node]))
+            .inject(one_second_fault(FaultType::ProcessCrash, &[node]))
             .remove_fault("fault"),
         When::DuringAction => steps.action("glitch"),
         When::DuringWait => steps.action("spawn glitch").wait(SECOND / 10),
         When::AfterLastStep => steps.action("break"),
     };
     let empty = || ScenarioBuilder::new("brief violation");
-    match inside {
-        Inside::Scenario => add_steps(empty()),
-        Inside::Loop => empty().repeat(1, add_steps),
-        Inside::If => empty().if_("true", add_steps, |otherwise| otherwise),
-        Inside::Parallel => empty().parallel(vec![add_steps(empty()).build().steps]),
+    match nesting {
+        Nesting::Scenario => add_steps(empty()),
+        Nesting::Loop => empty().repeat(1, add_steps),
+        Nesting::If => empty().if_("true", add_steps, |otherwise| otherwise),
+        Nesting::Parallel => empty().parallel(vec![add_steps(empty()).build().steps]),
     }
 }
 
@@ -109,6 +109,7 @@ async fn register_actions(rig: &Rig, invariant: &Healthy, glitch_time: Duration)
     let glitch = move || {
         let (invariant, clock) = shared.clone();
         async move {
+            // The glitch begins well after the check that follows the previous step.
             clock.sleep(Duration::from_millis(13)).await;
             // A task may need several turns to finish its work of one instant.
             for _ in 0..4 {
@@ -133,12 +134,21 @@ async fn register_actions(rig: &Rig, invariant: &Healthy, glitch_time: Duration)
 /// Section 1.10, hint 2.
 #[test]
 fn a_brief_violation_is_reported_wherever_it_happens() {
-    simulate(8, async |seed, rng| {
-        let (mode, glitch_time) = [
-            (Simulated, Duration::from_nanos(1)),
-            (RealTime, SECOND / 40),
-        ][seed % 2];
-        let inside = [Inside::Scenario, Inside::Loop, Inside::If, Inside::Parallel][seed / 2];
+    let mut cases = Vec::new();
+    for nesting in [
+        Nesting::Scenario,
+        Nesting::Loop,
+        Nesting::If,
+        Nesting::Parallel,
+    ] {
+        cases.extend([(Simulated, nesting), (RealTime, nesting)]);
+    }
+    simulate(cases, async |(mode, nesting), rng| {
+        let glitch_time = match mode {
+            Simulated => Duration::from_nanos(1),
+            // This spans two of the checks, which come at least every 10 ms.
+            RealTime => Duration::from_millis(25),
+        };
         let config = ChaosConfig {
             mode,
             enable_tracing: rng.random(),
@@ -152,11 +162,12 @@ fn a_brief_violation_is_reported_wherever_it_happens() {
         for (name, invariant) in NAMES.into_iter().zip(invariants.clone()) {
             rig.runner.register_invariant(name, invariant).await;
         }
+
         let victim = pick(rng, &invariants);
         register_actions(&rig, &victim, glitch_time).await;
         let mut expected = BTreeSet::from([victim.name()]);
         // An invariant that never holds must not hide the violations of another.
-        if seed % 3 == 0
+        if rng.random_bool(0.5)
             && let Some(other) = invariants.iter().find(|it| it.name() != victim.name())
         {
             other.set_broken(true);
@@ -167,15 +178,15 @@ fn a_brief_violation_is_reported_wherever_it_happens() {
         runs.shuffle(rng);
         for (index, when) in runs.into_iter().enumerate() {
             victim.set_broken(when == When::BeforeFirstStep);
-            let report = rig.run(scenario(when, inside, victim.name())).await;
+            let report = rig.run(scenario(when, nesting, victim.name())).await;
             let violations = report.invariant_violations.iter();
             let names: BTreeSet<_> = violations.map(|it| it.invariant.as_str()).collect();
             assert_eq!(
                 (report.success, report.verdict().is_ok(), &names),
                 (false, false, &expected),
                 "the report should have no success, an error as its verdict, and each invariant \
-                 that was violated {when:?} inside the {inside:?}: invariants are checked \
-                 throughout the run (1.10).\nSeed {seed}, {config:?}, earlier runs: {:?}",
+                 that was violated {when:?} inside the {nesting:?}: invariants are checked \
+                 throughout the run (1.10).\n{config:?}, earlier runs: {:?}",
                 &runs[..index]
             );
         }
