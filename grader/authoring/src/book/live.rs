@@ -16,7 +16,7 @@ use verdict::course::{Course, Exercise};
 
 use super::unit::Unit;
 use crate::handout::{Handout, anchors};
-use crate::simulation::browser::MissingTarget;
+use crate::simulation::browser::{MissingTarget, runs_in_browser};
 use crate::simulation::{Workspace, patches, with_selector};
 use crate::{hunt, mutant};
 
@@ -167,7 +167,8 @@ fn lesson_section(lesson: &str, exercise: &str, story: &str) -> Option<(String, 
 }
 
 impl Live {
-    /// Compiles every exercise that has stories. `begins` is called with the name of each.
+    /// Compiles every exercise whose stories can run in a browser. `begins` is called with the name
+    /// of each.
     ///
     /// # Errors
     ///
@@ -198,7 +199,7 @@ impl Live {
             .written()
             .into_iter()
             .filter_map(|name| course.exercise(name).ok())
-            .filter(|exercise| patches::mutant_names(exercise).is_ok_and(|names| !names.is_empty()))
+            .filter(|exercise| runs_in_browser(exercise).unwrap_or(false))
             .count()
     }
 
@@ -210,7 +211,7 @@ impl Live {
         begins: &dyn Fn(&str),
     ) -> Result<(), Box<dyn Error>> {
         let exercise = course.exercise(name)?;
-        if patches::mutant_names(&exercise)?.is_empty() {
+        if !runs_in_browser(&exercise)? {
             return Ok(());
         }
         begins(name);

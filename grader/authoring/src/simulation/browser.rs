@@ -4,8 +4,10 @@ use std::error::Error;
 use std::path::PathBuf;
 
 use rules::source::Files;
+use toml_edit::DocumentMut;
+use verdict::course::{Exercise, SIMULATION};
 
-use super::Workspace;
+use super::{Workspace, patches};
 
 /// Unlike `wasm32-unknown-unknown`, it has the clock that tokio reads.
 const TARGET: &str = "wasm32-wasip1";
@@ -29,6 +31,23 @@ const PROFILE: [&str; 10] = [
 #[derive(Debug, thiserror::Error)]
 #[error("Rust's target for WebAssembly is not installed; run `rustup target add {TARGET}`")]
 pub(crate) struct MissingTarget;
+
+/// Returns whether the exercise has stories, and its simulation has not opted out of the browser.
+pub(crate) fn runs_in_browser(exercise: &Exercise) -> Result<bool, Box<dyn Error>> {
+    if patches::mutant_names(exercise)?.is_empty() {
+        return Ok(false);
+    }
+    let path = exercise.folder.join(SIMULATION).join("Cargo.toml");
+    let manifest: DocumentMut = rules::text::read(&path)
+        .map_err(|error| format!("cannot read {}: {error}", path.display()))?
+        .parse()?;
+    let setting = ["package", "metadata", "splitbrain", "browser"]
+        .into_iter()
+        .try_fold(manifest.as_item(), |table, key| table.get(key));
+    setting
+        .map_or(Some(true), |setting| setting.as_bool())
+        .ok_or_else(|| format!("`browser` in {} must be true or false", path.display()).into())
+}
 
 impl Workspace<'_> {
     pub(crate) fn compile_for_browser(&self, sources: &Files) -> Result<Vec<u8>, Box<dyn Error>> {
