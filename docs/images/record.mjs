@@ -34,6 +34,7 @@ const MOMENTS = {
   "distributed-lock": [28_600],
   "distributed-transactions": [1560, [1400, { kill: 0 }]],
   "gossip-mesh": [5200, [1000, { kill: 2 }]],
+  "message-broker": [65_400],
   "paxos-engine": [1700],
   "raft-consensus-deep": [3000],
   "raft-node": [14_100],

@@ -53,6 +53,10 @@ fn stories_and_hunts_run_in_the_book() {
     let still = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });
     reader.browser.call("Emulation.setEmulatedMedia", still);
     for exercise in course.written() {
+        // This exercise uses sockets, so it has only recorded figures.
+        if exercise == "replication-manager" {
+            continue;
+        }
         let recorded = course
             .exercise(exercise)
             .unwrap()

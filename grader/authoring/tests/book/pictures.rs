@@ -6,7 +6,7 @@ use test_support::browser::Browser;
 
 /// One story of each protocol, with a text that its picture shows only when the rule is off.
 #[rustfmt::skip]
-const POINTS: [(&str, &str, &str); 17] = [
+const POINTS: [(&str, &str, &str); 18] = [
     ("byzantine-fault-tolerance", "two-faced-primary", "The logs contradict each other at index 1."),
     ("cap-analyzer", "alone", "Bob reads “empty” at 3, strong (wrong)"),
     ("consistent-hash", "new-server", "the key chai a → b (wrong) at 79%"),
@@ -15,6 +15,7 @@ const POINTS: [(&str, &str, &str); 17] = [
     ("distributed-lock", "late-release", "from 40 s to 70 s, bob token 3 (wrong) from 40 s to 70 s"),
     ("distributed-transactions", "impatient-hotel", "committed (succeeded). hotel: participant, aborted"),
     ("gossip-mesh", "bad-second", "m2 is dead @0"),
+    ("message-broker", "end-of-shift", "A 0 (missing)"),
     ("paxos-engine", "chosen-stays-chosen", "x is chosen in (1,1). y is chosen in (1,2)."),
     ("raft-consensus-deep", "two-majorities", "leader in {1 4 5}, term 2, not the only leader"),
     ("raft-core", "two-leaders", "3: leader, term 1, not the only leader, 2 of 3 votes."),

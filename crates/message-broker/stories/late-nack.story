@@ -1,0 +1,41 @@
+title: A nack from the former owner
+sections: 1.7
+mistake: The broker checks that a caller is a member of the group, but not that it owns the partition.
+rule: Only the owner of a partition can acknowledge or nack its messages.
+nodes shop broker ann bob
+par: do shop publish A; do ann join orders; do ann poll; settle; do ann nack; do ann join returns; deliver ann broker only join; do bob join orders; do bob poll; settle bob broker; deliver ann broker
+
+> Ann gets order A, fails to pack it, and nacks it. Her nack is held up in the network.
+do shop publish A
+settle
+do ann join orders
+settle
+do ann poll
+settle
+given ann holds = A
+do ann nack
+keep ann broker as slow
+
+> Ann stays in the group, but switches to another topic. Bob takes over her partition, and gets order A.
+do ann join returns
+settle
+do bob join orders
+settle
+do bob poll
+settle
+given bob holds = A
+
+> While Bob is working on order A, Ann's old nack of A reaches the broker.
+? Ann is a member of the group, and order A is in flight. What does the broker do?
+! It accepts the nack, and takes back the order that Bob is packing.
+release slow
+settle
+
+> Bob finishes order A. Then he polls again, and packs every order that he gets.
+do bob pack
+settle
+do bob poll
+settle
+until bob holds = -: do bob pack
+settle
+expect bob packed = A

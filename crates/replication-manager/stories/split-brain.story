@@ -1,0 +1,32 @@
+title: Split brain
+sections: 1.9 1.4
+mistake: Half of the voters count as a quorum.
+rule: A node needs more than half of the voters to become the primary, and to stay the primary.
+nodes 1 2 3 4
+par: cut 1 3; cut 2 3; timeout 4 next; timeout 3 next; settle
+# The mistake first shows in what a node concludes from heartbeats, which a sheet does not list.
+exam: no
+
+> Nodes 1 and 2 are in one data centre, and nodes 3 and 4 in another. They elect node 1 as their primary.
+elect 1
+
+> The line between the data centres fails. Nodes 1 and 2 hear only each other, and so do nodes 3 and 4.
+? Each side has two of the four voters. How many primaries are there a second later?
+! Two. Half of the voters are enough for node 1 to stay, and for node 3 to be elected.
+cut 1 2 | 3 4
+timeout 1
+timeout 4
+timeout 3
+settle
+expect 3 role != primary
+
+> On one side of the partition, a client asks node 3 to save order A. On the other, a client asks node 1 to save order B.
+do 3 write A
+serve 3
+do 1 write B
+serve 1
+
+> The partition heals, and the four nodes must agree on one log again.
+heal 1 2 | 3 4
+timeout 3
+settle
