@@ -49,7 +49,7 @@ impl Bench {
         }
     }
 
-    /// Creates topic t, and lets the consumers join for it in this order.
+    /// Creates topic t with this many partitions, and lets the consumers join for it in this order.
     #[track_caller]
     pub(super) fn with(config: BrokerConfig, partitions: u32, consumers: &[&str]) -> Bench {
         let mut bench = Bench::new(config);

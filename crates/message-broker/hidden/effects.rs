@@ -20,7 +20,8 @@ pub(super) fn run_with_stored_offsets(
         }
     }
 
-    all_but_a_leave(bench);
+    // Each poll must deliver at least one message, so this many rounds finish the work.
+    leave_one_consumer(bench);
     for _ in 0..=bench.published {
         consumers.poll(bench, "a", 10)?;
         for (partition, next) in &consumers.store.next {
@@ -43,7 +44,8 @@ pub(super) fn run_with_known_ids(
         }
     }
 
-    all_but_a_leave(bench);
+    // Each poll must deliver at least one message, so this many rounds finish the work.
+    leave_one_consumer(bench);
     for _ in 0..=bench.published {
         consumers.poll_and_acknowledge(bench, "a", 8);
     }
@@ -83,7 +85,8 @@ impl Transactional {
     }
 
     fn work(&mut self, message: ConsumedMessage) -> Result<(), String> {
-        let (partition, offset) = (message.partition, message.offset);
+        let partition = message.partition;
+        let offset = message.offset;
         let next = self.store.next.entry(partition).or_default();
         if offset > *next {
             return Err(format!(
@@ -141,11 +144,13 @@ fn publish_with_retries(bench: &mut Bench, amount: usize) {
 fn apply(bench: &mut Bench, step: &Step) {
     match step.act {
         Act::Publish => publish_with_retries(bench, step.amount),
-        Act::Join => drop(bench.run(Join(step.who, &["t"]))),
-        Act::Leave => drop(bench.attempt(Leave(step.who))),
+        Act::Join => _ = bench.run(Join(step.who, &["t"])),
+        Act::Leave => _ = bench.attempt(Leave(step.who)),
         Act::Pass => bench.pass(step.pause_ms()),
-        Act::Rebalance => drop(bench.attempt(Rebalance)),
-        _ => {}
+        Act::Rebalance => _ = bench.attempt(Rebalance),
+        // Polls are up to the caller. These consumers settle no message in any other way, and have
+        // nothing to lose in a crash.
+        Act::Poll | Act::Acknowledge | Act::Repeat | Act::Nack | Act::Crash => {}
     }
 }
 
@@ -157,7 +162,7 @@ pub(super) fn new_bench() -> Bench {
 }
 
 /// All consumers leave but one, which never fails.
-fn all_but_a_leave(bench: &mut Bench) {
+fn leave_one_consumer(bench: &mut Bench) {
     for who in NAMES {
         bench.attempt(Leave(who));
     }

@@ -8,9 +8,10 @@ use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 use testbed::{Side, View};
 
 use super::brokers::{
-    Broker, Consumer, Place, Producer, Report, Target, both, compare, with_setup,
+    Answer, Broker, Consumer, Place, Producer, Report, Target, both, compare, with_setup,
 };
 use super::model::rules;
+use super::random_calls::ALL;
 use super::{check_rule, config, topic};
 use crate::{DeliverySemantics, Offset};
 
@@ -23,8 +24,6 @@ const PLACES: [Place; 5] = [
     Place("u", 1),
 ];
 const BATCH_SIZE: usize = 3;
-/// A limit for a poll that exceeds any backlog.
-const ALL: usize = 10_000;
 const SETUP: &str = "topic t has 3 partitions and u has 2, each with 3 messages. ann has joined; \
     every join is for both topics.";
 
@@ -39,10 +38,12 @@ enum Call {
     ByOwner {
         call: Report,
         place: Place,
+        /// The distance from the last message.
         earlier: u64,
     },
     /// One of the consumers that do not own the partition reports this offset.
     ByOther {
+        /// The index of the caller among those consumers.
         other: usize,
         /// Whether the call also names the partitions that the consumer owns.
         with_own: bool,
@@ -191,10 +192,17 @@ impl World {
         world
     }
 
-    fn join(&mut self, name: &'static str) -> bool {
+    fn join(&mut self, name: &'static str) {
         let semantics = DeliverySemantics::AtLeastOnce;
         let joined = self.broker.join(consumer(name), &["t", "u"], semantics);
-        joined.is_ok()
+        self.note_rebalance(joined);
+    }
+
+    /// Forgets the positions if a call that begins a generation has succeeded.
+    fn note_rebalance(&mut self, answer: Answer) {
+        if answer.is_ok() {
+            self.next.clear();
+        }
     }
 
     fn publish(&mut self) {
@@ -221,15 +229,15 @@ impl World {
         others.nth(other).map(consumer)
     }
 
-    /// Checks that a call by a non-owner changes nothing. `call` returns whether it was refused.
+    /// Checks that a call by a non-owner changes nothing.
     fn check_refused(
         &mut self,
         place: Place,
         view: &mut View,
-        call: impl FnOnce(&mut dyn Broker) -> bool,
+        call: impl FnOnce(&mut dyn Broker) -> Answer,
     ) {
         let before = self.broker.committed_at("g", place);
-        let is_refused = call(&mut *self.broker);
+        let is_refused = call(&mut *self.broker).is_err();
         view.holds(
             "the call is refused",
             is_refused,
@@ -268,7 +276,7 @@ impl World {
         self.broker
             .pass(Duration::from_millis(2 * config().session_timeout_ms));
         self.check_refused(place, view, |broker| {
-            broker.report(by, call, &[(place, last)]).is_err()
+            broker.report(by, call, &[(place, last)])
         });
     }
 
@@ -329,7 +337,6 @@ impl World {
 
 impl Side<Call> for World {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let mut is_new_generation = false;
         match *call {
             Call::Publish => self.publish(),
             Call::AllPoll => self.all_poll(view),
@@ -356,33 +363,36 @@ impl Side<Call> for World {
                     // The foreign partition must not always come first.
                     offsets.sort_unstable();
                 }
-                self.check_refused(place, view, |broker| {
-                    broker.report(by, call, &offsets).is_err()
-                });
+                self.check_refused(place, view, |broker| broker.report(by, call, &offsets));
             }
             Call::ByDead { call, place } => {
                 self.report_by_dead_owner(call, place, view);
-                is_new_generation = self.join("ann");
+                self.join("ann");
             }
             Call::SeekByOther { other, place, to } => {
                 if let Some(by) = self.non_owner(other, place) {
-                    self.check_refused(place, view, |broker| broker.seek(by, place, to).is_err());
+                    self.check_refused(place, view, |broker| broker.seek(by, place, to));
                 }
             }
-            Call::Join(name) => is_new_generation = self.join(name),
-            Call::Leave(name) => is_new_generation = self.broker.leave(consumer(name)).is_ok(),
-            Call::Rebalance => is_new_generation = self.broker.rebalance("g").is_ok(),
-        }
-        if is_new_generation {
-            self.next.clear();
+            Call::Join(name) => self.join(name),
+            Call::Leave(name) => {
+                let left = self.broker.leave(consumer(name));
+                self.note_rebalance(left);
+            }
+            Call::Rebalance => {
+                let rebalanced = self.broker.rebalance("g");
+                self.note_rebalance(rebalanced);
+            }
         }
     }
 }
 
+/// Checks only the essential conditions, which are those in `View::holds`.
 #[test]
 fn who_has_lost_a_partition_settles_nothing_in_it() {
     let name = "fencing::who_has_lost_a_partition_settles_nothing_in_it";
-    testbed::compare(name, 120, calls, |calls| {
+    let runs = 120;
+    testbed::compare(name, runs, calls, |calls| {
         let (mut reference, mut submission) = both(&config(), World::new);
         with_setup(
             testbed::lockstep_bounds(calls, &mut reference, &mut submission),
@@ -392,8 +402,10 @@ fn who_has_lost_a_partition_settles_nothing_in_it() {
     check_rule(&rules::ONE_OWNER);
 }
 
+/// Also compares everything in `View::equal` with the reference.
 #[test]
 fn a_new_generation_goes_on_at_what_is_committed() {
     let name = "fencing::a_new_generation_goes_on_at_what_is_committed";
-    compare(name, 60, config(), SETUP, calls, World::new);
+    let runs = 60;
+    compare(name, runs, config(), SETUP, calls, World::new);
 }

@@ -134,26 +134,24 @@ impl World {
         view.text("the result of poll()", shown, rule);
 
         let polled = polled.unwrap_or_default();
+        // A broker may let an empty poll use up the turn of a partition.
         if max == 0 {
             self.waited.clear();
         }
         if !polled.is_empty() {
-            self.check_fairness(&polled, view);
+            self.note_deliveries(&polled);
+            self.show_starving(view);
         }
     }
 
-    /// Notes which partitions a poll has served, and checks that no other has waited too long.
-    fn check_fairness(&mut self, polled: &[Delivered], view: &mut View) {
-        let mut starving = Vec::new();
+    /// Notes which partitions a poll has served, and which have had to wait.
+    fn note_deliveries(&mut self, polled: &[Delivered]) {
         for place in PLACES {
             let offsets = place.offsets_in(polled);
             let next = self.next.entry(place).or_default();
             let waited = self.waited.entry(place).or_default();
             let Some(&last) = offsets.last() else {
                 *waited = if *next < self.end { *waited + 1 } else { 0 };
-                if *waited >= PLACES.len() {
-                    starving.push(place);
-                }
                 continue;
             };
 
@@ -163,6 +161,11 @@ impl World {
             in_flight.retain(|offset| *offset < offsets[0]);
             in_flight.extend(offsets);
         }
+    }
+
+    fn show_starving(&self, view: &mut View) {
+        let mut starving = PLACES.to_vec();
+        starving.retain(|place| self.waited[place] >= PLACES.len());
         view.equal(
             "the list of partitions whose messages have waited through three polls",
             starving,
@@ -239,7 +242,8 @@ fn a_poll_delivers_as_many_messages_as_that_of_the_reference() {
     };
     let name = "flow::a_poll_delivers_as_many_messages_as_that_of_the_reference";
     let setup = "ann owns t:0, t:1 and u:0; ben, in the same group, owns another topic.";
-    compare(name, 150, settings, setup, calls, World::new);
+    let runs = 150;
+    compare(name, runs, settings, setup, calls, World::new);
 }
 
 #[test]
@@ -278,6 +282,7 @@ fn messages_that_are_no_longer_in_flight_make_room() {
         let mut bench = Bench::with(settings, 1, &["c"]);
         bench.run(Publish("t", 3));
         bench.run(Poll("c", 10));
+        // The three messages in flight expire, so a cleanup would drop only them.
         bench.pass(200);
         bench.run(Publish("t", 9));
 
@@ -322,16 +327,16 @@ fn the_limit_may_be_zero_or_large() {
     }
 }
 
+/// Each partition has two messages, and none may deliver its second before all have had a turn.
 fn hundreds_of_partitions_take_turns() {
     let mut bench = Bench::with(config(), 300, &["c"]);
     bench.run(Publish("t", 600));
     for _ in 0..300 {
         bench.run(Poll("c", 1));
-        let offset = format!("{:?}", bench.polled.first().map(|it| it.offset));
         bench.check(
-            "the offset that the last poll delivered",
-            offset,
-            "Some(0)",
+            "whether the last poll delivered the first message of a partition",
+            bench.polled.first().is_some_and(|it| it.offset == 0),
+            true,
             "No partition may starve: each of 300 partitions with messages waiting must be served \
              within 300 polls. (1.10)",
         );

@@ -11,7 +11,7 @@ use super::Call::{
 };
 use super::model::{rules, scenarios};
 use super::{Bench, WEEKS, check_rule, config, id, message, require};
-use crate::{BrokerConfig, DeliverySemantics, Message};
+use crate::{BrokerConfig, DeliverySemantics, Message, Offset};
 
 /// Lets c poll and acknowledge everything, and checks that it receives the messages with these
 /// numbers in their ids.
@@ -43,6 +43,12 @@ fn check_delivered(bench: &mut Bench, numbers: Range<usize>, rule: &str) {
 
 #[test]
 fn a_long_backlog_is_kept_and_delivered_again() {
+    a_backlog_outlasts_weeks();
+    require(scenarios::similar_messages_all_arrive());
+}
+
+fn a_backlog_outlasts_weeks() {
+    // The backlog is in one long partition, or in more partitions than a byte can number.
     for (partitions, count) in [(1, MANY), (300, 300)] {
         let mut bench = Bench::with(config(), partitions, &["c"]);
         bench.run(Publish("t", count));
@@ -56,7 +62,6 @@ fn a_long_backlog_is_kept_and_delivered_again() {
              however old they are. Only `cleanup_expired` drops messages. (1.9, 1.12)",
         );
     }
-    require(scenarios::similar_messages_all_arrive());
 }
 
 #[test]
@@ -83,6 +88,7 @@ fn polls_do_not_postpone_the_timeout(semantics: DeliverySemantics, max_unacked_m
     bench.run(Poll("c", 4));
     bench.run(Acknowledge("c", &[("t:0", 0)]));
 
+    // The consumer polls more often than the timeout of 30 s, for 20 minutes.
     let mut deliveries = 0;
     for _ in 0..60 {
         bench.pass(20_000);
@@ -102,24 +108,21 @@ fn polls_do_not_postpone_the_timeout(semantics: DeliverySemantics, max_unacked_m
 
 #[test]
 fn a_new_topic_of_an_old_name_loses_nothing() {
+    // When t is deleted, the group is reading it, is empty, or has moved to another topic.
     for last_call in [Poll("c", 1), Leave("c"), Join("c", &["u"])] {
         let settings = BrokerConfig {
             max_delivery_attempts: 1,
             ..config()
         };
         let mut bench = Bench::with(settings, 1, &["c"]);
-        for call in [
-            Create("u", 1),
-            Publish("t", 4),
-            Poll("c", 10),
-            Acknowledge("c", &[("t:0", 0)]),
-            Nack("c", &[("t:0", 2)]),
-            last_call,
-            Delete("t"),
-            Create("t", 1),
-        ] {
-            bench.attempt(call);
-        }
+        bench.attempt(Create("u", 1));
+        bench.attempt(Publish("t", 4));
+        bench.attempt(Poll("c", 10));
+        bench.attempt(Acknowledge("c", &[("t:0", 0)]));
+        bench.attempt(Nack("c", &[("t:0", 2)]));
+        bench.attempt(last_call);
+        bench.attempt(Delete("t"));
+        bench.attempt(Create("t", 1));
 
         // The new messages reuse the ids of the old ones.
         bench.published = 0;
@@ -137,6 +140,7 @@ fn a_new_topic_of_an_old_name_loses_nothing() {
 
 #[test]
 fn a_cleanup_loses_nothing_that_is_kept() {
+    // The cleanup drops two messages, so it leaves either none or two of those in flight.
     for (in_flight, joins) in [(1, false), (4, false), (4, true)] {
         let mut bench = Bench::with(config(), 1, &["c"]);
         bench.run(Publish("t", 2));
@@ -145,7 +149,8 @@ fn a_cleanup_loses_nothing_that_is_kept() {
         bench.run(Publish("t", 3));
         bench.run(Poll("c", in_flight));
         bench.run(Cleanup);
-        bench.pass(100_000);
+
+        bench.pass(3 * config().ack_timeout_ms);
         if joins {
             bench.run(Join("c", &["t"]));
         }
@@ -168,15 +173,15 @@ fn a_cleanup_loses_nothing_that_is_kept() {
 
 #[test]
 fn a_refused_call_and_a_seek_lose_nothing() {
-    let mut bench = Bench::with(config(), 1, &["c"]);
-    refused_calls_lose_nothing(&mut bench);
-    a_seek_lasts_for_one_generation(&mut bench);
+    refused_calls_lose_nothing();
+    a_seek_lasts_for_one_generation();
     require(scenarios::a_large_batch_is_all_or_nothing());
 }
 
-fn refused_calls_lose_nothing(bench: &mut Bench) {
+fn refused_calls_lose_nothing() {
+    let mut bench = Bench::with(config(), 1, &["c"]);
     let large = |name| Message {
-        payload: vec![0; 2 << 20],
+        payload: vec![0; 2 * config().max_message_size],
         ..message(name)
     };
     let batch = bench
@@ -204,15 +209,19 @@ fn refused_calls_lose_nothing(bench: &mut Bench) {
     bench.attempt(Create("t", 1));
     bench.attempt(Seek("c", "t:0", 9));
     check_delivered(
-        bench,
+        &mut bench,
         0..3,
         "A refused call must change nothing, so m0 to m2 must be stored and delivered when they \
          are published again. (1.15)",
     );
 }
 
-/// Expects offsets 0 to 2 to be acknowledged already.
-fn a_seek_lasts_for_one_generation(bench: &mut Bench) {
+fn a_seek_lasts_for_one_generation() {
+    let mut bench = Bench::with(config(), 1, &["c"]);
+    bench.run(Publish("t", 3));
+    bench.run(Poll("c", 3));
+    bench.attempt(Acknowledge("c", &[("t:0", 2)]));
+
     bench.run(Publish("t", 3));
     bench.run(Poll("c", 1));
     bench.attempt(Seek("c", "t:0", 5));
@@ -221,7 +230,7 @@ fn a_seek_lasts_for_one_generation(bench: &mut Bench) {
     bench.run(Leave("c"));
     bench.run(Join("c", &["t"]));
     check_delivered(
-        bench,
+        &mut bench,
         3..6,
         "A seek commits nothing, so the next generation must deliver the messages that the seek \
          skipped. (1.13)",
@@ -236,6 +245,7 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
 
 fn a_dead_letter_is_never_refused() {
     let settings = BrokerConfig {
+        // A payload just fits, so the headers of a dead letter exceed the limit.
         max_message_size: 2,
         max_delivery_attempts: 1,
         ..config()
@@ -244,22 +254,29 @@ fn a_dead_letter_is_never_refused() {
     bench.run(Create("t.dlq", 2));
     bench.publish("t.dlq", message("m0"));
 
-    for (offset, expected) in [(0, 2), (1, 1)] {
-        bench.run(Publish("t", 1));
-        bench.run(Poll("c", 10));
-        bench.attempt(Nack("c", &[("t:0", offset)]));
-        bench.run(Poll("c", 10));
-        let is_back = bench.polled.iter().any(|it| it.offset == offset);
-        let is_stored = bench.dead_letters().len() >= expected;
-        bench.check(
-            "whether the nacked message was redelivered or added to t.dlq",
-            is_back || is_stored,
-            true,
-            "The broker must store a dead letter even if the message is too large, its id is a \
-             duplicate, or the dead letter topic has to be created again. (1.11)",
-        );
-        bench.attempt(Delete("t.dlq"));
-    }
+    check_failed_message_is_kept(&mut bench, 0);
+
+    bench.attempt(Delete("t.dlq"));
+    check_failed_message_is_kept(&mut bench, 1);
+}
+
+/// Publishes the message that gets `offset`, nacks it, and looks for it in both topics.
+fn check_failed_message_is_kept(bench: &mut Bench, offset: Offset) {
+    let letters_before = bench.dead_letters().len();
+    bench.run(Publish("t", 1));
+    bench.run(Poll("c", 10));
+    bench.attempt(Nack("c", &[("t:0", offset)]));
+    bench.run(Poll("c", 10));
+
+    let is_back = bench.polled.iter().any(|it| it.offset == offset);
+    let is_stored = bench.dead_letters().len() > letters_before;
+    bench.check(
+        "whether the nacked message was redelivered or added to t.dlq",
+        is_back || is_stored,
+        true,
+        "The broker must store a dead letter even if the message is too large, its id is a \
+         duplicate, or the dead letter topic has to be created again. (1.11)",
+    );
 }
 
 #[test]

@@ -32,6 +32,19 @@ pub(super) enum Heartbeat {
     Join,
 }
 
+impl fmt::Display for Heartbeat {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Poll => f.write_str("poll()"),
+            Self::EmptyPoll => f.write_str("poll(0)"),
+            Self::EmptyReport(call) => write!(f, "{call}() of no partition"),
+            Self::Report(call) => write!(f, "{call}() of an unknown partition"),
+            Self::Seek(to) => f.write_str(&to.call_text(UNKNOWN_PLACE)),
+            Self::Join => f.write_str("join_group() for an unknown topic"),
+        }
+    }
+}
+
 #[derive(Clone)]
 pub(super) enum Change {
     Join {
@@ -60,22 +73,10 @@ impl fmt::Debug for Change {
             }
             Change::Pass { ms, calls } => {
                 write!(f, "{ms} ms pass")?;
-                calls
-                    .iter()
-                    .try_for_each(|(name, heartbeat)| match heartbeat {
-                        Heartbeat::Poll => write!(f, "; {name}: poll()"),
-                        Heartbeat::Report(call) => {
-                            write!(f, "; {name}: {call}() of an unknown partition")
-                        }
-                        Heartbeat::EmptyPoll => write!(f, "; {name}: poll(0)"),
-                        Heartbeat::EmptyReport(call) => {
-                            write!(f, "; {name}: {call}() of no partition")
-                        }
-                        Heartbeat::Seek(to) => {
-                            write!(f, "; {name}: {}", to.call_text(UNKNOWN_PLACE))
-                        }
-                        Heartbeat::Join => write!(f, "; {name}: join_group() for an unknown topic"),
-                    })
+                for (name, heartbeat) in calls {
+                    write!(f, "; {name}: {heartbeat}")?;
+                }
+                Ok(())
             }
         }
     }
@@ -84,12 +85,13 @@ impl fmt::Debug for Change {
 pub(super) fn changes(heartbeats: Vec<Heartbeat>) -> BoxedStrategy<Vec<Change>> {
     let name = || select(NAMES.to_vec());
     let some = subsequence(TOPICS.map(|(topic, _)| topic).to_vec(), 0..=4);
-    let all = select(vec![
+    // These are drawn often, so that several members have the same topics.
+    let common = select(vec![
         vec!["t", "u", "v", "w"],
         vec!["t", "v"],
         vec!["t", "v", "t"],
     ]);
-    let topics = prop_oneof![some, all];
+    let topics = prop_oneof![some, common];
     let calls = vec((name(), select(heartbeats)), 0..5);
     // These pauses never add up to exactly the session timeout, where brokers may differ.
     let ms = select(vec![40_u64, 200, 200, 200, 360, 3_600_000]);
@@ -160,8 +162,7 @@ impl World {
         );
     }
 
-    /// Returns whether a new generation has begun.
-    fn call(&mut self, name: &'static str, heartbeat: Heartbeat) -> bool {
+    fn send_heartbeat(&mut self, name: &'static str, heartbeat: Heartbeat) {
         let by = consumer(name);
         let _ = match heartbeat {
             Heartbeat::Poll => self.broker.poll(by, 1).map(|_| ()),
@@ -174,11 +175,9 @@ impl World {
                 self.broker.join(by, &["unknown"], semantics)
             }
         };
-        let has_died = self.remove_dead();
         if let Some(member) = self.members.get_mut(name) {
             member.last_call_ms = self.now_ms;
         }
-        has_died
     }
 
     /// Shows which consumers the broker regards as members, and returns their partitions.
@@ -270,35 +269,34 @@ impl World {
 
 impl Side<Change> for World {
     fn apply(&mut self, change: &Change, view: &mut View) {
-        let mut is_new_generation = true;
-        match change {
+        let is_new_generation = match change {
             Change::Join { name, topics } => {
-                self.remove_dead();
                 self.join(name, topics);
+                true
             }
             Change::Leave(name) => {
                 let _ = self.broker.leave(consumer(name));
-                let has_died = self.remove_dead();
-                is_new_generation = self.members.remove(name).is_some() || has_died;
+                self.members.remove(name).is_some()
             }
             Change::Rebalance => {
                 let _ = self.broker.rebalance("g");
-                self.remove_dead();
+                true
             }
             Change::Pass { ms, calls } => {
                 self.broker.pass(Duration::from_millis(*ms));
                 self.now_ms += ms;
-                is_new_generation = false;
+                let has_died = self.remove_dead();
+
+                // The broker notices deaths only in a call, so there must be at least one.
                 for (name, heartbeat) in calls {
-                    is_new_generation |= self.call(name, *heartbeat);
+                    self.send_heartbeat(name, *heartbeat);
                 }
                 if calls.is_empty() {
                     let _ = self.broker.rebalance("g");
-                    self.remove_dead();
-                    is_new_generation = true;
                 }
+                has_died || calls.is_empty()
             }
-        }
+        };
         self.show(is_new_generation, view);
     }
 }

@@ -6,7 +6,7 @@
 //!   Most criteria use the one in `progress`, with a `scene` and a mix of `random_calls`. There,
 //!   `progress_side` makes the calls, `reading` knows which of them the handout leaves open, and
 //!   `reasons` chooses the rule that a failure quotes. `membership` is the comparison for
-//!   "rebalancing".
+//!   "rebalancing", and `random_publishes` for "publishing".
 //! - A `history` lets consumers work, crash and retry, and checks the delivery guarantees. The
 //!   consumers in `effects` do so for exactly-once processing.
 //! - The `model` checks the essential rules on runs that mix all features. It is a copy of
@@ -32,6 +32,7 @@ mod progress_side;
 mod promises;
 mod publishing;
 mod random_calls;
+mod random_publishes;
 mod reading;
 mod reasons;
 mod rebalancing;

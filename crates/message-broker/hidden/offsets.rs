@@ -3,12 +3,12 @@
 use super::Call::{
     Acknowledge, Cleanup, Commit, Create, Delete, Join, Leave, Nack, Poll, Publish, Seek,
 };
-use super::brokers::Report;
 use super::call::Offsets;
 use super::model::rules;
 use super::progress::{self, Essential, Scene};
+use super::random_calls::{self, MaxPartitions};
+use super::reasons;
 use super::{Bench, Call, WEEKS, check_rule, config};
-use super::{random_calls, reasons};
 use crate::{BrokerConfig, DeliverySemantics, Offset};
 
 #[test]
@@ -19,17 +19,18 @@ fn what_is_committed_never_goes_back() {
         retention_ms: 500,
         ..config()
     };
-    progress::check_essential(name, 60, settings, Essential::NeverBack, || {
+    let runs = 60;
+    progress::check_essential(name, runs, settings, Essential::NeverBack, || {
         vec![
-            random_calls::pass(1),
-            random_calls::clean_up(1),
-            random_calls::publish(3),
-            random_calls::poll(4),
-            random_calls::report(4, Report::Acknowledge, 2),
-            random_calls::report(4, Report::Commit, 2),
-            random_calls::report(1, Report::Nack, 1),
-            random_calls::seek(2),
-            random_calls::join(1),
+            (1, random_calls::pauses()),
+            (1, random_calls::cleanups()),
+            (3, random_calls::publishes()),
+            (4, random_calls::polls()),
+            (4, random_calls::acks(MaxPartitions(2))),
+            (4, random_calls::commits(MaxPartitions(2))),
+            (1, random_calls::nacks(MaxPartitions(1))),
+            (2, random_calls::seeks()),
+            (1, random_calls::joins()),
         ]
     });
 
@@ -114,9 +115,14 @@ impl Committed {
 
     fn check(&self) {
         let semantics = self.bench.semantics;
+        let actual = self.bench.committed(0);
+        // A cleanup or a dead letter may raise the offset.
+        if actual > self.offset {
+            return;
+        }
         self.bench.check(
             &format!("the committed offset of t:0 with {semantics:?}"),
-            self.bench.committed(0).min(self.offset),
+            actual,
             self.offset,
             "The committed offset must never decrease. (1.8)",
         );
@@ -126,19 +132,21 @@ impl Committed {
 #[test]
 fn what_was_not_delivered_cannot_be_committed() {
     let name = "offsets::what_was_not_delivered_cannot_be_committed";
-    progress::check_essential(name, 60, config(), Essential::NeverAhead, || {
+    let runs = 60;
+    progress::check_essential(name, runs, config(), Essential::NeverAhead, || {
         vec![
-            random_calls::publish(3),
-            random_calls::poll(2),
-            random_calls::report(4, Report::Acknowledge, 2),
-            random_calls::report(4, Report::Commit, 2),
-            random_calls::report(1, Report::Nack, 1),
-            random_calls::join(1),
+            (3, random_calls::publishes()),
+            (2, random_calls::polls()),
+            (4, random_calls::acks(MaxPartitions(2))),
+            (4, random_calls::commits(MaxPartitions(2))),
+            (1, random_calls::nacks(MaxPartitions(1))),
+            (1, random_calls::joins()),
         ]
     });
     check_rule(&rules::COMMITS);
 }
 
+/// A call is refused if it names an unknown topic, partition or offset.
 #[test]
 fn a_place_that_does_not_exist_is_named() {
     let mut bench = Bench::with(config(), 2, &["c"]);
@@ -183,13 +191,14 @@ fn every_report_is_answered_and_committed_as_by_the_reference() {
         ..Scene::new(config())
     };
     let name = "offsets::every_report_is_answered_and_committed_as_by_the_reference";
-    progress::compare(name, 150, scene, || {
+    let runs = 150;
+    progress::compare(name, runs, scene, || {
         vec![
-            random_calls::publish(3),
-            random_calls::poll(4),
-            random_calls::report(4, Report::Acknowledge, 3),
-            random_calls::report(4, Report::Commit, 3),
-            random_calls::join(1),
+            (3, random_calls::publishes()),
+            (4, random_calls::polls()),
+            (4, random_calls::acks(MaxPartitions(3))),
+            (4, random_calls::commits(MaxPartitions(3))),
+            (1, random_calls::joins()),
         ]
     });
 }

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::brokers::Report;
 use super::history::{History, World, histories};
 use super::model::rules;
 use super::progress::{self, Essential};
-use super::random_calls;
+use super::random_calls::{self, MaxPartitions};
 use super::{check_rule, config};
 use crate::{BrokerConfig, ConsumedMessage, DeliverySemantics, Offset, PartitionId};
 
@@ -19,14 +18,15 @@ fn nothing_overtakes_a_message_that_went_back() {
         ..config()
     };
     let name = "order::nothing_overtakes_a_message_that_went_back";
-    progress::check_essential(name, 110, settings, Essential::Order, || {
+    let runs = 110;
+    progress::check_essential(name, runs, settings, Essential::Order, || {
         vec![
-            random_calls::publish(3),
-            random_calls::poll(6),
-            random_calls::report(3, Report::Nack, 2),
-            random_calls::report(1, Report::Acknowledge, 1),
-            random_calls::pass_and_poll(1),
-            random_calls::join(1),
+            (3, random_calls::publishes()),
+            (6, random_calls::polls()),
+            (3, random_calls::nacks(MaxPartitions(2))),
+            (1, random_calls::acks(MaxPartitions(1))),
+            (1, random_calls::pauses_then_polls()),
+            (1, random_calls::joins()),
         ]
     });
 }
@@ -65,7 +65,8 @@ fn check_no_gap(
 #[test]
 fn no_history_leaves_a_gap_in_what_is_delivered() {
     let name = "order::no_history_leaves_a_gap_in_what_is_delivered";
-    testbed::property(name, 45, histories(), |history| {
+    let runs = 45;
+    testbed::property(name, runs, histories(), |history| {
         let settings = BrokerConfig {
             max_unacked_messages: 12,
             ..config()

@@ -27,6 +27,7 @@ pub(super) fn compare(
         let (mut reference, mut submission) = worlds(&scene);
         let mut refused = Vec::new();
         let compared = testbed::lockstep_with(calls, |call, expected, actual| {
+            // To skip a call, both views are left empty.
             if reference.leaves_open(call) {
                 return Step::Compare;
             }
@@ -75,6 +76,7 @@ pub(super) fn check_essential(
         essential: Some(rule),
         ..Scene::new(config)
     };
+    // With `AtMostOnce`, a poll commits too, so group h tries that way to lower the offset.
     if rule == Essential::NeverBack {
         scene.semantics[1] = DeliverySemantics::AtMostOnce;
     }
@@ -108,6 +110,7 @@ fn check_delivers_and_commits(scene: &Scene) {
     let broker = &mut submission.broker;
     let polled = broker.poll(ANN, ALL).unwrap_or_default().len();
     let answer = broker.report(ANN, Report::Acknowledge, &[(place, 2)]);
+    // A broker that commits only at the next poll breaks no essential rule.
     let _ = broker.poll(ANN, ALL);
 
     let committed = broker.committed_at(ANN.group, place);

@@ -1,4 +1,7 @@
 //! One side of a comparison in `progress`: it makes each call, and shows what the scene compares.
+//!
+//! The `show_` methods add results to a `View`, which must be equal on both sides. The `note_`
+//! methods update what the test knows about the groups.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -31,16 +34,19 @@ pub(super) struct World {
     generations: BTreeMap<Group, u64>,
     /// The committed offsets after the previous call.
     committed: BTreeMap<(Group, Place), Offset>,
-    /// For each group, the latest call that could move its positions, other than a poll.
-    events: BTreeMap<Group, Call>,
+    /// For each group, the latest call that could move its positions, other than a poll. It
+    /// determines which rule a failure quotes.
+    last_moves: BTreeMap<Group, Call>,
 }
 
 impl Side<Call> for World {
     fn apply(&mut self, call: &Call, view: &mut View) {
+        // A report or a seek counts only if it succeeds, so `note_answer` notes those.
         if !matches!(call, Call::Report { .. } | Call::Seek { .. }) {
-            self.note_event(call);
+            self.note_move(call);
         }
         self.refusal = None;
+
         match *call {
             Call::Publish { topic, each } => self.show_publish(topic, each, view),
             Call::PublishId { topic, id } => self.show_publish_id(topic, id, view),
@@ -113,7 +119,7 @@ impl World {
             readings: BTreeMap::new(),
             generations: BTreeMap::new(),
             committed: BTreeMap::new(),
-            events: BTreeMap::new(),
+            last_moves: BTreeMap::new(),
         };
         consumers().for_each(|by| world.join(by));
         world.follow_generations();
@@ -149,7 +155,7 @@ impl World {
             let committed = self.broker.committed_at(by.group, place);
             self.broker.owns(by, place) && self.reading(by.group, place).position > committed
         };
-        self.scene.dead_letters.is_some() && PLACES.into_iter().any(has_in_flight)
+        self.scene.is_about_dead_letters() && PLACES.into_iter().any(has_in_flight)
     }
 
     fn reading(&self, group: Group, place: Place) -> Reading {
@@ -177,7 +183,7 @@ impl World {
 
             // Unless a member calls again, a broker may blame its later death on the messages that
             // this rebalance took from it.
-            if self.scene.dead_letters.is_some() {
+            if self.scene.is_about_dead_letters() {
                 for by in consumers().filter(|by| by.group == group) {
                     let _ = self.broker.poll(by, 0);
                 }
@@ -188,11 +194,11 @@ impl World {
     fn note_answer(&mut self, call: &Call, answer: Answer) {
         self.refusal = answer.err();
         if answer.is_ok() {
-            self.note_event(call);
+            self.note_move(call);
         }
     }
 
-    fn note_event(&mut self, call: &Call) {
+    fn note_move(&mut self, call: &Call) {
         let groups = match call {
             Call::Report { by, call, .. } if *call == Report::Nack => vec![by.group],
             Call::Seek { by, .. } | Call::Join(by) | Call::Leave(by) => vec![by.group],
@@ -201,7 +207,7 @@ impl World {
             _ => Vec::new(),
         };
         for group in groups {
-            self.events.insert(group, call.clone());
+            self.last_moves.insert(group, call.clone());
         }
     }
 
@@ -303,7 +309,10 @@ impl World {
         }
 
         let shown = polled.map_or_else(str::to_owned, |polled| offsets_of(&polled));
-        let rule = reasons::for_poll(self.events.get(by.group), self.scene.semantics_of(by.group));
+        let rule = reasons::for_poll(
+            self.last_moves.get(by.group),
+            self.scene.semantics_of(by.group),
+        );
         let rule = self.scene.dead_letters.unwrap_or(rule);
         view.text(format!("the result of poll() by {by:?}"), shown, rule);
     }

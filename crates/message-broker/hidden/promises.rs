@@ -30,7 +30,8 @@ fn run_at_least_once(world: &mut World, steps: &[Step]) -> Result<(), String> {
 #[test]
 fn at_least_once_loses_nothing() {
     let name = "promises::at_least_once_loses_nothing";
-    testbed::property(name, 100, histories(), |history| {
+    let runs = 100;
+    testbed::property(name, runs, histories(), |history| {
         check_no_loss(short_timeouts(), history)
     });
 }
@@ -38,7 +39,8 @@ fn at_least_once_loses_nothing() {
 #[test]
 fn what_is_given_up_is_a_dead_letter_and_so_not_lost() {
     let name = "promises::what_is_given_up_is_a_dead_letter_and_so_not_lost";
-    testbed::property(name, 60, histories(), |history| {
+    let runs = 60;
+    testbed::property(name, runs, histories(), |history| {
         let settings = BrokerConfig {
             max_delivery_attempts: 2,
             ..short_timeouts()
@@ -50,7 +52,8 @@ fn what_is_given_up_is_a_dead_letter_and_so_not_lost() {
 #[test]
 fn at_most_once_repeats_nothing() {
     let name = "promises::at_most_once_repeats_nothing";
-    testbed::property(name, 50, histories(), |history| {
+    let runs = 50;
+    testbed::property(name, runs, histories(), |history| {
         let mut world = World::new(short_timeouts(), DeliverySemantics::AtMostOnce);
         run_at_most_once(&mut world, &history).map_err(|rule| world.explain(&rule))
     });
@@ -103,7 +106,8 @@ fn exactly_once_is_delivered_at_least_once() {
 #[test]
 fn effects_happen_once_if_the_offset_is_kept_with_the_work() {
     let name = "promises::effects_happen_once_if_the_offset_is_kept_with_the_work";
-    testbed::property(name, 20, histories(), |history| {
+    let runs = 20;
+    testbed::property(name, runs, histories(), |history| {
         let mut bench = effects::new_bench();
         effects::run_with_stored_offsets(&mut bench, &history)
             .map_err(|rule| format!("{rule}\n{}", bench.story()))
@@ -113,7 +117,8 @@ fn effects_happen_once_if_the_offset_is_kept_with_the_work() {
 #[test]
 fn effects_happen_once_if_known_ids_are_dropped() {
     let name = "promises::effects_happen_once_if_known_ids_are_dropped";
-    testbed::property(name, 20, histories(), |history| {
+    let runs = 20;
+    testbed::property(name, runs, histories(), |history| {
         let mut bench = effects::new_bench();
         effects::run_with_known_ids(&mut bench, &history)
             .map_err(|rule| format!("{rule}\n{}", bench.story()))
@@ -131,14 +136,15 @@ fn each_guarantee_commits_when_the_reference_does() {
         ..Scene::new(config())
     };
     let name = "promises::each_guarantee_commits_when_the_reference_does";
-    progress::compare(name, 50, scene, || {
+    let runs = 50;
+    progress::compare(name, runs, scene, || {
         vec![
-            random_calls::publish(3),
-            random_calls::poll(5),
-            random_calls::join(2),
-            random_calls::leave(1),
-            random_calls::seek(1),
-            random_calls::rebalance(1),
+            (3, random_calls::publishes()),
+            (5, random_calls::polls()),
+            (2, random_calls::joins()),
+            (1, random_calls::leaves()),
+            (1, random_calls::seeks()),
+            (1, random_calls::rebalances()),
         ]
     });
 }

@@ -1,5 +1,7 @@
 //! Random calls of consumers whose partitions are known: in each group, ann is the only member for
 //! the topics t and v, and ben for u. The module `progress` makes these calls.
+//!
+//! A value that appears several times in a list of choices is drawn more often.
 
 use std::fmt;
 
@@ -123,39 +125,57 @@ impl fmt::Debug for Call {
     }
 }
 
-/// A kind of call, and how often it is drawn.
+/// The relative frequency of a kind of call, and the strategy that draws its details.
 pub(super) type Weighted = (u32, BoxedStrategy<Call>);
 
 fn consumer() -> BoxedStrategy<Consumer> {
     select(vec![ANN, ANN, ANN, BEN, BEN, ANN_OF_H, ANN_OF_H])
 }
 
-pub(super) fn publish(weight: u32) -> Weighted {
+pub(super) fn publishes() -> BoxedStrategy<Call> {
+    // Once in a while, there are more messages than a 64-bit set could track.
     let each = prop_oneof![40 => 1..4_usize, 5 => Just(5), 1 => Just(66)];
     let topics = select(vec!["t", "t", "u", "v"]);
-    let call = (topics, each).prop_map(|(topic, each)| Call::Publish { topic, each });
-    (weight, call.boxed())
+    (topics, each)
+        .prop_map(|(topic, each)| Call::Publish { topic, each })
+        .boxed()
 }
 
-pub(super) fn publish_id(weight: u32) -> Weighted {
+pub(super) fn publishes_with_few_ids() -> BoxedStrategy<Call> {
     let call = (select(vec!["u", "v"]), 0..3_u8);
-    let call = call.prop_map(|(topic, id)| Call::PublishId { topic, id });
-    (weight, call.boxed())
+    call.prop_map(|(topic, id)| Call::PublishId { topic, id })
+        .boxed()
 }
 
-pub(super) fn poll(weight: u32) -> Weighted {
+pub(super) fn polls() -> BoxedStrategy<Call> {
     let call = (consumer(), select(vec![1, 2, 3, ALL, ALL, 0]));
     // Brokers may divide a limited poll among partitions as they like, so only ben, who owns a
     // single partition, polls with a limit.
-    let call = call.prop_map(|(by, max)| match by.name {
+    call.prop_map(|(by, max)| match by.name {
         "ben" => Call::Poll { by, max },
         _ => Call::Poll { by, max: ALL },
-    });
-    (weight, call.boxed())
+    })
+    .boxed()
 }
 
-/// Reports of one or more partitions, mostly by their owner.
-pub(super) fn report(weight: u32, call: Report, max_places: usize) -> Weighted {
+/// The largest number of partitions that one call may name.
+pub(super) struct MaxPartitions(pub(super) usize);
+
+pub(super) fn acks(max: MaxPartitions) -> BoxedStrategy<Call> {
+    reports(Report::Acknowledge, max)
+}
+
+pub(super) fn commits(max: MaxPartitions) -> BoxedStrategy<Call> {
+    reports(Report::Commit, max)
+}
+
+pub(super) fn nacks(max: MaxPartitions) -> BoxedStrategy<Call> {
+    reports(Report::Nack, max)
+}
+
+/// Settles messages of one or more partitions, mostly as their owner. Most offsets are small, so
+/// that they are likely to be in flight.
+fn reports(call: Report, MaxPartitions(max_places): MaxPartitions) -> BoxedStrategy<Call> {
     let offsets = match call {
         Report::Nack => vec![0, 0, 0, 1, 1, 1, 2, 2, 3, u64::MAX],
         _ => {
@@ -182,10 +202,10 @@ pub(super) fn report(weight: u32, call: Report, max_places: usize) -> Weighted {
             .collect();
         Call::Report { by, call, offsets }
     });
-    (weight, report.boxed())
+    report.boxed()
 }
 
-pub(super) fn seek(weight: u32) -> Weighted {
+pub(super) fn seeks() -> BoxedStrategy<Call> {
     let offset =
         select(vec![0, 1, 2, 3, 3, 4, 5, 6, 7, BEYOND_U32, u64::MAX]).prop_map(Target::Offset);
     let ends = select(vec![Target::Beginning, Target::End]);
@@ -195,20 +215,21 @@ pub(super) fn seek(weight: u32) -> Weighted {
         let place = PLACES[place];
         Call::Seek { by, place, to }
     });
-    (weight, call.boxed())
+    call.boxed()
 }
 
-pub(super) fn join(weight: u32) -> Weighted {
-    (weight, consumer().prop_map(Call::Join).boxed())
+pub(super) fn joins() -> BoxedStrategy<Call> {
+    consumer().prop_map(Call::Join).boxed()
 }
 
-pub(super) fn leave(weight: u32) -> Weighted {
-    (weight, consumer().prop_map(Call::Leave).boxed())
+pub(super) fn leaves() -> BoxedStrategy<Call> {
+    consumer().prop_map(Call::Leave).boxed()
 }
 
-pub(super) fn rebalance(weight: u32) -> Weighted {
-    let call = select(vec!["g", "g", "h"]).prop_map(|group| Call::Rebalance { group });
-    (weight, call.boxed())
+pub(super) fn rebalances() -> BoxedStrategy<Call> {
+    select(vec!["g", "g", "h"])
+        .prop_map(|group| Call::Rebalance { group })
+        .boxed()
 }
 
 /// Pauses that never add up to exactly a timeout, where brokers may differ.
@@ -216,40 +237,39 @@ fn time() -> BoxedStrategy<u64> {
     select(vec![40, 40, 80, 120, 200, 360, HOUR_MS])
 }
 
-pub(super) fn pass(weight: u32) -> Weighted {
+pub(super) fn pauses() -> BoxedStrategy<Call> {
     let ms = select(vec![40, 120, 360, 360, HOUR_MS, HOUR_MS]);
-    (weight, ms.prop_map(|ms| Call::Pass { ms }).boxed())
+    ms.prop_map(|ms| Call::Pass { ms }).boxed()
 }
 
-pub(super) fn pass_and_poll(weight: u32) -> Weighted {
+pub(super) fn pauses_then_polls() -> BoxedStrategy<Call> {
     let time = select(vec![40, 40, 40, 80, 80, 120, HOUR_MS]);
-    let call = time.prop_map(|ms| Call::PassAndPoll { ms, silent: None });
-    (weight, call.boxed())
+    time.prop_map(|ms| Call::PassAndPoll { ms, silent: None })
+        .boxed()
 }
 
-pub(super) fn work(weight: u32) -> Weighted {
-    let call = select(vec![40, 40, 80]).prop_map(|ms| Call::WorkFor { ms });
-    (weight, call.boxed())
+pub(super) fn rounds_of_work() -> BoxedStrategy<Call> {
+    select(vec![40, 40, 80])
+        .prop_map(|ms| Call::WorkFor { ms })
+        .boxed()
 }
 
-pub(super) fn fall_silent(weight: u32) -> Weighted {
+pub(super) fn silences() -> BoxedStrategy<Call> {
     let call = (time(), option::weighted(0.7, consumer()));
-    let call = call.prop_map(|(ms, silent)| Call::PassAndPoll { ms, silent });
-    (weight, call.boxed())
+    call.prop_map(|(ms, silent)| Call::PassAndPoll { ms, silent })
+        .boxed()
 }
 
-pub(super) fn pass_and_join(weight: u32) -> Weighted {
-    (
-        weight,
-        time().prop_map(|ms| Call::PassAndJoin { ms }).boxed(),
-    )
+pub(super) fn pauses_then_joins() -> BoxedStrategy<Call> {
+    time().prop_map(|ms| Call::PassAndJoin { ms }).boxed()
 }
 
-pub(super) fn clean_up(weight: u32) -> Weighted {
-    (weight, Just(Call::CleanUp).boxed())
+pub(super) fn cleanups() -> BoxedStrategy<Call> {
+    Just(Call::CleanUp).boxed()
 }
 
-pub(super) fn read_dead_letters(weight: u32) -> Weighted {
-    let call = select(vec!["t", "u"]).prop_map(|topic| Call::ReadDeadLetters { topic });
-    (weight, call.boxed())
+pub(super) fn dead_letter_reads() -> BoxedStrategy<Call> {
+    select(vec!["t", "u"])
+        .prop_map(|topic| Call::ReadDeadLetters { topic })
+        .boxed()
 }

@@ -53,6 +53,8 @@ impl Reading {
     /// Whether the result of a report is unspecified, because its message awaits redelivery, was
     /// skipped by a seek, or is being read again.
     pub(super) fn leaves_open(&self, report: Report, offset: Offset, committed: Offset) -> bool {
+        // Every broker regards the offsets below `settled` as done, and those from `reached` on as
+        // undelivered. In between, they agree only on what was read since `start`.
         let reached = self.reached.max(self.position).max(committed);
         let settled = committed.min(self.start);
         match report {

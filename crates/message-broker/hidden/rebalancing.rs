@@ -25,7 +25,8 @@ fn each_partition_has_exactly_one_owner() {
 fn members_come_and_go() {
     let name = "rebalancing::each_partition_has_exactly_one_owner";
     let changes = || changes(vec![Heartbeat::Poll]);
-    testbed::compare(name, 60, changes, |changes| {
+    let runs = 60;
+    testbed::compare(name, runs, changes, |changes| {
         let (mut reference, mut submission) = both(&settings(), World::new);
         with_setup(
             testbed::lockstep_bounds(changes, &mut reference, &mut submission),
@@ -51,6 +52,7 @@ fn a_leave_gives_nothing_to_a_dead_member() {
     );
 }
 
+/// The group has more than 256 partitions and 64 members, and each name is a prefix of the next.
 fn a_large_group_shares_hundreds_of_partitions() {
     let mut bench = Bench::with(settings(), 300, &[]);
     let names: Vec<String> = (0..70).map(|length| "c".repeat(length)).collect();
@@ -94,11 +96,17 @@ fn members_shares_and_generations_are_as_for_the_reference() {
             Heartbeat::Join,
         ])
     };
-    compare(name, 150, settings(), SETUP, changes, World::new);
+    let runs = 150;
+    compare(name, runs, settings(), SETUP, changes, World::new);
 }
 
 #[test]
 fn who_and_what_is_unknown_is_refused() {
+    a_non_member_is_refused();
+    an_unknown_group_is_refused();
+}
+
+fn a_non_member_is_refused() {
     let mut bench = Bench::with(config(), 1, &["a"]);
     bench.expect(
         Join("b", &["t", "x"]),
@@ -118,7 +126,10 @@ fn who_and_what_is_unknown_is_refused() {
         "ConsumerNotRegistered",
         "The broker must refuse a poll from a consumer that has left the group. (1.15)",
     );
+}
 
+fn an_unknown_group_is_refused() {
+    let mut bench = Bench::with(config(), 1, &["a"]);
     bench.group = "h";
     let rule = "A group exists only from its first join on. No consumer has joined group h, so \
                 calls that name it must be refused. (1.15)";
@@ -151,22 +162,20 @@ fn the_first_to_join_decides_what_the_group_is_promised() {
     bench.run(Publish("t", 2));
     bench.run(Poll("a", 10));
     bench.run(Poll("b", 10));
-    bench.check(
-        "the committed offsets of t:0 and t:1",
-        format!("{}, {}", bench.committed(0), bench.committed(1)),
-        "1, 1",
-        "The first member sets the semantics of the whole group. Member a joined with \
-         `AtMostOnce`, so the polls of b commit too. (1.6)",
-    );
-
-    for call in [
-        Leave("a"),
-        Join("b", &["t"]),
-        Publish("t", 2),
-        Poll("b", 10),
-    ] {
-        bench.run(call);
+    for partition in [0, 1] {
+        bench.check(
+            &format!("the committed offset of t:{partition}"),
+            bench.committed(partition),
+            1,
+            "The first member sets the semantics of the whole group. Member a joined with \
+             `AtMostOnce`, so the polls of b commit too. (1.6)",
+        );
     }
+
+    bench.run(Leave("a"));
+    bench.run(Join("b", &["t"]));
+    bench.run(Publish("t", 2));
+    bench.run(Poll("b", 10));
     bench.check(
         "the committed offset of t:0",
         bench.committed(0),
@@ -176,21 +185,16 @@ fn the_first_to_join_decides_what_the_group_is_promised() {
     );
 }
 
+/// The generation grows with every rebalance, but never with a refused call.
 #[test]
 fn a_refused_call_renews_the_session_and_changes_nothing_else() {
-    let settings = BrokerConfig {
-        session_timeout_ms: WEEKS,
-        ack_timeout_ms: 20 * WEEKS,
-        max_unacked_messages: 2,
-        max_delivery_attempts: 1,
-        ..config()
-    };
-    let mut bench = Bench::with(settings, 1, &["a"]);
-    every_rebalance_begins_a_generation(&mut bench);
-    refused_calls_keep_a_member_alive(&mut bench);
+    every_rebalance_begins_a_generation();
+    refused_calls_keep_a_member_alive();
 }
 
-fn every_rebalance_begins_a_generation(bench: &mut Bench) {
+fn every_rebalance_begins_a_generation() {
+    let mut bench = Bench::with(config(), 1, &["a"]);
+    // This many generations overflow an 8-bit counter.
     for _ in 0..300 {
         let before = bench.generation();
         bench.run(Rebalance);
@@ -203,11 +207,23 @@ fn every_rebalance_begins_a_generation(bench: &mut Bench) {
     }
 }
 
-fn refused_calls_keep_a_member_alive(bench: &mut Bench) {
+fn refused_calls_keep_a_member_alive() {
+    let settings = BrokerConfig {
+        session_timeout_ms: WEEKS,
+        ack_timeout_ms: 20 * WEEKS,
+        max_unacked_messages: 2,
+        max_delivery_attempts: 1,
+        ..config()
+    };
+    let mut bench = Bench::with(settings, 1, &["a"]);
     bench.run(Publish("t", 3));
     bench.run(Poll("a", 2));
     let generation = bench.generation();
 
+    let rule = format!(
+        "An invalid call must be refused. It renews the caller's session, here {WEEKS} ms long, \
+         and changes nothing else. (1.6, 1.15)"
+    );
     let offsets = [("x:0", 0)];
     for call in [
         Poll("a", 1),
@@ -218,21 +234,19 @@ fn refused_calls_keep_a_member_alive(bench: &mut Bench) {
         Seek("a", "t:0", 9),
         Poll("a", 1),
     ] {
+        // The member survives this pause only if its previous call has renewed the session.
         bench.pass(WEEKS - 50);
         for refused in [call, Leave("b"), Create("t", 2), Delete("x")] {
+            let is_refused = bench.try_call(refused).is_err();
             // Whether a poll is refused is checked after the loop.
-            let is_ok = bench.try_call(refused).is_ok() && !matches!(refused, Poll(..));
-            bench.check(
-                "whether the last call succeeded, then the generation and the committed offset",
-                format!("{is_ok}, {}, {}", bench.generation(), bench.committed(0)),
-                format!("false, {generation}, 0"),
-                &format!(
-                    "A refused call must renew the caller's session, here {WEEKS} ms long, and \
-                     change nothing else. (1.6, 1.15)"
-                ),
-            );
+            if !matches!(refused, Poll(..)) {
+                bench.check("whether the last call was refused", is_refused, true, &rule);
+            }
+            bench.check("the generation", bench.generation(), generation, &rule);
+            bench.check("the committed offset of t:0", bench.committed(0), 0, &rule);
         }
     }
+
     bench.expect(
         Poll("a", 1),
         "TooManyUnacked",

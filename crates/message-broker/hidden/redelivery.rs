@@ -1,14 +1,17 @@
-//! Criterion "redelivery": when a message is delivered again.
+//! Criterion "redelivery": when a message is delivered again, and the `ManualClock` with which
+//! users test their timeouts.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Call::{Acknowledge, Nack, Poll, Publish};
-use super::brokers::Report;
 use super::progress::{self, Scene};
-use super::random_calls;
+use super::random_calls::{self, MaxPartitions};
 use super::{Bench, WEEKS, config};
 use crate::{BrokerConfig, Clock, ManualClock};
+
+/// How far the tests stay from a deadline, whose exact millisecond is not graded.
+const MARGIN_MS: u64 = 10;
 
 fn settings() -> BrokerConfig {
     BrokerConfig {
@@ -35,10 +38,14 @@ fn what_is_not_acknowledged_in_time_is_delivered_again() {
     }
 }
 
+/// Checks when the timer of a delivery starts, and how long it runs.
 #[test]
 fn the_time_counts_from_the_latest_delivery() {
     a_redelivery_restarts_the_timer();
-    the_timeout_may_be_zero_or_weeks();
+    // The timeout must be neither rounded to seconds nor truncated to 32 bits.
+    the_timer_runs_for(1_500);
+    the_timer_runs_for(WEEKS);
+    a_timer_of_zero_expires_at_once();
 }
 
 fn a_redelivery_restarts_the_timer() {
@@ -53,45 +60,52 @@ fn a_redelivery_restarts_the_timer() {
     bench.run(Poll("c", 10));
     bench.run(Acknowledge("c", &[("t:0", 0)]));
 
-    for (expected, age) in [("nothing", 60), ("t:0 [1, 2, 3]", 120)] {
-        bench.pass(60);
-        bench.expect(
-            Poll("c", 10),
-            expected,
-            &format!(
-                "`ack_timeout_ms`, here 100, counts from the latest delivery of the oldest \
-                 unacknowledged message. Offset 1 was last delivered {age} ms ago. (1.9)"
-            ),
-        );
-    }
+    let rule = "`ack_timeout_ms`, here 100, counts from the latest delivery of the oldest \
+                unacknowledged message, which is offset 1. (1.9)";
+    bench.pass(60);
+    bench.expect(Poll("c", 10), "nothing", rule);
+    bench.pass(60);
+    bench.expect(Poll("c", 10), "t:0 [1, 2, 3]", rule);
 }
 
-fn the_timeout_may_be_zero_or_weeks() {
-    // The message is still in flight after `early` ms, and overdue another `late` ms later.
-    for (ack_timeout_ms, early, late) in [(1_500, 1_490, 20), (WEEKS, WEEKS - 50, 100), (0, 0, 10)]
-    {
-        let settings = BrokerConfig {
-            ack_timeout_ms,
-            ..config()
-        };
-        let mut bench = Bench::with(settings, 1, &["c"]);
-        let rule = format!(
-            "An unacknowledged message must be redelivered once `ack_timeout_ms`, here \
-             {ack_timeout_ms}, has passed, and not before. (1.9)"
-        );
-        bench.run(Publish("t", 1));
-        bench.run(Poll("c", 10));
-        if early > 0 {
-            bench.pass(early);
-            bench.expect(Poll("c", 10), "nothing", &rule);
-        }
-        bench.pass(late);
-        bench.expect(Poll("c", 10), "t:0 [0]", &rule);
-    }
+fn with_one_in_flight(ack_timeout_ms: u64) -> Bench {
+    let settings = BrokerConfig {
+        ack_timeout_ms,
+        ..config()
+    };
+    let mut bench = Bench::with(settings, 1, &["c"]);
+    bench.run(Publish("t", 1));
+    bench.run(Poll("c", 10));
+    bench
 }
 
+fn the_timer_runs_for(ack_timeout_ms: u64) {
+    let mut bench = with_one_in_flight(ack_timeout_ms);
+    let rule = format!(
+        "An unacknowledged message must be redelivered once `ack_timeout_ms`, here \
+         {ack_timeout_ms}, has passed, and not before. (1.9)"
+    );
+    bench.pass(ack_timeout_ms - MARGIN_MS);
+    bench.expect(Poll("c", 10), "nothing", &rule);
+    bench.pass(2 * MARGIN_MS);
+    bench.expect(Poll("c", 10), "t:0 [0]", &rule);
+}
+
+fn a_timer_of_zero_expires_at_once() {
+    let mut bench = with_one_in_flight(0);
+    bench.pass(MARGIN_MS);
+    let rule = "An `ack_timeout_ms` of 0 does not turn redelivery off. (1.9)";
+    bench.expect(Poll("c", 10), "t:0 [0]", rule);
+}
+
+/// A manual clock moves by exactly the sum of its advances.
 #[test]
 fn a_manual_clock_moves_only_when_it_is_told_to() {
+    real_time_does_not_move_a_manual_clock();
+    concurrent_advances_add_up();
+}
+
+fn real_time_does_not_move_a_manual_clock() {
     let clock = ManualClock::new();
     let start = clock.now();
     // The system clock moves on; the manual one must not.
@@ -108,28 +122,31 @@ fn a_manual_clock_moves_only_when_it_is_told_to() {
         "a ManualClock moved by {moved:?} after two calls of advance(1 h), expected 2 h. Only \
          `advance` may move a manual clock. (1.2)"
     );
-
-    concurrent_advances_add_up(Arc::new(clock));
 }
 
-fn concurrent_advances_add_up(clock: Arc<ManualClock>) {
+fn concurrent_advances_add_up() {
+    const ROUNDS: usize = 2_000;
+
+    let clock = Arc::new(ManualClock::new());
     let start = clock.now();
+    // The extra nanosecond reveals a clock that rounds its steps.
     let step = Duration::new(600, 1);
     let shared = Arc::clone(&clock);
     let rule = "Threads may share a `ManualClock`, and every call of `advance` must move it, even \
                 when two calls run at the same time. (1.2)";
-    let [first, second] = testbed::race("advance()", 2_000, rule, move |_, _| shared.advance(step));
+
+    let calls_per_thread =
+        testbed::race("advance()", ROUNDS, rule, move |_, _| shared.advance(step));
+    let calls: usize = calls_per_thread.iter().sum();
     testbed::check_eq(
-        &format!(
-            "the time that two threads added with {} calls of advance({step:?})",
-            first + second
-        ),
+        &format!("the time that two threads added with {calls} calls of advance({step:?})"),
         clock.now() - start,
-        step * (first + second) as u32,
+        step * calls as u32,
         rule,
     );
 }
 
+/// Both brokers redeliver the same messages after random nacks, timeouts and rebalances.
 #[test]
 fn what_comes_back_is_what_the_reference_delivers_again() {
     let scene = Scene {
@@ -137,16 +154,17 @@ fn what_comes_back_is_what_the_reference_delivers_again() {
         ..Scene::new(settings())
     };
     let name = "redelivery::what_comes_back_is_what_the_reference_delivers_again";
-    progress::compare(name, 200, scene, || {
+    let runs = 200;
+    progress::compare(name, runs, scene, || {
         vec![
-            random_calls::publish(3),
-            random_calls::poll(4),
-            random_calls::report(3, Report::Acknowledge, 2),
-            random_calls::report(3, Report::Nack, 3),
-            random_calls::pass_and_poll(2),
-            random_calls::work(5),
-            random_calls::report(1, Report::Commit, 2),
-            random_calls::rebalance(1),
+            (3, random_calls::publishes()),
+            (4, random_calls::polls()),
+            (3, random_calls::acks(MaxPartitions(2))),
+            (3, random_calls::nacks(MaxPartitions(3))),
+            (2, random_calls::pauses_then_polls()),
+            (5, random_calls::rounds_of_work()),
+            (1, random_calls::commits(MaxPartitions(2))),
+            (1, random_calls::rebalances()),
         ]
     });
 }

@@ -3,11 +3,13 @@
 use testbed::MANY;
 
 use super::Call::{Acknowledge, Cleanup, Create, Join, Nack, Poll, Publish};
-use super::brokers::Report;
 use super::progress::{self, Scene};
-use super::random_calls;
+use super::random_calls::{self, MaxPartitions};
 use super::{Bench, NEVER_MS, WEEKS, config, id, message, topic};
 use crate::{BrokerConfig, TopicConfig};
+
+const DROPS_EXPIRED: &str = "A cleanup must drop exactly the messages that are older than the \
+    topic's `retention_ms`. (1.12)";
 
 fn with_retention(retention_ms: u64) -> BrokerConfig {
     BrokerConfig {
@@ -100,60 +102,82 @@ fn what_is_dropped_and_what_comes_next_is_as_for_the_reference() {
         ..Scene::new(with_retention(500))
     };
     let name = "retention::what_is_dropped_and_what_comes_next_is_as_for_the_reference";
-    progress::compare(name, 150, scene, || {
+    let runs = 150;
+    progress::compare(name, runs, scene, || {
         vec![
-            random_calls::publish(3),
-            random_calls::publish_id(2),
-            random_calls::pass(4),
-            random_calls::clean_up(4),
-            random_calls::poll(5),
-            random_calls::report(5, Report::Acknowledge, 1),
-            random_calls::join(1),
+            (3, random_calls::publishes()),
+            (2, random_calls::publishes_with_few_ids()),
+            (4, random_calls::pauses()),
+            (4, random_calls::cleanups()),
+            (5, random_calls::polls()),
+            (5, random_calls::acks(MaxPartitions(1))),
+            (1, random_calls::joins()),
         ]
     });
 }
 
 #[test]
 fn one_cleanup_drops_all_that_is_too_old_with_its_ids() {
-    for (retention, count) in [(0, 3), (WEEKS, MANY)] {
-        let mut bench = Bench::new(with_retention(1_000));
-        let _ = bench.broker.create_topic(TopicConfig {
-            retention_ms: Some(retention),
-            ..topic("t", 1)
-        });
-        let rule = format!(
-            "A cleanup must drop exactly the messages that are older than the topic's \
-             `retention_ms`, here {retention}. (1.12)"
-        );
-        bench.run(Publish("t", count));
-        if retention > 0 {
-            bench.pass(retention - 10);
-            bench.expect(Cleanup, "0 dropped", &rule);
-        }
+    a_retention_of_zero_keeps_nothing();
+    a_backlog_is_kept_for_weeks_and_dropped_at_once();
+}
 
-        bench.pass(20);
-        bench.run(Join("c", &["t"]));
-        bench.expect(
-            Poll("c", 2),
-            "t:0 [0, 1]",
-            "Old messages are still delivered until `cleanup_expired` is called, since nothing \
-             else drops messages. (1.12)",
-        );
-        bench.expect(Cleanup, &format!("{count} dropped"), &rule);
+fn a_retention_of_zero_keeps_nothing() {
+    let mut bench = with_topic_retention(0);
+    bench.run(Publish("t", 3));
+    bench.pass(20);
+    check_cleanup_drops_everything(bench);
+}
 
-        let offset = bench
-            .publish("t", message(&format!("m{}", count - 1)))
-            .offset;
-        let stats = bench.broker.stats();
-        bench.check(
-            "the last offset, total_messages and messages_per_topic",
-            format!(
-                "{offset}, {}, {:?}",
-                stats.total_messages, stats.messages_per_topic
-            ),
-            format!("{count}, 1, {{\"t\": 1}}"),
-            "After a message is dropped, publishing its id again stores a new message at a new \
-             offset. `stats` does not count dropped messages. (1.3, 1.12)",
-        );
-    }
+fn a_backlog_is_kept_for_weeks_and_dropped_at_once() {
+    let mut bench = with_topic_retention(WEEKS);
+    bench.run(Publish("t", MANY));
+    bench.pass(WEEKS - 10);
+    bench.expect(Cleanup, "0 dropped", DROPS_EXPIRED);
+    bench.pass(20);
+    check_cleanup_drops_everything(bench);
+}
+
+/// Creates topic t, which overrides the broker's retention.
+fn with_topic_retention(retention_ms: u64) -> Bench {
+    let mut bench = Bench::new(with_retention(1_000));
+    let created = bench.broker.create_topic(TopicConfig {
+        retention_ms: Some(retention_ms),
+        ..topic("t", 1)
+    });
+    let call = format!("create_topic(t, retention_ms: {retention_ms})");
+    bench.record(&call, &format!("{created:?}"));
+    bench
+}
+
+/// Checks a broker whose messages have all expired, before and after a cleanup.
+fn check_cleanup_drops_everything(mut bench: Bench) {
+    let count = bench.published;
+    bench.run(Join("c", &["t"]));
+    bench.expect(
+        Poll("c", 2),
+        "t:0 [0, 1]",
+        "Old messages are still delivered until `cleanup_expired` is called, since nothing else \
+         drops messages. (1.12)",
+    );
+    bench.expect(Cleanup, &format!("{count} dropped"), DROPS_EXPIRED);
+
+    let again = bench.publish("t", message(&format!("m{}", count - 1)));
+    bench.check(
+        "the offset of the last publish",
+        again.offset,
+        count,
+        "After a message is dropped, publishing its id again stores a new message at a new offset. \
+         (1.12)",
+    );
+
+    let stats = bench.broker.stats();
+    let rule = "`stats` does not count dropped messages. (1.3, 1.12)";
+    bench.check("total_messages", stats.total_messages, 1, rule);
+    testbed::check_eq(
+        "messages_per_topic after a cleanup of all messages and one more publish",
+        stats.messages_per_topic,
+        [(id("t"), 1)].into(),
+        rule,
+    );
 }

@@ -38,8 +38,22 @@ impl Scene {
         }
     }
 
+    /// Sets up a comparison of dead letters, in which every failure quotes `rule`.
+    pub(super) fn about_dead_letters(config: BrokerConfig, rule: &'static str) -> Self {
+        Self {
+            dead_letters: Some(rule),
+            ..Self::new(config)
+        }
+    }
+
+    /// Whether the comparison must avoid calls that only some brokers count as failures (1.11).
+    pub(super) fn is_about_dead_letters(&self) -> bool {
+        self.dead_letters.is_some()
+    }
+
     pub(super) fn semantics_of(&self, group: &str) -> DeliverySemantics {
-        self.semantics[usize::from(group == GROUPS[1])]
+        let [of_g, of_h] = self.semantics;
+        if group == "h" { of_h } else { of_g }
     }
 
     /// Describes the initial state, for the message of a failure.

@@ -1,9 +1,8 @@
 //! Criterion "seeking": moving to another offset of a partition.
 
 use super::Call::{Acknowledge, Cleanup, Join, Poll, Publish, Seek};
-use super::brokers::Report;
 use super::progress::{self, Scene};
-use super::random_calls;
+use super::random_calls::{self, MaxPartitions};
 use super::{Bench, config};
 use crate::BrokerConfig;
 
@@ -26,12 +25,12 @@ fn after_cleanup() -> Bench {
 
 #[test]
 fn a_seek_out_of_range_is_refused() {
-    let mut bench = after_cleanup();
-    seeks_outside_the_log_change_nothing(&mut bench);
-    both_ends_of_the_log_are_in_range(&mut bench);
+    seeks_outside_the_log_change_nothing();
+    both_ends_of_the_log_are_in_range();
 }
 
-fn seeks_outside_the_log_change_nothing(bench: &mut Bench) {
+fn seeks_outside_the_log_change_nothing() {
+    let mut bench = after_cleanup();
     for to in [2, 8, u64::MAX] {
         bench.expect(
             Seek("c", "t:0", to),
@@ -49,7 +48,10 @@ fn seeks_outside_the_log_change_nothing(bench: &mut Bench) {
     );
 }
 
-fn both_ends_of_the_log_are_in_range(bench: &mut Bench) {
+fn both_ends_of_the_log_are_in_range() {
+    let mut bench = after_cleanup();
+    bench.drain("c", 100);
+
     let [group, consumer, topic] = ["g", "c", "t"].map(super::id);
     let first = bench.broker.seek_to_beginning(&group, &consumer, &topic, 0);
     let end = bench.broker.seek_to_end(&group, &consumer, &topic, 1);
@@ -129,16 +131,17 @@ fn every_seek_ends_where_that_of_the_reference_ends() {
         ..Scene::new(settings)
     };
     let name = "seeking::every_seek_ends_where_that_of_the_reference_ends";
-    progress::compare(name, 150, scene, || {
+    let runs = 150;
+    progress::compare(name, runs, scene, || {
         vec![
-            random_calls::publish(3),
-            random_calls::poll(4),
-            random_calls::seek(5),
-            random_calls::report(2, Report::Acknowledge, 2),
-            random_calls::report(2, Report::Commit, 2),
-            random_calls::report(1, Report::Nack, 1),
-            random_calls::work(4),
-            random_calls::join(1),
+            (3, random_calls::publishes()),
+            (4, random_calls::polls()),
+            (5, random_calls::seeks()),
+            (2, random_calls::acks(MaxPartitions(2))),
+            (2, random_calls::commits(MaxPartitions(2))),
+            (1, random_calls::nacks(MaxPartitions(1))),
+            (4, random_calls::rounds_of_work()),
+            (1, random_calls::joins()),
         ]
     });
 }

@@ -8,56 +8,74 @@ use testbed::{Side, View};
 
 use super::Call::{Acknowledge, Create, Delete, Join, Leave, Nack, Poll, Publish};
 use super::brokers::{self, Broker, Consumer, offsets_of, text_of};
+use super::random_calls::ALL;
+use super::scene::GROUPS;
 use super::{Bench, config, id, message, topic};
 use crate::{BrokerConfig, DeliverySemantics, TopicConfig};
 
 #[test]
 fn a_deleted_topic_leaves_nothing_behind_in_any_group() {
-    for has_members in [true, false] {
-        let settings = BrokerConfig {
-            max_delivery_attempts: 1,
-            ..config()
-        };
-        let mut bench = Bench::with(settings, 2, &[]);
-        bench.run(Create("u", 1));
-        bench.run(Publish("t", 6));
-        for group in ["g", "h"] {
-            bench.group = group;
-            bench.run(Join("c", &["t", "u"]));
-            bench.run(Poll("c", 100));
-            bench.run(Acknowledge("c", &[("t:0", 1)]));
-            bench.run(Nack("c", &[("t:1", 1)]));
-            if !has_members {
-                bench.run(Leave("c"));
-            }
-        }
+    active_groups_forget_a_deleted_topic();
+    empty_groups_forget_a_deleted_topic();
+}
 
-        bench.run(Delete("t"));
-        bench.run(Publish("u", 1));
-        for group in ["g", "h"] {
-            bench.group = group;
-            if has_members {
-                bench.expect(
-                    Poll("c", 100),
-                    "u:0 [0]",
-                    "Deleting topic t does not remove c from the group, so its polls must still \
-                     deliver the messages of u. (1.3)",
-                );
-            }
-        }
+fn active_groups_forget_a_deleted_topic() {
+    let mut bench = with_commits_and_dead_letters();
+    bench.run(Delete("t"));
+    bench.run(Publish("u", 1));
+    for group in GROUPS {
+        bench.group = group;
+        bench.expect(
+            Poll("c", 100),
+            "u:0 [0]",
+            "Deleting topic t does not remove c from the group, so its polls must still deliver \
+             the messages of u. (1.3)",
+        );
+    }
+    check_new_topic_is_read_whole(bench);
+}
 
-        bench.run(Create("t", 2));
-        bench.run(Publish("t", 6));
-        for group in ["g", "h"] {
-            bench.group = group;
-            bench.run(Join("c", &["t"]));
-            bench.expect(
-                Poll("c", 100),
-                "t:0 [0, 1, 2], t:1 [0, 1, 2]",
-                "The committed offsets and dead letters of a deleted topic must not apply to a new \
-                 topic with the same name. (1.3)",
-            );
-        }
+fn empty_groups_forget_a_deleted_topic() {
+    let mut bench = with_commits_and_dead_letters();
+    for group in GROUPS {
+        bench.group = group;
+        bench.run(Leave("c"));
+    }
+    bench.run(Delete("t"));
+    check_new_topic_is_read_whole(bench);
+}
+
+/// Sets up groups that read t and u, each with a commit in t:0 and a dead letter in t:1.
+fn with_commits_and_dead_letters() -> Bench {
+    let settings = BrokerConfig {
+        max_delivery_attempts: 1,
+        ..config()
+    };
+    let mut bench = Bench::with(settings, 2, &[]);
+    bench.run(Create("u", 1));
+    bench.run(Publish("t", 6));
+    for group in GROUPS {
+        bench.group = group;
+        bench.run(Join("c", &["t", "u"]));
+        bench.run(Poll("c", 100));
+        bench.run(Acknowledge("c", &[("t:0", 1)]));
+        bench.run(Nack("c", &[("t:1", 1)]));
+    }
+    bench
+}
+
+fn check_new_topic_is_read_whole(mut bench: Bench) {
+    bench.run(Create("t", 2));
+    bench.run(Publish("t", 6));
+    for group in GROUPS {
+        bench.group = group;
+        bench.run(Join("c", &["t"]));
+        bench.expect(
+            Poll("c", 100),
+            "t:0 [0, 1, 2], t:1 [0, 1, 2]",
+            "The committed offsets and dead letters of a deleted topic must not apply to a new \
+             topic with the same name. (1.3)",
+        );
     }
 }
 
@@ -187,7 +205,7 @@ impl Side<Change> for World {
             } => {
                 let by = Consumer { name: "ann", group };
                 let joined = broker.join(by, &[topic], DeliverySemantics::AtMostOnce);
-                let polled = joined.and_then(|()| broker.poll(by, 10_000));
+                let polled = joined.and_then(|()| broker.poll(by, ALL));
                 let shown = polled.map_or_else(str::to_owned, |polled| offsets_of(&polled));
                 let rule = "A group continues where it left off in a topic. If the topic is \
                             deleted and created again, the group starts at offset 0 of the new \
@@ -257,7 +275,8 @@ fn topics_and_counts_match_the_reference() {
     };
     let name = "topics::topics_and_counts_are_those_of_the_reference";
     let setup = "there is no topic, and default_partitions is 6.";
-    brokers::compare(name, 120, settings, setup, changes, |broker| World {
+    let runs = 120;
+    brokers::compare(name, runs, settings, setup, changes, |broker| World {
         broker,
         published: 0,
     });
@@ -276,17 +295,18 @@ fn over_a_thousand_topics_keep_their_settings() {
         });
     }
 
+    testbed::check_eq(
+        "the length of list_topics()",
+        bench.broker.list_topics().len(),
+        1_100,
+        "The broker must list every topic. (1.3)",
+    );
     let last = bench.broker.get_topic_config(&id("1099"));
     testbed::check_eq(
-        "the length of list_topics() with 1,100 topics, and the name, retention and size limit of \
-         the last topic",
-        (
-            bench.broker.list_topics().len(),
-            last.map(|it| (it.name, it.retention_ms, it.max_message_size)),
-        ),
-        (1_100, Some((id("1099"), Some(5), Some(7)))),
-        "The broker must list every topic, and `get_topic_config` must return the settings with \
-         which the topic was created. (1.3)",
+        "the name, retention and size limit of the last of 1,100 topics",
+        last.map(|it| (it.name, it.retention_ms, it.max_message_size)),
+        Some((id("1099"), Some(5), Some(7))),
+        "`get_topic_config` must return the settings with which the topic was created. (1.3)",
     );
     testbed::check_eq(
         "stats().total_partitions with 1,100 topics",

@@ -16,14 +16,17 @@ const ORDERS_PER_ROUND: usize = 500;
 /// Section 1.14, hint 4.
 #[test]
 fn thousands_of_orders_outlast_all_their_workers() {
-    watch(|trace| take_over(1, 1, trace));
-    watch(|trace| take_over(320, 72, trace));
+    // The second shop has more than 256 partitions and 64 workers.
+    for (partitions, workers) in [(1, 1), (320, 72)] {
+        watch(move |trace| take_over(partitions, workers, trace));
+    }
 }
 
 /// All workers crash with orders in flight, and ann takes over two months later.
 fn take_over(partitions: u32, workers: usize, trace: &Trace) -> Result<(), String> {
     let clock = Arc::new(ManualClock::new());
     let config = BrokerConfig {
+        // No order fails often enough to become a dead letter.
         max_delivery_attempts: 1_000,
         ..Default::default()
     };
@@ -31,6 +34,8 @@ fn take_over(partitions: u32, workers: usize, trace: &Trace) -> Result<(), Strin
     broker
         .create_topic(topic("t", partitions))
         .expect("creating a topic with a new name should succeed");
+
+    // Each round changes the trace, which shows the watchdog that the broker is still working.
     for round in 0..ROUNDS {
         trace.restart(format!(
             "{} orders are published",
@@ -38,6 +43,7 @@ fn take_over(partitions: u32, workers: usize, trace: &Trace) -> Result<(), Strin
         ));
         publish(&mut broker, "t", ORDERS_PER_ROUND);
     }
+
     let published = trace.text();
     for count in 1..=workers {
         trace.restart(format!(

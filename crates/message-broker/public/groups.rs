@@ -16,6 +16,7 @@ fn who_has_left_is_refused_and_the_next_owner_starts_at_what_is_committed() {
         [0, 1, 2],
         "ann, the only member, should get all three messages, in order"
     );
+
     broker
         .acknowledge(&id("group"), &id("ann"), at("t", 0))
         .expect("the owner should be able to acknowledge a delivered message");
@@ -23,6 +24,7 @@ fn who_has_left_is_refused_and_the_next_owner_starts_at_what_is_committed() {
         .leave_group(&id("group"), &id("ann"))
         .expect("a member should be able to leave its group");
     join(&mut broker, "bob", "t");
+
     let late = broker.acknowledge(&id("group"), &id("ann"), at("t", 2));
     assert!(
         matches!(late, Err(BrokerError::ConsumerNotRegistered(_))),
@@ -69,12 +71,15 @@ fn the_order_of_a_crashed_worker_is_not_lost() {
                 .join_group(id("group"), id(worker), vec![id("t")], semantics)
                 .expect("joining a group for an existing topic should succeed");
         }
+
         let taken = poll(&mut broker, "ann", 10);
         assert_eq!(
             taken.len(),
             1,
             "ann should get the one order in her partition, although it is older than the group"
         );
+
+        // Bob's first poll renews his session, so only ann exceeds the timeout of 45 s.
         clock.advance(Duration::from_secs(25));
         poll(&mut broker, "bob", 10);
         clock.advance(Duration::from_secs(25));
@@ -83,7 +88,8 @@ fn the_order_of_a_crashed_worker_is_not_lost() {
             inherited
                 .iter()
                 .any(|order| order.message.id == taken[0].message.id),
-            "{semantics:?}: bob should get ann's order after her 50 s of silence; got {inherited:?}"
+            "{semantics:?}: bob should get ann's order after her 50 s of silence; got \
+             {inherited:?}"
         );
     }
 }
@@ -100,12 +106,14 @@ fn a_former_owner_cannot_commit() {
     join(&mut broker, "ann", "returns");
     join(&mut broker, "bob", "t");
     poll(&mut broker, "bob", 3);
+
     let acknowledged = broker.acknowledge(&id("group"), &id("ann"), at("t", 2));
     let committed = broker.commit_offsets(&id("group"), &id("ann"), at("t", 3));
     for (call, result) in [("acknowledge", acknowledged), ("commit_offsets", committed)] {
         assert!(
             matches!(result, Err(BrokerError::ConsumerNotRegistered(_))),
-            "expected `ConsumerNotRegistered` from ann's `{call}`: bob is the owner; got {result:?}"
+            "expected `ConsumerNotRegistered` from ann's `{call}`: bob is the owner; got \
+             {result:?}"
         );
     }
 }

@@ -10,7 +10,8 @@ use crate::{BrokerConfig, DeliverySemantics, ManualClock, MessageBroker};
 #[test]
 fn a_message_that_is_published_is_consumed() {
     let mut broker = broker(BrokerConfig::default(), "test", 1, &[]);
-    let (group, consumer) = (id("group1"), id("consumer1"));
+    let group = id("group1");
+    let consumer = id("consumer1");
     let semantics = DeliverySemantics::AtLeastOnce;
     broker
         .join_group(group.clone(), consumer.clone(), vec![id("test")], semantics)
@@ -18,6 +19,7 @@ fn a_message_that_is_published_is_consumed() {
     broker
         .publish(&id("test"), make_message("hello"))
         .expect("publishing to an existing topic should succeed");
+
     let messages = broker
         .poll(&group, &consumer, 10, Duration::from_millis(100))
         .expect("the poll of a member should succeed");
@@ -65,13 +67,14 @@ fn the_members_of_a_group_share_the_messages() {
             .publish(&id("distributed"), message)
             .expect("publishing to an existing topic should succeed");
     }
+
     let first = poll(&mut broker, "consumer1", 100);
     let second = poll(&mut broker, "consumer2", 100);
     assert_eq!(
         first.len() + second.len(),
         100,
-        "the two members together should get each of the 100 messages once: each partition has \
-         one owner"
+        "the two members together should get each of the 100 messages once: each partition has one \
+         owner"
     );
 }
 
@@ -89,6 +92,7 @@ fn what_is_not_acknowledged_in_time_is_delivered_again() {
         .expect("creating a topic with a new name should succeed");
     join(&mut broker, "consumer", "alo");
     publish(&mut broker, "alo", 1);
+
     let first = poll(&mut broker, "consumer", 10);
     assert_eq!(
         first.len(),
@@ -100,6 +104,7 @@ fn what_is_not_acknowledged_in_time_is_delivered_again() {
         0,
         "the message should not be delivered again yet: it is in flight"
     );
+
     clock.advance(Duration::from_millis(60));
     let second = poll(&mut broker, "consumer", 10);
     assert_eq!(
@@ -127,6 +132,7 @@ fn everything_comes_again_after_a_seek_to_the_beginning() {
     broker
         .acknowledge(&id("group"), &id("consumer"), at("seekable", 4))
         .expect("the owner should be able to acknowledge a delivered message");
+
     let sought = broker.seek_to_beginning(&id("group"), &id("consumer"), &id("seekable"), 0);
     sought.expect("the owner should be able to seek in its partition");
     assert_eq!(

@@ -92,14 +92,6 @@ impl MessageBroker {
     /// # Errors
     ///
     /// [`GroupNotFound`](BrokerError::GroupNotFound).
-    ///
-    /// ```
-    /// use message_broker::{BrokerConfig, BrokerError, MessageBroker};
-    ///
-    /// let mut broker = MessageBroker::new(BrokerConfig::default());
-    /// let refused = broker.rebalance_group(&"billing".to_string());
-    /// assert!(matches!(refused, Err(BrokerError::GroupNotFound(_))));
-    /// ```
     pub fn rebalance_group(&mut self, group_id: &ConsumerGroupId) -> Result<(), BrokerError> {
         self.expire_members(group_id, self.clock.now())?;
         self.rebalance(group_id)
@@ -112,13 +104,6 @@ impl MessageBroker {
 
     /// The offset of the next message to read, for each partition in which the group has committed
     /// one. Empty for a group that does not exist.
-    ///
-    /// ```
-    /// use message_broker::{BrokerConfig, MessageBroker};
-    ///
-    /// let broker = MessageBroker::new(BrokerConfig::default());
-    /// assert!(broker.get_committed_offsets(&"billing".to_string()).is_empty());
-    /// ```
     pub fn get_committed_offsets(
         &self,
         group_id: &ConsumerGroupId,

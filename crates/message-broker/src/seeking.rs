@@ -27,12 +27,25 @@ impl MessageBroker {
     /// offset.
     ///
     /// ```
-    /// use message_broker::{BrokerConfig, BrokerError, MessageBroker};
-    ///
-    /// let mut broker = MessageBroker::new(BrokerConfig::default());
-    /// let (group, consumer) = ("billing".to_string(), "worker-1".to_string());
-    /// let refused = broker.seek(&group, &consumer, &"orders".to_string(), 0, 7);
-    /// assert!(matches!(refused, Err(BrokerError::GroupNotFound(_))));
+    /// # use message_broker::*;
+    /// # use std::{collections::HashMap, time::{Duration, Instant}};
+    /// # let [orders, group, ann] = ["orders", "billing", "ann"].map(String::from);
+    /// # let mut broker = MessageBroker::new(BrokerConfig::default());
+    /// # broker.create_topic(TopicConfig {
+    /// #     name: orders.clone(), partitions: 1, retention_ms: None, max_message_size: None,
+    /// # })?;
+    /// # for id in ["a", "b", "c"].map(String::from) {
+    /// #     broker.publish(&orders, Message {
+    /// #         id, key: None, payload: vec![], headers: HashMap::new(),
+    /// #         timestamp: Instant::now(),
+    /// #     })?;
+    /// # }
+    /// # let semantics = DeliverySemantics::AtLeastOnce;
+    /// # broker.join_group(group.clone(), ann.clone(), vec![orders.clone()], semantics)?;
+    /// // Ann owns a partition with the offsets 0, 1 and 2.
+    /// broker.seek(&group, &ann, &orders, 0, 2)?;
+    /// assert_eq!(broker.poll(&group, &ann, 10, Duration::ZERO)?[0].offset, 2);
+    /// # Ok::<(), BrokerError>(())
     /// ```
     pub fn seek(
         &mut self,
@@ -51,15 +64,6 @@ impl MessageBroker {
     /// # Errors
     ///
     /// Fails in the same cases as [`seek`](Self::seek).
-    ///
-    /// ```
-    /// use message_broker::{BrokerConfig, BrokerError, MessageBroker};
-    ///
-    /// let mut broker = MessageBroker::new(BrokerConfig::default());
-    /// let (group, consumer) = ("billing".to_string(), "worker-1".to_string());
-    /// let refused = broker.seek_to_beginning(&group, &consumer, &"orders".to_string(), 0);
-    /// assert!(matches!(refused, Err(BrokerError::GroupNotFound(_))));
-    /// ```
     pub fn seek_to_beginning(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -75,15 +79,6 @@ impl MessageBroker {
     /// # Errors
     ///
     /// Fails in the same cases as [`seek`](Self::seek).
-    ///
-    /// ```
-    /// use message_broker::{BrokerConfig, BrokerError, MessageBroker};
-    ///
-    /// let mut broker = MessageBroker::new(BrokerConfig::default());
-    /// let (group, consumer) = ("billing".to_string(), "worker-1".to_string());
-    /// let refused = broker.seek_to_end(&group, &consumer, &"orders".to_string(), 0);
-    /// assert!(matches!(refused, Err(BrokerError::GroupNotFound(_))));
-    /// ```
     pub fn seek_to_end(
         &mut self,
         group_id: &ConsumerGroupId,

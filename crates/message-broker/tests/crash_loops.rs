@@ -10,7 +10,12 @@ use message_broker::{
 };
 
 /// The default session timeout.
-const SESSION_SECS: u64 = 45;
+const SESSION_SECS: u32 = 45;
+/// The times between a crash and the restart, on both sides of the session timeout.
+const PAUSES_SECS: [u32; 3] = [5, 40, 46];
+const MAX_ATTEMPTS: u32 = 5;
+const RETENTION_MS: u64 = 10_000;
+const PAST_RETENTION: Duration = Duration::from_millis(RETENTION_MS + 1_000);
 
 /// A broker whose topic `orders` has one partition.
 struct Shop {
@@ -36,7 +41,7 @@ impl Shop {
         let topic = TopicConfig {
             name: "orders".into(),
             partitions: 1,
-            retention_ms: Some(10_000),
+            retention_ms: Some(RETENTION_MS),
             max_message_size: None,
         };
         self.broker.create_topic(topic).unwrap();
@@ -78,37 +83,41 @@ impl Shop {
 }
 
 #[test]
-fn a_crash_loop_ends_under_old_and_new_names() {
-    for pause in [5, 40, 46] {
-        for has_new_names in [false, true] {
-            let case = format!("restarts after {pause} s, new names: {has_new_names}");
-            let mut shop = Shop::new(5);
-            let mut crashes = 0;
-            let mut is_running = false;
-            for _ in 0..200 {
-                // Later names sort first, so the partition goes to the newest member.
-                let name = format!("worker {}", if has_new_names { 999 - crashes } else { 0 });
-                shop.join(&name);
-                is_running = shop.poll(&name) == [1];
-                if is_running {
-                    break;
-                }
-                crashes += 1;
-                shop.clock.advance(Duration::from_secs(pause));
-            }
-
-            assert!(is_running, "offset 1 is still blocked ({case})");
-            assert_eq!(shop.dead_letters(), 1, "{case}");
-            // The crash of a worker whose name is not used again shows only after the session
-            // timeout.
-            let unnoticed = if has_new_names {
-                (SESSION_SECS - 1) / pause
-            } else {
-                0
-            };
-            assert_eq!(crashes, 5 + unnoticed, "{case}");
-        }
+fn a_crash_loop_ends_under_the_same_name() {
+    for pause in PAUSES_SECS {
+        let crashes = count_crashes(pause, |_| "worker".into());
+        assert_eq!(crashes, MAX_ATTEMPTS, "restarts after {pause} s");
     }
+}
+
+#[test]
+fn a_crash_loop_ends_under_new_names() {
+    for pause in PAUSES_SECS {
+        // Later names sort first, so the partition goes to the newest member.
+        let crashes = count_crashes(pause, |crashes| format!("worker {}", 999 - crashes));
+        // These crashes show only after the session timeout, and more happen in the meantime.
+        let unnoticed = (SESSION_SECS - 1) / pause;
+        assert_eq!(
+            crashes,
+            MAX_ATTEMPTS + unnoticed,
+            "restarts after {pause} s"
+        );
+    }
+}
+
+/// Restarts a worker that crashes on offset 0, until the broker skips that message.
+fn count_crashes(pause_secs: u32, name_after: fn(u32) -> String) -> u32 {
+    let mut shop = Shop::new(MAX_ATTEMPTS);
+    for crashes in 0..200 {
+        let name = name_after(crashes);
+        shop.join(&name);
+        if shop.poll(&name) == [1] {
+            assert_eq!(shop.dead_letters(), 1, "restarts after {pause_secs} s");
+            return crashes;
+        }
+        shop.clock.advance(Duration::from_secs(pause_secs.into()));
+    }
+    panic!("offset 1 is still blocked, with restarts after {pause_secs} s");
 }
 
 #[test]
@@ -134,7 +143,7 @@ fn a_message_is_not_blamed_if_something_has_cleared_it_since_the_rebalance() {
             done.unwrap();
         }),
         ("retention drops the message", |shop| {
-            shop.clock.advance(Duration::from_secs(11));
+            shop.clock.advance(PAST_RETENTION);
             shop.broker.cleanup_expired();
         }),
         ("the topic is created again", |shop| {
@@ -158,7 +167,7 @@ fn a_dead_letter_is_committed_once_retention_has_dropped_the_messages_before_it(
     let partition = ("orders".to_owned(), 0);
     for is_dropped_first in [true, false] {
         let mut shop = Shop::new(1);
-        shop.clock.advance(Duration::from_secs(11));
+        shop.clock.advance(PAST_RETENTION);
         shop.publish("poison");
         if is_dropped_first {
             shop.broker.cleanup_expired();
@@ -179,7 +188,7 @@ fn a_dead_letter_is_committed_once_retention_has_dropped_the_messages_before_it(
         }
         assert_eq!(committed(&shop), Some(3));
 
-        shop.clock.advance(Duration::from_secs(11));
+        shop.clock.advance(PAST_RETENTION);
         assert_eq!(shop.broker.cleanup_expired(), 1);
         assert_eq!(committed(&shop), Some(3), "the offset must not go back");
     }

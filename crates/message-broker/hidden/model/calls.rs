@@ -90,6 +90,18 @@ pub enum Action {
     SeekToEnd(Partition),
 }
 
+impl Action {
+    /// The offsets that an acknowledgement, a commit or a nack names.
+    pub fn offsets(&self) -> Option<&Offsets> {
+        match self {
+            Self::Acknowledge(offsets) | Self::Commit(offsets) | Self::Nack(offsets) => {
+                Some(offsets)
+            }
+            _ => None,
+        }
+    }
+}
+
 /// A message that was published or delivered. Offset 3 of partition 0 of `t` is shown as `t:0[3]`.
 #[derive(Clone, Copy)]
 pub struct Record {

@@ -1,5 +1,6 @@
 //! Chooses random calls. Most are valid, but some come from the wrong consumer, or name an offset
-//! that is too early or too late.
+//! that is too early or too late. A value that appears several times in a list of choices is drawn
+//! more often.
 
 use std::collections::VecDeque;
 
@@ -12,6 +13,10 @@ use super::calls::{
 };
 use super::ledger::Ledger;
 use crate::{DeliverySemantics, Offset};
+
+/// A limit that is too high to matter.
+const ALL: usize = 100;
+const MAX_BATCH_LEN: u64 = 6;
 
 /// A kind of call. Its details are drawn when its turn comes.
 #[derive(Clone, Copy)]
@@ -27,6 +32,7 @@ enum Kind {
     Nack,
     Seek,
     SeekBack,
+    /// This many seconds pass. The time limits are in `calls`.
     Wait(u64),
     Cleanup,
     Recreate,
@@ -103,7 +109,7 @@ impl Generator {
         Settings {
             semantics: self.pick(semantics),
             max_delivery_attempts: self.pick(&[0, 1, 1, 2]),
-            max_unacked_messages: self.pick(&[3, 100, 100]),
+            max_unacked_messages: self.pick(&[3, ALL, ALL]),
         }
     }
 
@@ -117,6 +123,7 @@ impl Generator {
         let topic = partition.topic;
         let anyone = self.pick(&CONSUMERS);
         let Some(owner) = ledger.status.owners(partition).pop() else {
+            // The episode waits for an owner. Meanwhile, the topic may change under an idle group.
             return match self.below(8) {
                 0 => Call::DeleteAndCreate(topic),
                 1 => Call::Cleanup,
@@ -127,8 +134,8 @@ impl Generator {
 
         match self.episode.pop_front().expect("no episode is empty") {
             Publish => self.publish(ledger, topic),
-            Poll => Call::By(owner, Action::Poll(self.pick(&[0, 1, 2, 4, 100, 100]))),
-            PollAll => Call::By(owner, Action::Poll(100)),
+            Poll => Call::By(owner, Action::Poll(self.pick(&[0, 1, 2, 4, ALL, ALL]))),
+            PollAll => Call::By(owner, Action::Poll(ALL)),
             Drain => Call::By(owner, Action::PollAndAcknowledgeAll),
             Settle => Call::By(owner, self.settle(ledger, partition)),
             Nack => Call::By(owner, Action::Nack(self.offsets(ledger, partition))),
@@ -138,6 +145,7 @@ impl Generator {
             Cleanup => Call::Cleanup,
             Recreate => Call::DeleteAndCreate(topic),
             Membership => self.membership(anyone, settings),
+            // An owner that is alone first gets a fellow member, who can intrude later.
             Intrude if ledger.live_members.len() == 1 && anyone != owner => {
                 Call::By(anyone, Action::Join(TOPICS, settings.semantics))
             }
@@ -165,7 +173,9 @@ impl Generator {
 
     fn publish(&mut self, ledger: &Ledger, topic: Topic) -> Call {
         let ids = self.ids(ledger, topic);
-        let too_large = (self.below(8) == 0).then(|| self.below(ids.len() as u64) as usize);
+        let too_large = self
+            .one_in(8)
+            .then(|| self.below(ids.len() as u64) as usize);
         Call::Publish {
             topic,
             ids,
@@ -175,11 +185,11 @@ impl Generator {
 
     /// Reuses ids as soon as the topic must have forgotten them, and sometimes earlier.
     fn ids(&mut self, ledger: &Ledger, topic: Topic) -> Vec<u64> {
-        let count = 1 + self.below(6) as usize;
+        let count = 1 + self.below(MAX_BATCH_LEN) as usize;
         let free = (0..).filter(|&id| !ledger.has_id(topic, id));
         let mut ids: Vec<u64> = free.take(count).collect();
-        if self.below(5) == 0 {
-            ids[self.below(count as u64) as usize] = self.below(6);
+        if self.one_in(5) {
+            ids[self.below(count as u64) as usize] = self.below(MAX_BATCH_LEN);
         }
         ids
     }
@@ -190,7 +200,7 @@ impl Generator {
         others.extend(ledger.status.members.repeat(3));
         others.retain(|&other| other != owner);
         let action = match self.below(7) {
-            0 => Action::Poll(100),
+            0 => Action::Poll(ALL),
             1 => Action::Nack(self.offsets(ledger, self.partition)),
             2..4 => self.settle(ledger, self.partition),
             _ => self.seek(ledger, self.partition),
@@ -210,19 +220,22 @@ impl Generator {
         match self.below(4) {
             0 => Action::SeekToBeginning(partition),
             1 => Action::SeekToEnd(partition),
+            // The two highest offsets are out of range.
             _ => Action::Seek(partition, self.below(ledger.end(partition) + 3)),
         }
     }
 
     fn offsets(&mut self, ledger: &Ledger, partition: Partition) -> Offsets {
         let mut offsets = Offsets::from([(partition, self.offset(ledger, partition))]);
-        if self.below(2) == 0 {
+        if self.one_in(2) {
             let second = self.pick(&PARTITIONS);
             offsets.insert(second, self.offset(ledger, second));
         }
         offsets
     }
 
+    /// Usually picks one of the latest deliveries, and otherwise any offset up to just past the
+    /// end.
     fn offset(&mut self, ledger: &Ledger, partition: Partition) -> Offset {
         let next = ledger.reading(partition).next;
         match self.below(5) {
@@ -231,11 +244,16 @@ impl Generator {
         }
     }
 
+    fn one_in(&mut self, chances: u64) -> bool {
+        self.below(chances) == 0
+    }
+
     fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
         choices[self.below(choices.len() as u64) as usize]
     }
 
-    /// Draws a number below `limit` from a linear congruential generator.
+    /// Draws a number below `limit` from a linear congruential generator with Knuth's
+    /// multiplier, whose high bits are the most random.
     fn below(&mut self, limit: u64) -> u64 {
         self.state = self
             .state

@@ -9,6 +9,7 @@ use crate::{BrokerConfig, Message, MessageBroker, TopicConfig};
 
 /// Only an equal id makes a message a duplicate.
 pub fn similar_messages_all_arrive() -> Result<(), String> {
+    // These ids collide if a broker trims, truncates or parses them, or ignores case or order.
     let long = "x".repeat(300);
     let ids = ["a", "A", "a ", "", "ab", "ba", "1", "01", &long, &long[1..]];
     let mut broker = new_broker();
@@ -31,6 +32,7 @@ pub fn similar_messages_all_arrive() -> Result<(), String> {
 }
 
 pub fn a_large_batch_is_all_or_nothing() -> Result<(), String> {
+    // The batch is larger than a chunk of 1,000 or 1,024 messages.
     const COUNT: usize = 1_100;
 
     for last_size in [0, 2 * config().max_message_size] {
@@ -59,7 +61,7 @@ pub fn dead_letters_are_not_lost_either() -> Result<(), String> {
 
     let mut found = Vec::new();
     for topic in ["t", "t.dlq"] {
-        _ = join(&mut broker, "group", topic);
+        _ = join(&mut broker, "group", "ann", topic);
         for _ in ids {
             poll_and_nack_one(&mut broker);
         }
@@ -117,7 +119,7 @@ fn poll_and_nack_one(broker: &mut MessageBroker) {
 
 /// Begins a generation, and returns the ids of all messages that the group receives in it.
 fn read_ids(broker: &mut MessageBroker, topic: &str) -> Vec<String> {
-    _ = join(broker, "group", topic);
+    _ = join(broker, "group", "ann", topic);
     let delivered = read_all(broker, "group", "ann").unwrap_or_default();
     delivered.into_iter().map(|it| it.message.id).collect()
 }

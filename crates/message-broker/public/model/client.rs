@@ -12,8 +12,12 @@ use crate::{
 
 /// More messages than any test publishes.
 const MAX_DELIVERIES: usize = 10_000;
+const POLL_SIZE: usize = 1_000;
+/// About four months, which no consumer stays silent for unless the test wants it to die.
+const MONTHS_MS: u64 = 10_000_000_000;
 pub const POLL_TIMEOUT: Duration = Duration::from_millis(1);
 
+/// A clock that stands still at the instant that it holds.
 pub struct TestClock(pub Mutex<Instant>);
 
 impl TestClock {
@@ -32,6 +36,7 @@ impl Clock for TestClock {
     }
 }
 
+/// Turns a name into the id of a topic, group, consumer or message.
 pub fn id(name: &str) -> String {
     name.to_string()
 }
@@ -45,16 +50,21 @@ pub fn config() -> BrokerConfig {
         max_message_size: 1_048_576,
         ack_timeout_ms: 30_000,
         max_unacked_messages: 1_000_000,
-        session_timeout_ms: 10_000_000_000,
+        session_timeout_ms: MONTHS_MS,
         max_delivery_attempts: 0,
         dead_letter_suffix: id(".dlq"),
     }
 }
 
-/// Lets ann join `group` with at-least-once delivery.
-pub fn join(broker: &mut MessageBroker, group: &str, topic: &str) -> Result<(), BrokerError> {
+/// Joins `group` with at-least-once delivery.
+pub fn join(
+    broker: &mut MessageBroker,
+    group: &str,
+    consumer: &str,
+    topic: &str,
+) -> Result<(), BrokerError> {
     let semantics = DeliverySemantics::AtLeastOnce;
-    broker.join_group(id(group), id("ann"), vec![id(topic)], semantics)
+    broker.join_group(id(group), id(consumer), vec![id(topic)], semantics)
 }
 
 /// Polls and acknowledges until no new message arrives. Fails if the first poll is refused.
@@ -69,7 +79,7 @@ pub fn read_all(
     let mut seen = BTreeSet::new();
     let mut is_new =
         |it: &ConsumedMessage| seen.insert((it.topic.clone(), it.partition, it.offset));
-    let mut polled = broker.poll(&group, &consumer, 1_000, POLL_TIMEOUT)?;
+    let mut polled = broker.poll(&group, &consumer, POLL_SIZE, POLL_TIMEOUT)?;
     while delivered.len() < MAX_DELIVERIES && polled.iter().any(&mut is_new) {
         // Either call should be enough. With both, a lesser mistake in one cannot block the reader.
         let last_offsets: BTreeMap<_, _> = polled
@@ -82,17 +92,19 @@ pub fn read_all(
         }
         delivered.extend(polled);
         polled = broker
-            .poll(&group, &consumer, 1_000, POLL_TIMEOUT)
+            .poll(&group, &consumer, POLL_SIZE, POLL_TIMEOUT)
             .unwrap_or_default();
     }
     Ok(delivered)
 }
 
-/// Builds a map whose iteration starts with the first two entries. Every `HashMap` has its own
-/// random order, so a mistake that depends on the order would otherwise come and go.
+/// Builds a map whose iteration starts with the first two entries, so that a mistake that depends
+/// on the order does not come and go. The order of any further entries stays random, as does the
+/// whole order if a key appears twice.
 pub fn ordered_map(
     entries: Vec<((TopicId, PartitionId), Offset)>,
 ) -> HashMap<(TopicId, PartitionId), Offset> {
+    // Every new map has another hash seed, so a few attempts find one with the right order.
     loop {
         let map: HashMap<_, _> = entries.iter().cloned().collect();
         let has_duplicates = map.len() < entries.len();

@@ -83,7 +83,7 @@ impl Driver {
                 self.broker.delete_topic(&format!("{name}.dlq"))?
             }
             Call::AnotherGroupReads(name) => {
-                join(&mut self.broker, "other", name)?;
+                join(&mut self.broker, "other", "ann", name)?;
                 read_all(&mut self.broker, "other", "ann")?;
             }
             Call::AnotherGroupGivesUp(name) => self.give_up_in_another_group(name)?,
@@ -91,6 +91,7 @@ impl Driver {
         Ok(Vec::new())
     }
 
+    /// Queries the group, and collects the dead letters that are new since the last query.
     pub fn status(&mut self) -> Status {
         self.read_dead_letters();
         let group = id("group");
@@ -136,16 +137,7 @@ impl Driver {
         let serials = self.next_serial..;
         let mut batch: Vec<Message> = ids.iter().map(|&id| self.new_message(id)).collect();
         if let Some(index) = too_large {
-            let limit = match name {
-                "t2" => T2_MAX_MESSAGE_SIZE,
-                _ => MAX_MESSAGE_SIZE,
-            };
-            let message = &mut batch[index];
-            match self.next_serial % 3 {
-                0 => message.payload.resize(limit + 1, 0),
-                1 => message.key = Some(vec![0; limit]),
-                _ => _ = message.headers.insert(id("padding"), "x".repeat(limit)),
-            }
+            self.make_too_large(&mut batch[index], name);
         }
 
         let mut results = match ids {
@@ -153,19 +145,34 @@ impl Driver {
             _ => self.broker.publish_batch(&name.to_string(), batch)?,
         };
 
-        let records = serials.zip(ids).filter_map(|(serial, &id)| {
-            let index = results
-                .iter()
-                .position(|it| it.message_id == id.to_string())?;
-            let result = results.remove(index);
-            Some(Record {
-                serial,
-                id,
-                partition: Partition::new(name, result.partition),
-                offset: result.offset,
-            })
-        });
-        Ok(records.collect())
+        // Results are matched by id, because their order is no essential rule.
+        let mut records = Vec::new();
+        for (serial, &id) in serials.zip(ids) {
+            let message_id = id.to_string();
+            if let Some(index) = results.iter().position(|it| it.message_id == message_id) {
+                let result = results.remove(index);
+                records.push(Record {
+                    serial,
+                    id,
+                    partition: Partition::new(name, result.partition),
+                    offset: result.offset,
+                });
+            }
+        }
+        Ok(records)
+    }
+
+    /// Pads the payload, the key or the headers, since all three count towards the size limit.
+    fn make_too_large(&self, message: &mut Message, topic: Topic) {
+        let limit = match topic {
+            "t2" => T2_MAX_MESSAGE_SIZE,
+            _ => MAX_MESSAGE_SIZE,
+        };
+        match self.next_serial % 3 {
+            0 => message.payload.resize(limit + 1, 0),
+            1 => message.key = Some(vec![0; limit]),
+            _ => _ = message.headers.insert("padding".into(), "x".repeat(limit)),
+        }
     }
 
     fn new_message(&mut self, id: u64) -> Message {
@@ -173,6 +180,7 @@ impl Driver {
         self.next_serial += 1;
         Message {
             id: id.to_string(),
+            // Every third id has one of four keys.
             key: (id % 3 == 2).then(|| vec![id as u8 % 4]),
             payload,
             headers: HashMap::new(),
@@ -209,7 +217,7 @@ impl Driver {
 
     fn give_up_in_another_group(&mut self, name: Topic) -> Result<(), BrokerError> {
         let [group, consumer] = ["other", "ann"].map(id);
-        join(&mut self.broker, &group, name)?;
+        join(&mut self.broker, &group, "ann", name)?;
         self.read_dead_letters();
         let own_letters = self.dead_letters.len();
 
@@ -230,7 +238,7 @@ impl Driver {
     /// Reads each dead letter topic that exists, in a group that is named after it.
     fn read_dead_letters(&mut self) {
         for name in ["t.dlq", "t2.dlq"] {
-            if join(&mut self.broker, name, name).is_ok() {
+            if join(&mut self.broker, name, "ann", name).is_ok() {
                 let letters = read_all(&mut self.broker, name, "ann").unwrap_or_default();
                 self.dead_letters
                     .extend(letters.iter().map(|it| to_record(it).serial));

@@ -84,6 +84,7 @@ impl Ledger {
         {
             session.last_call_at = self.now;
         }
+
         if status.generation != self.status.generation {
             for reading in self.readings.values_mut() {
                 *reading = Reading {
@@ -92,6 +93,7 @@ impl Ledger {
                 };
             }
         }
+
         for &serial in &status.dead_letters {
             let Some(entry) = self.entry_mut(serial) else {
                 continue;
@@ -138,20 +140,22 @@ impl Ledger {
         }
     }
 
-    /// A broker that applies the valid part of a refused call breaks a lesser rule (1.15), and
-    /// loses nothing, because the owner did finish those messages.
+    /// Allows for a broker that applies the valid part of a refused call. That is a mistake (1.15),
+    /// but breaks no essential rule, because the owner did finish those messages.
     pub fn note_refusal(&mut self, call: &Call) {
-        let Call::By(
-            consumer,
-            action @ (Action::Acknowledge(offsets)
-            | Action::Commit(offsets)
-            | Action::Nack(offsets)),
-        ) = call
-        else {
+        let Call::By(consumer, action) = call else {
             return;
         };
+        let Some(offsets) = action.offsets() else {
+            return;
+        };
+        // A call for a single partition has no valid part.
+        if offsets.len() == 1 {
+            return;
+        }
+
         for (&partition, &offset) in offsets {
-            if offsets.len() == 1 || !self.status.owners(partition).contains(consumer) {
+            if !self.status.owners(partition).contains(consumer) {
                 continue;
             }
             match action {

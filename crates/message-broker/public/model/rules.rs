@@ -70,6 +70,7 @@ fn check_owners(step: &Step<'_>) -> Result<(), String> {
                 "{gone} has left or is dead, and should no longer own {partition:?} (1.6)"
             ));
         }
+
         let topic = partition.topic;
         if let Some(owner) = owners
             .iter()
@@ -80,7 +81,8 @@ fn check_owners(step: &Step<'_>) -> Result<(), String> {
             ));
         }
 
-        // A broker that ends a session too early breaks a lesser rule.
+        // Ending a session too early breaks no essential rule, so only members that the broker
+        // still knows are counted.
         let members = step.after.status.members.iter();
         let is_read = members
             .filter_map(|member| live.get(member))
@@ -106,6 +108,7 @@ fn check_commits(step: &Step<'_>) -> Result<(), String> {
                  {previous} to {actual} (1.8)"
             ));
         }
+
         let mut entries = step.after.entries.iter();
         let undelivered = entries.find(|it| !it.was_reached && it.record.partition == partition);
         let limit = undelivered.map_or(step.after.end(partition), |it| it.record.offset);
@@ -124,9 +127,12 @@ fn check_batch_order(step: &Step<'_>) -> Result<(), String> {
     let mut last_offsets = Offsets::new();
     for entry in step.after.entries.iter().skip(step.before.entries.len()) {
         let record = entry.record;
-        let is_appended = record.offset >= step.before.end(record.partition);
-        if is_appended
-            && let Some(last) = last_offsets.insert(record.partition, record.offset)
+        // A retry returns the offset of an earlier message.
+        if record.offset < step.before.end(record.partition) {
+            continue;
+        }
+        let previous = last_offsets.insert(record.partition, record.offset);
+        if let Some(last) = previous
             && record.offset < last
         {
             return Err(format!(
@@ -142,7 +148,10 @@ fn check_order(step: &Step<'_>) -> Result<(), String> {
     let mut next_offsets = Offsets::new();
     for actual in step.delivered() {
         let reading = step.before.reading(actual.partition);
-        let from = match next_offsets.insert(actual.partition, actual.offset + 1) {
+        let next_in_poll = next_offsets.insert(actual.partition, actual.offset + 1);
+
+        // Find the offset from which this delivery must continue.
+        let from = match next_in_poll {
             Some(next) if actual.offset < next => {
                 return Err(format!(
                     "offsets should ascend, but {actual:?} was delivered after offset {} (1.5)",
@@ -155,6 +164,7 @@ fn check_order(step: &Step<'_>) -> Result<(), String> {
             None if actual.offset < reading.next => reading.last_seek.unwrap_or(0),
             None => reading.next,
         };
+
         if let Some(expected) = step.before.unfinished(actual.partition, from).next()
             && expected.offset < actual.offset
         {
@@ -221,7 +231,9 @@ fn check_due(step: &Step<'_>) -> Result<(), String> {
     let ledger = step.before;
     let is_overdue = |it| ledger.now - ledger.reading(it).last_used_at > ACK_TIMEOUT_SECS;
 
-    // Flow control may refuse the poll as long as any message can still be in flight.
+    // Flow control may refuse the poll as long as any message can still be in flight. Messages
+    // that are read again after a seek need not time out, and counting those of other members
+    // breaks no essential rule.
     let may_be_in_flight = |it| {
         let has_other_owner = step
             .after

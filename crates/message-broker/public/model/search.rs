@@ -57,6 +57,7 @@ pub fn search(rule: &Rule, trace: &Trace) -> Result<(), String> {
 
 /// Removes calls for as long as the run still fails, and returns the last failure.
 fn shorten<'a>(mut calls: Vec<Call>, mut failure: String, new_run: impl Fn() -> Run<'a>) -> String {
+    // Large chunks go first. Single calls get two passes, since one removal can enable another.
     for count in [8, 4, 1, 1] {
         for start in (0..calls.len()).step_by(count).rev() {
             let mut fewer = calls
@@ -118,6 +119,7 @@ impl<'a> Run<'a> {
         self.step(Call::By("ann", Action::PollAndAcknowledgeAll))
     }
 
+    /// Makes a call, updates the ledger, and checks the rule.
     fn step(&mut self, mut call: Call) -> Result<(), String> {
         if self.is_abandoned {
             return Ok(());
@@ -129,6 +131,7 @@ impl<'a> Run<'a> {
         {
             *semantics = self.settings.semantics;
         }
+
         self.calls.push(call.clone());
         self.trace.push(&format!("\n  {call:?}"));
         let outcome = self.driver.perform(&call);

@@ -9,6 +9,11 @@ use testbed::campaign::Fault;
 
 use crate::world::{Call, Report, World};
 
+/// A consumer nacks every message whose id starts with this.
+pub const POISON: &str = "poison";
+/// A consumer crashes on every message whose id starts with this.
+pub const FATAL: &str = "fatal";
+
 /// How a consumer comes back after a message has made it crash.
 #[derive(Debug, Clone, Copy)]
 pub struct Restart {
@@ -45,10 +50,13 @@ impl Consumer {
 
     pub fn step(&mut self, world: &mut World<'_>, random: &mut Random) -> Result<(), String> {
         self.downtime = self.downtime.saturating_sub(1);
-        if self.downtime > 0 || !world.is_due(self.resumes_at) || self.is_stopped_by_a_fault(world)
-        {
+        if self.downtime > 0 || !world.is_due(self.resumes_at) {
             return Ok(());
         }
+        if self.maybe_crash_or_pause(world) {
+            return Ok(());
+        }
+
         let name = self.name.clone();
         if !self.is_member {
             self.held.clear();
@@ -56,6 +64,7 @@ impl Consumer {
             return Ok(());
         }
 
+        // Of 30 steps, one leaves, one looks ahead, six poll, and the rest work if they can.
         match random.below(30) {
             0 if !world.faults_have_ended => {
                 let _ = world.call(&Call::Leave(name))?;
@@ -73,12 +82,15 @@ impl Consumer {
         Ok(())
     }
 
-    fn is_stopped_by_a_fault(&mut self, world: &World<'_>) -> bool {
+    /// Lets the injector stop the consumer here, and returns whether it did.
+    fn maybe_crash_or_pause(&mut self, world: &World<'_>) -> bool {
         let step = format!("consumer {}", self.name);
         let Some(fault) = world.faults.at(step, &[Fault::Crash, Fault::Pause]) else {
             return false;
         };
-        self.is_member &= fault.fault == Fault::Pause;
+        if fault.fault == Fault::Crash {
+            self.is_member = false;
+        }
         self.resumes_at = world.end_of(fault);
         true
     }
@@ -113,7 +125,7 @@ impl Consumer {
             return Ok(());
         }
 
-        if message.message.id.starts_with("fatal") {
+        if message.message.id.starts_with(FATAL) {
             world.faults.note(format_args!(
                 "{} crashes on {:?}",
                 self.name,
@@ -127,7 +139,7 @@ impl Consumer {
             return Ok(());
         }
 
-        let is_poison = message.message.id.starts_with("poison");
+        let is_poison = message.message.id.starts_with(POISON);
         let (report, offset) = match random.below(2) {
             _ if is_poison => (Report::Nack, offset),
             0 => (Report::Acknowledge, offset),
@@ -137,15 +149,16 @@ impl Consumer {
             self.held.retain(|it| it.partition != partition);
         } else {
             world.process(&self.name, &message)?;
-            if self.is_stopped_by_a_fault(world) {
+            if self.maybe_crash_or_pause(world) {
                 return Ok(());
             }
         }
 
         let call = Call::Report(self.name.clone(), report, partition, offset);
+        let answer = world.call(&call)?;
         // After a refused nack, the position may lie behind the failed message, so the consumer
         // joins again.
-        if world.call(&call)?.is_err() && is_poison {
+        if answer.is_err() && is_poison {
             self.is_member = false;
         }
         Ok(())

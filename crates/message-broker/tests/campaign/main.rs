@@ -10,7 +10,7 @@ use message_broker::{BrokerConfig, DeliverySemantics, TopicConfig};
 use testbed::Random;
 use testbed::campaign::{Campaign, Injector};
 
-use consumer::{Consumer, Restart};
+use consumer::{Consumer, FATAL, POISON, Restart};
 use world::{Call, World};
 
 const NAMES: [&str; 3] = ["ann", "bob", "cat"];
@@ -70,10 +70,10 @@ fn run(faults: &Injector) -> Result<(), String> {
 
     for step in 0..FAULTY_STEPS + MAX_RECOVERY_STEPS {
         if step < FAULTY_STEPS && random.below(2) == 0 {
-            // A consumer nacks poison, and crashes on a fatal message.
+            // Without dead letters, a message that always fails would block its partition for good.
             let kind = match random.below(10) {
-                0 if has_poison => "poison",
-                1 if has_poison => "fatal",
+                0 if has_poison => POISON,
+                1 if has_poison => FATAL,
                 _ => "order",
             };
             let id = format!("{kind} {step}");

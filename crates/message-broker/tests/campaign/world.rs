@@ -1,4 +1,6 @@
-//! The broker behind an unreliable network, and the checks of its guarantees.
+//! The broker behind an unreliable network, and a record of what has happened to each message.
+
+mod checks;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -14,6 +16,7 @@ use testbed::campaign::{Fault, Injection, Injector};
 const GROUP: &str = "shipping";
 
 type Place = (PartitionId, Offset);
+/// The broker's answer to a call. An outer `Result<_, String>` reports a broken guarantee.
 type Answer<T = ()> = Result<T, BrokerError>;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -103,6 +106,7 @@ impl<'a> World<'a> {
         }
     }
 
+    /// Draws the time at which a fault ends.
     pub fn end_of(&self, mut fault: Injection) -> Duration {
         let time = fault.lasting(Duration::from_secs(1), Duration::from_secs(100));
         time.map_or(Duration::MAX, |time| self.now + time)
@@ -125,15 +129,19 @@ impl<'a> World<'a> {
             .faults
             .at(format_args!("{call:?}"), &[Loss, Delay, Duplication])
         {
-            let kind = fault.fault;
-            if kind != Loss {
-                self.late.push((self.end_of(fault), call.clone()));
-            } else if fault.below(2) == 0 {
-                // Only the answer is lost.
-                let _ = self.arrive(call)?;
-            }
-            if kind == Duplication {
-                break;
+            match fault.fault {
+                Loss => {
+                    let is_only_answer_lost = fault.below(2) == 0;
+                    if is_only_answer_lost {
+                        let _ = self.arrive(call)?;
+                    }
+                }
+                Delay => self.late.push((self.end_of(fault), call.clone())),
+                // A duplicate arrives later, but the original gets through now.
+                _ => {
+                    self.late.push((self.end_of(fault), call.clone()));
+                    break;
+                }
             }
         }
         self.arrive(call)
@@ -168,26 +176,6 @@ impl<'a> World<'a> {
         Ok(answer)
     }
 
-    /// Only the owner may settle messages, and its late calls must succeed.
-    fn check_answer(&self, call: &Call, answer: &Answer) -> Result<(), String> {
-        if let Call::Report(ref name, report, partition, offset) = *call {
-            let owns = self.partitions_of(name).contains(&partition);
-            let next = offset + u64::from(report == Report::Acknowledge);
-            let is_late = report != Report::Nack && Some(&next) <= self.committed.get(&partition);
-            if answer.is_ok() && !owns {
-                return Err(format!(
-                    "{call:?} is accepted, expected a refusal: {name} is not the owner (1.7)"
-                ));
-            }
-            if answer.is_err() && owns && is_late {
-                return Err(format!(
-                    "{call:?} returns {answer:?}, expected `Ok` for a late call (1.8)"
-                ));
-            }
-        }
-        Ok(())
-    }
-
     fn publish(&mut self, id: &str, key: Option<u8>) -> Result<(), String> {
         let message = Message {
             id: id.into(),
@@ -204,6 +192,7 @@ impl<'a> World<'a> {
             arrived: self.now,
         });
 
+        // A kept message must have this place if and only if it has this id.
         let mut others = self
             .stored
             .iter()
@@ -219,45 +208,8 @@ impl<'a> World<'a> {
 
     pub fn poll(&mut self, name: &str, max: usize) -> Result<Answer<Vec<ConsumedMessage>>, String> {
         let answer = self.poll_and_count(name, max);
-        let count = answer.as_ref().map_or(0, Vec::len);
-        let limit = match self.semantics {
-            DeliverySemantics::AtMostOnce => max,
-            _ => max.min(self.max_unacked_messages),
-        };
-        if count > limit {
-            return Err(format!(
-                "{name} gets {count} messages, expected at most {limit} (1.5, 1.10)"
-            ));
-        }
-
-        for it in answer.iter().flatten() {
-            let (place, id) = ((it.partition, it.offset), &it.message.id);
-            self.faults.note(format_args!(
-                "at {:?}, {name} gets {id:?} at {place:?}",
-                self.now
-            ));
-            if self
-                .stored
-                .get(&place)
-                .is_none_or(|stored| stored.id != *id)
-            {
-                return Err(format!(
-                    "{name} gets {id:?} at {place:?}, where it was not published (1.14)"
-                ));
-            }
-            if !self.partitions_of(name).contains(&it.partition) {
-                return Err(format!(
-                    "{name} gets {place:?}, expected only its own partitions (1.6)"
-                ));
-            }
-            if self.semantics == DeliverySemantics::AtMostOnce {
-                if self.done.contains(&place) {
-                    return Err(format!(
-                        "{name} gets {place:?} again, expected at most once (1.14)"
-                    ));
-                }
-                self.process(name, it)?;
-            }
+        if let Ok(polled) = &answer {
+            self.check_poll(name, max, polled)?;
         }
         self.check_group()?;
         Ok(answer)
@@ -302,9 +254,11 @@ impl<'a> World<'a> {
     /// (1.14).
     pub fn seek_to_stored_offsets(&mut self, name: &str, seen: &mut u64) {
         let generation = self.broker.generation(&GROUP.into()).unwrap_or(0);
-        if std::mem::replace(seen, generation) == generation {
+        if *seen == generation {
             return;
         }
+        *seen = generation;
+
         for partition in self.partitions_of(name) {
             let last = self.done.range((partition, 0)..(partition + 1, 0)).last();
             if let Some(&(_, last)) = last
@@ -355,23 +309,6 @@ impl<'a> World<'a> {
         self.check_dead_letters_are_committed()
     }
 
-    /// A dead letter counts as acknowledged, so the committed offset must pass it once every
-    /// earlier message is committed or dropped.
-    fn check_dead_letters_are_committed(&mut self) -> Result<(), String> {
-        self.read_dead_letters();
-        for &(partition, offset) in &self.dead {
-            let committed = self.committed.get(&partition).copied().unwrap_or(0);
-            let is_dropped = |earlier| self.expired.contains(&(partition, earlier));
-            if committed <= offset && (committed..offset).all(is_dropped) {
-                return Err(format!(
-                    "partition {partition} has committed {committed}, expected it to pass the dead \
-                     letter at {offset}, since no message is left before it (1.11, 1.12)"
-                ));
-            }
-        }
-        Ok(())
-    }
-
     pub fn unfinished(&mut self) -> Option<(Place, String)> {
         self.first_unfinished((0, 0)..(PartitionId::MAX, 0))
     }
@@ -385,6 +322,7 @@ impl<'a> World<'a> {
                 stored.find(|(place, _)| !closed.iter().any(|set| set.contains(place)))?;
             Some((*place, message.id.clone()))
         };
+        // Reading the dead letters is slow, so it is done only if a message seems unfinished.
         find(self)?;
         self.read_dead_letters();
         find(self)
@@ -412,22 +350,6 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Each failure needs a delivery, so the deliveries limit what the broker may give up on.
-    pub fn check_dead_letters(&mut self) -> Result<(), String> {
-        self.read_dead_letters();
-        let limit = self.max_delivery_attempts;
-        for place in &self.dead {
-            let deliveries = self.deliveries.get(place).copied().unwrap_or(0);
-            if limit == 0 || deliveries < limit {
-                return Err(format!(
-                    "{place:?} is a dead letter after {deliveries} deliveries, although \
-                     max_delivery_attempts is {limit} (1.11)"
-                ));
-            }
-        }
-        Ok(())
-    }
-
     fn partitions_of(&self, name: &str) -> Vec<PartitionId> {
         let owned = self.broker.assignment(&GROUP.into(), &name.into());
         owned
@@ -435,35 +357,5 @@ impl<'a> World<'a> {
             .flatten()
             .map(|(_, partition)| *partition)
             .collect()
-    }
-
-    fn check_group(&mut self) -> Result<(), String> {
-        let mut owned: Vec<_> = self
-            .names
-            .iter()
-            .flat_map(|name| self.partitions_of(name))
-            .collect();
-        owned.sort_unstable();
-        if !owned.is_empty() && !owned.iter().copied().eq(0..self.partitions) {
-            return Err(format!(
-                "the members own the partitions {owned:?}, expected each once (1.6)"
-            ));
-        }
-
-        for ((_, partition), next) in self.broker.get_committed_offsets(&GROUP.into()) {
-            let before = self.committed.insert(partition, next).unwrap_or(0);
-            if next < before {
-                return Err(format!(
-                    "partition {partition} has committed {next}, expected at least {before} (1.8)"
-                ));
-            }
-            if let Some(open) = self.first_unfinished((partition, before)..(partition, next)) {
-                return Err(format!(
-                    "partition {partition} has committed {next}, although {open:?} is neither \
-                     processed nor a dead letter (1.8, 1.14)"
-                ));
-            }
-        }
-        Ok(())
     }
 }
