@@ -4,7 +4,7 @@ use rules::source::{Edit, Files, SourceTree, apply};
 
 use super::bodies::bodies;
 use super::changes::{Change, Fit};
-use super::compat::match_up;
+use super::compat::{match_up, released};
 use super::misfit::Misfit;
 use super::outlined::Outlined;
 use super::patch;
@@ -35,6 +35,9 @@ fn fit_one(
     reference: &SourceTree,
     outlined: &Outlined<'_>,
 ) -> Result<Fit, Vec<Misfit>> {
+    if let Some(fit) = released::fit(mutant, reference, released::RELEASE) {
+        return Ok(fit);
+    }
     let changes = match &mutant.mistake {
         Mistake::Items(items) => match_up(mutant, items, outlined)?,
         Mistake::Patch(text) => patched(mutant, text, reference)?,
