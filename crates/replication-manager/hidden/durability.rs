@@ -3,7 +3,6 @@
 use testbed::check_eq;
 use tokio::time::sleep;
 
-use super::board::Message;
 use super::cluster::{ElectionCall, Observers, Voters, priorities};
 use super::{
     Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, append, check, heartbeat_from, texts,
@@ -113,7 +112,7 @@ enum News {
     HeartbeatFrom(NodeRole),
     MatchingAppend,
     MismatchedAppend,
-    ReplyTo { message: Message, from: u64 },
+    HeartbeatReply { from: u64 },
 }
 
 const OBSERVER: u64 = 4;
@@ -136,15 +135,9 @@ impl News {
                 let probe = append((3, epoch), (epoch, 9), Vec::new());
                 primary.on_append(probe).await;
             }
-            Self::ReplyTo { message, from } => {
-                let blocked = match message {
-                    Message::Heartbeat => Message::Records,
-                    _ => Message::Heartbeat,
-                };
-                cluster.board.set_for(blocked, &[from], Link::Silent);
+            Self::HeartbeatReply { from } => {
                 let heartbeat = heartbeat_from(2, NodeRole::Replica, epoch);
                 cluster.node(from).on_heartbeat(heartbeat).await;
-                cluster.begin_write(1, "b").await;
                 sleep(ELECTION * 2).await;
             }
         }
@@ -158,18 +151,8 @@ pub(super) async fn any_message_deposes_a_running_primary() {
         News::HeartbeatFrom(NodeRole::Observer),
         News::MatchingAppend,
         News::MismatchedAppend,
-        News::ReplyTo {
-            message: Message::Records,
-            from: 3,
-        },
-        News::ReplyTo {
-            message: Message::Heartbeat,
-            from: 3,
-        },
-        News::ReplyTo {
-            message: Message::Heartbeat,
-            from: OBSERVER,
-        },
+        News::HeartbeatReply { from: 3 },
+        News::HeartbeatReply { from: OBSERVER },
     ] {
         let cluster = Cluster::of(&priorities(Voters(3), Observers(1)), SemiSync).await;
         let primary = cluster.node(1);

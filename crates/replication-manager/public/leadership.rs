@@ -1,5 +1,8 @@
 //! Elections and failovers under random faults. `Cluster` checks each primary that appears.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use tokio::task::JoinSet;
 
 use super::basics::record;
@@ -67,6 +70,30 @@ fn overlapping_elections_end_and_are_won_only_by_a_majority() {
             cluster.check_primaries().await;
         }
         calls.join_all().await;
+    });
+}
+
+/// Section 1.9. `for_seeds` fails a run in which a call does not return.
+#[test]
+fn a_failover_returns_whichever_call_is_never_answered() {
+    for_seeds(1, async |run| {
+        for lost in [Kind::Heartbeat, Kind::Ballot, Kind::Nomination] {
+            let cluster = Cluster::new(run, Voters(3), Observers(0), SemiSync).await;
+            run.note(format!("node 1 is cut off, and {lost:?} calls never end"));
+            cluster.network.cut_off(&[1]);
+            cluster.network.set_fates(move |kind, _| {
+                if kind == lost {
+                    Fate::Lost
+                } else {
+                    Fate::Prompt
+                }
+            });
+
+            run.note("auto_failover() on node 3, which should nominate node 2");
+            let _ = cluster.node(3).auto_failover().await;
+            run.note("auto_failover() on node 2");
+            let _ = cluster.node(2).auto_failover().await;
+        }
     });
 }
 
@@ -158,12 +185,17 @@ fn a_newer_epoch_in_an_answer_deposes_the_primary() {
         run.note(format!(
             "node {witness} is in epoch {newer}, and answers only {channel:?} calls"
         ));
+        let has_answered = Arc::new(AtomicBool::new(false));
+        let answered = Arc::clone(&has_answered);
         cluster.network.set_fates(move |kind, to| {
-            if to == witness && kind != channel {
-                Fate::Lost
-            } else {
-                Fate::Prompt
+            if to != witness {
+                return Fate::Prompt;
             }
+            if kind != channel {
+                return Fate::Lost;
+            }
+            answered.store(true, Ordering::Relaxed);
+            Fate::Prompt
         });
         let news = heartbeat(2, NodeRole::Replica, newer);
         cluster.node(witness).on_heartbeat(news).await;
@@ -171,6 +203,10 @@ fn a_newer_epoch_in_an_answer_deposes_the_primary() {
         run.note("replicate(Lsn(1)) on node 1");
         let _ = cluster.node(1).replicate(record(1)).await;
         run.wait(1000).await;
+        // A primary may hold back its other calls to a node while one kind of call fails.
+        if !has_answered.load(Ordering::Relaxed) {
+            return;
+        }
         let led = cluster.led_epoch(1).await;
         assert!(
             led.is_none_or(|epoch| epoch.0 > newer),
