@@ -1,5 +1,5 @@
-//! Checks that every span is either exported once or counted, over random mixes of outages,
-//! overflows and flushes that end with a shutdown.
+//! Outages, overflows and flushes that end with a shutdown, after which every span must be either
+//! exported once or counted.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -9,13 +9,42 @@ use testbed::{Random, check_eq};
 
 use super::backend::{EXPORTED_OR_COUNTED, NO_DUPLICATES};
 use super::doubles::submission_side::Backend;
-use super::numbered_spans::{end_varied, tracer};
+use super::numbered_spans::{end_all, end_varied, tracer};
 use crate::Tracer;
 
 const RUNS: usize = 300;
 /// A tracer that waits out its pause when it shuts down gets fewer runs, rather than a timeout.
 const TIME_BUDGET: Duration = Duration::from_secs(2);
-const FOREVER: usize = usize::MAX;
+/// As a number of refused batches, this means that the backend stays down.
+pub(super) const FOREVER: usize = usize::MAX;
+
+/// The result of a shutdown that began with several batches in the buffer.
+pub(super) struct Shutdown {
+    pub(super) is_ok: bool,
+    /// The number of spans that the backend never accepted.
+    pub(super) lost: u64,
+    pub(super) dropped: u64,
+}
+
+/// Lets four batches pile up in an outage, and shuts the tracer down. From then on, the backend
+/// accepts `accepts` batches and then refuses `refuses`.
+pub(super) fn shut_down_after_outage(accepts: usize, refuses: usize) -> Shutdown {
+    const SPANS: usize = 7;
+    let backend = Arc::<Backend>::default();
+    let tracer = tracer(backend.clone()).with_batching(2, 100);
+    backend.follow(0, FOREVER);
+    end_all(&tracer, 0..SPANS);
+    tracer.flush();
+
+    backend.follow(accepts, refuses);
+    let is_ok = tracer.shutdown().is_ok();
+    let exported = backend.state().taken.len();
+    Shutdown {
+        is_ok,
+        lost: SPANS.saturating_sub(exported) as u64,
+        dropped: tracer.dropped(),
+    }
+}
 
 pub(super) fn check_random_runs() {
     let mut seeds = Random::of("accounting");
@@ -35,10 +64,10 @@ fn check_run(seed: u64) {
     let mut service = Service::new(seed, max_batch, max_buffer);
 
     for _ in 0..=random.below(4) {
-        service.plan_outage(
-            random.pick(&[0, 0, 1, 2]),
-            random.pick(&[0, 0, 1, 2, FOREVER]),
-        );
+        let accepts = random.pick(&[0, 0, 1, 2]);
+        let refuses = random.pick(&[0, 0, 1, 2, FOREVER]);
+        service.plan_outage(accepts, refuses);
+
         let some = random.below(max_buffer);
         service.end_spans(random.pick(&[some, some, max_buffer, 2 * max_buffer + 1]));
         match random.below(3) {
@@ -63,6 +92,7 @@ struct Backlog {
     dropped_before: u64,
 }
 
+/// A tracer and its backend, with a log of the steps for failure messages.
 struct Service {
     tracer: Tracer,
     backend: Arc<Backend>,

@@ -24,6 +24,9 @@ pub(super) const NO_DUPLICATES: &str = "The tracer must never export a span twic
 /// The length of a pause is not graded, but a retry within this time counts as immediate.
 pub(super) const SHORTEST_PAUSE: Duration = Duration::from_micros(500);
 
+/// How many polls a test waits for an export that it can do without.
+const GRACE_POLLS: u32 = 25;
+
 pub(super) struct Backend {
     state: Mutex<State>,
     changed: Condvar,
@@ -34,7 +37,7 @@ pub(super) struct Backend {
 pub(super) struct State {
     pub(super) is_down: bool,
     is_stuck: bool,
-    /// How often each export yields its thread, to give races a chance.
+    /// How many times each export yields its thread, to give races a chance.
     pub(super) yields: usize,
     /// The number of exports that have begun.
     pub(super) calls: usize,
@@ -112,7 +115,7 @@ impl Backend {
     /// has. Tests of essential rules must not insist on that, since automatic exports are a lesser
     /// rule.
     pub(super) fn begins_call_soon(&self, call: usize) -> bool {
-        self.wait_until(25, &|state| state.calls >= call)
+        self.wait_until(GRACE_POLLS, &|state| state.calls >= call)
     }
 
     fn await_count(&self, what: &str, count: &dyn Fn(&State) -> usize, least: usize, rule: &str) {
@@ -127,13 +130,16 @@ impl Backend {
     }
 
     fn wait_until(&self, polls: u32, condition: &dyn Fn(&State) -> bool) -> bool {
-        (0..polls).any(|_| {
+        for _ in 0..polls {
             let (state, _) = self
                 .changed
                 .wait_timeout_while(self.state(), POLL_INTERVAL, |state| !condition(state))
                 .unwrap();
-            condition(&state)
-        })
+            if condition(&state) {
+                return true;
+            }
+        }
+        false
     }
 
     pub(super) fn spans(&self) -> Vec<Span> {
@@ -164,8 +170,11 @@ impl SpanExporter for Backend {
         // The outcome is decided now, even if the export then gets stuck.
         let is_down = state.is_down;
         state.calls += 1;
-        let pause = state.failed_at.take().map(|failed_at| failed_at.elapsed());
-        state.hasty_retries += usize::from(pause.is_some_and(|pause| pause < SHORTEST_PAUSE));
+        if let Some(failed_at) = state.failed_at.take()
+            && failed_at.elapsed() < SHORTEST_PAUSE
+        {
+            state.hasty_retries += 1;
+        }
         state.running_exports += 1;
         self.changed.notify_all();
 

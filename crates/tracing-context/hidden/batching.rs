@@ -20,7 +20,8 @@ fn ending_a_span_never_waits_for_the_exporter() {
     spans_end_during_a_retry();
     for trigger in [Trigger::Flush, Trigger::Shutdown, Trigger::Drop] {
         // With nothing to export, a shutdown gets stuck in the exporter's shutdown() instead.
-        for waiting in [0, 1, 0, 1] {
+        // The spans may end before the call gets that far, so each case runs twice.
+        for waiting in [0, 1].repeat(2) {
             spans_end_during(trigger, waiting);
         }
     }

@@ -59,11 +59,12 @@ fn concurrent_late_spans_are_all_counted(tracer: Arc<Tracer>) {
 
 /// Busy-waits, in order to react within nanoseconds, but yields now and then to other threads.
 fn spin_until(is_set: impl Fn() -> bool) {
+    const SPINS_PER_YIELD: u64 = 10_000;
     for spins in 1.. {
         if is_set() {
             return;
         }
-        match spins % 10_000 {
+        match spins % SPINS_PER_YIELD {
             0 => thread::yield_now(),
             _ => std::hint::spin_loop(),
         }
@@ -143,9 +144,13 @@ fn spans_race_with_a_shutdown() {
     // A large attribute widens the race in solutions that copy a span when it ends.
     let large = vec!["x".to_string(); 4000];
     for round in 0..40 {
+        // The rounds cover both ways of ending, with one or two spans ahead of the shutdown.
+        let ends_by_drop = round % 4 < 2;
+        let spans_ahead = 1 + round % 2;
+
         let backend = Backend::new();
         let tracer = tracer(backend.clone());
-        let spans = [0; 4].map(|_| tracer.span("x").with_attribute("a", large.clone()).start());
+        let spans = [(); 4].map(|()| tracer.span("x").with_attribute("a", large.clone()).start());
         let together = &Barrier::new(spans.len() + 1);
         let about_to_end = &AtomicUsize::new(0);
 
@@ -154,7 +159,7 @@ fn spans_race_with_a_shutdown() {
                 scope.spawn(move || {
                     together.wait();
                     about_to_end.fetch_add(1, Ordering::SeqCst);
-                    if round % 4 < 2 {
+                    if ends_by_drop {
                         drop(span);
                     } else {
                         span.end();
@@ -162,7 +167,7 @@ fn spans_race_with_a_shutdown() {
                 });
             }
             together.wait();
-            spin_until(|| about_to_end.load(Ordering::SeqCst) > round % 2);
+            spin_until(|| about_to_end.load(Ordering::SeqCst) >= spans_ahead);
             // Shut down a little later in each round, to hit each step of ending a span.
             (0..40 * round).for_each(|_| std::hint::spin_loop());
             let _ = tracer.shutdown();
@@ -205,15 +210,21 @@ fn two_shutdowns_at_a_time_end_the_exporter_once() {
 
 #[test]
 fn a_batch_that_fails_during_a_shutdown_is_exported_or_counted() {
-    for spans in [2, 9].repeat(ROUNDS / 2) {
+    for spans in [ONE_BATCH, OVERFLOW].repeat(ROUNDS / 2) {
         shut_down_behind_an_export(spans, Outage::FirstExport);
         shut_down_behind_an_export(spans, Outage::None);
     }
-    for spans in [2, 9] {
+    for spans in [ONE_BATCH, OVERFLOW] {
         shut_down_behind_an_export(spans, Outage::AllExports);
     }
 }
 
+const ONE_BATCH: usize = 2;
+const MAX_BUFFER: usize = 2 * ONE_BATCH;
+/// Too many spans for the buffer, even if the batch in flight does not count.
+const OVERFLOW: usize = 2 * MAX_BUFFER + 1;
+
+/// Which exports fail.
 #[derive(Clone, Copy, PartialEq)]
 enum Outage {
     None,
@@ -224,18 +235,19 @@ enum Outage {
 /// Ends `spans` spans while the first batch is stuck, and one more while a shutdown waits for it.
 fn shut_down_behind_an_export(spans: usize, outage: Outage) {
     let backend = Backend::new();
-    let tracer = tracer(backend.clone()).with_batching(2, 4);
+    let tracer = tracer(backend.clone()).with_batching(ONE_BATCH, MAX_BUFFER);
     let result = thread::scope(|scope| {
         let stuck = backend.stick();
         backend.set_down(outage != Outage::None);
-        end_all(&tracer, 0..2);
+        end_all(&tracer, 0..ONE_BATCH);
         if !backend.begins_call_soon(1) {
+            // A tracer without automatic exports needs a flush to get stuck.
             scope.spawn(|| tracer.flush());
             backend.await_calls(1, FLUSH);
         }
 
         backend.set_down(outage == Outage::AllExports);
-        end_all(&tracer, 2..spans);
+        end_all(&tracer, ONE_BATCH..spans);
         let shutdown = begin_call(scope, || tracer.shutdown());
         end_all(&tracer, spans..spans + 1);
         drop(stuck);
@@ -248,8 +260,8 @@ fn shut_down_behind_an_export(spans: usize, outage: Outage) {
         Outage::AllExports => "fails, like all later ones",
     };
     let situation = format!(
-        "with room for 4 spans, when {} end and a shutdown begins during a slow export that \
-         {outcome}",
+        "with room for {MAX_BUFFER} spans, when {} end and a shutdown begins during a slow export \
+         that {outcome}",
         spans + 1
     );
     check_eq(
@@ -259,7 +271,7 @@ fn shut_down_behind_an_export(spans: usize, outage: Outage) {
         EXPORTED_OR_COUNTED,
     );
     // If spans were waiting behind the first batch, the shutdown itself has failed to export them.
-    if outage == Outage::AllExports && spans > 2 {
+    if outage == Outage::AllExports && spans > ONE_BATCH {
         check_eq(
             &format!("whether shutdown() is Ok, {situation}"),
             result.is_ok(),

@@ -9,8 +9,8 @@ use std::time::Duration;
 use testbed::strategy::prop_oneof;
 use testbed::{MANY, check, check_eq};
 
+use super::accounting::{FOREVER, Shutdown, shut_down_after_outage};
 use super::backend::{Backend, EXPORTED_OR_COUNTED, FLUSH, NO_DUPLICATES};
-use super::doubles::submission_side::Backend as ScriptedBackend;
 use super::exporting::{reference_side, submission_side, until_closed, with_outages};
 use super::jaeger_losses;
 use super::numbered_spans::{end_all, tracer};
@@ -22,6 +22,9 @@ const EXPORTS_ALL: &str = "Flushing, shutting down or dropping the tracer must e
     that has ended, as long as the buffer had room and the exporter works. (1.12)";
 /// Long enough for a typical pause or timeout in a tracer to expire.
 const OVER_A_SECOND: Duration = Duration::from_millis(1_100);
+/// How many spans wait behind a slow export: none, part of a batch, or several batches. An empty
+/// buffer is tried most often, since it tempts a call to return at once.
+const LATER_SPANS: [usize; 4] = [0, 0, 1, 7];
 
 #[test]
 fn all_spans_are_exported_and_none_twice() {
@@ -34,12 +37,15 @@ fn all_spans_are_exported_and_none_twice() {
 
     // These scenarios mostly sleep, so they run side by side.
     thread::scope(|scope| {
-        let slow_exports = Trigger::ALL.map(|trigger| {
+        let mut scenarios = Vec::new();
+        for trigger in Trigger::ALL {
             let overlap = Overlap::new(Rival::TracerThread, trigger).with_delay(OVER_A_SECOND);
-            scope.spawn(|| overlap.check())
-        });
-        let pauses = [1, 5].map(|spans| scope.spawn(move || a_flush_works_after_a_pause(spans)));
-        slow_exports.into_iter().chain(pauses).for_each(join);
+            scenarios.push(scope.spawn(|| overlap.check()));
+        }
+        for spans in [1, 5] {
+            scenarios.push(scope.spawn(move || a_flush_works_after_a_pause(spans)));
+        }
+        scenarios.into_iter().for_each(join);
     });
 }
 
@@ -121,29 +127,16 @@ fn a_span_that_is_lost_is_never_reported_as_exported() {
 }
 
 fn a_failed_shutdown_reports_its_losses() {
-    for (accepts, refuses) in [
-        (0, usize::MAX),
-        (1, usize::MAX),
-        (2, usize::MAX),
-        (0, 1),
-        (1, 1),
-    ] {
-        let backend = Arc::<ScriptedBackend>::default();
-        let tracer = tracer(backend.clone()).with_batching(2, 100);
-        backend.follow(0, usize::MAX);
-        end_all(&tracer, 0..7);
-        tracer.flush();
-
-        backend.follow(accepts, refuses);
-        let is_ok = tracer.shutdown().is_ok();
-        let lost = 7_u64.saturating_sub(backend.state().taken.len() as u64);
+    for (accepts, refuses) in [(0, FOREVER), (1, FOREVER), (2, FOREVER), (0, 1), (1, 1)] {
+        let Shutdown {
+            is_ok,
+            lost,
+            dropped,
+        } = shut_down_after_outage(accepts, refuses);
         check(
-            tracer.dropped() >= lost && (lost == 0 || !is_ok),
-            &format!(
-                "dropped(), and whether shutdown() is Ok, if {lost} of 7 spans are not \
-                exported after an outage"
-            ),
-            &(tracer.dropped(), is_ok),
+            dropped >= lost && (lost == 0 || !is_ok),
+            &format!("dropped(), and whether shutdown() is Ok, if it loses {lost} spans"),
+            &(dropped, is_ok),
             "at least that many dropped spans, and false. A shutdown that loses spans must count \
              them and return `Err`. (1.13, 1.15)",
         );
@@ -174,7 +167,7 @@ fn tracers_shut_down_as_those_of_the_reference() {
 
 #[test]
 fn a_shutdown_waits_for_the_batch_that_is_on_its_way() {
-    for later_spans in [0, 0, 1, 7].repeat(ROUNDS / 2) {
+    for later_spans in LATER_SPANS.repeat(ROUNDS / 2) {
         for (rival, call) in [
             (Rival::TracerThread, Trigger::Shutdown),
             (Rival::TracerThread, Trigger::Drop),
@@ -189,7 +182,7 @@ fn a_shutdown_waits_for_the_batch_that_is_on_its_way() {
 
 #[test]
 fn a_flush_waits_for_spans_that_another_flush_exports() {
-    for later_spans in [0, 0, 1, 7].repeat(ROUNDS / 2) {
+    for later_spans in LATER_SPANS.repeat(ROUNDS / 2) {
         for rival in [Rival::Call(Trigger::Flush), Rival::TracerThread] {
             Overlap::new(rival, Trigger::Flush)
                 .with_later_spans(later_spans)

@@ -10,6 +10,9 @@ use crate::{SpanId, TraceContext, TraceFlags, TraceId};
 pub(super) const TRACE: &str = "4bf92f3577b34da6a3ce929d0e0e4736";
 pub(super) const SPAN: &str = "00f067aa0ba902b7";
 
+/// Every combination of the sampled flag and the random flag.
+pub(super) const ALL_FLAGS: [u8; 4] = [0x00, 0x01, 0x02, 0x03];
+
 /// The example `traceparent`, with these flags.
 pub(super) fn parent_header(flags: &str) -> String {
     format!("00-{TRACE}-{SPAN}-{flags}")
@@ -27,7 +30,8 @@ pub(super) fn context(header: &str) -> TraceContext {
     }
 }
 
-/// The context of a span in another service, built without the submission's parser.
+/// The context of a span in another service, built without the submission's parser. Different
+/// flags give different ids.
 pub(super) fn remote_context(flags: u8) -> TraceContext {
     TraceContext {
         trace_id: TraceId(0xabc0 + u128::from(flags)),

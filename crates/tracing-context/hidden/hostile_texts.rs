@@ -12,6 +12,9 @@ const PIECES: [&str; 21] = [
     "%4é", "=", ",", ";", "-", "+", " ", "\"",
 ];
 
+/// A little more than the 8,192 bytes that a `baggage` header may have.
+const OVERLONG: usize = 8_400;
+
 /// Checks that `holds` accepts every hostile text.
 #[track_caller]
 pub(super) fn for_each_text(test: &str, holds: fn(&str) -> Result<(), String>) {
@@ -47,8 +50,11 @@ fn short_texts() -> Vec<String> {
             }
         }
     }
-    texts
-        .extend(('\0'..' ').flat_map(|control| [format!("a{control}b"), format!("a=1{control}2")]));
+
+    // Add each control character, and values that are well-formed but unusual.
+    for control in '\0'..' ' {
+        texts.extend([format!("a{control}b"), format!("a=1{control}2")]);
+    }
     texts.extend([
         parent_header("ff"),
         format!("ff-{TRACE}-{SPAN}-01"),
@@ -65,18 +71,22 @@ fn short_texts() -> Vec<String> {
 
 /// Values that exceed the limits on the lengths of headers and on their numbers of members.
 fn long_texts() -> Vec<String> {
+    // The longest member that W3C allows, and one whose length overflows a `u16`.
     let mut texts = vec![
         format!("{0}={0}", "x".repeat(256)),
         format!("a={}", "x".repeat(70_000)),
     ];
+
+    // With `z`, these lists are at, just above and far above the limit of 32 members.
     for count in [31, 32, MANY / 10] {
         let members: String = (0..count).map(|number| format!("m{number}=1,")).collect();
         texts.extend([format!("{members}z=1"), format!("{members}z=1\n2")]);
     }
+
     // Wherever a header is cut off, one of these starts puts the cut inside a character.
     for start in ["a=", "ab="] {
         for part in ["é", "%41", ",", ";p", "x"] {
-            texts.push(format!("{start}{}\n=1", part.repeat(2 * MANY / part.len())));
+            texts.push(format!("{start}{}\n=1", part.repeat(OVERLONG / part.len())));
         }
     }
     texts

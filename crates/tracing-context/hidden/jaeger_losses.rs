@@ -10,7 +10,7 @@ use testbed::{check_eq, ms};
 
 use super::backend::{Backend, EXPORTED_OR_COUNTED, FAILED_SHUTDOWN};
 use super::numbered_spans::{end_all, end_varied, tracer};
-use super::receiver::{DISCONNECT, OK, REDIRECT, Request, listen, receiver};
+use super::receiver::{DISCONNECT, OK, REDIRECT, REPEATS, Request, listen, receiver};
 use super::unusual_success::UnusualSuccess;
 use crate::{JaegerExporter, Span, SpanBuilder, SpanExporter};
 
@@ -18,8 +18,6 @@ const RESULT: &str = "`export` must return `Ok` if the receiver has answered 2xx
     otherwise. The tracer forgets the spans after `Ok`, and sends them again after `Err`. (1.14)";
 /// Spans have this name, so that they can be counted even if the request's format is wrong.
 const NAME: &str = "counted-span";
-/// An exporter may retry a request or split a batch, so receivers repeat their answer.
-const REPEATS: usize = 20;
 
 pub(super) fn check_all() {
     // An exporter that is not written yet loses its points in other tests.

@@ -1,15 +1,15 @@
 //! Builds trees of spans, for the tests of what a child inherits from its parent.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use testbed::{Random, check_eq, check_text};
 
 use super::backend::Backend;
-use super::header_inputs::remote_context;
+use super::header_inputs::{ALL_FLAGS, remote_context};
 use super::numbered_spans::ALL_KINDS;
 use super::otlp_json::{id, spans};
-use super::receiver::{OK, receiver};
+use super::receiver::{OK, REPEATS, receiver};
 use crate::{
     AlwaysOffSampler, AlwaysOnSampler, JaegerExporter, Sampler, Span, SpanBuilder, SpanExporter,
     TraceContext, TraceFlags, Tracer,
@@ -19,6 +19,13 @@ const SPANS_PER_TREE: usize = 200;
 
 /// Checks a child's context against its parent's. `origin` says how the child was made.
 type Check = fn(origin: &str, child: &TraceContext, parent: &TraceContext);
+
+#[derive(Clone, Copy, PartialEq)]
+enum Situation {
+    Healthy,
+    Overflowing,
+    ShutDown,
+}
 
 /// Calls `check` for many children, on tracers that are healthy, overloaded or shut down.
 pub(super) fn for_each_child(check: Check) {
@@ -33,28 +40,32 @@ pub(super) fn for_each_child(check: Check) {
             check,
         };
 
-        let children = tree.grow("", || tracer.flush());
-        // A span that is not exported at all breaks another rule.
-        for span in backend.spans() {
-            if let Ok(index) = span.name.parse::<usize>() {
-                let child = &children[index];
-                let origin = format!("the exported form of {}", child.origin);
-                check(&origin, &span.context, &child.parent);
-                check_eq(
-                    &format!("the span id of {origin}"),
-                    span.context.span_id,
-                    child.context.span_id,
-                    "A span must be exported with the id that its children have as their parent. \
-                     (1.4)",
-                );
-            }
-        }
+        let children = tree.grow(Situation::Healthy);
+        check_exported(&backend.spans(), &children, check);
 
         let stuck = backend.stick();
-        tree.grow(" while the buffer overflows", || {});
+        tree.grow(Situation::Overflowing);
         drop(stuck);
+
         let _ = tracer.shutdown();
-        tree.grow(" after a shutdown", || {});
+        tree.grow(Situation::ShutDown);
+    }
+}
+
+/// Checks the children that were exported. A span that is missing breaks another rule.
+fn check_exported(exported: &[Span], children: &HashMap<String, Child>, check: Check) {
+    for span in exported {
+        let Some(child) = children.get(&span.name) else {
+            continue;
+        };
+        let origin = format!("the exported form of {}", child.origin);
+        check(&origin, &span.context, &child.parent);
+        check_eq(
+            &format!("the span id of {origin}"),
+            span.context.span_id,
+            child.context.span_id,
+            "A span must be exported with the id that its children have as their parent. (1.4)",
+        );
     }
 }
 
@@ -72,33 +83,40 @@ struct Tree<'a> {
 
 impl Tree<'_> {
     /// Adds spans below a local root, and below remote parents with each combination of flags.
-    fn grow(&mut self, situation: &str, after_each: impl Fn()) -> Vec<Child> {
+    /// Returns them by name.
+    fn grow(&mut self, situation: Situation) -> HashMap<String, Child> {
         let root = self.tracer.span("root").start();
-        let mut branches: Vec<_> = (0..4).map(|flags| vec![remote_context(flags)]).collect();
+        let mut branches = ALL_FLAGS.map(|flags| vec![remote_context(flags)]).to_vec();
         branches.push(vec![root.context().clone()]);
         let mut ids: HashSet<_> = branches.iter().map(|branch| branch[0].span_id).collect();
 
-        let mut children = Vec::new();
-        for (number, branch) in (0..SPANS_PER_TREE).zip((0..branches.len()).cycle()) {
+        let mut children = HashMap::new();
+        for number in 0..SPANS_PER_TREE {
+            let branch = number % branches.len();
             let parent = self.random.pick(&branches[branch]);
             let child = self.add_child(number.to_string(), parent, situation);
+            let is_new = ids.insert(child.context.span_id);
             check_eq(
                 &format!("whether {} has a new span id", child.origin),
-                ids.insert(child.context.span_id),
+                is_new,
                 true,
                 "A child must get a span id that neither its parent nor any other span has. (1.4)",
             );
+
             branches[branch].push(child.context.clone());
-            children.push(child);
-            after_each();
+            children.insert(number.to_string(), child);
+            if situation == Situation::Healthy {
+                self.tracer.flush();
+            }
         }
         children
     }
 
-    fn add_child(&mut self, name: String, parent: TraceContext, situation: &str) -> Child {
+    /// Starts and ends a child with random settings, and checks its context along the way.
+    fn add_child(&mut self, name: String, parent: TraceContext, situation: Situation) -> Child {
         (self.check)("the result of child()", &parent.child(), &parent);
 
-        let other = remote_context(self.random.pick(&[0, 1]));
+        let other = remote_context(self.random.pick(&[0, TraceFlags::SAMPLED]));
         let (call, mut builder) = match self.random.below(4) {
             0 => (
                 "span_with_parent(parent)",
@@ -119,6 +137,7 @@ impl Tree<'_> {
                 SpanBuilder::new(name).with_parent(&parent),
             ),
         };
+
         let kind = self.random.pick(&ALL_KINDS);
         let mut origin = format!("the span from {call}.with_kind({kind:?})");
         builder = builder.with_kind(kind);
@@ -126,7 +145,11 @@ impl Tree<'_> {
             origin += ".with_link(other).with_attribute(..)";
             builder = builder.with_link(other).with_attribute("items", 3);
         }
-        origin += situation;
+        origin += match situation {
+            Situation::Healthy => "",
+            Situation::Overflowing => " while the buffer overflows",
+            Situation::ShutDown => " after a shutdown",
+        };
 
         let mut span = builder.start();
         let context = span.context().clone();
@@ -159,13 +182,15 @@ pub(super) fn check_parents_reach_jaeger() {
         });
         context = context.child();
     }
-    let (endpoint, requests) = receiver(&[OK; 20]);
+
+    let (endpoint, requests) = receiver(&[OK; REPEATS]);
     let _ = JaegerExporter::new(endpoint).export(chain);
 
     let mut arrived: Vec<_> = requests
         .try_iter()
         .flat_map(|request| spans(&request))
         .collect();
+    // Each name is a single digit, so this restores the order of the chain.
     arrived.sort_by_key(|span| span["name"].to_string());
     for (parent, child) in arrived.iter().zip(arrived.iter().skip(1)) {
         check_text(

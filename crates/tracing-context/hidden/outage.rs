@@ -1,11 +1,9 @@
 //! A backend that is down: which spans are kept, which are dropped, and how that is reported.
 
-use std::sync::Arc;
-
 use testbed::{check, check_eq};
 
+use super::accounting::{FOREVER, Shutdown, shut_down_after_outage};
 use super::backend::{Backend, FULL_BATCH, SHORTEST_PAUSE};
-use super::doubles::submission_side::Backend as ScriptedBackend;
 use super::exporting::{reference_side, submission_side, with_outages};
 use super::numbered_spans::{describe_range, end_all, tracer};
 use super::scheduling::let_other_threads_run;
@@ -134,23 +132,16 @@ fn every_export_of_a_shutdown_fails() {
 }
 
 fn some_exports_of_a_shutdown_fail() {
-    for (accepts, refuses) in [(1, usize::MAX), (2, usize::MAX), (0, 1), (1, 1), (4, 0)] {
-        let backend = Arc::<ScriptedBackend>::default();
-        let tracer = tracer(backend.clone()).with_batching(2, 100);
-        backend.follow(0, usize::MAX);
-        end_all(&tracer, 0..7);
-        tracer.flush();
-
-        backend.follow(accepts, refuses);
-        let is_ok = tracer.shutdown().is_ok();
-        let exported = backend.state().taken.len() as u64;
+    for (accepts, refuses) in [(1, FOREVER), (2, FOREVER), (0, 1), (1, 1), (4, 0)] {
+        let Shutdown {
+            is_ok,
+            lost,
+            dropped,
+        } = shut_down_after_outage(accepts, refuses);
         check_eq(
-            &format!(
-                "dropped(), and whether shutdown() is Ok, if it has exported {exported} of 7 \
-                spans after an outage"
-            ),
-            (tracer.dropped(), is_ok),
-            (7_u64.saturating_sub(exported), exported == 7),
+            &format!("dropped(), and whether shutdown() is Ok, if it loses {lost} spans"),
+            (dropped, is_ok),
+            (lost, lost == 0),
             "`shutdown` must count the spans that it could not export in `dropped()`, and return \
              `Ok` only if there are none. (1.13, 1.15)",
         );

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use testbed::check_eq;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence, vec};
 
-use super::header_inputs::{Headers, damaged, digits, parent_header, remote_context, tracestates};
+use super::header_inputs::{
+    ALL_FLAGS, Headers, damaged, digits, parent_header, remote_context, tracestates,
+};
 use super::reference;
 use crate::{
     Carrier, CompositePropagator, Propagator, SpanId, TraceContext, TraceFlags, TraceId,
@@ -76,6 +78,8 @@ fn valid_states() -> [String; 5] {
 
 fn contexts_survive_a_round_trip(name: &str, propagator: &dyn Propagator) {
     const OTHER_HEADERS: usize = 300;
+    // Ids with leading zeros, with an empty low half, and with all bits set. The flags are added to
+    // the span id, so that each injection has to replace the previous one.
     for (trace, span) in [(1, 1), (1 << 64, 1 << 32), (u128::MAX, u64::MAX - 3)] {
         // The carrier is used again, as it is when a request is retried.
         let others = (0..OTHER_HEADERS).map(|number| (format!("h{number}"), String::new()));
@@ -84,7 +88,7 @@ fn contexts_survive_a_round_trip(name: &str, propagator: &dyn Propagator) {
         let _ = propagator.extract(&headers);
 
         for state in valid_states() {
-            for flags in 0..4 {
+            for flags in ALL_FLAGS {
                 let sent = TraceContext {
                     trace_id: TraceId(trace),
                     span_id: SpanId(span + u64::from(flags)),
@@ -94,6 +98,7 @@ fn contexts_survive_a_round_trip(name: &str, propagator: &dyn Propagator) {
                 };
                 propagator.inject(&sent, &mut headers);
                 let expected = Propagated {
+                    // These do not rely on the submission's `TraceFlags`.
                     is_sampled: flags & 0x01 != 0,
                     is_random: flags & 0x02 != 0,
                     ..Propagated::of(sent)

@@ -25,6 +25,7 @@ impl Propagator for Part {
     }
 
     fn extract(&self, _: &dyn Carrier) -> Option<TraceContext> {
+        // Only odd ids are sampled, which exposes a composite that prefers sampled contexts.
         self.span_id.map(|id| context(1, id, id as u8 % 2))
     }
 }

@@ -36,6 +36,7 @@ fn the_flag_in_a_header_overrides_the_sampler() {
         ("02", false),
         ("09", true),
     ] {
+        // The sampler always disagrees with the header.
         let sampler: Arc<dyn Sampler> = match sampled {
             true => Arc::new(AlwaysOffSampler),
             false => Arc::new(AlwaysOnSampler),
@@ -179,6 +180,7 @@ const EXACT_RATIOS: [f64; 4] = [0.25, 0.5, 0.75, 1.0];
 #[derive(Debug, Clone)]
 struct Offset {
     is_above: bool,
+    /// The distance from the threshold has at most this many bits, apart from the margin.
     bits: u32,
     random: u64,
 }
@@ -199,6 +201,7 @@ impl Offset {
         if is_usable {
             low
         } else {
+            // This is in range and clear of every threshold that is tested, including 0.
             threshold / 2 + 2 * MARGIN
         }
     }

@@ -11,10 +11,13 @@ pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// How many polls a test waits for something that should happen at once.
 pub(super) const PATIENCE: u32 = 1_000;
 
-/// How often a test begins a call while an export is stuck. The call's thread misses its chance
-/// only if it is preempted within the first microseconds of the call, and it would have to do so in
-/// every round.
+/// How many times a test begins a call while an export is stuck. The call's thread misses its
+/// chance only if it is preempted within the first microseconds of the call, and it would have to
+/// do so in every round.
 pub(super) const ROUNDS: usize = 8;
+
+/// How many turns a thread gets to return from a call or to block in it.
+const TURNS_TO_BLOCK: usize = 16;
 
 /// Starts and joins this many threads, so that other threads get time to run.
 pub(super) fn let_other_threads_run(times: usize) {
@@ -38,7 +41,7 @@ pub(super) fn begin_call<'scope, T: Send + 'scope>(
     while !has_begun.load(Ordering::SeqCst) {
         thread::yield_now();
     }
-    let_other_threads_run(16);
+    let_other_threads_run(TURNS_TO_BLOCK);
     thread
 }
 

@@ -79,7 +79,7 @@ fn similar_spans_are_all_exported() {
         let root = tracer.span("").start();
         let [first, second, late] =
             [(); 3].map(|()| tracer.span_with_parent("query", root.context()).start());
-        let check_exported = |what: &str, expected: usize| {
+        let flush_and_expect = |what: &str, expected: usize| {
             tracer.flush();
             check_eq(
                 &format!("the number of exported spans after {what}, on a clock that {change}"),
@@ -92,11 +92,11 @@ fn similar_spans_are_all_exported() {
         *clock.0.lock().unwrap() = end;
         first.end();
         drop(second);
-        check_exported("two children with the same name have ended", 2);
+        flush_and_expect("two children with the same name have ended", 2);
         drop(root);
-        check_exported("two children and their unnamed root have ended", 3);
+        flush_and_expect("two children and their unnamed root have ended", 3);
         drop(late);
-        check_exported("two children, their root and a third child have ended", 4);
+        flush_and_expect("two children, their root and a third child have ended", 4);
     }
 }
 
@@ -329,22 +329,30 @@ fn a_large_span_loses_nothing() {
     drop(span);
     tracer.flush();
 
-    let sizes = backend.spans().pop().map(|span| {
-        let value = span.attributes.get("a0");
-        let is_whole = matches!(value, Some(AttributeValue::String(text)) if *text == long);
-        (
-            span.links.len(),
-            span.events.len(),
-            span.attributes.len(),
-            is_whole && span.name == long,
-        )
-    });
+    let rule = "A span must keep every link, event and attribute that was set on it, however many \
+        or long they are. (1.9)";
+    let spans = backend.spans();
     check_eq(
-        "the numbers of links, events and attributes of a large span, and whether its long name \
-         and value are intact",
-        sizes,
-        Some((MANY, MANY, 2 * MANY, true)),
-        "A span must keep every link, event and attribute that was set on it, however many or \
-         long they are. (1.9)",
+        "whether a large span is exported",
+        !spans.is_empty(),
+        true,
+        FLUSH,
+    );
+    let span = &spans[0];
+    check_eq(
+        "the numbers of links, events and attributes of a large span",
+        (span.links.len(), span.events.len(), span.attributes.len()),
+        (MANY, MANY, 2 * MANY),
+        rule,
+    );
+
+    let value = span.attributes.get("a0");
+    let is_whole = matches!(value, Some(AttributeValue::String(text)) if *text == long);
+    check_eq("whether a long attribute is intact", is_whole, true, rule);
+    check_eq(
+        "whether a long name is intact",
+        span.name == long,
+        true,
+        rule,
     );
 }

@@ -8,6 +8,9 @@ use std::time::Duration;
 use super::runs::Run;
 use crate::{AlwaysOnSampler, ExportError, Severity, Span, SpanExporter, Tracer};
 
+/// More failures than any test has exports, so the backend stays down.
+pub const ENDLESS: usize = 1_000_000;
+
 #[derive(Default)]
 pub struct Backend {
     state: Mutex<State>,
@@ -132,6 +135,7 @@ impl SpanExporter for Backend {
 }
 
 /// Ends spans that have these `numbers` as their names: the even ones by `end`, the rest by a drop.
+/// Some report errors, which must make no difference to their export.
 pub fn end_spans(tracer: &Tracer, numbers: Range<usize>) {
     for number in numbers {
         let mut span = tracer.span(number.to_string()).start();

@@ -7,10 +7,27 @@ use std::sync::{Arc, Mutex};
 use super::runs::LONG;
 use crate::{AlwaysOnSampler, ExportError, Span, SpanExporter, Tracer};
 
+/// A tracer with batches of 2 spans, and room for 10.
+fn small_tracer(exporter: Arc<dyn SpanExporter>) -> Tracer {
+    Tracer::new("test", Arc::new(AlwaysOnSampler), exporter).with_batching(2, 10)
+}
+
 /// Sends the size of each batch, unless it is down.
 struct Sizes {
     is_down: AtomicBool,
-    sizes: Mutex<Sender<usize>>,
+    sizes: Sender<usize>,
+}
+
+impl Sizes {
+    fn new() -> (Arc<Self>, Receiver<usize>) {
+        let (sizes, received) = channel();
+        let is_down = AtomicBool::new(false);
+        (Arc::new(Self { is_down, sizes }), received)
+    }
+
+    fn set_down(&self, is_down: bool) {
+        self.is_down.store(is_down, Ordering::SeqCst);
+    }
 }
 
 impl SpanExporter for Sizes {
@@ -18,7 +35,7 @@ impl SpanExporter for Sizes {
         if self.is_down.load(Ordering::SeqCst) {
             return Err(ExportError::Failed("the backend is down".to_string()));
         }
-        let _ = self.sizes.lock().unwrap().send(spans.len());
+        let _ = self.sizes.send(spans.len());
         Ok(())
     }
 }
@@ -26,13 +43,8 @@ impl SpanExporter for Sizes {
 /// Section 1.11. The second half checks that a failed batch is kept (1.13).
 #[test]
 fn a_full_batch_goes_out_by_itself_and_a_failed_one_is_kept() {
-    let (sender, sizes) = channel();
-    let exporter = Arc::new(Sizes {
-        is_down: AtomicBool::new(false),
-        sizes: Mutex::new(sender),
-    });
-    let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), exporter.clone());
-    let tracer = tracer.with_batching(2, 10);
+    let (exporter, sizes) = Sizes::new();
+    let tracer = small_tracer(exporter.clone());
     tracer.span("first").start().end();
     tracer.span("second").start().end();
     assert_eq!(
@@ -40,10 +52,11 @@ fn a_full_batch_goes_out_by_itself_and_a_failed_one_is_kept() {
         Ok(2),
         "a full batch of two spans should be exported without a flush"
     );
-    exporter.is_down.store(true, Ordering::SeqCst);
+
+    exporter.set_down(true);
     tracer.span("third").start().end();
     tracer.flush();
-    exporter.is_down.store(false, Ordering::SeqCst);
+    exporter.set_down(false);
     tracer.flush();
     assert_eq!(
         sizes.try_recv(),
@@ -55,19 +68,16 @@ fn a_full_batch_goes_out_by_itself_and_a_failed_one_is_kept() {
 /// Section 1.13. There is room for 10 spans, and 100 end while the backend is down.
 #[test]
 fn an_outage_costs_spans_and_not_memory() {
-    let (sender, sizes) = channel();
-    let exporter = Arc::new(Sizes {
-        is_down: AtomicBool::new(true),
-        sizes: Mutex::new(sender),
-    });
-    let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), exporter.clone());
-    let tracer = tracer.with_batching(2, 10);
+    let (exporter, sizes) = Sizes::new();
+    let tracer = small_tracer(exporter.clone());
+    exporter.set_down(true);
     for _ in 0..100 {
         tracer.span("order").start().end();
     }
     tracer.flush();
-    exporter.is_down.store(false, Ordering::SeqCst);
+    exporter.set_down(false);
     tracer.flush();
+
     let exported: usize = sizes.try_iter().sum();
     assert!(
         (10..=12).contains(&exported),
@@ -100,11 +110,11 @@ impl SpanExporter for Hanging {
 
 /// A tracer with batches of 2, and the other ends of its exporter's channels.
 fn hanging_tracer() -> (Arc<Tracer>, Receiver<&'static str>, Sender<()>) {
-    let ((calls, reported), (hold, gate)) = (channel(), channel());
+    let (calls, reported) = channel();
+    let (hold, gate) = channel();
     let gate = Mutex::new(gate);
     let exporter = Arc::new(Hanging { calls, gate });
-    let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), exporter);
-    (Arc::new(tracer.with_batching(2, 10)), reported, hold)
+    (Arc::new(small_tracer(exporter)), reported, hold)
 }
 
 /// Section 1.11, hint 1. The export that hangs is first that of a full batch, then that of a flush.
@@ -124,6 +134,7 @@ fn requests_go_on_while_the_backend_hangs() {
                 "a flush should export a batch that is not full"
             );
         }
+
         let (done, finished) = channel();
         std::thread::spawn(move || {
             for _ in 0..5 {

@@ -18,7 +18,7 @@ const TRICKY: [&str; 18] = [
 ];
 
 /// Returns the texts in which `piece` is inserted into `valid`, overwrites as many bytes as it
-/// has, or replaces the whole rest. Some longer texts exceed the limits of the headers.
+/// has, or replaces the whole rest. Two more texts are oversized.
 fn damage(valid: &str, piece: &str) -> Vec<String> {
     let mut texts = Vec::new();
     for position in 0..=valid.len() {
@@ -27,6 +27,8 @@ fn damage(valid: &str, piece: &str) -> Vec<String> {
             texts.push(format!("{start}{piece}{end}"));
         }
     }
+
+    // Exceed the 32 members of a tracestate, and the 8,192 bytes of baggage.
     let members: Vec<String> = (0..40).map(|index| format!("k{index}=1")).collect();
     texts.push(format!("{},{valid}{piece}", members.join(",")));
     texts.push(format!(
@@ -48,7 +50,8 @@ fn try_damaged(run: &Run, place: &str, valid: &str, check: impl Fn(&str)) {
     }
 }
 
-fn send(context: &TraceContext, baggage: &Baggage) {
+/// Injects both, and checks that the outgoing headers are printable.
+fn check_outgoing(context: &TraceContext, baggage: &Baggage) {
     let mut headers = HashMap::new();
     W3CTraceContextPropagator.inject(context, &mut headers);
     BaggagePropagator.inject(baggage, &mut headers);
@@ -67,7 +70,7 @@ fn forward(name: &str, value: &str) {
     headers.insert(name.to_string(), value.to_string());
     let baggage = BaggagePropagator.extract(&headers);
     if let Some(context) = W3CTraceContextPropagator.extract(&headers) {
-        send(&context, &baggage);
+        check_outgoing(&context, &baggage);
     }
 }
 
@@ -103,15 +106,15 @@ fn whatever_the_program_sets_only_printable_text_is_sent() {
         try_damaged(run, "`trace_state`", TRACESTATE, |text| {
             let mut context = root.clone();
             context.trace_state = text.to_string();
-            send(&context, &Baggage::new());
+            check_outgoing(&context, &Baggage::new());
         });
         try_damaged(run, "a baggage key or value", "ab", |text| {
             for (key, value) in [(text, "v"), ("k", text)] {
                 let mut baggage = Baggage::new();
                 baggage.set(key, value);
-                send(&root, &baggage);
+                check_outgoing(&root, &baggage);
                 baggage.set_with_properties(key, value, Vec::new());
-                send(&root, &baggage);
+                check_outgoing(&root, &baggage);
             }
         });
         try_damaged(run, "a property's key or value", "ab", |text| {
@@ -119,7 +122,7 @@ fn whatever_the_program_sets_only_printable_text_is_sent() {
                 let property = (key.to_string(), value.map(String::from));
                 let mut baggage = Baggage::new();
                 baggage.set_with_properties("k", "v", vec![property]);
-                send(&root, &baggage);
+                check_outgoing(&root, &baggage);
             }
         });
     });

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, SystemTime};
 
-use super::backend::{Backend, end_spans};
+use super::backend::{Backend, ENDLESS, end_spans};
 use super::runs::{Run, for_each_seed, run_once};
 use crate::{AlwaysOnSampler, Clock, Tracer};
 
@@ -16,6 +16,7 @@ struct Counts {
     failures: usize,
 }
 
+/// A tracer and its backend, with the counts that say where each span should be.
 struct Service {
     backend: Arc<Backend>,
     tracer: Tracer,
@@ -37,11 +38,12 @@ impl Service {
             ended: 0,
             when_empty: Counts::default(),
         };
+
         for _ in 0..run.number(1..=4) {
             service.plan_outage(run);
             let count = run.number(0..=max_buffer + 1);
             service.end_spans(run, count);
-            if run.pick(&[false, true, true]) {
+            if run.chance(2.0 / 3.0) {
                 service.flush(run);
             }
         }
@@ -50,9 +52,10 @@ impl Service {
 
     fn plan_outage(&self, run: &mut Run) {
         let successes = run.pick(&[0, 0, 1, 2]);
-        let failures = run.pick(&[0, 0, 1, 2, 1_000_000]);
+        let failures = run.pick(&[0, 0, 1, 2, ENDLESS]);
         run.step(match failures {
             0 => "the backend works".to_string(),
+            ENDLESS => format!("the backend will go down after {successes} more exports"),
             _ => {
                 format!("the next {successes} exports will succeed, and then {failures} will fail")
             }
@@ -72,15 +75,17 @@ impl Service {
         let failures = self.backend.failures();
         self.tracer.flush();
         if self.backend.failures() == failures {
-            self.check_nothing_is_left();
+            self.checkpoint();
         }
     }
 
+    /// Whether the buffer could hold all spans that have ended since it was last empty.
     fn has_had_room(&self) -> bool {
         self.ended - self.when_empty.ended <= self.max_buffer
     }
 
-    fn check_nothing_is_left(&mut self) {
+    /// Checks that the buffer is empty, and makes this the starting point for the next check.
+    fn checkpoint(&mut self) {
         let now = Counts {
             ended: self.ended,
             dropped: self.tracer.dropped(),
@@ -111,7 +116,7 @@ fn flushes_and_a_shutdown_account_for_every_span() {
                 "a shutdown that loses spans should return `Err` (1.13, 1.15); got `Ok`"
             );
         }
-        service.check_nothing_is_left();
+        service.checkpoint();
 
         service.end_spans(run, 2);
         let dropped = service.tracer.dropped();
@@ -135,7 +140,7 @@ fn dropping_the_tracer_exports_what_is_left() {
         run.step("another span starts, and is still open when the tracer is dropped");
         let _open = service.tracer.span("open").start();
         let tracer = service.tracer;
-        if run.pick(&[false, true]) {
+        if run.chance(0.5) {
             run.step("the drop happens because the thread that owns the tracer panics");
             let owner = thread::spawn(move || {
                 let _tracer = tracer;

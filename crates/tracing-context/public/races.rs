@@ -5,11 +5,13 @@ use std::sync::{Arc, Barrier};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, SystemTime};
 
-use super::backend::{Backend, Hang, end_spans};
+use super::backend::{Backend, ENDLESS, Hang, end_spans};
 use super::runs::{Run, for_each_seed, join, run_once};
 use crate::{AlwaysOnSampler, Clock, Tracer};
 
 const MAX_BATCH: usize = 3;
+/// How long the tracer's thread gets to pick up a full batch.
+const HEAD_START: Duration = Duration::from_millis(20);
 const THREADS: usize = 3;
 const SPANS_PER_THREAD: usize = 10;
 
@@ -47,20 +49,19 @@ impl Stalled {
             ended: 0,
             calls: Vec::new(),
         };
+
+        // A full batch starts the first export by itself. Otherwise, a flush or shutdown does.
         let count = run.number(MAX_BATCH - 1..=MAX_BATCH);
         stalled.end_spans(run, count);
-        if count < MAX_BATCH
-            || !stalled
-                .backend
-                .begins_export_within(Duration::from_millis(20))
-        {
+        let is_exporting = count == MAX_BATCH && stalled.backend.begins_export_within(HEAD_START);
+        if !is_exporting {
             stalled.start_call(run);
         }
         run.step("the tracer should now call `export` (1.11, 1.12), which will hang");
         stalled.backend.wait_for_first_export();
 
         for _ in 0..run.number(1..=3) {
-            if run.pick(&[false, true]) {
+            if run.chance(0.5) {
                 stalled.start_call(run);
             } else {
                 let count = run.number(1..=3 * MAX_BATCH);
@@ -79,6 +80,7 @@ impl Stalled {
         self.ended += count;
     }
 
+    /// Begins a flush or a shutdown on another thread. A run has at most one such shutdown.
     fn start_call(&mut self, run: &mut Run) {
         let (call, due) = match self.calls.iter().find(|it| it.call == Call::Shutdown) {
             Some(shutdown) => (Call::Flush, shutdown.due),
@@ -103,7 +105,8 @@ impl Stalled {
 #[test]
 fn flushes_and_shutdowns_wait_for_a_slow_export() {
     for_each_seed(50, |run| {
-        let stalled = Stalled::after_random_steps(run, 100);
+        let max_buffer = 100;
+        let stalled = Stalled::after_random_steps(run, max_buffer);
         run.step("the export succeeds, and all calls should return");
         drop(stalled.hang);
         for Pending { call, due, thread } in stalled.calls {
@@ -128,9 +131,10 @@ fn no_call_gives_up_on_a_slow_export() {
         end_spans(&flushed, 0..1);
         end_spans(&shut_down, 1..2);
         end_spans(&dropped, 2..3);
-        thread::sleep(Duration::from_millis(10));
+        thread::sleep(HEAD_START);
 
         thread::scope(|scope| {
+            // The hang must end before the scope waits for its threads, even if a check fails.
             let _hang = hang;
             let calls = [
                 ("flush()", scope.spawn(|| flushed.flush())),
@@ -171,7 +175,7 @@ fn an_overflow_behind_a_slow_export_is_counted_and_delays_no_span() {
     for_each_seed(50, |run| {
         let max_buffer = run.number(MAX_BATCH..=2 * MAX_BATCH);
         let stalled = Stalled::after_random_steps(run, max_buffer);
-        let failures = run.pick(&[0, 1, 1, 1_000_000]);
+        let failures = run.pick(&[0, 1, 1, ENDLESS]);
         run.step(format!(
             "the hang ends, {failures} exports fail, and all calls should return"
         ));
@@ -198,9 +202,8 @@ fn start_threads(work: impl Fn(usize) + Clone + Send + 'static) -> Vec<JoinHandl
         let work = work.clone();
         threads.push(thread::spawn(move || {
             start.wait();
-            (index * SPANS_PER_THREAD..)
-                .take(SPANS_PER_THREAD)
-                .for_each(work);
+            let first = index * SPANS_PER_THREAD;
+            (first..first + SPANS_PER_THREAD).for_each(work);
         }));
     }
     start.wait();
@@ -251,7 +254,7 @@ fn no_span_slips_past_a_shutdown() {
         let tracer = Tracer::with_clock("test", Arc::new(AlwaysOnSampler), backend.clone(), clock);
         let tracer = Arc::new(tracer);
         let shared = tracer.clone();
-        let end_by_call = run.pick(&[false, true]);
+        let end_by_call = run.chance(0.5);
         let threads = start_threads(move |number| {
             let mut span = shared.span(number.to_string()).start();
             span.set_attribute("items", vec![0_i64; 1_000]);

@@ -35,6 +35,11 @@ impl Run {
         self.random.random_range(range)
     }
 
+    /// Returns true with this probability.
+    pub fn chance(&mut self, probability: f64) -> bool {
+        self.random.random_bool(probability)
+    }
+
     pub fn pick<T: Clone>(&mut self, choices: &[T]) -> T {
         choices[self.number(0..=choices.len() - 1)].clone()
     }
@@ -53,6 +58,7 @@ pub fn run_once(scenario: fn(&mut Run)) {
     watch(0, scenario);
 }
 
+/// Runs the scenario on its own thread, so that a hang can be reported.
 #[track_caller]
 fn watch(seed: u64, scenario: fn(&mut Run)) {
     let history = Arc::new(Mutex::new(format!("The steps with seed {seed}:")));
@@ -60,6 +66,8 @@ fn watch(seed: u64, scenario: fn(&mut Run)) {
         random: StdRng::seed_from_u64(seed),
         history: history.clone(),
     };
+
+    // Nothing is ever sent: the channel closes when the scenario returns or panics.
     let (running, finished) = channel::<()>();
     let runner = thread::spawn(move || {
         let _running = running;

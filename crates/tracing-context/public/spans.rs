@@ -1,35 +1,25 @@
 //! Spans, from their start to their export.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
-use crate::{
-    AlwaysOffSampler, AlwaysOnSampler, ExportError, Span, SpanBuilder, SpanExporter, Tracer,
-};
-
-#[derive(Default)]
-struct Store(Mutex<Vec<Span>>);
-
-impl SpanExporter for Store {
-    fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
-        self.0.lock().unwrap().extend(spans);
-        Ok(())
-    }
-}
+use super::backend::Backend;
+use crate::{AlwaysOffSampler, AlwaysOnSampler, SpanBuilder, Tracer};
 
 /// Section 1.10, no hint.
 #[test]
 fn a_span_that_is_not_sampled_is_not_exported() {
-    let store = Arc::new(Store::default());
-    let tracer = Tracer::new("test", Arc::new(AlwaysOffSampler), store.clone());
+    let backend = Arc::new(Backend::default());
+    let tracer = Tracer::new("test", Arc::new(AlwaysOffSampler), backend.clone());
     let span = tracer.span("off").start();
     assert!(
         !span.context().flags.is_sampled(),
         "the span should not be sampled: the sampler excludes every trace"
     );
+
     drop(span);
     tracer.flush();
     assert_eq!(
-        store.0.lock().unwrap().len(),
+        backend.spans().len(),
         0,
         "a span that is not sampled should not be exported, even by a flush"
     );
@@ -38,14 +28,14 @@ fn a_span_that_is_not_sampled_is_not_exported() {
 /// Section 1.12.
 #[test]
 fn a_shutdown_exports_what_has_ended() {
-    let store = Arc::new(Store::default());
-    let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), store.clone());
+    let backend = Arc::new(Backend::default());
+    let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), backend.clone());
     tracer.span("first").start().end();
     tracer
         .shutdown()
         .expect("`shutdown` should succeed, because the exporter accepts all spans");
     assert_eq!(
-        store.0.lock().unwrap().len(),
+        backend.spans().len(),
         1,
         "`shutdown` should export the span that had ended before it"
     );
@@ -76,9 +66,9 @@ fn end_returns_what_was_recorded() {
 /// Section 1.10, hint 1. The two services have samplers that disagree.
 #[test]
 fn the_root_decides_for_the_whole_trace() {
-    let store = Arc::new(Store::default());
-    let on = Tracer::new("on", Arc::new(AlwaysOnSampler), store.clone());
-    let off = Tracer::new("off", Arc::new(AlwaysOffSampler), store);
+    let backend = Arc::new(Backend::default());
+    let on = Tracer::new("on", Arc::new(AlwaysOnSampler), backend.clone());
+    let off = Tracer::new("off", Arc::new(AlwaysOffSampler), backend);
     for (shop, bank, expected) in [(&on, &off, true), (&off, &on, false)] {
         let order = shop.span("order").start();
         let charge = bank.span_with_parent("charge", order.context()).start();
@@ -96,7 +86,7 @@ fn a_grandchild_is_below_the_child_and_not_below_the_root() {
     let tracer = Tracer::new(
         "test",
         Arc::new(AlwaysOnSampler),
-        Arc::new(Store::default()),
+        Arc::new(Backend::default()),
     );
     let order = tracer.span("order").start();
     let charge = tracer.span_with_parent("charge", order.context()).start();
@@ -118,12 +108,13 @@ fn a_grandchild_is_below_the_child_and_not_below_the_root() {
 /// Section 1.9. `end` consumes the span, so `Drop` runs after it.
 #[test]
 fn ended_and_dropped_spans_arrive_once_each() {
-    let store = Arc::new(Store::default());
-    let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), store.clone());
+    let backend = Arc::new(Backend::default());
+    let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), backend.clone());
     tracer.span("ended").start().end();
     drop(tracer.span("dropped").start());
     tracer.flush();
-    let spans = store.0.lock().unwrap().clone();
+
+    let spans = backend.spans();
     let mut names: Vec<&str> = spans.iter().map(|span| span.name.as_str()).collect();
     names.sort_unstable();
     assert_eq!(

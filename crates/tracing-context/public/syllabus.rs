@@ -162,7 +162,8 @@ fn ratios_of_0_and_1_are_never_and_always() {
 /// Section 1.6.
 #[test]
 fn a_context_travels_in_headers() {
-    let (sent, mut headers) = (TraceContext::new_root(), HashMap::new());
+    let sent = TraceContext::new_root();
+    let mut headers = HashMap::new();
     W3CTraceContextPropagator.inject(&sent, &mut headers);
     assert!(
         headers.contains_key("traceparent"),

@@ -30,6 +30,7 @@ fn trace_of(context: &TraceContext) -> Trace {
     }
 }
 
+/// A valid context with up to 32 members in its state. Its ids often begin or end with zeros.
 fn random_context(run: &mut Run) -> TraceContext {
     let members: Vec<String> = (0..run.pick(&[0, 1, 2, 3, 32]))
         .map(|index| {
@@ -69,6 +70,7 @@ fn any_context_reaches_the_next_service_unchanged() {
             Arc::new(OtherFormat),
         ]));
         let (name, propagator) = run.pick(&[("W3C", w3c), ("composite", composite)]);
+
         let mut headers = HashMap::from([("host".to_string(), "bank".to_string())]);
         let first = random_context(run);
         let retry = TraceContext {
@@ -76,6 +78,7 @@ fn any_context_reaches_the_next_service_unchanged() {
             trace_state: "retry=1".to_string(),
             ..first.clone()
         };
+
         for sent in [first, retry] {
             run.step(format!(
                 "the {name} propagator injects and extracts {sent:?}"
@@ -133,6 +136,7 @@ fn every_span_of_a_tree_follows_its_own_parent() {
         };
         let tracer = Tracer::new("bank", contrary, backend.clone());
         run.step(format!("a caller sends {:?}", tree[0]));
+
         for name in ["a", "b", "c", "d"] {
             let parent = run.pick(&tree);
             let span = start_child(run, &tracer, name, &parent);
@@ -160,9 +164,15 @@ fn every_span_of_a_tree_follows_its_own_parent() {
             }
             tree.push(child);
         }
+    });
+}
 
-        let parent = run.pick(&tree);
-        let span = SpanBuilder::new("e").with_parent(&parent).start();
+/// Section 1.4, no hint.
+#[test]
+fn a_span_without_a_tracer_follows_its_parent() {
+    for_each_seed(20, |run| {
+        let parent = random_context(run);
+        let span = SpanBuilder::new("charge").with_parent(&parent).start();
         assert_eq!(
             (span.context().parent_span_id, trace_of(span.context())),
             (Some(parent.span_id), trace_of(&parent)),

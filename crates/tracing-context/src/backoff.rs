@@ -49,6 +49,7 @@ impl Backoff {
 
 /// The upper bound for the next pause, which doubles with each of the earlier `failures`.
 fn ceiling(failures: u32) -> Duration {
+    // Eight doublings are well past `MAX_PAUSE`, and the limit keeps the shift from overflowing.
     let doubled = FIRST_PAUSE.saturating_mul(1 << failures.min(8));
     doubled.min(MAX_PAUSE)
 }

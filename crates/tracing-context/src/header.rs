@@ -13,7 +13,7 @@
 ///     }
 ///     fn set(&mut self, key: &str, value: String) {
 ///         match self.0.iter_mut().find(|(name, _)| name == key) {
-///             Some((_, list)) => *list = format!("{list},{value}"),
+///             Some((_, old)) => *old = value,
 ///             None => self.0.push((key.to_string(), value)),
 ///         }
 ///     }
@@ -25,7 +25,8 @@
 /// let mut headers = Headers(Vec::new());
 /// headers.set("accept", "text/html".to_string());
 /// headers.set("accept", "text/plain".to_string());
-/// assert_eq!(headers.get("accept"), Some("text/html,text/plain"));
+/// assert_eq!(headers.get("accept"), Some("text/plain"));
+/// assert_eq!(headers.get("Accept"), None);
 /// ```
 pub trait Carrier {
     /// The value of the header with exactly this name, upper and lower case included. If several

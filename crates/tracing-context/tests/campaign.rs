@@ -4,14 +4,15 @@
 #[allow(dead_code, reason = "the hidden tests use more of it")]
 mod receiver;
 
+#[path = "campaign/jaeger.rs"]
+mod jaeger;
+
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::TcpStream;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::thread;
 use std::time::{Duration, SystemTime};
 
-use receiver::DISCONNECT;
 use testbed::campaign::{Campaign, Fault, Injector};
 use testbed::{Random, lock, ms};
 use tracing_context::*;
@@ -24,7 +25,7 @@ const STARVED: usize = 1_000;
 fn a_tracer_survives_its_faults() {
     Campaign::new(include_str!("../README.md"))
         .scenario("a service", 150, |faults| watched(faults, service))
-        .scenario("Jaeger", 30, |faults| watched(faults, jaeger))
+        .scenario("Jaeger", 30, |faults| watched(faults, jaeger::run))
         .run();
 }
 
@@ -78,12 +79,15 @@ struct State {
     failures: usize,
     slow_exports_during_call: usize,
     shutdowns: usize,
+    /// The clock's time, which advances whenever it is read.
     seconds: u64,
+    /// A broken rule that the exporter has noticed, to be reported after the shutdown.
     violation: Option<String>,
 }
 
 fn service(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
+    // One run in eight has the default limits. The others have small ones, which overflow.
     let (max_batch, max_buffer) = if random.below(8) == 0 {
         (512, 2_048)
     } else {
@@ -108,7 +112,8 @@ fn service(faults: &Injector) -> Result<(), String> {
 
     for _ in 0..6 {
         for _ in 0..random.below(5) {
-            world.handle_request(&tracer, random.below(5) > 0)?;
+            let is_sampled = random.below(5) > 0;
+            world.handle_request(&tracer, is_sampled)?;
         }
         if random.below(2) == 0 {
             world.check_flush(&tracer)?;
@@ -264,10 +269,9 @@ impl World {
         self.faults.note(name);
         lock(&self.state).slow_exports_during_call = 0;
     }
-}
 
-impl SpanExporter for World {
-    fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
+    /// Injects faults, and decides what happens to the export that is beginning.
+    fn begin_export(&self) -> Export {
         let mut state = lock(&self.state);
         let possible = [Fault::Refusal, Fault::Delay];
         if let Some(mut injection) = self.faults.at("a batch is exported", &possible) {
@@ -292,8 +296,18 @@ impl SpanExporter for World {
                  export the spans that had ended before it, and to return (1.12)"
             ));
         }
-        drop(state);
+        Export { fails, is_slow }
+    }
+}
 
+struct Export {
+    fails: bool,
+    is_slow: bool,
+}
+
+impl SpanExporter for World {
+    fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
+        let Export { fails, is_slow } = self.begin_export();
         if is_slow && let Some(tracer) = self.tracer.get().and_then(Weak::upgrade) {
             // Meanwhile, the service ends another batch of spans.
             for _ in 0..self.max_batch.min(4) {
@@ -307,8 +321,11 @@ impl SpanExporter for World {
             state.failures += 1;
             return Err(ExportError::Failed("injected".to_string()));
         }
-        let mut ids = spans.iter().map(|span| span.context.span_id.0);
-        let are_new = ids.all(|id| state.exported.insert(id));
+
+        let exported_before = state.exported.len();
+        let ids = spans.iter().map(|span| span.context.span_id.0);
+        state.exported.extend(ids);
+        let are_new = state.exported.len() == exported_before + spans.len();
         if !are_new || spans.len() > self.max_batch || state.shutdowns > 0 {
             state.violation = Some(format!(
                 "export() got {} spans, expected at most {} that are new, before its shutdown() \
@@ -331,64 +348,4 @@ impl Clock for World {
         state.seconds += 1;
         SystemTime::UNIX_EPOCH + Duration::from_secs(state.seconds)
     }
-}
-
-const ACCEPTED: &str = "200 OK";
-const UNAVAILABLE: &str = "503 Service Unavailable";
-const THROTTLED: &str = "429 Too Many Requests\r\nRetry-After: 1";
-/// The only failure here that is permanent.
-const BAD_REQUEST: &str = "400 Bad Request";
-
-fn choose_status(faults: &Injector) -> &'static str {
-    let possible = [Fault::Disconnection, Fault::Refusal];
-    match faults.at("the receiver answers", &possible) {
-        Some(mut injection) if injection.fault == Fault::Refusal => {
-            [UNAVAILABLE, THROTTLED, BAD_REQUEST][injection.below(3)]
-        }
-        Some(_) => DISCONNECT,
-        None => ACCEPTED,
-    }
-}
-
-/// Flushes six spans, one at a time, to a receiver whose first six answers may be faults.
-fn jaeger(faults: &Injector) -> Result<(), String> {
-    let mut statuses = [ACCEPTED; 16];
-    statuses[..6].fill_with(|| choose_status(faults));
-    let (endpoint, arrivals) = receiver::receiver(&statuses.map(|status| (status, "{}")));
-    let jaeger = Arc::new(JaegerExporter::new(&endpoint).with_timeout(Duration::from_secs(40)));
-    let tracer = Tracer::new("shop", Arc::new(AlwaysOnSampler), jaeger);
-
-    for number in 0..6 {
-        drop(tracer.span(number.to_string()).start());
-        tracer.flush();
-    }
-    let result = tracer.shutdown();
-    let requests: Vec<_> = arrivals.try_iter().collect();
-    // This ends the receiver's thread.
-    for _ in requests.len()..statuses.len() {
-        let _ = TcpStream::connect(endpoint.trim_start_matches("http://"));
-    }
-
-    let answers = &statuses[..requests.len()];
-    let mut stored = Vec::new();
-    for (request, &status) in requests.iter().zip(answers) {
-        let spans = request.body["resourceSpans"][0]["scopeSpans"][0]["spans"].as_array();
-        if status == ACCEPTED
-            && let Some(spans) = spans
-        {
-            stored.extend(spans.iter().map(|span| span["name"].to_string()));
-        }
-    }
-
-    let dropped = tracer.dropped() as usize;
-    let must_have_all = answers.last() == Some(&ACCEPTED) && !answers.contains(&BAD_REQUEST);
-    let distinct = stored.iter().collect::<BTreeSet<_>>().len();
-    if distinct != stored.len() || distinct + dropped != 6 || (must_have_all && dropped > 0) {
-        return Err(format!(
-            "after the answers {answers:?}, shutdown() is {result:?}, the receiver has confirmed \
-             {stored:?}, and {dropped} are dropped; expected each of 6 spans to be confirmed once \
-             or counted, and no loss by a temporary failure (1.13, 1.14)"
-        ));
-    }
-    Ok(())
 }

@@ -15,12 +15,18 @@ mod receiver;
 
 use receiver::OK;
 
+const MAX_BATCH: usize = 2;
+const MAX_BUFFER: usize = 100;
+const MAX_REQUEST_BYTES: usize = 20 << 20;
+/// A status with a header line, and an empty body.
+const RETRY_IN_AN_HOUR: (&str, &str) = ("429 Too Many Requests\r\nRetry-After: 3600", "");
+
 /// Starts a receiver with these answers. Returns a tracer that exports to it, and its requests.
 fn tracer(answers: &[(&'static str, &'static str)]) -> (Tracer, Receiver<receiver::Request>) {
     let (endpoint, arrivals) = receiver::receiver(answers);
     let jaeger = Arc::new(JaegerExporter::new(endpoint));
     let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), jaeger);
-    (tracer.with_batching(2, 100), arrivals)
+    (tracer.with_batching(MAX_BATCH, MAX_BUFFER), arrivals)
 }
 
 fn end_all(tracer: &Tracer, names: &[&str]) {
@@ -38,7 +44,7 @@ fn names(request: receiver::Request) -> String {
 }
 
 #[test]
-fn a_status_that_is_final_costs_its_own_batch() {
+fn a_permanent_failure_drops_only_its_batch() {
     for status in [
         "400 Bad Request",
         "401 Unauthorized",
@@ -57,12 +63,12 @@ fn a_status_that_is_final_costs_its_own_batch() {
 }
 
 #[test]
-fn a_shutdown_goes_on_behind_a_final_refusal_and_reports_it() {
+fn shutdown_continues_after_a_permanent_failure_and_reports_it() {
     // The first answer keeps the tracer's thread away until the shutdown.
-    let busy = ("503 Service Unavailable\r\nRetry-After: 3600", "");
-    let (tracer, arrivals) = tracer(&[busy, ("400 Bad Request", ""), OK]);
+    let (tracer, arrivals) = tracer(&[RETRY_IN_AN_HOUR, ("400 Bad Request", ""), OK]);
     end_all(&tracer, &["a", "b", "c"]);
     tracer.flush();
+
     let error = tracer.shutdown().expect_err("two spans were refused");
     assert!(error.to_string().contains("400"), "{error}");
     let sent: Vec<String> = arrivals.try_iter().map(names).collect();
@@ -71,33 +77,33 @@ fn a_shutdown_goes_on_behind_a_final_refusal_and_reports_it() {
 }
 
 #[test]
-fn what_failed_is_tried_again_without_a_flush() {
+fn a_failed_batch_is_retried_without_a_flush() {
     let (tracer, arrivals) = tracer(&[("503 Service Unavailable", ""), OK]);
     end_all(&tracer, &["a"]);
     tracer.flush();
-    let mut sent =
-        std::iter::from_fn(|| arrivals.recv_timeout(Duration::from_secs(60)).ok()).map(names);
-    assert_eq!(sent.next().as_deref(), Some("a"));
+
+    let next_request = || arrivals.recv_timeout(Duration::from_secs(60)).map(names);
+    assert_eq!(next_request().as_deref(), Ok("a"));
     // The tracer's thread retries after a pause.
-    assert_eq!(sent.next().as_deref(), Some("a"));
+    assert_eq!(next_request().as_deref(), Ok("a"));
 }
 
 #[test]
-fn a_flush_leaves_a_receiver_alone_that_asks_for_it() {
-    let busy = ("429 Too Many Requests\r\nRetry-After: 3600", "");
-    let (tracer, arrivals) = tracer(&[busy, OK]);
+fn flush_respects_retry_after() {
+    let (tracer, arrivals) = tracer(&[RETRY_IN_AN_HOUR, OK]);
     end_all(&tracer, &["a"]);
     tracer.flush();
     tracer.flush();
     assert_eq!(arrivals.try_iter().count(), 1);
+
     assert!(tracer.shutdown().is_ok());
     assert_eq!(arrivals.try_iter().map(names).collect::<Vec<_>>(), ["a"]);
     assert_eq!(tracer.dropped(), 0);
 }
 
 #[test]
-fn a_body_that_no_receiver_has_to_take_is_given_up_at_once() {
-    let text = "x".repeat(20 << 20);
+fn an_oversized_batch_is_rejected_without_sending() {
+    let text = "x".repeat(MAX_REQUEST_BYTES);
     let span = SpanBuilder::new("long").with_attribute("text", text);
     // This listener never answers, so sending the request would give a temporary failure.
     let (_silent, endpoint) = receiver::listen();
