@@ -94,6 +94,7 @@ fn every_dead_member_is_asked_eventually() {
         let mut node = member(size);
         hear(&mut node, 2, Dead, 0);
         hear(&mut node, 3, Dead, 0);
+        // This gives 30 random choices between the two dead members.
         let asked = sync_requests(&ticks_answered(&mut node, 900));
         check(
             asked.starts_with(&[2, 3]),

@@ -198,14 +198,16 @@ fn requests_for_lists_count_towards_the_fanout() {
     for fanout in [1, 2] {
         let mut node = member_with_fanout(9, fanout);
         hear(&mut node, 90, Alive, 0);
-        let counts = (1..=60).map(|tick| {
-            hear(&mut node, 90, Dead, tick);
+
+        // Two of these ticks compare lists. A new death of m90 gives each tick some news.
+        let mut max_contacts = 0;
+        for incarnation in 1..=60 {
+            hear(&mut node, 90, Dead, incarnation);
             let mut contacts = contacts(&tick_answered(&mut node));
             // With a fanout of 1, the request to a Dead member may exceed it.
             contacts.retain(|&to| fanout > 1 || to != 90);
-            contacts.len()
-        });
-        let max_contacts = counts.max().unwrap_or_default();
+            max_contacts = max_contacts.max(contacts.len());
+        }
         check(
             (1..=fanout).contains(&max_contacts),
             &format!(
@@ -425,6 +427,7 @@ fn a_selector_chooses_targets_and_helpers() {
         indirect_probes: 6,
         ..GossipConfig::default()
     };
+    // m1 is the member itself, m99 is unknown and m3 is dead, so only m6 and m7 are suitable.
     let mut node = member_with_selector(30, config, &[6, 1, 99, 3, 7]);
     hear(&mut node, 3, Dead, 0);
 
@@ -456,7 +459,10 @@ fn a_selector_chooses_targets_and_helpers() {
 #[test]
 fn news_agrees_with_the_reference_and_carries_all_metadata() {
     agree("dissemination", Topic::News);
+    large_metadata_is_sent_in_full();
+}
 
+fn large_metadata_is_sent_in_full() {
     // The value is too long for a UDP datagram, or for a 16-bit length.
     let value = "é".repeat(35_000);
     let mut node = member(4);

@@ -79,6 +79,7 @@ fn the_average_load_is_small() {
             Ok(())
         });
 
+        // The limits leave room for solutions that send more than the reference does.
         for (when, load, max_load) in [
             ("without news", quiet.get(), 8.0),
             ("with news", busy.get(), 18.0),

@@ -298,7 +298,9 @@ impl Lockstep {
 
     /// Ticks whose Pings are answered at once, except by silent members.
     fn ticks(&mut self, count: usize) -> Result<(), End> {
-        (0..count).try_for_each(|_| self.tick())?;
+        for _ in 0..count {
+            self.tick()?;
+        }
         // Ticks change no record, so it is enough to compare the lists after the last one.
         self.check_records(&Input::Tick, &self.snapshots(), &Both::default())
     }
@@ -355,6 +357,7 @@ impl Lockstep {
         }
     }
 
+    /// Picks one of the silent members, if there are any.
     fn silent_member(&self, number: u16) -> Option<String> {
         let count = self.past.silent.len().max(1);
         self.past
@@ -364,6 +367,7 @@ impl Lockstep {
             .cloned()
     }
 
+    /// Delivers an `Ack` of this kind while the probe of `target` is open.
     fn answer(&mut self, target: String, answer: Answer) -> Result<(), End> {
         let record = self.state.get(&target);
         let port = record.and_then(|member| member.port).unwrap_or_default();
@@ -373,6 +377,7 @@ impl Lockstep {
         let is_right = matches!(answer, Answer::Itself | Answer::ThroughHelper);
         probe.has_wrong_answer |= !is_right;
 
+        // The helper or impostor is any member other than the target.
         let other_port = if port % MOVE_OFFSET == 2 { 3 } else { 2 };
         self.step(&Input::Ack {
             port: match answer {
@@ -484,6 +489,8 @@ impl Lockstep {
         self.state = states.reference;
         self.past
             .note_messages(input, &self.state, &outputs.submission);
+
+        // Each implementation pings in its own order, so `silence` adds the timers of probes.
         let is_common = |name: &&String| !name.starts_with("probe_timeout_");
         self.timers
             .extend(outputs.reference.timers.keys().filter(is_common).cloned());
@@ -498,7 +505,11 @@ impl Lockstep {
             .filter(|id| !self.state.is_live(id))
             .cloned()
             .collect();
-        gone.iter().for_each(|id| self.end_probe(id));
+
+        // All probes end first, because each `step` below calls this function again.
+        for id in &gone {
+            self.end_probe(id);
+        }
         for target in gone {
             let left = self
                 .state
@@ -543,8 +554,9 @@ impl Lockstep {
             return Err(End::OtherTopic);
         }
         if self.topic == Topic::Joining && states.reference != self.state {
-            let mut ids = (1..=self.past.settings.size + 2).map(name_at);
-            ids.try_for_each(|id| self.check_lookup(&id, states.reference.get(&id)))?;
+            for id in (1..=self.past.settings.size + 2).map(name_at) {
+                self.check_lookup(&id, states.reference.get(&id))?;
+            }
         }
         Ok(())
     }
@@ -555,26 +567,22 @@ impl Lockstep {
         let is_alive = self.submission.is_alive(id);
         let metadata = self.submission.metadata(id);
         let state = record.map(|member| member.state);
-        let shown = || {
-            record.map_or("not in the list".to_owned(), |member| {
-                format!("`{member:?}`")
-            })
+        let mismatch = |call: &str, result: String| {
+            let listed = record.map_or("not in the list".to_owned(), |it| format!("`{it:?}`"));
+            End::BrokenRule(format!(
+                "{call}({id}) is {result}, although {id} is {listed}. The result must agree with \
+                 the member list. (1.2)"
+            ))
         };
-        let (call, result) =
-            if state != Some(Liveness::Suspect) && is_alive != (state == Some(Liveness::Alive)) {
-                ("is_alive", is_alive.to_string())
-            } else if state.is_none_or(Liveness::is_live)
-                && metadata != record.and_then(|it| it.metadata.clone())
-            {
-                ("get_metadata", format!("{metadata:?}"))
-            } else {
-                return Ok(());
-            };
-        Err(End::BrokenRule(format!(
-            "{call}({id}) is {result}, although {id} is {}. The result must agree with the member \
-             list. (1.2)",
-            shown()
-        )))
+
+        if state != Some(Liveness::Suspect) && is_alive != (state == Some(Liveness::Alive)) {
+            return Err(mismatch("is_alive", is_alive.to_string()));
+        }
+        let expected = record.and_then(|it| it.metadata.clone());
+        if state.is_none_or(Liveness::is_live) && metadata != expected {
+            return Err(mismatch("get_metadata", format!("{metadata:?}")));
+        }
+        Ok(())
     }
 
     /// Finds news that m1 has not sent, although it could tell a member other than its subject.

@@ -23,8 +23,9 @@ const FIRST_NEWCOMER: u16 = 90;
 fn longest_waits(pinged: &[u16]) -> BTreeMap<u16, usize> {
     let mut last = BTreeMap::new();
     let mut waits = BTreeMap::new();
-    for (tick, &to) in pinged.iter().enumerate() {
-        let wait = tick + 1 - last.insert(to, tick + 1).unwrap_or(0);
+    for (tick, &to) in (1..).zip(pinged) {
+        let previous = last.insert(to, tick).unwrap_or(0);
+        let wait: usize = tick - previous;
         let longest = waits.entry(to).or_insert(0);
         *longest = wait.max(*longest);
     }
@@ -186,7 +187,10 @@ fn equal_inputs_give_equal_actions() {
 #[test]
 fn probes_agree_with_the_reference_and_never_reuse_a_seq() {
     agree("probes", Topic::Probes);
+    no_seq_is_reused();
+}
 
+fn no_seq_is_reused() {
     let mut node = member(3);
     let mut seqs: Vec<_> = pings(&ticks_answered(&mut node, MANY))
         .into_iter()

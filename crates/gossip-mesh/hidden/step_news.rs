@@ -30,8 +30,9 @@ impl Step<'_> {
             return Ok(false);
         };
         let tells_only_sender = self.outputs.gossips().all(|(to, _)| to == *from);
+        let corrects_accuser = claim.state != Liveness::Alive && tells_only_sender;
         ensure!(
-            !is_settled || told.is_empty() || claim.state != Liveness::Alive && tells_only_sender,
+            !is_settled || told.is_empty() || corrects_accuser,
             "m1 spreads {told:?} again, although the claim that it received is its own or is \
              already refuted. m1 may answer an outdated accusation, but only to the member that \
              sent it. (1.8)"
@@ -103,7 +104,7 @@ impl Step<'_> {
         self.past.unsent.iter().filter_map(|id| self.state.get(id))
     }
 
-    fn check_updates_are_current(&self) -> Outcome {
+    fn check_updates_are_current(&self) -> Result<(), String> {
         // While it handles several claims, m1 may send a record that a later claim replaces.
         let is_one_change = match self.input {
             Input::Gossip { claims, .. } => claims.len() == 1,
@@ -129,10 +130,10 @@ impl Step<'_> {
                  member's address and metadata. (1.9)"
             );
         }
-        Ok(false)
+        Ok(())
     }
 
-    fn check_least_sent_go_first(&self) -> Outcome {
+    fn check_least_sent_go_first(&self) -> Result<(), String> {
         for (to, updates) in self.outputs.gossips() {
             let receiver = name_at(to);
             let is_repeated = |it: &&Claim| it.id != receiver && self.past.spread.contains(&it.id);
@@ -148,7 +149,7 @@ impl Step<'_> {
                 ));
             }
         }
-        Ok(false)
+        Ok(())
     }
 
     /// Checks that `update_metadata` or `leave` tells another member at once.

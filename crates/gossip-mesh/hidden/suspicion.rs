@@ -180,7 +180,10 @@ fn every_suspect_has_its_whole_time() {
 #[test]
 fn suspicions_agree_with_the_reference_and_last_longer_in_larger_clusters() {
     agree("suspicion", Topic::Suspicion);
+    a_suspicion_grows_with_the_digits_of_the_size();
+}
 
+fn a_suspicion_grows_with_the_digits_of_the_size() {
     for (size, digits) in [(99, 2), (100, 3), (999, 3), (1_000, 4)] {
         let mut set = timers(&hear(&mut member(size), 3, Suspect, 0));
         set.dedup();

@@ -25,7 +25,7 @@ fn tick_spreads(gossip: &mut GossipProtocol, name: &str, claim: (MemberState, u6
 
 /// `node3` sends a list in which this member is `Dead`.
 fn hear_list_with_death(gossip: &mut GossipProtocol, name: &str) {
-    let mut members = Vec::from_iter(gossip.all_members().into_iter().cloned());
+    let mut members: Vec<_> = gossip.all_members().into_iter().cloned().collect();
     for member in members.iter_mut().filter(|member| member.id == id(name)) {
         member.state = Dead;
     }

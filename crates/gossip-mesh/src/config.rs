@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// How often an update is sent per binary digit of the cluster's size: SWIM's lambda (4.1).
+/// How many times an update is sent per binary digit of the cluster's size: SWIM's lambda (4.1).
 const RETRANSMIT_MULTIPLIER: u32 = 3;
 
 /// The settings of the protocol, equal on all members.
@@ -10,8 +10,8 @@ const RETRANSMIT_MULTIPLIER: u32 = 3;
 /// ```
 /// use gossip_mesh::GossipConfig;
 ///
-/// let config = GossipConfig { fanout: 4, ..GossipConfig::default() };
-/// assert_eq!((config.fanout, config.probe_interval), (4, 1000));
+/// // A slow network needs longer probes. Suspicions grow with the interval.
+/// let wan = GossipConfig { probe_interval: 5000, probe_timeout: 2000, ..GossipConfig::default() };
 /// ```
 #[derive(Debug, Clone)]
 pub struct GossipConfig {
@@ -53,13 +53,13 @@ impl GossipConfig {
         Duration::from_millis(self.probe_interval.saturating_mul(intervals))
     }
 
-    /// How often an update is sent in a cluster of `size` before it is old news: 3 log2(size + 1),
-    /// rounded up. With 4 log10, one change in twenty would miss a member in a cluster of six.
+    /// How many times an update is sent in a cluster of `size`: three times for each binary digit
+    /// of `size`, which is 3 × ⌈log2(size + 1)⌉.
     pub(crate) fn retransmit_limit(&self, size: usize) -> u32 {
         RETRANSMIT_MULTIPLIER * (usize::BITS - size.leading_zeros()).max(1)
     }
 
-    /// How long helpers get: the rest of the protocol period, but never less than a direct
+    /// How long an indirect probe gets: the rest of the protocol period, but at least what a direct
     /// probe gets.
     pub(crate) fn indirect_timeout(&self) -> Duration {
         let rest = self.probe_interval.saturating_sub(self.probe_timeout);

@@ -11,6 +11,9 @@ use simulation::node::{Node, ROUND, Start, all_agree, cluster};
 use testbed::campaign::{Campaign, Fault, FaultLimits, Injector};
 use testbed::{Check, NodeId, Random, World, ms};
 
+/// The number of rounds in which members change their metadata or leave.
+const BUSY_ROUNDS: u32 = 14;
+
 #[test]
 fn the_guarantees_hold_under_the_faults_of_the_handout() {
     Campaign::new(include_str!("../README.md"))
@@ -22,6 +25,7 @@ fn the_guarantees_hold_under_the_faults_of_the_handout() {
 /// Only the last one or two members and their messages suffer faults. The others always answer each
 /// other.
 fn healthy_members_survive(faults: &Injector) -> Result<(), String> {
+    // Most clusters are small, because there one false accusation weighs most.
     let size = [3, 3, 3, 4, 4, 5, 6, 10][Random::from_seed(faults.seed()).below(8)];
     let last_healthy = size - if size > 4 { 2 } else { 1 };
     let healthy: Vec<NodeId> = (1..=last_healthy).collect();
@@ -85,8 +89,9 @@ fn lists_come_to_agree(faults: &Injector) -> Result<(), String> {
     cluster(size as u64, Start::ByOneSeed, config).run_with_faults(faults, |world| {
         let mut random = random.clone();
         world.inject(faults, FaultLimits::lasting_up_to(ms(20 * ROUND)));
-        for round in 0..14 {
-            if round == 7 && random.below(3) == 0 {
+        for round in 0..BUSY_ROUNDS {
+            // A third of the runs also get a long partition halfway through.
+            if round == BUSY_ROUNDS / 2 && random.below(3) == 0 {
                 split(world, faults, size as u64, &mut random)?;
             }
             world.run_for(ms(ROUND))?;
@@ -103,6 +108,8 @@ fn lists_come_to_agree(faults: &Injector) -> Result<(), String> {
 
         world.calm()?;
         await_agreement(world, "once the faults end, the lists agree (1.9, 1.11)")?;
+
+        // Any member but the seed m1 crashes.
         world.crash(2 + random.below(size - 1) as u64);
         await_agreement(world, "every member notices a crash (1.6)")
     })
