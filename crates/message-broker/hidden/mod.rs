@@ -9,8 +9,8 @@
 //!   "rebalancing", and `random_publishes` for "publishing".
 //! - A `history` lets consumers work, crash and retry, and checks the delivery guarantees. The
 //!   consumers in `effects` do so for exactly-once processing.
-//! - The `model` checks the essential rules on runs that mix all features. It is a copy of
-//!   `public/model`, because the grader compiles only this folder.
+//! - The `model` checks the essential rules on runs that mix all features. It is shared with the
+//!   public tests, in `public/model`.
 //!
 //! In all messages, `t:0 [3, 4]` means the offsets 3 and 4 of partition 0 of topic t.
 
@@ -43,17 +43,18 @@ mod seeking;
 mod topics;
 // end generated
 
+#[allow(
+    clippy::duplicate_mod,
+    reason = "each suite must also compile without the other"
+)]
+#[path = "../public/model/mod.rs"]
 mod model;
-
-use std::collections::HashMap;
-use std::time::Instant;
 
 use ::message_broker as reference;
 
-use crate::{Message, TopicConfig};
 use bench::Bench;
 use call::Call;
-use model::client::{config, id};
+use model::client::{config, id, message, topic};
 use model::search::{Rule, search};
 use model::trace::Trace;
 
@@ -61,26 +62,6 @@ use model::trace::Trace;
 const NEVER_MS: u64 = 1_000_000_000;
 /// Seven weeks in milliseconds. A broker that truncates this to 32 bits sees only 100 ms.
 const WEEKS: u64 = (1 << 32) + 100;
-
-/// A message without a key, of which only the id matters.
-fn message(name: &str) -> Message {
-    Message {
-        id: id(name),
-        key: None,
-        payload: name.as_bytes().to_vec(),
-        headers: HashMap::new(),
-        timestamp: Instant::now(),
-    }
-}
-
-fn topic(name: &str, partitions: u32) -> TopicConfig {
-    TopicConfig {
-        name: id(name),
-        partitions,
-        retention_ms: None,
-        max_message_size: None,
-    }
-}
 
 /// Checks an essential rule on the same random runs as the public tests. Their seeds are fixed, so
 /// that a rare mistake always gets the same grade.

@@ -18,7 +18,6 @@ fn settings() -> BrokerConfig {
 #[test]
 fn each_partition_has_exactly_one_owner() {
     members_come_and_go();
-    a_leave_gives_nothing_to_a_dead_member();
     a_large_group_shares_hundreds_of_partitions();
 }
 
@@ -33,23 +32,6 @@ fn members_come_and_go() {
             SETUP,
         )
     });
-}
-
-fn a_leave_gives_nothing_to_a_dead_member() {
-    let mut bench = Bench::with(settings(), 3, &["a", "b", "c"]);
-    bench.pass(200);
-    bench.run(Poll("a", 1));
-    bench.run(Poll("b", 1));
-    bench.pass(200);
-    bench.run(Leave("a"));
-
-    bench.check(
-        "the assignment of b",
-        bench.owned("b").join(", "),
-        "t:0, t:1, t:2",
-        "Every partition needs a live owner, and `leave_group` checks for dead members too. Member \
-         c has made no call for `session_timeout_ms`, here 300. (1.6)",
-    );
 }
 
 /// The group has more than 256 partitions and 64 members, and each name is a prefix of the next.
@@ -79,6 +61,11 @@ fn a_large_group_shares_hundreds_of_partitions() {
 
 #[test]
 fn members_shares_and_generations_are_as_for_the_reference() {
+    a_leave_gives_nothing_to_a_dead_member();
+    random_changes_match_the_reference();
+}
+
+fn random_changes_match_the_reference() {
     let name = "rebalancing::members_shares_and_generations_are_as_for_the_reference";
     let changes = || {
         changes(vec![
@@ -98,6 +85,23 @@ fn members_shares_and_generations_are_as_for_the_reference() {
     };
     let runs = 150;
     compare(name, runs, settings(), SETUP, changes, World::new);
+}
+
+fn a_leave_gives_nothing_to_a_dead_member() {
+    let mut bench = Bench::with(settings(), 3, &["a", "b", "c"]);
+    bench.pass(200);
+    bench.run(Poll("a", 1));
+    bench.run(Poll("b", 1));
+    bench.pass(200);
+    bench.run(Leave("a"));
+
+    bench.check(
+        "the assignment of b",
+        bench.owned("b").join(", "),
+        "t:0, t:1, t:2",
+        "Every partition needs a live owner, and `leave_group` checks for dead members too. Member \
+         c has made no call for `session_timeout_ms`, here 300. (1.6)",
+    );
 }
 
 #[test]

@@ -109,7 +109,8 @@ fn real_time_does_not_move_a_manual_clock() {
     let clock = ManualClock::new();
     let start = clock.now();
     // The system clock moves on; the manual one must not.
-    while Instant::now() <= start {
+    let system_start = Instant::now();
+    while Instant::now() == system_start {
         std::hint::spin_loop();
     }
 

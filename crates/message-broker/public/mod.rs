@@ -19,12 +19,9 @@ use std::time::{Duration, Instant};
 
 use crate::{
     BrokerConfig, ConsumedMessage, DeliverySemantics, Message, MessageBroker, Offset, PartitionId,
-    TopicConfig, TopicId,
+    TopicId,
 };
-
-fn id(name: &str) -> String {
-    name.to_string()
-}
+use model::client::{id, topic};
 
 fn make_message(payload: &str) -> Message {
     Message {
@@ -33,15 +30,6 @@ fn make_message(payload: &str) -> Message {
         payload: payload.as_bytes().to_vec(),
         headers: HashMap::new(),
         timestamp: Instant::now(),
-    }
-}
-
-fn topic(name: &str, partitions: u32) -> TopicConfig {
-    TopicConfig {
-        name: id(name),
-        partitions,
-        retention_ms: None,
-        max_message_size: None,
     }
 }
 

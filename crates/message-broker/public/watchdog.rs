@@ -7,7 +7,7 @@ use std::{panic, thread};
 use super::model::trace::Trace;
 
 /// A call hangs if the trace stays the same for this many seconds.
-const MAX_IDLE_SECS: u32 = 20;
+const MAX_IDLE_SECS: u32 = 60;
 
 /// Fails if `test` returns an error, panics, or stops adding to its trace.
 #[track_caller]

@@ -6,8 +6,8 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use crate::{
-    BrokerConfig, BrokerError, Clock, ConsumedMessage, DeliverySemantics, MessageBroker, Offset,
-    PartitionId, TopicId,
+    BrokerConfig, BrokerError, Clock, ConsumedMessage, ConsumerGroupId, ConsumerId,
+    DeliverySemantics, Message, MessageBroker, Offset, PartitionId, TopicConfig, TopicId,
 };
 
 /// More messages than any test publishes.
@@ -41,6 +41,26 @@ pub fn id(name: &str) -> String {
     name.to_string()
 }
 
+/// A message without a key, of which only the id matters.
+pub fn message(name: &str) -> Message {
+    Message {
+        id: id(name),
+        key: None,
+        payload: name.as_bytes().to_vec(),
+        headers: HashMap::new(),
+        timestamp: Instant::now(),
+    }
+}
+
+pub fn topic(name: &str, partitions: u32) -> TopicConfig {
+    TopicConfig {
+        name: id(name),
+        partitions,
+        retention_ms: None,
+        max_message_size: None,
+    }
+}
+
 /// Settings without dead letters, session timeouts or flow control, so that a test can turn on just
 /// the features that it is about.
 pub fn config() -> BrokerConfig {
@@ -67,7 +87,8 @@ pub fn join(
     broker.join_group(id(group), id(consumer), vec![id(topic)], semantics)
 }
 
-/// Polls and acknowledges until no new message arrives. Fails if the first poll is refused.
+/// Polls and acknowledges until no new message arrives. Fails if the first poll is refused. A later
+/// refusal only ends the reading, so that the caller can report which messages are missing.
 pub fn read_all(
     broker: &mut MessageBroker,
     group: &str,
@@ -77,25 +98,47 @@ pub fn read_all(
     let consumer = id(consumer);
     let mut delivered = Vec::new();
     let mut seen = BTreeSet::new();
-    let mut is_new =
-        |it: &ConsumedMessage| seen.insert((it.topic.clone(), it.partition, it.offset));
+
     let mut polled = broker.poll(&group, &consumer, POLL_SIZE, POLL_TIMEOUT)?;
-    while delivered.len() < MAX_DELIVERIES && polled.iter().any(&mut is_new) {
-        // Either call should be enough. With both, a lesser mistake in one cannot block the reader.
-        let last_offsets: BTreeMap<_, _> = polled
-            .iter()
-            .map(|it| ((it.topic.clone(), it.partition), it.offset))
-            .collect();
-        for (partition, last) in last_offsets {
-            _ = broker.acknowledge(&group, &consumer, [(partition.clone(), last)].into());
-            _ = broker.commit_offsets(&group, &consumer, [(partition, last + 1)].into());
+    loop {
+        let seen_before = seen.len();
+        seen.extend(
+            polled
+                .iter()
+                .map(|it| (it.topic.clone(), it.partition, it.offset)),
+        );
+        if seen.len() == seen_before {
+            return Ok(delivered);
         }
+        assert!(
+            seen.len() <= MAX_DELIVERIES,
+            "the polls of {consumer} should run out, but deliver more offsets than were published"
+        );
+
+        settle(broker, &group, &consumer, &polled);
         delivered.extend(polled);
         polled = broker
             .poll(&group, &consumer, POLL_SIZE, POLL_TIMEOUT)
             .unwrap_or_default();
     }
-    Ok(delivered)
+}
+
+/// Both acknowledges and commits the messages. Either should be enough, but a mistake in just one
+/// of the calls must not block the reader, which would look like lost messages.
+fn settle(
+    broker: &mut MessageBroker,
+    group: &ConsumerGroupId,
+    consumer: &ConsumerId,
+    polled: &[ConsumedMessage],
+) {
+    let last_offsets: BTreeMap<_, _> = polled
+        .iter()
+        .map(|it| ((it.topic.clone(), it.partition), it.offset))
+        .collect();
+    for (partition, last) in last_offsets {
+        _ = broker.acknowledge(group, consumer, [(partition.clone(), last)].into());
+        _ = broker.commit_offsets(group, consumer, [(partition, last + 1)].into());
+    }
 }
 
 /// Builds a map whose iteration starts with the first two entries, so that a mistake that depends

@@ -4,8 +4,7 @@
 //! `ledger` notes the answers, and the checks in `rules` judge every step. `scenarios` covers what
 //! these runs cannot reach.
 //!
-//! The public and the hidden tests each have an identical copy of this folder, so a broker that
-//! fails here also fails the grade.
+//! The hidden tests use this folder too, so a broker that fails here also fails the grade.
 
 mod calls;
 pub mod client;

@@ -1,6 +1,6 @@
 //! The essential rules, as checks of a single step.
 
-use super::calls::{ACK_TIMEOUT_SECS, Action, Call, Offsets, PARTITIONS, Record};
+use super::calls::{ACK_TIMEOUT_SECS, Action, Call, Consumer, Offsets, PARTITIONS, Record};
 use super::search::{Rule, Step};
 use crate::DeliverySemantics::{AtLeastOnce, AtMostOnce, ExactlyOnce};
 
@@ -63,9 +63,15 @@ fn check_owners(step: &Step<'_>) -> Result<(), String> {
         return Ok(());
     }
     let live = &step.after.live_members;
+    let is_gone = |owner: &Consumer| match step.call {
+        // If a leave overlooks a dead member, no message waits: the next poll removes that member.
+        Call::By(leaver, Action::Leave) => owner == leaver,
+        _ => !live.contains_key(owner),
+    };
+
     for partition in PARTITIONS {
         let owners = step.after.status.owners(partition);
-        if let Some(gone) = owners.iter().find(|&owner| !live.contains_key(owner)) {
+        if let Some(gone) = owners.iter().copied().find(is_gone) {
             return Err(format!(
                 "{gone} has left or is dead, and should no longer own {partition:?} (1.6)"
             ));

@@ -1,11 +1,10 @@
 //! Ways to lose a message that the random runs do not reach.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
-use std::time::Instant;
 
-use super::client::{POLL_TIMEOUT, TestClock, config, id, join, read_all};
-use crate::{BrokerConfig, Message, MessageBroker, TopicConfig};
+use super::client::{POLL_TIMEOUT, TestClock, config, id, join, message, read_all, topic};
+use crate::{BrokerConfig, Message, MessageBroker};
 
 /// Only an equal id makes a message a duplicate.
 pub fn similar_messages_all_arrive() -> Result<(), String> {
@@ -16,7 +15,8 @@ pub fn similar_messages_all_arrive() -> Result<(), String> {
     for name in ids {
         let keyed = Message {
             key: Some(Vec::new()),
-            ..empty_message(name)
+            payload: Vec::new(),
+            ..message(name)
         };
         _ = broker.publish(&id("t"), keyed);
     }
@@ -37,7 +37,7 @@ pub fn a_large_batch_is_all_or_nothing() -> Result<(), String> {
 
     for last_size in [0, 2 * config().max_message_size] {
         let mut broker = new_broker();
-        let mut batch: Vec<_> = (0..COUNT).map(|n| empty_message(&n.to_string())).collect();
+        let mut batch: Vec<_> = (0..COUNT).map(|n| message(&n.to_string())).collect();
         batch[COUNT - 1].payload = vec![0; last_size];
         let result = broker.publish_batch(&id("t"), batch).map(drop);
 
@@ -57,7 +57,7 @@ pub fn a_large_batch_is_all_or_nothing() -> Result<(), String> {
 pub fn dead_letters_are_not_lost_either() -> Result<(), String> {
     let ids = ["m0", "m1", "m2"];
     let mut broker = new_broker();
-    _ = broker.publish_batch(&id("t"), ids.map(empty_message).to_vec());
+    _ = broker.publish_batch(&id("t"), ids.map(message).to_vec());
 
     let mut found = Vec::new();
     for topic in ["t", "t.dlq"] {
@@ -87,26 +87,10 @@ fn new_broker() -> MessageBroker {
         ..config()
     };
     let mut broker = MessageBroker::with_clock(config, Arc::new(TestClock::new()));
-    let topic = TopicConfig {
-        name: id("t"),
-        partitions: 2,
-        retention_ms: None,
-        max_message_size: None,
-    };
     broker
-        .create_topic(topic)
+        .create_topic(topic("t", 2))
         .expect("creating a topic with a new name should succeed");
     broker
-}
-
-fn empty_message(name: &str) -> Message {
-    Message {
-        id: id(name),
-        key: None,
-        payload: Vec::new(),
-        headers: HashMap::new(),
-        timestamp: Instant::now(),
-    }
 }
 
 fn poll_and_nack_one(broker: &mut MessageBroker) {
@@ -118,7 +102,7 @@ fn poll_and_nack_one(broker: &mut MessageBroker) {
 }
 
 /// Begins a generation, and returns the ids of all messages that the group receives in it.
-fn read_ids(broker: &mut MessageBroker, topic: &str) -> Vec<String> {
+fn read_ids(broker: &mut MessageBroker, topic: &str) -> BTreeSet<String> {
     _ = join(broker, "group", "ann", topic);
     let delivered = read_all(broker, "group", "ann").unwrap_or_default();
     delivered.into_iter().map(|it| it.message.id).collect()
