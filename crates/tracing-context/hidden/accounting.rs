@@ -80,8 +80,6 @@ fn check_run(seed: u64) {
     service.shut_down();
     service.end_spans(2);
     service.check_totals();
-    service.flush();
-    service.shut_down();
 }
 
 /// What has happened since the buffer was last known to be empty.
@@ -96,7 +94,9 @@ struct Backlog {
 struct Service {
     tracer: Tracer,
     backend: Arc<Backend>,
-    max_buffer: usize,
+    /// This many spans must fit into the buffer. It leaves one batch to spare, because the exact
+    /// capacity is a lesser rule.
+    room: usize,
     ended: usize,
     backlog: Backlog,
     seed: u64,
@@ -109,7 +109,7 @@ impl Service {
         Self {
             tracer: tracer(backend.clone()).with_batching(max_batch, max_buffer),
             backend,
-            max_buffer,
+            room: max_buffer - max_batch,
             ended: 0,
             backlog: Backlog::default(),
             seed,
@@ -150,7 +150,7 @@ impl Service {
         self.check_totals();
 
         let dropped = self.tracer.dropped();
-        if self.backlog.spans <= self.max_buffer && !self.backlog.has_outage {
+        if self.backlog.spans <= self.room && !self.backlog.has_outage {
             check_eq(
                 &self.describe("dropped()"),
                 dropped,

@@ -8,10 +8,10 @@ use serde_json::json;
 use testbed::check_eq;
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
-use super::backend::EXPORTED_OR_COUNTED;
+use super::backend::{EXPORTED_OR_COUNTED, FAILED_SHUTDOWN};
 use super::numbered_spans::{describe_names, describe_range, end_all, tracer};
 use super::otlp_json::span_names;
-use super::receiver::{DISCONNECT, OK, REDIRECT, listen, receiver};
+use super::receiver::{DISCONNECT, OK, REDIRECT, REPEATS, listen, receiver};
 use super::unusual_success::UnusualSuccess;
 use crate::{JaegerExporter, Span, SpanBuilder, SpanExporter};
 
@@ -184,4 +184,17 @@ fn what_is_refused_for_good_is_sent_again_or_counted() {
             EXPORTED_OR_COUNTED,
         );
     }
+    a_shutdown_reports_a_permanent_refusal();
+}
+
+fn a_shutdown_reports_a_permanent_refusal() {
+    let (endpoint, _) = receiver(&[("400 Bad Request", ""); REPEATS]);
+    let tracer = tracer(Arc::new(JaegerExporter::new(endpoint)));
+    end_all(&tracer, 0..2);
+    check_eq(
+        "whether shutdown() is Ok when Jaeger answers 400 to its only batch",
+        tracer.shutdown().is_ok(),
+        false,
+        FAILED_SHUTDOWN,
+    );
 }

@@ -27,12 +27,16 @@ fn ending_a_span_never_waits_for_the_exporter() {
     }
 }
 
-/// Checks that `end_spans` returns while the exporter is stuck, and then releases the exporter.
-fn check_returns(stuck: Stuck<'_>, situation: &str, end_spans: impl FnOnce() + Send) {
-    thread::scope(|scope| {
+/// Checks that `end_spans` returns while the exporter is stuck, and gives the guard back. A failure
+/// drops the guard, which lets the blocked thread finish.
+fn check_returns<'a>(
+    stuck: Stuck<'a>,
+    situation: &str,
+    end_spans: impl FnOnce() + Send,
+) -> Stuck<'a> {
+    thread::scope(move |scope| {
         let request = scope.spawn(end_spans);
         let has_returned = poll(PATIENCE, || request.is_finished());
-        drop(stuck);
         check_eq(
             &format!("whether spans can end while the exporter is stuck {situation}"),
             has_returned,
@@ -40,7 +44,8 @@ fn check_returns(stuck: Stuck<'_>, situation: &str, end_spans: impl FnOnce() + S
             NEVER_WAITS,
         );
         join(request);
-    });
+        stuck
+    })
 }
 
 fn spans_end_during_an_export() {
@@ -57,10 +62,17 @@ fn spans_end_during_an_export() {
     );
 
     backend.begins_call_soon(1);
-    check_returns(stuck, "and the buffer fills up and overflows", || {
+    let mut stuck = check_returns(stuck, "and their thread panics", || {
         drop_in_a_panic(tracer.span("crash").start());
-        end_varied(&tracer, 2..MANY);
     });
+
+    // Each check does little work, so that a busy machine does not look like a blocked thread.
+    const SPANS_PER_CHECK: usize = 200;
+    for first in (2..MANY).step_by(SPANS_PER_CHECK) {
+        stuck = check_returns(stuck, "and the buffer overflows", || {
+            end_varied(&tracer, first..first + SPANS_PER_CHECK);
+        });
+    }
 }
 
 fn spans_end_during_a_retry() {
@@ -229,6 +241,21 @@ fn the_limits_are_the_given_ones_or_the_defaults() {
             .with_batching(batch, buffer);
         check_limits(&backend, tracer, batch, buffer);
     }
+    a_flush_frees_the_whole_buffer();
+}
+
+fn a_flush_frees_the_whole_buffer() {
+    let tracer = tracer(Backend::new()).with_batching(4, 4);
+    end_all(&tracer, 0..1);
+    tracer.flush();
+
+    end_all(&tracer, 1..5);
+    check_eq(
+        "dropped(), when 4 spans end after a flush, with `max_buffer` 4",
+        tracer.dropped(),
+        0,
+        "Spans that have been exported no longer take up room in the buffer. (1.13)",
+    );
 }
 
 /// Fills the buffer while the exporter is stuck, makes it overflow, and then lets it drain.

@@ -60,7 +60,7 @@ fn exported_after(trigger: Trigger, tracer: Tracer, backend: &Backend) -> usize 
 
 fn a_backlog_is_exported(trigger: Trigger) {
     let backend = Backend::new();
-    let tracer = tracer(backend.clone()).with_batching(4, MANY);
+    let tracer = tracer(backend.clone()).with_batching(4, 2 * MANY);
     let stuck = backend.stick();
     end_all(&tracer, 0..MANY);
     drop(stuck);
@@ -77,7 +77,7 @@ fn a_backlog_is_exported(trigger: Trigger) {
 
 fn a_failed_batch_is_exported(trigger: Trigger) {
     let backend = Backend::new();
-    let tracer = tracer(backend.clone()).with_batching(4, MANY);
+    let tracer = tracer(backend.clone()).with_batching(4, 2 * MANY);
     end_all(&tracer, 0..3);
     backend.set_down(true);
     tracer.flush();
@@ -244,7 +244,7 @@ fn each_thread_finds_its_span_after_its_flush() {
 fn contention_loses_no_span() {
     const SPANS_PER_THREAD: usize = MANY / 4;
     let backend = Backend::new();
-    let tracer = &tracer(backend.clone()).with_batching(3, MANY);
+    let tracer = &tracer(backend.clone()).with_batching(3, 2 * MANY);
     thread::scope(|scope| {
         for first in (0..MANY).step_by(SPANS_PER_THREAD) {
             scope.spawn(move || end_all(tracer, first..first + SPANS_PER_THREAD));

@@ -1,5 +1,7 @@
 //! Checks that `JaegerExporter` neither loses spans nor causes duplicates. A tracer forgets a batch
 //! after `Ok` and sends it again after `Err`, so the result of `export` must be right.
+//!
+//! Redirects and huge or stalled bodies only cost points, so `answers` tests them.
 
 use std::net::TcpStream;
 use std::panic::catch_unwind;
@@ -8,10 +10,9 @@ use std::thread;
 
 use testbed::{check_eq, ms};
 
-use super::backend::{Backend, EXPORTED_OR_COUNTED, FAILED_SHUTDOWN};
+use super::backend::{Backend, EXPORTED_OR_COUNTED};
 use super::numbered_spans::{end_all, end_varied, tracer};
-use super::receiver::{DISCONNECT, OK, REDIRECT, REPEATS, Request, listen, receiver};
-use super::unusual_success::UnusualSuccess;
+use super::receiver::{DISCONNECT, OK, REPEATS, Request, listen, raw_receiver, receiver};
 use crate::{JaegerExporter, Span, SpanBuilder, SpanExporter};
 
 const RESULT: &str = "`export` must return `Ok` if the receiver has answered 2xx, and `Err` \
@@ -25,13 +26,11 @@ pub(super) fn check_all() {
         return;
     }
     a_success_is_sent_once();
-    for answer in UnusualSuccess::all() {
-        answer.check_export_is_ok();
-    }
+    a_truncated_body_does_not_undo_a_success();
     no_span_is_left_out();
     an_error_status_is_a_failure();
     a_missing_answer_is_a_failure();
-    a_shutdown_reports_a_refused_batch();
+    a_shutdown_counts_a_refused_batch();
 }
 
 /// Whether the exporter sends a request, or at least claims that it has.
@@ -91,6 +90,19 @@ fn a_success_is_sent_once() {
     for status in ["201 Created", "202 Accepted", "206 Partial Content"] {
         check_success(status, "{}", two_spans());
     }
+    check_success("204 No Content", "", two_spans());
+}
+
+fn a_truncated_body_does_not_undo_a_success() {
+    let answer = b"HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{}";
+    let stalls = false;
+    let jaeger = JaegerExporter::new(raw_receiver(answer.to_vec(), stalls));
+    check_eq(
+        "whether export() is Ok if the receiver answers 200 with a truncated body",
+        jaeger.export(two_spans()).is_ok(),
+        true,
+        RESULT,
+    );
 }
 
 /// Exports spans of all sorts, and more than a default batch holds.
@@ -123,12 +135,6 @@ fn an_error_status_is_a_failure() {
         let (endpoint, _) = receiver(&[(status, "{}"); REPEATS]);
         check_failure(JaegerExporter::new(endpoint), &format!("answers {status}"));
     }
-
-    let (endpoint, _) = receiver(&[REDIRECT, OK]);
-    check_failure(
-        JaegerExporter::new(endpoint),
-        "answers 302, and redirects to a login page that answers 200",
-    );
 }
 
 fn a_missing_answer_is_a_failure() {
@@ -150,21 +156,15 @@ fn a_missing_answer_is_a_failure() {
     check_failure(impatient, "does not answer within the timeout");
 }
 
-fn a_shutdown_reports_a_refused_batch() {
+fn a_shutdown_counts_a_refused_batch() {
     for status in ["400 Bad Request", "503 Service Unavailable"] {
         let (endpoint, _) = receiver(&[(status, ""); REPEATS]);
         let tracer = tracer(Arc::new(JaegerExporter::new(endpoint)));
         end_all(&tracer, 0..2);
 
-        let situation = format!("when Jaeger answers {status} to the last 2 spans");
+        let _ = tracer.shutdown();
         check_eq(
-            &format!("whether shutdown() is Ok {situation}"),
-            tracer.shutdown().is_ok(),
-            false,
-            FAILED_SHUTDOWN,
-        );
-        check_eq(
-            &format!("dropped() after a shutdown {situation}"),
+            &format!("dropped() when Jaeger answers {status} to the 2 spans of a shutdown"),
             tracer.dropped(),
             2,
             EXPORTED_OR_COUNTED,

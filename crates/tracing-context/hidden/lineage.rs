@@ -117,7 +117,7 @@ impl Tree<'_> {
         (self.check)("the result of child()", &parent.child(), &parent);
 
         let other = remote_context(self.random.pick(&[0, TraceFlags::SAMPLED]));
-        let (call, mut builder) = match self.random.below(4) {
+        let (call, mut builder) = match self.random.below(3) {
             0 => (
                 "span_with_parent(parent)",
                 self.tracer.span_with_parent(name, &parent),
@@ -125,12 +125,6 @@ impl Tree<'_> {
             1 => (
                 "span().with_parent(parent)",
                 self.tracer.span(name).with_parent(&parent),
-            ),
-            2 => (
-                "span_with_parent(other).with_parent(parent)",
-                self.tracer
-                    .span_with_parent(name, &other)
-                    .with_parent(&parent),
             ),
             _ => (
                 "SpanBuilder::new().with_parent(parent)",

@@ -29,7 +29,7 @@ struct State {
     is_shut_down: bool,
 }
 
-/// Exports hang until this guard is dropped.
+/// Calls of `export` and `shutdown` hang until this guard is dropped.
 pub struct Hang(Arc<Backend>);
 
 impl Drop for Hang {
@@ -69,8 +69,12 @@ impl Backend {
     }
 
     pub fn wait_for_first_export(&self) {
-        let is_idle = |state: &mut State| !state.has_begun_export;
-        drop(self.changed.wait_while(self.state(), is_idle));
+        drop(self.wait_while(|state| !state.has_begun_export));
+    }
+
+    /// Waits until `export` or `shutdown` has been called.
+    pub fn wait_for_first_call(&self) {
+        drop(self.wait_while(|state| !state.has_begun_export && !state.is_shut_down));
     }
 
     pub fn failures(&self) -> usize {
@@ -104,6 +108,10 @@ impl Backend {
         );
     }
 
+    fn wait_while(&self, condition: fn(&mut State) -> bool) -> MutexGuard<'_, State> {
+        self.changed.wait_while(self.state(), condition).unwrap()
+    }
+
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap()
     }
@@ -113,8 +121,7 @@ impl SpanExporter for Backend {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         self.state().has_begun_export = true;
         self.changed.notify_all();
-        let is_hanging = |state: &mut State| state.is_hanging;
-        let mut state = self.changed.wait_while(self.state(), is_hanging).unwrap();
+        let mut state = self.wait_while(|state| state.is_hanging);
 
         if state.is_shut_down {
             return Err(ExportError::Failed("the exporter is shut down".into()));
@@ -131,6 +138,8 @@ impl SpanExporter for Backend {
 
     fn shutdown(&self) {
         self.state().is_shut_down = true;
+        self.changed.notify_all();
+        drop(self.wait_while(|state| state.is_hanging));
     }
 }
 

@@ -7,11 +7,9 @@ use std::thread;
 use std::time::Duration;
 
 use super::runs::{LONG, run_once};
-use crate::{JaegerExporter, SpanBuilder, SpanExporter, SpanId, TraceContext};
+use crate::{JaegerExporter, SpanBuilder, SpanExporter, SpanId};
 
 const SHORT_TIMEOUT: Duration = Duration::from_millis(50);
-const REDIRECT: &str =
-    "HTTP/1.1 302 Found\r\nLocation: /login\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
 
 struct Request {
     head: String,
@@ -26,10 +24,19 @@ enum Answer {
     },
     /// Status 200, with a body that is shorter than announced.
     Truncated,
-    /// Status 302, pointing to a login page that answers 200.
-    Redirect,
     Disconnect,
+    /// No answer until well after `SHORT_TIMEOUT`.
     Silence,
+}
+
+impl Answer {
+    fn is_success(self) -> bool {
+        match self {
+            Self::Http { status, .. } => (200..300).contains(&status),
+            Self::Truncated => true,
+            Self::Disconnect | Self::Silence => false,
+        }
+    }
 }
 
 fn read_request(stream: &TcpStream) -> io::Result<Request> {
@@ -74,13 +81,10 @@ fn serve(answer: Answer) -> (String, Receiver<Request>) {
             let Ok(request) = read_request(&stream) else {
                 continue;
             };
-            let is_login = request.head.contains(" /login ");
             let _ = sender.send(request);
             let text = match answer {
                 Answer::Http { status, body } => response(status, body.len(), body),
                 Answer::Truncated => response(200, 100, "{"),
-                Answer::Redirect if is_login => response(200, 0, ""),
-                Answer::Redirect => REDIRECT.to_string(),
                 Answer::Disconnect => continue,
                 Answer::Silence => {
                     thread::sleep(10 * SHORT_TIMEOUT);
@@ -100,17 +104,13 @@ fn a_span_is_posted_to_jaeger() {
         status: 200,
         body: "{}",
     });
-    let parent = TraceContext {
-        span_id: SpanId(0x1234),
-        ..TraceContext::new_root()
-    };
-    let span = SpanBuilder::new("GET /carts")
-        .with_parent(&parent)
-        .start()
-        .end();
+    let mut span = SpanBuilder::new("GET /carts").start().end();
+    span.context.span_id = SpanId(0x5678);
+    span.context.parent_span_id = Some(SpanId(0x1234));
     JaegerExporter::new(endpoint)
         .export(vec![span])
         .expect("the export should succeed: the receiver answers 200");
+
     let Request { head, body } = requests
         .recv_timeout(LONG)
         .expect("the exporter should send a request");
@@ -122,10 +122,17 @@ fn a_span_is_posted_to_jaeger() {
         body.contains(r#""GET /carts""#),
         "the body should be JSON with the name of the span; got {body}"
     );
-    assert!(
-        body.contains(r#""0000000000001234""#),
-        "the body should have the id of the span's parent, 0000000000001234; got {body}"
-    );
+
+    let compact: String = body.split_whitespace().collect();
+    for field in [
+        r#""spanId":"0000000000005678""#,
+        r#""parentSpanId":"0000000000001234""#,
+    ] {
+        assert!(
+            compact.contains(field),
+            "the body should have {field}, so that Jaeger can build the tree; got {body}"
+        );
+    }
 }
 
 /// Section 1.14, hint 2.
@@ -138,16 +145,12 @@ fn the_status_decides_whether_an_export_has_succeeded() {
         r#"{"partialSuccess": {"rejectedSpans": "2", "errorMessage": "too old"}}"#,
     ];
     run_once(|run| {
-        let mut answers = vec![
-            Answer::Disconnect,
-            Answer::Silence,
-            Answer::Redirect,
-            Answer::Truncated,
-        ];
+        let mut answers = vec![Answer::Disconnect, Answer::Silence, Answer::Truncated];
         answers.extend(BODIES.map(|body| Answer::Http { status: 200, body }));
-        for status in [202, 300, 400, 404, 413, 429, 500, 503] {
-            answers.push(Answer::Http { status, body: "{}" });
+        for status in [202, 204, 300, 400, 404, 413, 429, 500, 503] {
+            answers.push(Answer::Http { status, body: "" });
         }
+
         for answer in answers {
             run.case(format!(
                 "two spans are exported, and the answer is {answer:?}"
@@ -161,13 +164,7 @@ fn the_status_decides_whether_an_export_has_succeeded() {
             let result = exporter.export(spans.into());
             assert_eq!(
                 result.is_ok(),
-                matches!(
-                    answer,
-                    Answer::Http {
-                        status: 200..=299,
-                        ..
-                    } | Answer::Truncated
-                ),
+                answer.is_success(),
                 "`export` should return `Ok` exactly if the status is 2xx (1.14); got {result:?}"
             );
         }

@@ -74,6 +74,11 @@ impl Service {
         run.step("flush()");
         let failures = self.backend.failures();
         self.tracer.flush();
+        if failures > self.when_empty.failures {
+            // The first flush may only have waited for an export that had already failed.
+            run.step("flush()");
+            self.tracer.flush();
+        }
         if self.backend.failures() == failures {
             self.checkpoint();
         }

@@ -1,4 +1,4 @@
-//! Spans, exports, flushes and shutdowns that overlap. The short sleeps only give a bug time to
+//! Spans, exports, flushes and shutdowns that overlap. The sleeps only give a bug time to
 //! show: a correct tracer passes however its threads are scheduled.
 
 use std::sync::{Arc, Barrier};
@@ -19,6 +19,7 @@ const SPANS_PER_THREAD: usize = 10;
 enum Call {
     Flush,
     Shutdown,
+    Drop,
 }
 
 /// A call on another thread, which returns how many spans were exported when the call returned.
@@ -27,6 +28,32 @@ struct Pending {
     /// The number of spans that had ended before both this call and any shutdown.
     due: usize,
     thread: JoinHandle<usize>,
+}
+
+impl Pending {
+    /// For a `Drop`, `tracer` must be the only handle.
+    fn start(call: Call, due: usize, tracer: Arc<Tracer>, backend: Arc<Backend>) -> Self {
+        let thread = thread::spawn(move || {
+            match call {
+                Call::Flush => tracer.flush(),
+                Call::Shutdown => drop(tracer.shutdown()),
+                Call::Drop => drop(tracer),
+            }
+            backend.exported().len()
+        });
+        Self { call, due, thread }
+    }
+
+    /// Waits for the call, and checks that it did not return too early.
+    fn check(self) {
+        let Self { call, due, thread } = self;
+        let exported = join(thread);
+        assert!(
+            exported >= due,
+            "when the {call:?} returns, the {due} spans that had ended before it should be \
+             exported (1.12); got {exported}"
+        );
+    }
 }
 
 /// A tracer whose first export hangs.
@@ -89,14 +116,7 @@ impl Stalled {
         run.step(format!("another thread begins a {call:?}"));
         let tracer = self.tracer.clone();
         let backend = self.backend.clone();
-        let thread = thread::spawn(move || {
-            match call {
-                Call::Flush => tracer.flush(),
-                Call::Shutdown => drop(tracer.shutdown()),
-            }
-            backend.exported().len()
-        });
-        self.calls.push(Pending { call, due, thread });
+        self.calls.push(Pending::start(call, due, tracer, backend));
         thread::sleep(Duration::from_millis(1));
     }
 }
@@ -109,46 +129,62 @@ fn flushes_and_shutdowns_wait_for_a_slow_export() {
         let stalled = Stalled::after_random_steps(run, max_buffer);
         run.step("the export succeeds, and all calls should return");
         drop(stalled.hang);
-        for Pending { call, due, thread } in stalled.calls {
-            let exported = join(thread);
-            assert!(
-                exported >= due,
-                "when the {call:?} returns, the {due} spans that had ended before it should be \
-                 exported (1.12); got {exported}"
-            );
-        }
+        stalled.calls.into_iter().for_each(Pending::check);
     });
 }
 
 /// Section 1.12, hints 1 and 3.
 #[test]
 fn no_call_gives_up_on_a_slow_export() {
+    const EXPORT_TIME: Duration = Duration::from_millis(1_100);
     run_once(|run| {
-        run.step("three tracers are flushed, shut down or dropped while an export takes 300 ms");
-        let backend = Arc::new(Backend::default());
-        let [flushed, shut_down, dropped] = [(); 3].map(|()| backend.tracer(run, 1, 10));
-        let hang = backend.hang();
-        end_spans(&flushed, 0..1);
-        end_spans(&shut_down, 1..2);
-        end_spans(&dropped, 2..3);
-        thread::sleep(HEAD_START);
+        // Each call has its own tracer, so that all three can wait at the same time.
+        let mut waiting = Vec::new();
+        for call in [Call::Flush, Call::Shutdown, Call::Drop] {
+            let backend = Arc::new(Backend::default());
+            let tracer = Arc::new(backend.tracer(run, MAX_BATCH, 10));
+            let hang = backend.hang();
+            run.step(format!(
+                "a {call:?} begins while an export takes {EXPORT_TIME:?}"
+            ));
+            end_spans(&tracer, 0..MAX_BATCH);
+            backend.begins_export_within(HEAD_START);
+            waiting.push((hang, Pending::start(call, MAX_BATCH, tracer, backend)));
+        }
 
-        thread::scope(|scope| {
-            // The hang must end before the scope waits for its threads, even if a check fails.
-            let _hang = hang;
-            let calls = [
-                ("flush()", scope.spawn(|| flushed.flush())),
-                ("shutdown()", scope.spawn(|| drop(shut_down.shutdown()))),
-                ("a drop", scope.spawn(|| drop(dropped))),
-            ];
-            thread::sleep(Duration::from_millis(300));
-            for (call, thread) in calls {
-                assert!(
-                    !thread.is_finished(),
-                    "{call} should wait until the export has returned (1.12)"
-                );
+        thread::sleep(EXPORT_TIME);
+        for (hang, pending) in waiting {
+            drop(hang);
+            pending.check();
+        }
+    });
+}
+
+/// Section 1.11, no hint. With nothing to export, the call that hangs is the exporter's `shutdown`.
+#[test]
+fn closing_the_tracer_delays_no_span() {
+    run_once(|run| {
+        for call in [Call::Shutdown, Call::Drop] {
+            for ended in [0, 1] {
+                run.case(format!("a {call:?} begins after {ended} spans have ended"));
+                let backend = Arc::new(Backend::default());
+                let tracer = Arc::new(backend.tracer(run, MAX_BATCH, 10));
+                let open = tracer.span("open").start();
+                end_spans(&tracer, 0..ended);
+
+                run.step("the tracer should call `export` or `shutdown` (1.12), which will hang");
+                let hang = backend.hang();
+                let pending = Pending::start(call, ended, tracer, backend.clone());
+                backend.wait_for_first_call();
+
+                run.step("a span ends, which should never wait for the exporter (1.11)");
+                drop(open);
+
+                run.step("the hang ends, and the call should return");
+                drop(hang);
+                pending.check();
             }
-        });
+        }
     });
 }
 

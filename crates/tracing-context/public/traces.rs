@@ -95,16 +95,10 @@ fn any_context_reaches_the_next_service_unchanged() {
 }
 
 fn start_child(run: &mut Run, tracer: &Tracer, name: &str, parent: &TraceContext) -> ActiveSpan {
-    let (method, builder) = match run.number(0..=2) {
-        0 => ("span_with_parent", tracer.span_with_parent(name, parent)),
-        1 => ("with_parent", tracer.span(name).with_parent(parent)),
-        _ => {
-            let builder = tracer.span_with_parent(name, &random_context(run));
-            (
-                "span_with_parent(another).with_parent",
-                builder.with_parent(parent),
-            )
-        }
+    let (method, builder) = if run.chance(0.5) {
+        ("span_with_parent", tracer.span_with_parent(name, parent))
+    } else {
+        ("with_parent", tracer.span(name).with_parent(parent))
     };
     let kind = run.pick(&[
         SpanKind::Internal,

@@ -1,10 +1,9 @@
 //! The fault campaign: a service ends spans and flushes, while its backend is slow or down.
 
-#[path = "../hidden/receiver.rs"]
+#[path = "../../hidden/receiver.rs"]
 #[allow(dead_code, reason = "the hidden tests use more of it")]
 mod receiver;
 
-#[path = "campaign/jaeger.rs"]
 mod jaeger;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +22,7 @@ const STARVED: usize = 1_000;
 
 #[test]
 fn a_tracer_survives_its_faults() {
-    Campaign::new(include_str!("../README.md"))
+    Campaign::new(include_str!("../../README.md"))
         .scenario("a service", 150, |faults| watched(faults, service))
         .scenario("Jaeger", 30, |faults| watched(faults, jaeger::run))
         .run();
