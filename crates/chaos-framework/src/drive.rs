@@ -39,6 +39,9 @@ async fn run_until_quiescent<T>(
     clock: &ClockSimulator,
     mut work: Pin<&mut impl Future<Output = T>>,
 ) -> Option<T> {
+    // A step can begin and end within one poll, so only its count shows that it happened.
+    let progress = || (busy.begun(), clock.sleeps_begun());
+    let mut last_progress = progress();
     let mut quiet = 0;
     while quiet < TURNS {
         if let Poll::Ready(output) = poll_fn(|cx| Poll::Ready(work.as_mut().poll(cx))).await {
@@ -50,7 +53,9 @@ async fn run_until_quiescent<T>(
             next_wake().await;
         } else {
             // A call of `advance` moves the time itself, so its turns do not count as quiet.
-            quiet = if clock.advances.any() { 0 } else { quiet + 1 };
+            let is_active = clock.advances.any() || progress() != last_progress;
+            last_progress = progress();
+            quiet = if is_active { 0 } else { quiet + 1 };
             tokio::task::yield_now().await;
         }
     }

@@ -11,18 +11,27 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// Counts the calls that are in progress. A call counts until its guard is dropped, so the count
 /// stays right when a future is cancelled.
 #[derive(Default)]
-pub(crate) struct InProgress(AtomicU32);
+pub(crate) struct InProgress {
+    active: AtomicU32,
+    begun: AtomicU32,
+}
 
 pub(crate) struct InProgressGuard<'a>(&'a AtomicU32);
 
 impl InProgress {
     pub(crate) fn enter(&self) -> InProgressGuard<'_> {
-        self.0.fetch_add(1, Ordering::AcqRel);
-        InProgressGuard(&self.0)
+        self.active.fetch_add(1, Ordering::AcqRel);
+        self.begun.fetch_add(1, Ordering::AcqRel);
+        InProgressGuard(&self.active)
+    }
+
+    /// How many calls have begun, including those that have ended. The count may wrap around.
+    pub(crate) fn begun(&self) -> u32 {
+        self.begun.load(Ordering::Acquire)
     }
 
     pub(crate) fn any(&self) -> bool {
-        self.0.load(Ordering::Acquire) > 0
+        self.active.load(Ordering::Acquire) > 0
     }
 }
 
