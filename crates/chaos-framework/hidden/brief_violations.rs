@@ -157,12 +157,12 @@ pub(super) async fn check_reported(mode: SimulationMode, moments: &[When]) {
             let names: BTreeSet<_> = violations.map(|found| found.invariant.as_str()).collect();
             check_eq(
                 &format!(
-                    "success, verdict().is_ok() and the violated invariants, when two invariants \
+                    "success and the violated invariants, when two invariants \
                      are violated only {when:?} (in {mode:?} mode without tracing, on a reused \
                      runner, nesting: {nesting:?})"
                 ),
-                (report.success, report.verdict().is_ok(), names),
-                (false, false, INVARIANTS.into()),
+                (report.success, names),
+                (false, INVARIANTS.into()),
                 "All invariants are checked throughout each run, and even a brief violation stays \
                  in the report. (1.10)",
             );

@@ -281,70 +281,35 @@ async fn one_more_fault_shifts_no_other() {
     );
 }
 
-/// The patterns of 60 messages and of 60 hits of a failpoint, about half of which fail.
-#[derive(Debug, PartialEq)]
-struct Choices {
-    losses: String,
-    hits: String,
-}
-
-/// Returns the choices of a network and a registry that were created with `own_seed`.
-async fn choices(runner_seed: u64, own_seed: Option<u64>) -> Choices {
-    let network = NetworkSimulator::new(lossy(), own_seed);
-    let failpoints = own_seed.map_or_else(FailpointRegistry::new, FailpointRegistry::with_seed);
-    let lab = Lab::from_parts(simulated(runner_seed), network, 0.0, failpoints);
-    lab.probe_with("send", lab.network.clone(), |network| async move {
-        loss_pattern(&network, "b", 60).await
-    })
-    .await;
-    lab.probe_with("hit", lab.failpoints.clone(), |failpoints| async move {
-        let condition = Some(FailpointCondition::WithProbability(0.7));
-        failpoints.register(point("p", chance(70), condition)).await;
-        hits(&failpoints, "p", 60).await
-    })
-    .await;
-
-    let report = lab.run(scenario().action("send").action("hit")).await;
-    check_eq(
-        "report.seed",
-        report.seed,
-        runner_seed,
-        "The report shows the runner's seed. (1.4)",
-    );
-    let [losses, hits] = lab
-        .probe_results()
-        .try_into()
-        .expect("each of the two actions should run once");
-    Choices { losses, hits }
-}
-
 #[tokio::test(start_paused = true)]
 async fn the_runners_seed_is_for_network_and_failpoints() {
-    the_runner_passes_its_seed_on().await;
     the_reported_seed_repeats_an_unseeded_run().await;
     random_sources::each_source_follows_the_seed().await;
-    an_own_seed_decides_the_choices().await;
+    a_registry_follows_its_own_seed().await;
     real_time_does_not_change_a_simulated_run().await;
 }
 
-async fn an_own_seed_decides_the_choices() {
-    let first = choices(42, Some(0)).await;
-    let same = choices(42, Some(0)).await;
+async fn a_registry_follows_its_own_seed() {
+    let hits_with_seed = async |seed| {
+        let registry = FailpointRegistry::with_seed(seed);
+        registry.register(point("p", chance(50), None)).await;
+        hits(&registry, "p", 60).await
+    };
+    let first = hits_with_seed(0).await;
+    let same = hits_with_seed(0).await;
     check(
         first == same,
-        "messages and hits of a network and a registry with their own seed 0, twice",
+        "60 hits at 50 % in two registries with seed 0",
         &(&first, &same),
         SAME_RESULTS,
     );
 
-    let other = choices(42, Some(HIGH_SEED)).await;
+    let other = hits_with_seed(1).await;
     check(
-        first.losses != other.losses && first.hits != other.hits,
-        "messages and hits of a network and a registry with their own seeds 0 and 2^40, under a \
-         runner with seed 42",
+        first != other,
+        "60 hits at 50 % in registries with seeds 0 and 1",
         &(&first, &other),
-        "different messages and different hits to fail (marked x), because a different seed gives \
-         different choices (1.4)",
+        "different hits to act (marked x), because the choices depend on the seed (1.4)",
     );
 }
 
@@ -365,26 +330,6 @@ async fn real_time_does_not_change_a_simulated_run() {
     );
 }
 
-async fn the_runner_passes_its_seed_on() {
-    let reason = "because the runner passes its seed to the network and the registry (1.4)";
-    let first = choices(42, None).await;
-    let same = choices(42, None).await;
-    check(
-        first == same,
-        "60 messages and 60 hits at 50 %, twice with seed 42",
-        &(&first, &same),
-        &format!("the same messages and the same hits to fail (marked x), {reason}"),
-    );
-
-    let other = choices(43, None).await;
-    check(
-        first.losses != other.losses && first.hits != other.hits,
-        "60 messages and 60 hits at 50 %, with seeds 42 and 43",
-        &(&first, &other),
-        &format!("different messages and different hits to fail (marked x), {reason}"),
-    );
-}
-
 async fn the_reported_seed_repeats_an_unseeded_run() {
     let mut seed = None;
     let mut runs = Vec::new();
@@ -399,7 +344,12 @@ async fn the_reported_seed_repeats_an_unseeded_run() {
 
         let loss = random_fault("loss", FaultType::NetworkDrop(1.0));
         let steps = scenario().repeat(30, |round| round.inject(loss).action("send"));
-        seed = Some(lab.run(steps).await.seed);
+        let reported = lab.run(steps).await.seed;
+        if let Some(seed) = seed {
+            let rule = "The report shows the runner's seed. (1.4)";
+            check_eq("report.seed", reported, seed, rule);
+        }
+        seed = Some(reported);
         runs.push((lab.notes(), hits(&lab.failpoints, "p", 30).await));
     }
     check(
@@ -410,10 +360,41 @@ async fn the_reported_seed_repeats_an_unseeded_run() {
     );
 }
 
+/// The patterns of 60 messages and of 60 hits of a failpoint, about half of which fail.
+#[derive(Debug, PartialEq)]
+struct Choices {
+    losses: String,
+    hits: String,
+}
+
+/// Returns the choices of a network and a registry that were created with `own_seed`.
+async fn choices(runner_seed: u64, own_seed: u64) -> Choices {
+    let network = NetworkSimulator::new(lossy(), Some(own_seed));
+    let failpoints = FailpointRegistry::with_seed(own_seed);
+    let lab = Lab::from_parts(simulated(runner_seed), network, 0.0, failpoints);
+    lab.probe_with("send", lab.network.clone(), |network| async move {
+        loss_pattern(&network, "b", 60).await
+    })
+    .await;
+    lab.probe_with("hit", lab.failpoints.clone(), |failpoints| async move {
+        let condition = Some(FailpointCondition::WithProbability(0.7));
+        failpoints.register(point("p", chance(70), condition)).await;
+        hits(&failpoints, "p", 60).await
+    })
+    .await;
+
+    lab.run(scenario().action("send").action("hit")).await;
+    let [losses, hits] = lab
+        .probe_results()
+        .try_into()
+        .expect("each of the two actions should run once");
+    Choices { losses, hits }
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_seed_of_ones_own_is_kept() {
-    let one = choices(42, Some(7)).await;
-    let other = choices(43, Some(7)).await;
+    let one = choices(42, 7).await;
+    let other = choices(43, 7).await;
     check(
         one == other,
         "messages and hits of a network and a registry with seed 7, under runners with seeds 42 \

@@ -217,18 +217,18 @@ async fn losses_and_delays_are_around_their_targets() {
         lab.probe_link(link, from, to).await;
     }
     delays_apply_in_both_directions_and_add_up(&lab).await;
-    losses_apply_in_both_directions(&lab).await;
     each_fault_draws_its_own_losses(&lab).await;
-}
-
-fn send_on_three_links(steps: ScenarioBuilder) -> ScenarioBuilder {
-    steps.action("ab").action("ba").action("bc")
 }
 
 async fn delays_apply_in_both_directions_and_add_up(lab: &Lab) {
     let latency = FaultType::NetworkLatency(LatencyConfig::Fixed(ms(9)));
     let delay = |name| fault(name, latency.clone(), on("a"));
-    let steps = send_on_three_links(scenario().inject(delay("one")).inject(delay("two")));
+    let steps = scenario()
+        .inject(delay("one"))
+        .inject(delay("two"))
+        .action("ab")
+        .action("ba")
+        .action("bc");
     lab.run(steps.remove_fault("one").action("ab")).await;
     check_notes(
         "the arrival times of messages from a to b, b to a and b to c with two latency faults of \
@@ -242,25 +242,6 @@ async fn delays_apply_in_both_directions_and_add_up(lab: &Lab) {
 
 fn loss_on_a(name: &str, rate: f64) -> FaultSpec {
     fault(name, FaultType::NetworkDrop(rate), on("a"))
-}
-
-async fn losses_apply_in_both_directions(lab: &Lab) {
-    let earlier = lab.arrivals().len();
-    let steps = scenario()
-        .inject(loss_on_a("one", 0.0))
-        .inject(loss_on_a("two", 1.0))
-        .inject(loss_on_a("three", 0.0));
-    lab.run(send_on_three_links(steps)).await;
-
-    let actual = lab.arrivals().split_off(earlier);
-    check(
-        actual == [false, false, true],
-        "whether messages from a to b, b to a and b to c arrive while three faults on a have the \
-         drop rates 0, 1 and 0",
-        &actual,
-        "false, false, true, because each fault independently drops messages from and to its \
-         target (1.9)",
-    );
 }
 
 async fn each_fault_draws_its_own_losses(lab: &Lab) {

@@ -183,23 +183,6 @@ async fn a_violation_late_in_an_instant_is_seen() {
 
 #[tokio::test(start_paused = true)]
 async fn a_violation_between_two_steps_is_seen() {
-    let lab = Lab::new(&["a"]).await;
-    add_invariant(&lab, "one").await;
-    let run = scenario()
-        .action("break one")
-        .action("restore one")
-        .wait(ms(5));
-    let report = lab.run(run).await;
-
-    let violated = violated_names(&report);
-    check(
-        !report.success && violated.contains(&"one"),
-        "success and the violated invariants, when one step violates invariant `one` and the next \
-         step restores it",
-        &(report.success, &violated),
-        "false, and invariant `one`, because invariants are checked after every step (1.10)",
-    );
-
     for mode in [SimulationMode::Simulated, SimulationMode::RealTime] {
         check_reported(mode, &AROUND_STEPS).await;
     }

@@ -120,15 +120,15 @@ pub(super) fn histories(mix: Mix, choices: usize) -> BoxedStrategy<Vec<Call>> {
 
 fn record(mix: Mix, allows_wrong_results: bool, choices: &[Choice]) -> Vec<Call> {
     let mut calls = Vec::new();
-    let mut invoked = 0;
     let mut open = 0;
     let mut values = [0; KEYS.len()];
     let mut clients: [Option<InProgress>; CLIENTS] = [None; CLIENTS];
     for choice in choices {
         let client = choice.client;
         let Some(mut operation) = clients[client].take() else {
+            let is_invocation = |call: &&Call| matches!(call, Call::Invoke { .. });
             clients[client] = Some(InProgress {
-                number: invoked,
+                number: calls.iter().filter(is_invocation).count(),
                 key: choice.key,
                 op: choice.op,
                 ret: None,
@@ -138,7 +138,6 @@ fn record(mix: Mix, allows_wrong_results: bool, choices: &[Choice]) -> Vec<Call>
                 key: KEYS[choice.key],
                 op: choice.op,
             });
-            invoked += 1;
             continue;
         };
 

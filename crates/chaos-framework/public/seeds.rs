@@ -1,12 +1,10 @@
 //! The seed decides what happens, and nothing else does.
 
-use std::sync::Arc;
-
-use super::rig::{CONFIG, Rig, SECOND, in_time, one_second_fault};
+use super::rig::{Rig, SECOND, in_time, one_second_fault};
 use super::syllabus::lost_messages;
 use crate::{
-    ChaosRunner, ClockSimulator, Failpoint, FailpointAction, FailpointCondition, FailpointRegistry,
-    FaultSpec, FaultTarget, FaultType, NetworkConfig, NetworkSimulator, ScenarioBuilder,
+    Failpoint, FailpointAction, FailpointCondition, FailpointRegistry, FaultSpec, FaultTarget,
+    FaultType, NetworkConfig, NetworkSimulator, ScenarioBuilder,
 };
 
 /// Section 1.4.
@@ -70,12 +68,9 @@ async fn a_second_run_crashes_the_same_nodes() {
     );
 }
 
-/// Returns which of 50 hits act in a registry that has its own seed, and belongs to a runner.
+/// Returns which of 50 hits act in a registry that has its own seed.
 async fn hits_with_own_seed(seed: u64) -> Vec<bool> {
-    let registry = Arc::new(FailpointRegistry::with_seed(seed));
-    let network = NetworkSimulator::new(NetworkConfig::default(), None);
-    let clock = ClockSimulator::new(0.0);
-    let _runner = ChaosRunner::new(CONFIG, network.into(), clock.into(), registry.clone());
+    let registry = FailpointRegistry::with_seed(seed);
     let point = Failpoint {
         name: "point".to_owned(),
         action: FailpointAction::Return("error".to_owned()),

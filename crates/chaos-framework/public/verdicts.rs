@@ -5,6 +5,7 @@ use std::fmt::Debug;
 
 use rand::RngExt;
 use rand::rngs::StdRng;
+use rand::seq::SliceRandom;
 
 use super::cases::{for_seeds, pick};
 use super::histories::{compare_and_set, read, write};
@@ -201,6 +202,33 @@ fn a_correct_system_is_never_accused() {
         let ops = turns(rng, count);
         let timeline = Timeline::random(rng, &Dial, ops, MANY_OPEN);
         check(&Dial, &timeline, Expected::Linearizable, None);
+    });
+}
+
+/// Section 1.12, hints 2 and 3.
+#[test]
+fn open_operations_may_take_effect_in_any_order() {
+    for_seeds(1_000, |_, rng| {
+        let mut open = register_ops(rng, 4);
+        open.retain(|op| REGISTER.key(op) == "x");
+        let mut timeline = Timeline {
+            operations: Vec::new(),
+        };
+        for op in &open {
+            timeline.append(op.clone(), Outcome::Open);
+        }
+
+        // Each effect is read and then overwritten. Several operations may explain an early read,
+        // but a later read may need one of them in particular.
+        open.shuffle(rng);
+        let mut value = REGISTER.initial;
+        for op in &open {
+            let (seen, _) = REGISTER.apply(&value, op);
+            timeline.append(read("x"), Outcome::Returned(Value(seen)));
+            value = rng.random_range(0..3);
+            timeline.append(write("x", value), Outcome::Returned(Written));
+        }
+        check(&REGISTER, &timeline, Expected::Linearizable, None);
     });
 }
 

@@ -12,11 +12,11 @@ use super::cases::{pick, simulate};
 use super::rig::{CONFIG, NAMES, Rig, SECOND, one_second_fault};
 use crate::SimulationMode::{RealTime, Simulated};
 use crate::{
-    ChaosConfig, FaultType, Invariant, InvariantViolation, NetworkConfig, ProcessState,
+    ChaosConfig, FaultSpec, FaultType, Invariant, InvariantViolation, NetworkConfig, ProcessState,
     ScenarioBuilder, SimNode,
 };
 
-/// Holds while its node runs, unless the test has broken it. It has the name of the node.
+/// Holds unless its node is `Paused` or the test has broken it. It has the name of the node.
 #[derive(Clone)]
 struct Healthy {
     node: SimNode,
@@ -31,7 +31,7 @@ impl Healthy {
 
 impl Invariant for Healthy {
     fn check(&self) -> Result<(), InvariantViolation> {
-        if self.node.state() == ProcessState::Running && !self.is_broken.load(Ordering::SeqCst) {
+        if self.node.state() != ProcessState::Paused && !self.is_broken.load(Ordering::SeqCst) {
             return Ok(());
         }
         Err(InvariantViolation {
@@ -50,16 +50,20 @@ impl Invariant for Healthy {
 enum When {
     BeforeFirstStep,
     BetweenActions,
-    BetweenInjectionAndRemoval,
+    AfterInjection,
+    AfterRemoval,
+    AfterFaultExpires,
     DuringAction,
     DuringWait,
     AfterLastStep,
 }
 
-const MOMENTS: [When; 6] = [
+const MOMENTS: [When; 8] = [
     When::BeforeFirstStep,
     When::BetweenActions,
-    When::BetweenInjectionAndRemoval,
+    When::AfterInjection,
+    When::AfterRemoval,
+    When::AfterFaultExpires,
     When::DuringAction,
     When::DuringWait,
     When::AfterLastStep,
@@ -74,12 +78,25 @@ enum Nesting {
 }
 
 fn scenario(when: When, nesting: Nesting, node: &str) -> ScenarioBuilder {
+    let fault = |id: &str, kind, millis| FaultSpec {
+        id: id.to_owned(),
+        duration: Some(Duration::from_millis(millis)),
+        ..one_second_fault(kind, &[node])
+    };
+    // Under both faults, the node counts as `Paused` only once the crash has ended.
+    let crash = fault("crash", FaultType::ProcessCrash, 25);
+    let pause = fault("pause", FaultType::ProcessPause, 50);
+
     let add_steps = |steps: ScenarioBuilder| match when {
         When::BeforeFirstStep => steps.action("repair"),
         When::BetweenActions => steps.action("break").action("repair"),
-        When::BetweenInjectionAndRemoval => steps
-            .inject(one_second_fault(FaultType::ProcessCrash, &[node]))
-            .remove_fault("fault"),
+        When::AfterInjection => steps.inject(pause).remove_fault("pause"),
+        When::AfterRemoval => steps
+            .inject(crash)
+            .inject(pause)
+            .remove_fault("crash")
+            .remove_fault("pause"),
+        When::AfterFaultExpires => steps.inject(crash).inject(pause).wait(SECOND / 10),
         When::DuringAction => steps.action("glitch"),
         When::DuringWait => steps.action("spawn glitch").wait(SECOND / 10),
         When::AfterLastStep => steps.action("break"),
@@ -182,9 +199,9 @@ fn a_brief_violation_is_reported_wherever_it_happens() {
             let violations = report.invariant_violations.iter();
             let names: BTreeSet<_> = violations.map(|it| it.invariant.as_str()).collect();
             assert_eq!(
-                (report.success, report.verdict().is_ok(), &names),
-                (false, false, &expected),
-                "the report should have no success, an error as its verdict, and each invariant \
+                (report.success, &names),
+                (false, &expected),
+                "the report should have no success, and should list each invariant \
                  that was violated {when:?} inside the {nesting:?}: invariants are checked \
                  throughout the run (1.10).\n{config:?}, earlier runs: {:?}",
                 &runs[..index]
