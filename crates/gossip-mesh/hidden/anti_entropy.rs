@@ -3,9 +3,9 @@
 use testbed::{check, check_eq};
 
 use super::calls::Topic;
-use super::guarantees_claims;
 use super::members::agree;
-use super::one_member::{LARGE, belief, hear, hear_list, member, ticks_answered};
+use super::model;
+use super::one_member::{LARGE, belief, hear, hear_list, member, runs, ticks_answered};
 use super::sent_actions::{describe_actions, sends, sent_updates, sync_requests};
 use super::simulation::names::{address, id, record};
 use crate::GossipMessage;
@@ -15,7 +15,7 @@ use crate::MemberState::{Alive, Dead, Suspect};
 fn a_death_in_a_list_is_only_a_suspicion() {
     a_received_death_counts_as_a_suspicion();
     the_answer_to_a_list_contains_no_death();
-    guarantees_claims::no_list_is_answered_with_a_death();
+    model::claims::no_list_is_answered_with_a_death(&runs("answers_to_lists"));
 }
 
 fn a_received_death_counts_as_a_suspicion() {

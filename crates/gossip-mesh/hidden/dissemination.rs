@@ -5,11 +5,11 @@ use std::collections::{BTreeSet, HashSet};
 use testbed::{check, check_eq};
 
 use super::calls::Topic;
-use super::guarantees_claims;
 use super::members::agree;
+use super::model;
 use super::one_member::{
     LARGE, claim, fail_probe, hear, hear_gossip, introduce, member, member_of,
-    member_with_selector, tick_answered, tick_until_ping_of, ticks_answered,
+    member_with_selector, runs, tick_answered, tick_until_ping_of, ticks_answered,
 };
 use super::sent_actions::{
     contacts, gossips, pings, receivers_of, sent_updates, times_sent, updates,
@@ -34,7 +34,7 @@ fn what_is_heard_is_passed_on() {
     news_that_replaces_older_news_is_passed_on();
     a_listener_learns_of_newcomers_and_metadata();
     a_departure_survives_the_loss_of_its_announcement();
-    guarantees_claims::news_is_spread_whatever_else_happens();
+    model::news::news_is_spread_whatever_else_happens(&runs("news"));
 }
 
 fn every_kind_of_claim_is_passed_on() {

@@ -4,7 +4,8 @@ use std::cell::Cell;
 
 use testbed::{Check, Cluster, Traffic, World, check, check_eq, ms};
 
-use super::guarantees_load;
+use super::model;
+use super::one_member::runs;
 use super::simulation::node::{Node, ROUND, Start, cluster};
 use super::simulation::scenarios::{self, Scenario, lossy};
 use crate::GossipConfig;
@@ -58,7 +59,7 @@ fn load_since(world: &World<Node>, before: Traffic, rounds: usize) -> f64 {
 #[test]
 fn the_load_of_a_member_does_not_depend_on_the_size() {
     the_average_load_is_small();
-    guarantees_load::no_call_is_a_broadcast();
+    model::load::no_call_is_a_broadcast(&runs("broadcasts"));
 }
 
 fn the_average_load_is_small() {

@@ -3,11 +3,11 @@
 use testbed::check_eq;
 
 use super::calls::Topic;
-use super::guarantees_probes;
 use super::members::agree;
+use super::model;
 use super::one_member::{
     LARGE, MAX_TICKS_UNTIL_PING, belief, fire_probe_timers, hear, hear_ack, member, member_of,
-    member_with_selector, tick_until_ping_of, ticks_answered,
+    member_with_selector, runs, tick_until_ping_of, ticks_answered,
 };
 use super::sent_actions::{SentAck, acks, changes, ping_targets, pings, timer_names};
 use super::simulation::names::{address, id};
@@ -47,8 +47,8 @@ fn an_answer_by_any_way_ends_the_probe() {
     many_open_probes_are_all_answered();
     a_helper_relays_the_answers_to_many_requests();
     a_helper_that_a_selector_proposes_is_asked();
-    guarantees_probes::only_a_failed_probe_raises_a_suspicion();
-    guarantees_probes::every_request_gets_its_answer();
+    model::probes::only_a_failed_probe_raises_a_suspicion(&runs("answered_probes"));
+    model::probes::every_request_gets_its_answer(&runs("requests"));
 }
 
 fn a_relayed_or_late_answer_counts() {
@@ -172,7 +172,7 @@ fn a_helper_relays_the_answers_to_many_requests() {
 fn a_silent_member_is_suspected() {
     a_failed_probe_is_reported();
     every_unanswered_probe_fails();
-    guarantees_probes::no_unanswered_probe_is_forgotten();
+    model::probes::no_unanswered_probe_is_forgotten(&runs("unanswered_probes"));
 }
 
 fn a_failed_probe_is_reported() {
@@ -213,7 +213,7 @@ fn every_unanswered_probe_fails() {
 #[test]
 fn a_helper_never_answers_for_a_silent_member() {
     earlier_and_foreign_answers_are_not_relayed();
-    guarantees_probes::no_answer_is_invented();
+    model::probes::no_answer_is_invented(&runs("invented_answers"));
 }
 
 fn earlier_and_foreign_answers_are_not_relayed() {

@@ -8,8 +8,8 @@
 //! - `members` compares m1 with the reference. It draws random `calls`, which `lockstep` makes on
 //!   both implementations through `members_side`, in the shared types of `observed`. The `step`
 //!   files check each step, given what `past` remembers, and `transcript` prints a failed run.
-//! - The `guarantees` files check the essential rules without the reference, in the random runs
-//!   of `run_driver` and `run_events`.
+//! - `model` checks the essential rules in random runs, without the reference. It is shared with
+//!   the public tests, in `public/model`.
 //! - `history` checks the exact timing of suspicions and removals in one long run.
 //!
 //! In all messages `m3` is member 3, which listens at port 3, and `m3 Suspect@5` is the claim that
@@ -19,9 +19,6 @@
 mod anti_entropy;
 mod calls;
 mod dissemination;
-mod guarantees_claims;
-mod guarantees_load;
-mod guarantees_probes;
 mod history;
 mod in_a_cluster;
 mod indirect_probes;
@@ -35,8 +32,6 @@ mod past;
 mod precedence;
 mod probes;
 mod refutation;
-mod run_driver;
-mod run_events;
 mod sent_actions;
 mod step;
 mod step_lists;
@@ -47,6 +42,12 @@ mod suspicion;
 mod transcript;
 // end generated
 
+#[allow(
+    clippy::duplicate_mod,
+    reason = "each suite must also compile without the other"
+)]
+#[path = "../public/model/mod.rs"]
+mod model;
 #[path = "../simulation/mod.rs"]
 mod simulation;
 

@@ -1,7 +1,9 @@
 //! Creates the member m1, gives it inputs, and reads its list.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 
+use super::model::driver::Runs;
+pub(super) use super::model::names::claim;
 use super::sent_actions::pings;
 use super::simulation::names::{address, id, record, word};
 use crate::MemberState::Alive;
@@ -15,6 +17,14 @@ pub(super) const LARGE: u16 = 1_100;
 
 /// More ticks than any order of probes needs to reach a member of a small cluster.
 pub(super) const MAX_TICKS_UNTIL_PING: usize = 300;
+
+/// The random runs for a check of `model`. Their seeds are derived from `name`.
+pub(super) fn runs(name: &str) -> Runs {
+    Runs {
+        seed: testbed::Random::of(name).next(),
+        observer: None,
+    }
+}
 
 /// Creates m1, which knows no other member.
 pub(super) fn alone(config: GossipConfig) -> GossipProtocol {
@@ -60,18 +70,6 @@ pub(super) fn introduce(node: &mut GossipProtocol, size: u16) {
     let others = (1..=size).filter(|&n| Some(id(n)) != own);
     let members = others.map(|n| record(n, Alive, 0)).collect();
     hear_list(node, members);
-}
-
-/// Builds a claim about member `n`. Only an `Alive` has an address and metadata.
-pub(super) fn claim(n: u16, state: MemberState, incarnation: u64) -> MemberUpdate {
-    let alive = matches!(state, Alive);
-    MemberUpdate {
-        id: id(n),
-        state,
-        incarnation,
-        address: alive.then(|| address(n)),
-        metadata: alive.then(HashMap::new),
-    }
 }
 
 /// Delivers a `Gossip` from m2 with a single claim.

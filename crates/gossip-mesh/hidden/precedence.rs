@@ -6,9 +6,11 @@ use testbed::strategy::edge;
 use testbed::{Random, check_eq};
 
 use super::calls::Topic;
-use super::guarantees_claims;
 use super::members::agree;
-use super::one_member::{belief, claim, hear, hear_gossip, hear_list, member, ticks_answered};
+use super::model;
+use super::one_member::{
+    belief, claim, hear, hear_gossip, hear_list, member, runs, ticks_answered,
+};
 use super::sent_actions::sent_updates;
 use super::simulation::names::{record, show, word};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
@@ -110,8 +112,7 @@ fn at_equal_incarnations_an_accusation_counts() {
 #[test]
 fn the_order_of_claims_does_not_matter() {
     shuffled_claims_give_the_same_record();
-    a_late_death_loses_to_a_refutation();
-    guarantees_claims::the_list_keeps_the_greatest_claim();
+    model::claims::the_list_keeps_the_greatest_claim(&runs("greatest_claims"));
 }
 
 fn random_claim(random: &mut Random) -> MemberUpdate {
@@ -149,16 +150,6 @@ fn shuffled_claims_give_the_same_record() {
             );
         }
     }
-}
-
-fn a_late_death_loses_to_a_refutation() {
-    check_eq(
-        "m1's record of m3 after Suspect@1, Alive@2 and Dead@1",
-        after_claims(&[claim(3, Suspect, 1), claim(3, Alive, 2), claim(3, Dead, 1)]),
-        "Alive@2".to_string(),
-        "The claim with the greatest incarnation wins, even over a `Dead` that arrives later. \
-         (1.7)",
-    );
 }
 
 #[test]

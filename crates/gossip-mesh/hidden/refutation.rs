@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use testbed::check_eq;
 
 use super::calls::Topic;
-use super::guarantees_claims;
 use super::members::agree;
+use super::model;
 use super::one_member::{
-    alone, belief, claim, hear, hear_gossip, hear_list, member, member_of, ticks_answered,
+    alone, belief, claim, hear, hear_gossip, hear_list, member, member_of, runs, ticks_answered,
 };
 use super::sent_actions::{gossips, updates};
 use super::simulation::names::{address, id, record, show, word};
@@ -58,7 +58,7 @@ fn a_member_refutes_what_is_said_against_it() {
     every_kind_of_accusation_is_refuted();
     a_long_series_of_accusations_is_refuted();
     a_member_that_was_cut_off_refutes_too();
-    guarantees_claims::every_false_claim_is_outbid();
+    model::claims::every_false_claim_is_outbid(&runs("false_claims"));
 }
 
 fn every_kind_of_accusation_is_refuted() {

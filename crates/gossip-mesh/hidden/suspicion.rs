@@ -3,12 +3,12 @@
 use testbed::{Random, check_eq};
 
 use super::calls::Topic;
-use super::guarantees_probes;
 use super::history::History;
 use super::members::agree;
+use super::model;
 use super::one_member::{
-    MAX_TICKS_UNTIL_PING, belief, claim, fail_probe, hear, hear_gossip, hear_list, member, status,
-    tick_until_ping_of,
+    MAX_TICKS_UNTIL_PING, belief, claim, fail_probe, hear, hear_gossip, hear_list, member, runs,
+    status, tick_until_ping_of,
 };
 use super::sent_actions::{changes, timer_names, timers};
 use super::simulation::names::record;
@@ -20,7 +20,7 @@ fn a_suspicion_that_runs_out_is_death() {
     a_suspect_dies_when_its_timer_fires();
     each_of_many_suspects_gets_a_timer();
     a_silent_member_dies_whatever_its_id();
-    guarantees_probes::every_unrefuted_suspicion_ends_in_death();
+    model::probes::every_unrefuted_suspicion_ends_in_death(&runs("unrefuted_suspicions"));
 }
 
 fn a_suspect_dies_when_its_timer_fires() {
@@ -104,7 +104,7 @@ fn each_of_many_suspects_gets_a_timer() {
 #[test]
 fn a_refuted_suspicion_kills_nobody() {
     the_timer_of_a_refuted_suspicion_is_ignored();
-    guarantees_probes::only_an_expired_suspicion_ends_a_life();
+    model::probes::only_an_expired_suspicion_ends_a_life(&runs("expired_suspicions"));
 }
 
 fn the_timer_of_a_refuted_suspicion_is_ignored() {

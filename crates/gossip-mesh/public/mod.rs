@@ -1,22 +1,21 @@
 //! The public tests: enough to start with. The hidden tests check more.
 //!
-//! The `essential_` files check the essential rules in seeded random runs, which `driver` makes.
+//! The `essential_` files check the essential rules in the seeded random runs of `model`.
 
 // generated: modules
-mod calls;
 mod cluster;
-mod driver;
 mod essential_claims;
 mod essential_news;
 mod essential_probes;
 mod failure_detection;
 mod helpers;
 mod joining;
-mod random;
 mod rumours;
 mod syllabus;
 mod watchdog;
 // end generated
+
+mod model;
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

@@ -1,54 +1,43 @@
-//! Records the calls of a test for its failure message, and turns a hang into a failure.
+//! Turns a call that never returns into a failure that names the call.
 
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::sync::{Arc, Mutex};
+use std::sync::mpsc::{self, TryRecvError};
 use std::time::Duration;
 use std::{panic, thread};
 
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
-const MAX_IDLE_POLLS: u32 = 50;
-const MAX_SHOWN_LINES: usize = 10;
+use super::model::driver::Runs;
 
-#[derive(Clone, Default)]
-pub struct Trace(Arc<Mutex<Vec<String>>>);
+const SEED: u64 = 1;
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
+/// Polls are counted instead of seconds, so that a pause of the whole machine is not a hang.
+const MAX_IDLE_POLLS: u32 = 500;
 
-impl Trace {
-    pub fn push(&self, line: String) {
-        self.0.lock().unwrap().push(line);
-    }
+/// Runs `check` on another thread, and fails if it stops making calls.
+pub fn watch(check: fn(&Runs)) {
+    let (sender, events) = mpsc::channel();
+    let runs = Runs {
+        seed: SEED,
+        observer: Some(sender),
+    };
+    let worker = thread::spawn(move || check(&runs));
 
-    /// Returns the last few relevant lines, oldest first.
-    pub fn tail(&self, is_relevant: impl Fn(&str) -> bool) -> String {
-        let mut lines = self.0.lock().unwrap().clone();
-        lines.retain(|line| is_relevant(line));
-        lines[lines.len().saturating_sub(MAX_SHOWN_LINES)..].join("\n  ")
-    }
-}
-
-/// Runs `test` on another thread, and fails if its trace stops growing.
-pub fn watch(name: String, test: impl FnOnce(Trace) + Send + 'static) {
-    let trace = Trace::default();
-    let shared = trace.clone();
-    let (running, finished) = mpsc::channel::<()>();
-    let worker = thread::Builder::new().name(name.clone()).spawn(move || {
-        test(shared);
-        drop(running);
-    });
-    let worker = worker.expect("the test's thread should start");
-
-    let mut last_len = 0;
+    let mut last_event = None;
     let mut idle_polls = 0;
-    while finished.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-        let len = trace.0.lock().unwrap().len();
-        idle_polls = if len == last_len { idle_polls + 1 } else { 0 };
-        last_len = len;
-        assert!(
-            idle_polls < MAX_IDLE_POLLS,
-            "every call should return at once (1.3), but the last of these hangs ({name}):\n  {}",
-            trace.tail(|_| true)
-        );
+    while idle_polls < MAX_IDLE_POLLS {
+        match events.try_recv() {
+            Ok(event) => {
+                last_event = Some(event);
+                idle_polls = 0;
+            }
+            Err(TryRecvError::Empty) => {
+                thread::sleep(POLL_INTERVAL);
+                idle_polls += 1;
+            }
+            Err(TryRecvError::Disconnected) => match worker.join() {
+                Ok(()) => return,
+                Err(failure) => panic::resume_unwind(failure),
+            },
+        }
     }
-    if let Err(failure) = worker.join() {
-        panic::resume_unwind(failure);
-    }
+    let call = last_event.map_or("the first Sync".to_owned(), |event| event.to_string());
+    panic!("every call should return at once (1.3), but m1 hangs at: {call} (seed {SEED})");
 }

@@ -1,12 +1,9 @@
 //! Checks that no call makes m1 contact a large part of a large cluster.
 
-use testbed::check;
-
-use super::one_member::claim;
-use super::run_driver::{RUN_LEN, Run, runs};
-use super::run_events::Event;
-use super::sent_actions::contacts;
-use super::simulation::names::id;
+use super::actions::contacts;
+use super::driver::{RUN_LEN, Run, Runs};
+use super::events::Event;
+use super::names::{claim, id};
 use crate::MemberState::{Alive, Dead, Suspect};
 use crate::{GossipAction, GossipMessage};
 
@@ -17,8 +14,8 @@ const MAX_CONTACTS_PER_TICK: usize = 5;
 /// For other calls, the handout says only "some others", so this limit is generous.
 const MAX_CONTACTS_PER_CALL: usize = 40;
 
-pub(super) fn no_call_is_a_broadcast() {
-    for mut run in runs("broadcasts", 3, &[SIZE]) {
+pub fn no_call_is_a_broadcast(runs: &Runs) {
+    for mut run in runs.take(3, &[SIZE]) {
         for _ in 0..RUN_LEN {
             let step = run.random_step();
             check_contacts(&step.event, &step.actions, &run);
@@ -29,11 +26,10 @@ pub(super) fn no_call_is_a_broadcast() {
         }
 
         let count = contacts(&run.node.leave()).len();
-        check(
+        assert!(
             count <= MAX_CONTACTS_PER_CALL,
-            &format!("The number of members that `leave` contacts in a cluster of {SIZE}"),
-            &count,
-            "only a few, because a member never sends a message to every member (1.9, 1.10)",
+            "`leave` contacts {count} of {SIZE} members, expected only a few. A member never \
+             sends a message to every member. (1.9, 1.10)"
         );
     }
 }
@@ -43,22 +39,20 @@ pub(super) fn no_call_is_a_broadcast() {
 fn rare_events() -> Vec<Event> {
     // This incarnation is greater than any that the random events reach.
     const LATEST: u64 = 1 << 40;
-    let gossip = |n, state| {
-        let updates = vec![claim(n, state, LATEST)];
-        Event::Message(2, GossipMessage::Gossip { updates })
-    };
+    let gossip = |n, state| Event::gossip(vec![claim(n, state, LATEST)]);
 
     let newcomer = SIZE + 2;
     let from = id(newcomer);
     let mut events = vec![
         Event::SetRole("cache".to_owned()),
-        Event::Message(newcomer, GossipMessage::SyncRequest { from }),
+        Event::message(newcomer, GossipMessage::SyncRequest { from }),
         gossip(newcomer, Alive),
         gossip(1, Suspect),
     ];
     events.extend((10..20).map(|n| gossip(n, Dead)));
     events.extend((20..30).map(|n| gossip(n, Suspect)));
     events.push(Event::Timer("suspicion_m20".to_owned()));
+    // One of any 30 ticks compares lists.
     events.extend(vec![Event::Tick; 30]);
     events
 }

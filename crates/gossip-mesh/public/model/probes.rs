@@ -5,18 +5,18 @@
 
 use std::collections::BTreeMap;
 
-use super::run_driver::{RUN_LEN, Run, SMALL_CLUSTERS, runs};
-use super::run_events::{Entry, Event, Transition, number_of};
-use super::sent_actions::{SentAck, acks, pings, sends};
-use super::simulation::names::id;
+use super::actions::{SentAck, acks, pings, sends};
+use super::driver::{RUN_LEN, Run, Runs, SMALL_CLUSTERS};
+use super::events::{Entry, Event, Transition};
+use super::names::{id, number_of};
 use crate::GossipMessage;
 use crate::MemberState::{Alive, Suspect};
 
 /// Far more ticks and timers than it takes to declare a small cluster dead.
 const MAX_CALLS_UNTIL_DEATH: usize = 1_000;
 
-pub(super) fn no_unanswered_probe_is_forgotten() {
-    for mut run in runs("unanswered_probes", 40, SMALL_CLUSTERS) {
+pub fn no_unanswered_probe_is_forgotten(runs: &Runs) {
+    for mut run in runs.take(40, SMALL_CLUSTERS) {
         // The suspicion that each open probe must lead to.
         let mut expected = BTreeMap::new();
         for _ in 0..RUN_LEN {
@@ -48,8 +48,9 @@ pub(super) fn no_unanswered_probe_is_forgotten() {
     }
 }
 
-pub(super) fn every_unrefuted_suspicion_ends_in_death() {
-    for mut run in runs("unrefuted_suspicions", 20, SMALL_CLUSTERS) {
+pub fn every_unrefuted_suspicion_ends_in_death(runs: &Runs) {
+    for mut run in runs.take(20, SMALL_CLUSTERS) {
+        // When each suspicion was due to end at the time that it began.
         let mut deadlines = BTreeMap::new();
         for _ in 0..RUN_LEN {
             let step = run.random_step();
@@ -69,6 +70,7 @@ pub(super) fn every_unrefuted_suspicion_ends_in_death() {
             );
             for (&n, entry) in step.after.range(2..).filter(|(_, it)| it.state == Suspect) {
                 let deadline = run.deadline("suspicion", n);
+                let first_deadline = deadlines.get(&n).copied().flatten();
                 assert!(
                     deadline.is_some(),
                     "m{n} is {entry:?}, but suspicion_m{n} is not pending. Every suspicion must \
@@ -76,7 +78,7 @@ pub(super) fn every_unrefuted_suspicion_ends_in_death() {
                     run.history(n)
                 );
                 assert!(
-                    Some(&deadline) <= deadlines.get(&n),
+                    deadline <= first_deadline,
                     "m1 has restarted suspicion_m{n}, although m{n} is still {entry:?}. Repeating \
                      a suspicion must not postpone the death. (1.6){}",
                     run.history(n)
@@ -87,8 +89,8 @@ pub(super) fn every_unrefuted_suspicion_ends_in_death() {
     }
 }
 
-/// Delivers no more messages, and waits until m1 lists no other member as live.
-fn crash_all_others(run: &mut Run) {
+/// Delivers no more messages, and waits until m1 has reported the death of all live members.
+pub fn crash_all_others(run: &mut Run) {
     let mut calls = 0;
     while let Some((&n, entry)) = run.list.range(2..).find(|(_, it)| it.is_live()) {
         assert!(
@@ -97,7 +99,15 @@ fn crash_all_others(run: &mut Run) {
              A member that stops answering must be suspected and then declared dead. (1.5, 1.6){}",
             run.history(n)
         );
-        run.advance();
+
+        let step = run.advance();
+        for (n, entry) in step.changed_entries().filter(|&(n, _)| n != 1) {
+            assert!(
+                step.reports(n, entry.state),
+                "m{n} is now {entry:?}, but no MembershipChange reports that. (1.2){}",
+                run.history(n)
+            );
+        }
         calls += 1;
     }
 }
@@ -160,8 +170,8 @@ impl OpenProbe {
     }
 }
 
-pub(super) fn only_a_failed_probe_raises_a_suspicion() {
-    for mut run in runs("answered_probes", 40, SMALL_CLUSTERS) {
+pub fn only_a_failed_probe_raises_a_suspicion(runs: &Runs) {
+    for mut run in runs.take(40, SMALL_CLUSTERS) {
         let mut open = BTreeMap::new();
         for _ in 0..RUN_LEN {
             let step = run.random_step();
@@ -194,8 +204,8 @@ pub(super) fn only_a_failed_probe_raises_a_suspicion() {
     }
 }
 
-pub(super) fn only_an_expired_suspicion_ends_a_life() {
-    for mut run in runs("expired_suspicions", 20, SMALL_CLUSTERS) {
+pub fn only_an_expired_suspicion_ends_a_life(runs: &Runs) {
+    for mut run in runs.take(20, SMALL_CLUSTERS) {
         let min_suspicion = u64::from(run.config.suspicion_multiplier) * run.config.probe_interval;
         let mut changed_at = BTreeMap::new();
         for _ in 0..RUN_LEN {
@@ -231,15 +241,16 @@ struct Request {
     target: u16,
     /// The receiver and `seq` of the `Ping` that m1 has sent as a helper.
     relayed: Option<(u16, u64)>,
+    /// The number of ticks since the request arrived.
     ticks: u32,
 }
 
 impl Request {
     fn received_in(step: &Transition) -> Option<Self> {
         let (to, seq, from) = match &step.event {
-            Event::Message(sender, GossipMessage::Ping { seq, .. }) => (*sender, *seq, id(1)),
+            Event::Message(sender, GossipMessage::Ping { seq, .. }) => (sender.port(), *seq, id(1)),
             Event::Message(sender, GossipMessage::PingReq { seq, target, .. }) => {
-                (*sender, *seq, target.clone())
+                (sender.port(), *seq, target.clone())
             }
             _ => return None,
         };
@@ -259,15 +270,21 @@ impl Request {
     }
 }
 
-pub(super) fn every_request_gets_its_answer() {
-    for mut run in runs("requests", 20, SMALL_CLUSTERS) {
+pub fn every_request_gets_its_answer(runs: &Runs) {
+    for mut run in runs.take(20, SMALL_CLUSTERS) {
         let mut requests = Vec::new();
         for _ in 0..RUN_LEN {
             let step = run.random_step();
             let sent = acks(&step.actions);
             requests.extend(Request::received_in(&step));
-            requests.retain_mut(|request| {
-                request.ticks += u32::from(matches!(step.event, Event::Tick));
+            if matches!(step.event, Event::Tick) {
+                for request in &mut requests {
+                    request.ticks += 1;
+                }
+            }
+
+            // A helper may forget a request after one tick, or when the target is no longer live.
+            requests.retain(|request| {
                 let is_live = step
                     .after
                     .get(&request.target)
@@ -289,8 +306,8 @@ pub(super) fn every_request_gets_its_answer() {
     }
 }
 
-pub(super) fn no_answer_is_invented() {
-    for mut run in runs("invented_answers", 15, SMALL_CLUSTERS) {
+pub fn no_answer_is_invented(runs: &Runs) {
+    for mut run in runs.take(15, SMALL_CLUSTERS) {
         for _ in 0..RUN_LEN {
             let step = run.random_step();
             let answerer = step.event.ack().map(|(n, _)| id(n).0);
