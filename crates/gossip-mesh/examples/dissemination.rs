@@ -1,4 +1,4 @@
-//! How far news get, how soon a crash is noticed, and what it costs, by cluster size.
+//! Measures how fast news spreads, how soon a crash is noticed, and how many messages that takes.
 //!
 //! `cargo run --release -p gossip-mesh --example dissemination`
 //!
@@ -16,8 +16,9 @@ use gossip_mesh::{
 
 /// One round in milliseconds: the default `probe_interval`.
 const ROUND: u64 = 1_000;
+const TICK_TIMER: &str = "tick";
 
-/// The runs that a figure is the mean of.
+/// Each figure is the mean of one run per seed.
 const SEEDS: [u64; 5] = [1, 2, 3, 4, 5];
 
 fn id(n: usize) -> MemberId {
@@ -34,17 +35,21 @@ enum Event {
     Expires { timer: String },
 }
 
-/// When, and the how-many-th event: no two are equal.
-type Moment = (u64, u64);
+/// When an event is due. Simultaneous events happen in the order in which they were scheduled.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Moment {
+    time: u64,
+    sequence: u64,
+}
 
 /// Members, a network and a clock.
 struct Cluster {
-    /// `None`: crashed.
+    /// A crashed member is `None`.
     members: Vec<Option<GossipProtocol>>,
     events: BTreeMap<Moment, (usize, Event)>,
     timers: Vec<HashMap<String, Moment>>,
     now: u64,
-    planned: u64,
+    scheduled: u64,
     random: u64,
     loss: f64,
     sent: u64,
@@ -53,7 +58,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// Everybody has the whole list from the beginning.
+    /// Creates members that all know each other. `loss` is the share of messages that are lost.
     fn new(size: usize, config: &GossipConfig, loss: f64, seed: u64) -> Cluster {
         let list: Vec<Member> = (0..size)
             .map(|n| Member {
@@ -70,25 +75,26 @@ impl Cluster {
             events: BTreeMap::new(),
             timers: vec![HashMap::new(); size],
             now: 0,
-            planned: 0,
+            scheduled: 0,
             random: seed,
             loss,
             sent: 0,
             suspicions: 0,
             deaths: 0,
         };
+
         for n in 0..size {
             let mut member = GossipProtocol::new(id(n), address(n), config.clone());
             let members = list.clone();
             member.handle_message(address(n), GossipMessage::Sync { members });
             cluster.members.push(Some(member));
             let first = cluster.below(ROUND);
-            cluster.set_timer(n, "tick".to_string(), first);
+            cluster.set_timer(n, TICK_TIMER.to_string(), first);
         }
         cluster
     }
 
-    /// SplitMix64.
+    /// Draws a random number with SplitMix64.
     fn below(&mut self, bound: u64) -> u64 {
         self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.random;
@@ -97,9 +103,12 @@ impl Cluster {
         (mixed ^ (mixed >> 31)) % bound
     }
 
-    fn plan(&mut self, delay: u64, member: usize, event: Event) -> Moment {
-        self.planned += 1;
-        let moment = (self.now + delay, self.planned);
+    fn schedule(&mut self, delay: u64, member: usize, event: Event) -> Moment {
+        self.scheduled += 1;
+        let moment = Moment {
+            time: self.now + delay,
+            sequence: self.scheduled,
+        };
         self.events.insert(moment, (member, event));
         moment
     }
@@ -111,7 +120,7 @@ impl Cluster {
         let event = Event::Expires {
             timer: timer.clone(),
         };
-        let moment = self.plan(delay, member, event);
+        let moment = self.schedule(delay, member, event);
         self.timers[member].insert(timer, moment);
     }
 
@@ -127,7 +136,7 @@ impl Cluster {
                             from: member,
                             message,
                         };
-                        self.plan(delay, usize::from(to.port()), event);
+                        self.schedule(delay, usize::from(to.port()), event);
                     }
                 }
                 GossipAction::ScheduleTimer { name, delay } => {
@@ -142,14 +151,14 @@ impl Cluster {
     }
 
     fn step(&mut self) {
-        let ((now, _), (n, event)) = self.events.pop_first().expect("ticks never end");
-        self.now = now;
+        let (moment, (n, event)) = self.events.pop_first().expect("ticks never end");
+        self.now = moment.time;
         let Some(member) = self.members[n].as_mut() else {
             return;
         };
         let actions = match event {
             Event::Arrives { from, message } => member.handle_message(address(from), message),
-            Event::Expires { timer } if timer == "tick" => {
+            Event::Expires { timer } if timer == TICK_TIMER => {
                 let actions = member.tick();
                 self.set_timer(n, timer, ROUND);
                 actions
@@ -164,21 +173,26 @@ impl Cluster {
 
     fn run_for(&mut self, rounds: u64) {
         let end = self.now + rounds * ROUND;
-        while self.events.keys().next().is_some_and(|next| next.0 <= end) {
+        while self
+            .events
+            .keys()
+            .next()
+            .is_some_and(|next| next.time <= end)
+        {
             self.step();
         }
         self.now = end;
     }
 
-    /// The rounds that it takes until `done` holds of all who are up.
+    /// Runs until every running member is `done`, and returns the number of rounds.
     fn rounds_until(&mut self, done: impl Fn(&GossipProtocol) -> bool) -> f64 {
         let start = self.now;
-        // Who is done stays done, so a look at one member after the other is enough.
-        let mut looked = 0;
-        while looked < self.members.len() {
-            match &self.members[looked] {
+        // A member that is done stays done, so we can wait for one after the other.
+        let mut finished = 0;
+        while finished < self.members.len() {
+            match &self.members[finished] {
                 Some(member) if !done(member) => self.step(),
-                _ => looked += 1,
+                _ => finished += 1,
             }
         }
         (self.now - start) as f64 / ROUND as f64
@@ -188,10 +202,15 @@ impl Cluster {
 /// The sums of the runs of one cluster size.
 #[derive(Default)]
 struct Figures {
+    /// The rounds until all members know a change.
     spread: f64,
+    /// The rounds from a crash to the first suspicion.
     detection: f64,
+    /// The rounds from a crash until all members have declared the death.
     everywhere: f64,
+    /// The messages per member and round without news.
     quiet: f64,
+    /// The messages per member and round while a change spreads.
     busy: f64,
 }
 
@@ -214,7 +233,8 @@ fn measure(size: usize, seed: u64, figures: &mut Figures) {
 
     let victims = 5;
     for victim in 1..=victims {
-        let (start, seen) = (cluster.now, cluster.suspicions);
+        let start = cluster.now;
+        let seen = cluster.suspicions;
         cluster.members[victim] = None;
         while cluster.suspicions == seen {
             cluster.step();
@@ -226,31 +246,31 @@ fn measure(size: usize, seed: u64, figures: &mut Figures) {
     }
 }
 
-fn sizes() {
+fn print_by_size() {
     println!(
         "| members | known to all, rounds | / log2 n | crash suspected, rounds \
          | dead everywhere, rounds | messages a member and round: quiet | spreading |"
     );
     println!("|---|---|---|---|---|---|---|");
     for size in [16, 64, 256, 1000] {
-        let mut of = Figures::default();
+        let mut sums = Figures::default();
         for seed in SEEDS {
-            measure(size, seed, &mut of);
+            measure(size, seed, &mut sums);
         }
         let runs = SEEDS.len() as f64;
         println!(
             "| {size} | {:.1} | {:.2} | {:.1} | {:.1} | {:.2} | {:.2} |",
-            of.spread / runs,
-            of.spread / runs / (size as f64).log2(),
-            of.detection / runs,
-            of.everywhere / runs,
-            of.quiet / runs,
-            of.busy / runs,
+            sums.spread / runs,
+            sums.spread / runs / (size as f64).log2(),
+            sums.detection / runs,
+            sums.everywhere / runs,
+            sums.quiet / runs,
+            sums.busy / runs,
         );
     }
 }
 
-/// Deaths of live members, a member and 1,000 rounds, in a cluster of 64.
+/// How many times a member declares a running member dead in 1,000 rounds, on average.
 fn false_deaths(loss: f64, suspicion_multiplier: u32) -> f64 {
     const MEMBERS: usize = 64;
     const ROUNDS: u64 = 100;
@@ -267,7 +287,7 @@ fn false_deaths(loss: f64, suspicion_multiplier: u32) -> f64 {
     deaths as f64 / SEEDS.len() as f64 / MEMBERS as f64 / ROUNDS as f64 * 1_000.0
 }
 
-fn false_positives() {
+fn print_false_deaths() {
     println!("\n| loss | multiplier 0 | 1 | 2 | 3 | 5 |\n|---|---|---|---|---|---|");
     for loss in [0.01, 0.05, 0.10] {
         print!("| {}% |", loss * 100.0);
@@ -279,6 +299,6 @@ fn false_positives() {
 }
 
 fn main() {
-    sizes();
-    false_positives();
+    print_by_size();
+    print_false_deaths();
 }
