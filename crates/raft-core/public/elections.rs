@@ -3,13 +3,12 @@
 use std::time::Duration;
 
 use super::{answer, append, ask, elect, leader, member, member_in, member_of, vote};
-use crate::{RaftOutput, RaftState, RequestVoteRequest, RequestVoteResponse};
+use crate::{RaftCore, RaftOutput, RaftState, RequestVoteRequest, RequestVoteResponse};
 
 /// Section 1.6, hint 2.
 #[test]
 fn the_election_timer_is_armed_within_the_configured_range() {
-    let mut node = member(1);
-    for _election in 0..50 {
+    let timeout = |node: &mut RaftCore<String>| {
         let outputs = node.on_election_timeout();
         let armed = outputs.iter().find_map(|output| match output {
             RaftOutput::ScheduleElectionTimeout(after) => Some(*after),
@@ -22,7 +21,14 @@ fn the_election_timer_is_armed_within_the_configured_range() {
             range.contains(&after),
             "the election timeout should be within the configured {range:?}; got {after:?}"
         );
-    }
+        after
+    };
+    let (mut one, mut two) = (member(1), member(2));
+    let ties = (0..50).filter(|_| timeout(&mut one) == timeout(&mut two));
+    assert!(
+        ties.count() < 50,
+        "members 1 and 2 should not always draw the same timeout, or they split every vote"
+    );
 }
 
 /// Section 1.3.
@@ -141,6 +147,13 @@ fn every_heartbeat_arms_the_timer_for_the_next() {
             "{event} should arm the heartbeat timer; got {outputs:?}"
         );
     }
+
+    node.on_election_timeout();
+    assert_eq!(
+        node.state(),
+        RaftState::Leader,
+        "a leader should ignore the election timer that it armed as a candidate"
+    );
 }
 
 /// Section 1.5, hint 2.
