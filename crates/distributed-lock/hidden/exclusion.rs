@@ -12,6 +12,7 @@ fn a_held_lock_is_refused_to_everybody() {
     check_random_requests(Rule::OneHolder);
     many_locks_stay_held(&mut desk);
     clean_ups_spare_a_renewed_lease();
+    a_guard_does_not_shorten_a_manual_renewal();
 }
 
 fn no_request_ends_a_lease_early(desk: &mut Desk) {
@@ -88,6 +89,23 @@ fn clean_ups_spare_a_renewed_lease() {
             desk.ask("door", "bob", 1_000).is_ok(),
             false,
             "A clean-up must never end a lease that is still valid. (1.3)",
+        );
+    }
+}
+
+fn a_guard_does_not_shorten_a_manual_renewal() {
+    let mut desk = Desk::open();
+    let guard = desk.guard("door", "alice", 10_000);
+    let promised = desk.try_renew("door", "alice", guard.fencing_token().0, Some(60_000));
+    if matches!(promised, Ok(60_000)) {
+        desk.pass(9_000);
+        desk.stall(30_000);
+        check(
+            "whether bob is granted door at 39,000 ms; alice got a guard for 10,000 ms, called \
+             renew to hold the lock until 60,000 ms, and was paused from 9,000 ms on",
+            desk.ask("door", "bob", 10_000).is_ok(),
+            false,
+            "A renewal must never make a lease end earlier, even if a guard makes it. (1.3)",
         );
     }
 }
@@ -174,9 +192,9 @@ fn a_lease_that_has_ended_is_never_renewed() {
         );
         desk.pass(10_000);
         check(
-            &format!("the locks held at the end of bob's lease; {done}"),
-            desk.held(),
-            "",
+            &format!("is_valid of bob's token at the end of his lease; {done}"),
+            desk.valid("door", next),
+            false,
             rule,
         );
     }
@@ -213,9 +231,9 @@ fn only_the_holder_with_the_token_of_its_own_grant_ends_a_lease() {
     desk.renew("door", "alice", first, Some(90_000));
     desk.renew("door", "bob", third, Some(90_000));
     desk.pass(10_000);
-    let done = "the locks held at the original end of a lease, after attempts to renew it with an \
+    let done = "is_valid at the original end of a lease, after attempts to renew it with an \
                 old token and by another client";
-    check(done, desk.held(), "", rule);
+    check(done, desk.valid("door", third), false, rule);
     check_random_requests(Rule::OnlyTheHolder);
 }
 
@@ -254,18 +272,24 @@ fn a_guard_does_not_bring_back_a_lease_that_expired_while_the_process_stood_stil
     for late in [0, 100_000] {
         let mut desk = Desk::open();
         let guard = desk.guard("door", "alice", 10_000);
+        let token = guard.fencing_token().0;
         desk.stall(10_000 + late);
         let done = format!("when the process resumes {late} ms after the end of its guard's lease");
         let rule = "A guard must not renew a lease that has expired. Its lock is then lost for \
                     good, and `time_remaining` is 0. (1.3, 1.5)";
-        check(&format!("the locks held {done}"), desk.held(), "", rule);
+        check(
+            &format!("is_valid {done}"),
+            desk.valid("door", token),
+            false,
+            rule,
+        );
         let left = guard.time_remaining().as_millis();
         check(&format!("time_remaining in ms {done}"), left, 0, rule);
         desk.pass(6_000);
         check(
-            &format!("the locks held later {done}"),
-            desk.held(),
-            "",
+            &format!("is_valid later {done}"),
+            desk.valid("door", token),
+            false,
             rule,
         );
         desk.acquire("door", "bob", 10_000);
@@ -310,9 +334,9 @@ fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
         );
         desk.pass(1_000);
         check(
-            &format!("the locks held at the end of the lease {done}"),
-            desk.held(),
-            "",
+            &format!("is_valid at the end of the lease {done}"),
+            desk.valid("door", token),
+            false,
             rule,
         );
     }

@@ -120,7 +120,8 @@ fn a_store_refuses_the_stale_writer_and_takes_every_write_of_the_holder() {
         "written",
         rule,
     );
-    desk.stall(10_000);
+    // Outlast the longest lease, since another test grades the length of a guard's renewals.
+    desk.stall(300_000);
     let bob = desk.guard("file", "bob", 10_000);
     check(
         "the write of bob, who got the lock while alice was paused",

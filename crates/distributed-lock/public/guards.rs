@@ -132,6 +132,28 @@ fn a_lost_guard_neither_extends_nor_ends_the_next_lease() {
     }
 }
 
+/// Section 1.3, no hint.
+#[test]
+fn a_guard_does_not_shorten_a_manual_renewal() {
+    let (mut service, clock, guard) = paused_guard(0);
+    let minute = Some(Duration::from_secs(60));
+    service
+        .renew(
+            guard.lock_id(),
+            &"alice".into(),
+            guard.fencing_token(),
+            minute,
+        )
+        .expect("the holder should be able to renew");
+    clock.alarms.advance(Duration::from_secs(9));
+    let left = guard.time_remaining();
+    assert!(
+        left >= Duration::from_secs(51),
+        "9 s after a renewal by 60 s, at least 51 s should be left, since not even a guard's own \
+         renewal may shorten a lease; got {left:?}"
+    );
+}
+
 /// Section 1.3, hint 3.
 #[test]
 fn a_delayed_thread_does_not_revive_a_lease() {

@@ -177,11 +177,18 @@ fn the_instant_between_two_leases_belongs_to_the_second() {
 /// Section 1.3, no hint.
 #[test]
 fn the_holder_is_refused_too() {
-    let (mut service, _clock) = service();
+    let (mut service, clock) = service();
     grant(&mut service, "alice");
+    clock.advance(Duration::from_secs(20));
     assert!(
         !gets(&mut service, "door", "alice"),
         "alice asks for the lock that she holds: expected a refusal, since this may be another thread"
+    );
+    clock.advance(Duration::from_secs(20));
+    assert!(
+        gets(&mut service, "door", "bob"),
+        "bob asks after 40 s: expected a grant, since alice's refused request at 20 s must not \
+         extend her lease of 30 s"
     );
 }
 
