@@ -61,6 +61,7 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
     a_chain_of_messages_is_ordered();
     random_histories_are_ordered_exactly();
     unusual_clocks_are_ordered_exactly();
+    every_receive_follows_the_receivers_past();
 }
 
 fn a_chain_of_messages_is_ordered() {
@@ -105,6 +106,20 @@ fn random_histories_are_ordered_exactly() {
                 EXACT_ORDER,
             );
         }
+    }
+}
+
+fn every_receive_follows_the_receivers_past() {
+    for nodes in [2, testbed::MANY] {
+        let before = large_clock(nodes);
+        let mut after = before.clone();
+        after.merge(&VectorClock::new(), &"receiver".to_owned());
+        check_eq(
+            &format!("a clock with {nodes} nodes, compared with its clone that has received {{}}"),
+            before.compare(&after),
+            CausalOrder::Before,
+            EXACT_ORDER,
+        );
     }
 }
 

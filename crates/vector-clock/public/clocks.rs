@@ -69,6 +69,7 @@ fn a_receive_keeps_the_greater_of_each_count() {
     for (receiver, message, expected) in [
         ("aab", "a", [2, 2, 0]),   // The message is late.
         ("bc", "aacc", [2, 2, 2]), // It has a new node, and a greater count.
+        ("b", "", [0, 2, 0]),      // Even an empty message counts.
         ("", "abbb", [1, 4, 0]),   // Node b has restarted, and hears of its own past.
     ] {
         let mut clock = ticked(receiver);
@@ -85,17 +86,18 @@ fn a_receive_keeps_the_greater_of_each_count() {
 /// Section 1.4.
 #[test]
 fn a_receive_learns_of_any_number_of_nodes() {
-    let mut clock = VectorClock::new();
-    for number in 0..200 {
-        let (mut message, sender) = (VectorClock::new(), format!("node-{number}"));
-        message.tick(&sender);
-        clock.merge(&message, &id("Oslo"));
-        assert_eq!(
-            clock.get(&sender),
-            1,
-            "Oslo should know the event of {sender}"
-        );
+    let mut message = VectorClock::new();
+    for number in 0..4_200 {
+        message.tick(&format!("node-{number}"));
     }
+    let mut clock = message.clone();
+    message.tick(&id("Lima"));
+    clock.merge(&message, &id("Oslo"));
+    assert_eq!(
+        clock.known_nodes().len(),
+        4_202,
+        "a clock that knew 4,200 nodes should also know Lima and Oslo after Oslo hears from Lima"
+    );
 }
 
 /// Section 1.5.
