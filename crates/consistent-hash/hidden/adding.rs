@@ -2,7 +2,9 @@
 
 use testbed::strategy::{Just, prop_oneof};
 
+use super::node;
 use super::rings::{Shown, add, agree_at_size, agree_with_the_reference, collisions, on_a_ring};
+use super::shared::check_shared;
 
 #[test]
 fn additions_agree_with_the_reference() {
@@ -14,4 +16,9 @@ fn additions_agree_with_the_reference() {
 fn keys_move_to_a_newcomer_at_each_of_its_positions() {
     agree_with_the_reference("positions of a new node", 90, collisions, &[Shown::Moved]);
     agree_at_size(4_200, 2, 3, Vec::new(), &[Shown::Moved]);
+    check_shared(
+        "add_node(e)",
+        |shared| shared.add_node(node("e", 1)),
+        |plain| plain.add_node(node("e", 1)),
+    );
 }

@@ -7,11 +7,17 @@ use super::rings::{
     Call, Shown, add, add_hosts, agree_at_size, agree_with_the_reference, collisions, lookup,
     on_a_ring, remove,
 };
+use super::shared::check_shared;
 
 #[test]
 fn known_keys_belong_to_the_nodes_that_other_clients_find() {
     primaries_agree_on_random_rings();
     primaries_agree_on_a_large_ring();
+    check_shared(
+        "the primaries of lookup(key) and lookup_hash(0)",
+        |shared| [shared.lookup("key"), shared.lookup_hash(0)].map(|found| Some(found?.primary.id)),
+        |plain| [plain.lookup("key"), plain.lookup_hash(0)].map(|found| Some(found?.primary.id)),
+    );
 }
 
 fn primaries_agree_on_random_rings() {

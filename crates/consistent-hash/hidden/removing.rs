@@ -3,6 +3,7 @@
 use testbed::strategy::{Just, prop_oneof};
 
 use super::rings::{Shown, add, agree_with_the_reference, on_a_ring, remove};
+use super::shared::check_shared;
 
 #[test]
 fn removals_agree_with_the_reference() {
@@ -24,4 +25,9 @@ fn keys_leave_at_each_position_of_a_leaver() {
         )
     };
     agree_with_the_reference("positions of a removed node", 90, calls, &[Shown::Moved]);
+    check_shared(
+        "remove_node(b)",
+        |shared| shared.remove_node("b"),
+        |plain| plain.remove_node("b"),
+    );
 }

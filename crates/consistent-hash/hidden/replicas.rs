@@ -1,11 +1,15 @@
 //! Criterion "replicas": copies on the next distinct physical nodes.
 
+use std::collections::HashSet;
+
 use testbed::strategy::{BoxedStrategy, prop_oneof, select};
 
 use super::rings::{
     Call, Shown, add, add_hosts, agree_at_size, agree_with_the_reference, collisions, long_walks,
     lookup, on_a_ring, remove,
 };
+use super::shared::check_shared;
+use crate::LookupResult;
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
@@ -30,4 +34,15 @@ fn every_copy_is_on_another_node() {
     agree_with_the_reference("distinct nodes at collisions", 60, collisions, shown);
     agree_at_size(4_200, 2, 3, long_walks(), shown);
     agree_at_size(3, 300, 1_000, long_walks(), shown);
+    check_shared(
+        "the numbers of different nodes in lookup(key) and lookup_hash(0)",
+        |shared| [shared.lookup("key"), shared.lookup_hash(0)].map(count_holders),
+        |plain| [plain.lookup("key"), plain.lookup_hash(0)].map(count_holders),
+    );
+}
+
+fn count_holders(found: Option<LookupResult>) -> usize {
+    let Some(found) = found else { return 0 };
+    let nodes = found.replicas.iter().chain([&found.primary]);
+    nodes.map(|node| &node.id).collect::<HashSet<_>>().len()
 }
