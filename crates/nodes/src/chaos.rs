@@ -5,10 +5,12 @@
 //! [`Judgement`] then checks the results. [`Feed`] and [`Regions`] are ready-made clusters of
 //! `feed_node` and `order_node`.
 
+mod call;
 mod client;
 mod cluster;
 mod feed;
 mod judge;
+mod ledger;
 mod ports;
 mod proxy;
 mod regions;

@@ -22,7 +22,7 @@ struct Arguments {
     /// What goes wrong every 10 s.
     #[arg(long, value_enum, default_value = "leader_crash")]
     scenario: Choice,
-    /// For how long, such as 20s or 5m.
+    /// For how long, such as 20s or 5m. A run of less than 10s has no fault, and cannot pass.
     #[arg(long, default_value = "300s", value_parser = duration)]
     duration: Duration,
     /// Where the nodes will listen, on this machine.
@@ -153,6 +153,7 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
 
     let addresses = (0..ports.len()).map(|node| cluster.address(node)).collect();
     let load = Load::new(addresses);
+    load.expect_no_other_products();
     // Wait for the first election, so that it does not count as an interruption.
     for _ in 0..100 {
         let (status, _) = load

@@ -1,20 +1,31 @@
 //! Checks the clients' record for availability, linearizability and lost writes.
 
+#[cfg(test)]
+mod tests;
+
 use std::fmt;
 
-use chaos_framework::{LinearizabilityChecker, RegisterModel, Verdict};
+use chaos_framework::{LinearizabilityChecker, RegisterModel, RegisterOp, RegisterRet, Verdict};
+use futures_util::future::join_all;
 use http::Method;
+use serde::Deserialize;
 use serde_json::Value;
 use tokio::time::{Duration, Instant, sleep};
+use uuid::Uuid;
 
+use super::call::Call;
 use super::client::{Load, OPERATION_TIMEOUT, Outcome};
+use super::ledger::{INITIAL_PRICE, Product, Status};
 
 /// The share of operations that must be answered in time.
 const MIN_AVAILABILITY: f64 = 0.999;
 /// The longest acceptable time without a successful operation.
 const MAX_INTERRUPTION: Duration = Duration::from_secs(2);
-/// How long the nodes may take to converge once all faults have ended.
-const AGREEMENT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long the nodes may take to converge, and to accept writes, once all faults have ended.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// The client under which the final reads appear in the history. All clients have stopped by then.
+const FINAL_CLIENT: u64 = 0;
 
 /// The result of checking one guarantee.
 #[derive(Debug, Clone)]
@@ -60,8 +71,9 @@ impl Judgement {
         self.findings.iter().all(|finding| finding.kept.is_some())
     }
 
-    /// Checks the operations in `load`. All nodes must be running again. `outages` are the periods
-    /// without a majority, which do not count against availability.
+    /// Checks the operations in `load` and the final state, and then creates one more product at
+    /// each node. The clients must have stopped, and all nodes must be running again. `outages` are
+    /// the periods without a majority, which do not count against availability.
     pub async fn of(load: &Load, outages: &[(Instant, Instant)]) -> Self {
         let outcomes: Vec<Outcome> = load
             .outcomes()
@@ -72,12 +84,33 @@ impl Judgement {
                     .all(|(from, until)| it.until < *from || it.from > *until)
             })
             .collect();
-        let findings = vec![
-            availability(&outcomes),
+
+        // These two add to the record, so they come before the check of consistency.
+        let final_state = final_state(load).await;
+        let accepted = join_all((0..load.nodes()).map(|node| accepts_a_write(load, node))).await;
+
+        let mut availability = availability(&outcomes);
+        if let Some(node) = accepted.iter().position(|accepted| !accepted) {
+            availability.kept = Some(false);
+            availability.seen += &format!("; node {} accepts no write after the run", node + 1);
+        }
+        let mut findings = vec![
+            availability,
             interruption(&outcomes, outages),
             consistency(load),
-            agreement(load).await,
+            Finding {
+                what: "nothing lost",
+                kept: Some(final_state.is_ok()),
+                seen: final_state.unwrap_or_else(|problem| problem),
+            },
         ];
+        if load.state().faults == Some(0) {
+            findings.push(Finding {
+                what: "fault tolerance",
+                seen: "no fault was injected; use a --duration of at least 10s".to_owned(),
+                kept: None,
+            });
+        }
         Self { findings }
     }
 }
@@ -103,6 +136,9 @@ fn interruption(outcomes: &[Outcome], outages: &[(Instant, Instant)]) -> Finding
         .filter(|it| it.answered)
         .map(|it| it.until)
         .collect();
+    // The time before the first success and after the last one counts too.
+    ends.extend(outcomes.iter().map(|it| it.from).min());
+    ends.extend(outcomes.iter().map(|it| it.until).max());
     // Split the gaps at both ends of each outage, so that only time with a majority counts.
     ends.extend(outages.iter().flat_map(|(from, until)| [*from, *until]));
     ends.sort();
@@ -129,6 +165,15 @@ fn interruption(outcomes: &[Outcome], outages: &[(Instant, Instant)]) -> Finding
 
 fn consistency(load: &Load) -> Finding {
     let what = "consistency";
+    let state = load.state();
+    if let Some(first) = &state.first_wrong_response {
+        let seen = format!("{first} (wrong responses: {})", state.wrong_responses);
+        return Finding {
+            what,
+            seen,
+            kept: Some(false),
+        };
+    }
     let Some(history) = load.history() else {
         let seen = "finish `chaos-framework`: it judges histories".to_owned();
         return Finding {
@@ -137,7 +182,9 @@ fn consistency(load: &Load) -> Finding {
             kept: None,
         };
     };
-    let checker = LinearizabilityChecker::new(RegisterModel { initial: 1 });
+    let checker = LinearizabilityChecker::new(RegisterModel {
+        initial: INITIAL_PRICE,
+    });
     let (seen, kept) = match checker.check(history) {
         Verdict::Linearizable => (
             "all prices read are explained by one order".to_owned(),
@@ -149,55 +196,93 @@ fn consistency(load: &Load) -> Finding {
     Finding { what, seen, kept }
 }
 
-/// Waits for all nodes to list the same products, including every acknowledged one.
-async fn agreement(load: &Load) -> Finding {
-    let created = load.created();
-    let start = Instant::now();
-    let mut seen = String::new();
-    let mut kept = false;
-    while !kept && start.elapsed() < AGREEMENT_TIMEOUT {
-        let mut lists = Vec::new();
-        for node in 0..load.nodes() {
-            lists.push(
-                load.ask(node, Method::GET, "/api/products", None, &Value::Null)
-                    .await,
-            );
-        }
-
-        // If all lists are equal, it is enough to look for lost products in the first.
-        let ids: Vec<&str> = lists[0]
-            .1
-            .as_array()
-            .into_iter()
-            .flatten()
-            .filter_map(|it| it["id"].as_str())
-            .collect();
-        let known: std::collections::BTreeSet<&str> = ids.iter().copied().collect();
-        let lost = created.iter().find(|(id, _)| !known.contains(id.as_str()));
-        let equal = lists.iter().all(|list| list.0 == 200 && *list == lists[0]);
-        (seen, kept) = match (equal, lost) {
-            (false, _) => (
-                format!(
-                    "the nodes still differ after {} s",
-                    AGREEMENT_TIMEOUT.as_secs()
-                ),
-                false,
-            ),
-            (true, Some((id, name))) => {
-                (format!("`{name}` ({id}) was created, and is gone"), false)
+async fn accepts_a_write(load: &Load, node: usize) -> bool {
+    let call = Call::create(Uuid::new_v4());
+    let attempts = async {
+        let start = Instant::now();
+        while start.elapsed() < RECOVERY_TIMEOUT {
+            if let Ok(product) = load.attempt(node, &call).await {
+                return Ok(product);
             }
-            (true, None) => (
-                format!("{} products, the same at {} nodes", ids.len(), lists.len()),
-                true,
-            ),
-        };
-        if !kept {
-            sleep(Duration::from_millis(100)).await;
+            sleep(POLL_INTERVAL).await;
+        }
+        Err(Status::Unknown)
+    };
+    load.record(FINAL_CLIENT, &call, attempts).await.is_ok()
+}
+
+/// Why the nodes' lists of products are not acceptable.
+enum ListError {
+    /// A node may still be starting or catching up.
+    NotYet(String),
+    Wrong(String),
+}
+
+/// Waits for all nodes to list exactly what the clients have written, and describes the result.
+async fn final_state(load: &Load) -> Result<String, String> {
+    let start = Instant::now();
+    loop {
+        match compare_lists(load).await {
+            Ok(count) => {
+                return Ok(format!(
+                    "{count} products, the same at {} nodes",
+                    load.nodes()
+                ));
+            }
+            Err(ListError::Wrong(problem)) => return Err(problem),
+            Err(ListError::NotYet(problem)) if start.elapsed() >= RECOVERY_TIMEOUT => {
+                return Err(format!("after {} s, {problem}", RECOVERY_TIMEOUT.as_secs()));
+            }
+            Err(ListError::NotYet(_)) => sleep(POLL_INTERVAL).await,
         }
     }
-    Finding {
-        what: "nothing lost",
-        seen,
-        kept: Some(kept),
+}
+
+/// Compares a strong and a plain read at every node, and returns the number of products.
+async fn compare_lists(load: &Load) -> Result<usize, ListError> {
+    let mut lists = Vec::new();
+    let mut products = Vec::new();
+    for (path, is_strong) in [
+        ("/api/products?consistency=strong", true),
+        ("/api/products", false),
+    ] {
+        for node in 0..load.nodes() {
+            let asked = Instant::now();
+            let (status, list) = load.ask(node, Method::GET, path, None, &Value::Null).await;
+            let read = format!("GET {path} at node {}", node + 1);
+            products = match (status, Vec::<Product>::deserialize(&list)) {
+                (200, Ok(products)) => products,
+                (0, _) => return Err(ListError::NotYet(format!("node {} is down", node + 1))),
+                (503 | 504, _) => return Err(ListError::NotYet(format!("{read} gets {status}"))),
+                _ => {
+                    return Err(ListError::Wrong(format!(
+                        "{read} gets {status}, and no list of products"
+                    )));
+                }
+            };
+            if let Err(problem) = load.state().ledger.check_list(&products, asked) {
+                let error = if is_strong {
+                    ListError::Wrong
+                } else {
+                    ListError::NotYet
+                };
+                return Err(error(format!("{problem} ({read})")));
+            }
+            lists.push(list);
+        }
     }
+    if lists.iter().any(|list| *list != lists[0]) {
+        return Err(ListError::NotYet("the nodes still differ".to_owned()));
+    }
+
+    // The final prices must also fit the order that the clients' reads have established.
+    if let Some(history) = load.history() {
+        let created = load.created();
+        for product in products.iter().filter(|it| created.contains_key(&it.id)) {
+            let key = product.id.clone();
+            let read = history.invoke(FINAL_CLIENT, RegisterOp::Read { key });
+            history.ok(read, RegisterRet::Value(product.price as u64));
+        }
+    }
+    Ok(products.len())
 }

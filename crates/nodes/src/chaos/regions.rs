@@ -113,6 +113,7 @@ impl Regions {
                     orders.len()
                 ));
             }
+            sleep(Duration::from_millis(20)).await;
         }
     }
 }

@@ -43,22 +43,26 @@ struct Runner<'a> {
     cluster: &'a mut Cluster,
     load: Arc<Load>,
     start: Instant,
-    reported_leader: Option<(u64, u64)>,
+    reported_leader: Option<(u64, usize)>,
     outages: Vec<(Instant, Instant)>,
 }
 
 /// Runs a scenario for the duration `lasts`, printing each event, and then repairs the cluster.
-/// Returns the periods in which no majority was running.
+/// Returns the periods in which no majority was running. A run of less than 10 s has no fault, so
+/// its [`Judgement`](super::Judgement) is incomplete.
 ///
 /// # Errors
 ///
-/// Fails if a process cannot be started or killed.
+/// Fails if a process cannot be started or killed, or if there are fewer than two nodes.
 pub async fn run(
     scenario: Scenario,
     cluster: &mut Cluster,
     load: &Arc<Load>,
     lasts: Duration,
 ) -> io::Result<Vec<(Instant, Instant)>> {
+    if cluster.size() < 2 {
+        return Err(io::Error::other("a scenario needs at least two nodes"));
+    }
     let start = Instant::now();
     let mut runner = Runner {
         cluster,
@@ -78,6 +82,7 @@ pub async fn run(
         }
         sleep(POLL_INTERVAL).await;
     }
+    *load.state().faults.get_or_insert(0) += round;
     runner.repair()?;
     Ok(runner.outages)
 }
@@ -99,6 +104,7 @@ impl Runner<'_> {
             };
             let leader = metrics["current_leader"]
                 .as_u64()
+                .filter(|&id| id <= self.cluster.size() as u64)
                 .zip(metrics["current_term"].as_u64());
             latest = latest.max(leader.map(|(id, term)| (term, id)));
         }
@@ -110,7 +116,7 @@ impl Runner<'_> {
         let Some((term, node)) = self.leader().await else {
             return;
         };
-        let leads = Some((term, node as u64));
+        let leads = Some((term, node));
         if leads != self.reported_leader {
             self.reported_leader = leads;
             self.report(&format!("node {} leads term {term}", node + 1));
@@ -127,7 +133,12 @@ impl Runner<'_> {
 
     async fn inject(&mut self, scenario: Scenario, round: usize) -> io::Result<()> {
         let all = self.cluster.size();
-        let leader = self.leader().await.map_or(0, |(_, node)| node);
+        // On a busy machine, all nodes may be too slow for one poll.
+        self.report_leader().await;
+        let leader = self.reported_leader.map_or(0, |(_, node)| node);
+        if self.reported_leader.is_none() {
+            self.report("/raft/metrics names no leader, so node 1 is taken for it");
+        }
         let other = (leader + 1 + round % (all - 1)) % all;
         match scenario {
             Scenario::LeaderCrash => self.crash(&[leader], Duration::from_secs(3)).await,
@@ -196,6 +207,13 @@ impl Runner<'_> {
         }
         self.wait(downtime).await;
         for &node in victims {
+            if self.load.text(node, "/raft/metrics").await.is_ok() {
+                return Err(io::Error::other(format!(
+                    "node {} still answers after it was killed; if its program is a script, that \
+                     must start the server with `exec`",
+                    node + 1
+                )));
+            }
             self.cluster.revive(node)?;
             self.report(&format!("node {} is back", node + 1));
         }
