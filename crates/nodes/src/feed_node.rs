@@ -1,16 +1,20 @@
 //! A leader that accepts orders, or a follower that replicates them.
 
+mod order;
+mod position;
+mod rescue;
+
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use change_feed::{
-    Collection, PrkDb, ReplicaNode, ReplicationConfig, ReplicationManager, ReplicationTiming,
-};
+use change_feed::{PrkDb, ReplicaNode, ReplicationConfig, ReplicationManager, ReplicationTiming};
 use clap::Parser;
 use node_kit::real::HttpPeers;
-use serde::{Deserialize, Serialize};
 
+pub use self::order::Order;
+use self::rescue::RescuingPeers;
+use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
 use crate::{addresses, program, storage};
 
@@ -27,28 +31,11 @@ const FOLLOWER_RECOVERY: &str =
 const LEADER_RECOVERY: &str = "\
 Do not start a leader on an empty folder or a backup, since its followers would lose data too.
 Promote a follower instead, which loses only the writes that it had not yet fetched:
-  1. Restart the follower with the smallest lag_seconds at /health, without --leader.
-  2. Restart the other followers with --leader set to its address.
-  3. Start this node as another follower, with an empty folder.";
-
-/// The record that the nodes store and replicate.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Order {
-    /// The order's key. Writing the same id again replaces the order.
-    pub id: u64,
-    /// The item that was ordered.
-    pub item: String,
-    /// The amount to pay.
-    pub amount: f64,
-}
-
-impl Collection for Order {
-    const NAME: &'static str = "orders";
-
-    fn id(&self) -> String {
-        self.id.to_string()
-    }
-}
+  1. Start any stopped follower as before, and read every follower's position at /health.
+     It has the form FEED-NUMBER. If the feeds differ, the one with the highest joined_ms counts.
+  2. Restart the follower with the highest position in that feed, without --leader.
+  3. Restart the other followers with --leader set to its address.
+  4. Start this node as another follower, with an empty folder.";
 
 /// A leader that accepts orders, or a follower that replicates them.
 #[derive(Parser)]
@@ -95,15 +82,20 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     };
 
     let listener = program::listen(port).await?;
-    storage::make_folder(&data_dir)?;
-    let path = data_dir.join("feed.redb");
-    let store = storage::open_unless_truncated(&path)
-        .map_err(|error| storage::explain(&path, &error, recovery))?;
+    let owner = Owner::Feed {
+        id: id.clone(),
+        port,
+    };
+    let folder = Folder::check(&data_dir, owner, recovery)?;
+    let path = folder.data_file();
+    let (store, disk) =
+        storage::open_with_disk(path).map_err(|error| storage::explain(path, &error, recovery))?;
     let db = PrkDb::builder()
-        .with_storage(store)
+        .with_storage(store.clone())
         .register_collection::<Order>()
         .build()
         .map_err(|error| format!("{}: {error}", data_dir.display()))?;
+    folder.claim()?;
     let role = match &leader {
         Some(leader) => format!("follows {leader}"),
         None => "leads".to_owned(),
@@ -129,15 +121,26 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         followers: expected.collect(),
         timing: ReplicationTiming::default(),
     };
+    let peers = RescuingPeers {
+        peers: HttpPeers::new(),
+        config: config.clone(),
+        folder: data_dir,
+        store: store.clone(),
+        disk,
+    };
     let manager = ReplicationManager::new(Arc::new(db), config);
-    let manager = Arc::new(manager.with_peers(Arc::new(HttpPeers::new())));
+    let manager = Arc::new(manager.with_peers(Arc::new(peers)));
+    let router = match identity {
+        Identity::FeedFollower => position::router(manager.clone(), store),
+        _ => manager.router(),
+    };
 
     if let Some(port) = metrics_port {
         let listener = program::listen(port).await?;
-        let router = manager.router();
+        let router = router.clone();
         tokio::spawn(async move { axum::serve(listener, router).await });
     }
-    let router = identity.publish(manager.router());
+    let router = identity.publish(router);
     program::serve(listener, router, move || async move {
         match manager.start().await {
             Ok(()) => std::future::pending().await,

@@ -8,6 +8,7 @@ use std::fmt;
 use axum::routing::get;
 use axum::{Json, Router};
 use bytes::Bytes;
+use futures_util::future::join_all;
 use http::Request;
 use node_kit::Peers;
 use node_kit::real::HttpPeers;
@@ -59,6 +60,32 @@ impl Identity {
                 sleep(INTERVAL).await;
             }
         });
+    }
+
+    /// Fails if a running peer counts another number of nodes. For data without a recorded owner,
+    /// that is the only sign that the cluster has been resized.
+    pub(crate) async fn confirm_size(&self, addresses: &[String]) -> Result<(), String> {
+        let peers = HttpPeers::new();
+        let found = join_all(addresses.iter().map(|address| fetch(&peers, address))).await;
+        for (address, peer) in addresses.iter().zip(found) {
+            if let Some(peer) = peer
+                && peer.size() != self.size()
+            {
+                return Err(format!(
+                    "this is {self}, but {address} is {peer}; start every node with its original \
+                     --peers, since adding or removing nodes can lose acknowledged writes"
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn size(&self) -> Option<usize> {
+        match *self {
+            Self::Raft { nodes, .. } => Some(nodes as usize),
+            Self::Orders { nodes, .. } => Some(nodes),
+            Self::FeedLeader | Self::FeedFollower => None,
+        }
     }
 
     fn advice(&self) -> &'static str {

@@ -10,6 +10,7 @@ mod addresses;
 pub mod chaos;
 mod compat;
 pub mod feed_node;
+mod folder;
 mod identity;
 pub mod order_node;
 pub mod program;

@@ -1,14 +1,20 @@
 //! One node of a system that keeps orders in three regions.
 
-use std::io::ErrorKind;
+mod refill;
+mod seal;
+
+use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::Parser;
+use node_kit::Disk;
 use node_kit::real::{FileDisk, HttpPeers};
 use order_store::{Member, OrderConfig, ResilientOrderSystem};
 
+use self::seal::SealedDisk;
+use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
 use crate::{addresses, program, storage};
 
@@ -22,7 +28,8 @@ There is a guide in crates/nodes/README.md."#;
 /// The other nodes recognise a new disk and refill it, but cannot tell a backup from the original.
 const RECOVERY: &str = "\
 Do not restore a backup, because the node could then give out an order's id again.
-Start this node with an empty folder while all other nodes run, and they will send it its orders.";
+Start this node with an empty folder while all other nodes run, and they will send it its orders.
+Never empty two folders at once. If two nodes' files were swapped, put them back instead.";
 
 /// One node of a system that keeps orders in three regions.
 #[derive(Parser)]
@@ -37,7 +44,8 @@ struct Arguments {
     /// The port to listen on, at 127.0.0.1.
     #[arg(long)]
     port: u16,
-    /// All other nodes as REGION=HOST:PORT, separated by commas, in the order of their ids.
+    /// All other nodes as REGION=HOST:PORT, separated by commas, in the order of their ids. Their
+    /// number cannot change later.
     #[arg(long, value_delimiter = ',', required = true, value_parser = member)]
     peers: Vec<Member>,
     /// The folder for this node's data, which is created if necessary.
@@ -74,7 +82,8 @@ async fn run(arguments: Arguments) -> Result<(), String> {
             nodes.len()
         ));
     }
-    addresses::check("--peers", nodes.iter().map(|peer| &peer.address), port)?;
+    let peers: Vec<String> = nodes.iter().map(|peer| peer.address.clone()).collect();
+    addresses::check("--peers", &peers, port)?;
 
     let address = format!("127.0.0.1:{port}");
     let place = format!("node {node_id} in {region} answers at http://{address}");
@@ -84,26 +93,63 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         nodes: nodes.clone(),
         ..OrderConfig::default()
     };
-    let listener = program::listen(port).await?;
-    storage::make_folder(&data_dir)?;
-    let path = data_dir.join("orders.wal");
-    let peers = Arc::new(HttpPeers::new());
-    let system = FileDisk::open(&path)
-        .and_then(|disk| ResilientOrderSystem::open(config, Arc::new(disk), peers))
-        .map_err(|error| match error.kind() {
-            ErrorKind::InvalidData => format!("{}: {error}\n{RECOVERY}", path.display()),
-            _ => format!("{}: {error}", path.display()),
-        })?;
-    println!("{place}, data in {}", data_dir.display());
-
     let identity = |id: usize| Identity::Orders {
         id,
         nodes: nodes.len(),
         region: nodes[id].region.clone(),
     };
+    let owner = Owner::Orders {
+        id: node_id,
+        nodes: nodes.len(),
+    };
+    let folder = Folder::check(&data_dir, owner, RECOVERY)?;
+    if folder.has_unclaimed_data() {
+        identity(node_id).confirm_size(&peers).await?;
+    }
+
+    let listener = program::listen(port).await?;
+    let path = folder.data_file().display();
+    let (system, log) = open(&folder, &config).map_err(|error| match error.kind() {
+        ErrorKind::InvalidData => format!("{path}: {error}\n{RECOVERY}"),
+        _ => format!("{path}: {error}"),
+    })?;
+    folder.claim()?;
+    println!("{place}, data in {}", data_dir.display());
+
     for id in (0..nodes.len()).filter(|&id| id != node_id) {
         identity(id).expect_at(nodes[id].address.clone());
     }
-    let router = identity(node_id).publish(system.router());
+    let router = if log.needs_refill() {
+        refill::start(system.clone(), config, log)
+    } else {
+        system.router()
+    };
+    let router = identity(node_id).publish(router);
     program::serve(listener, router, move || async move { system.run().await }).await
+}
+
+/// Checks the log in `folder` against its seal, and opens the node on it.
+fn open(
+    folder: &Folder,
+    config: &OrderConfig,
+) -> io::Result<(ResilientOrderSystem, Arc<SealedDisk<FileDisk>>)> {
+    let open_on = |disk: Arc<dyn Disk>| {
+        ResilientOrderSystem::open(config.clone(), disk, Arc::new(HttpPeers::new()))
+    };
+    let path = folder.data_file();
+    let log = FileDisk::open(path)?;
+    let seal = FileDisk::open(&path.with_extension("seal"))?;
+    let log = match SealedDisk::open(log, seal, config.node_id as u32, folder.has_owner()) {
+        Ok(log) => Arc::new(log),
+        Err(error) if error.kind() == ErrorKind::InvalidData => {
+            // If the library finds the damage too, prefer its error, which names the byte.
+            let copy = storage::copy_to_memory(&FileDisk::open(path)?)?;
+            let found = open_on(Arc::new(copy)).err();
+            return Err(io::Error::new(error.kind(), found.unwrap_or(error)));
+        }
+        Err(error) => return Err(error),
+    };
+    let system = open_on(log.clone())?;
+    log.finish_opening()?;
+    Ok((system, log))
 }

@@ -6,8 +6,10 @@ use std::sync::Arc;
 
 use clap::Parser;
 use node_kit::real::HttpPeers;
+use node_kit::{Store, StoreError, Writes};
 use raft_node::{RaftConfig, RaftNode, ReadConsistency};
 
+use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
 use crate::{addresses, program, storage};
 
@@ -39,7 +41,8 @@ struct Arguments {
     /// The port to listen on, at 127.0.0.1.
     #[arg(long)]
     port: u16,
-    /// All other nodes as HOST:PORT, separated by commas, in the order of their ids.
+    /// All other nodes as HOST:PORT, separated by commas, in the order of their ids. Their number
+    /// cannot change later.
     #[arg(long, value_delimiter = ',', required = true)]
     peers: Vec<String>,
     /// The folder for this node's data, which is created if necessary.
@@ -89,22 +92,47 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         },
         ..RaftConfig::default()
     };
+    let identity = |id| Identity::Raft { id, nodes };
+    let folder = Folder::check(&data_dir, Owner::Raft { id: node_id, nodes }, RECOVERY)?;
+    if folder.has_unclaimed_data() {
+        identity(node_id).confirm_size(&peers).await?;
+    }
+
     let listener = program::listen(port).await?;
-    storage::make_folder(&data_dir)?;
-    let path = data_dir.join("raft.redb");
-    let node = storage::open_unless_truncated(&path)
-        .and_then(|store| RaftNode::open(config, store, Arc::new(HttpPeers::new())))
-        .map_err(|error| storage::explain(&path, &error, RECOVERY))?;
+    let explain = |error| storage::explain(folder.data_file(), &error, RECOVERY);
+    let store = storage::open_unless_truncated(folder.data_file()).map_err(explain)?;
+    claim_store(&*store, node_id).map_err(explain)?;
+    let node = RaftNode::open(config, store, Arc::new(HttpPeers::new())).map_err(explain)?;
+    folder.claim()?;
     println!(
         "node {node_id} of {nodes} answers at http://127.0.0.1:{port}, data in {}",
         data_dir.display()
     );
 
-    let identity = |id| Identity::Raft { id, nodes };
     let peer_ids = (1..=nodes).filter(|&id| id != node_id);
     for (id, address) in peer_ids.zip(peers) {
         identity(id).expect_at(address);
     }
     let router = identity(node_id).publish(node.router());
     program::serve(listener, router, move || async move { node.run().await }).await
+}
+
+/// Records the node's id in the store itself, which may have been copied without its folder. With
+/// another node's store, this one would forget its own votes and entries.
+fn claim_store(store: &dyn Store, node_id: u32) -> Result<(), StoreError> {
+    const TABLE: &str = "splitbrain/owner";
+    const KEY: &[u8] = b"id";
+    let id = node_id.to_string();
+    match store.get(TABLE, KEY)? {
+        Some(owner) if owner == id.as_bytes() => Ok(()),
+        Some(owner) => Err(StoreError::Damaged(format!(
+            "the file belongs to node {}, but this is node {id}",
+            String::from_utf8_lossy(&owner)
+        ))),
+        None => {
+            let mut writes = Writes::new();
+            writes.put(TABLE, KEY, id);
+            store.commit(writes)
+        }
+    }
 }

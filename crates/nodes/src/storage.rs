@@ -1,10 +1,12 @@
 //! Opens a server's data, and explains what to do if it is damaged.
 
+use std::fs::{self, File};
+use std::io::{self, Write};
 use std::path::Path;
 use std::sync::Arc;
 
-use node_kit::real::FileStore;
-use node_kit::{Store, StoreError};
+use node_kit::real::{FileDisk, FileStore};
+use node_kit::{Disk, MemoryDisk, Store, StoreError};
 
 /// Creates the data folder unless it exists.
 ///
@@ -12,7 +14,7 @@ use node_kit::{Store, StoreError};
 ///
 /// Returns a message for the user, with the cause and a remedy.
 pub fn make_folder(folder: &Path) -> Result<(), String> {
-    std::fs::create_dir_all(folder).map_err(|error| {
+    fs::create_dir_all(folder).map_err(|error| {
         format!(
             "cannot make the folder {}: {error}; choose another with --data-dir",
             folder.display()
@@ -22,13 +24,24 @@ pub fn make_folder(folder: &Path) -> Result<(), String> {
 
 /// Opens the store at `path`, or creates it if there is no such file.
 pub(crate) fn open(path: &Path) -> Result<Arc<dyn Store>, StoreError> {
+    quietly(|| FileStore::open(path))
+}
+
+fn quietly(
+    open: impl FnOnce() -> Result<FileStore, StoreError>,
+) -> Result<Arc<dyn Store>, StoreError> {
     // redb panics on some kinds of damage. The store turns those panics into errors, so they
     // should not be printed as well.
     let hook = std::panic::take_hook();
     std::panic::set_hook(Box::new(|_| {}));
-    let store = FileStore::open(path);
+    let store = open();
     std::panic::set_hook(hook);
-    Ok(Arc::new(store?))
+    match store {
+        Err(StoreError::Disk(error)) if error.kind() == io::ErrorKind::UnexpectedEof => {
+            Err(StoreError::Damaged("the file is truncated".to_owned()))
+        }
+        store => Ok(Arc::new(store?)),
+    }
 }
 
 /// Like [`open`], but treats an empty file as damaged. A store gets its name only once it has been
@@ -40,6 +53,16 @@ pub(crate) fn open_unless_truncated(path: &Path) -> Result<Arc<dyn Store>, Store
     open(path)
 }
 
+/// Like [`open_unless_truncated`], but also returns the store's file, which cannot be opened again
+/// while it is locked.
+pub(crate) fn open_with_disk(path: &Path) -> Result<(Arc<dyn Store>, Arc<FileDisk>), StoreError> {
+    if !path.metadata().is_ok_and(|file| file.len() > 0) {
+        open_unless_truncated(path)?;
+    }
+    let disk = Arc::new(FileDisk::open(path).map_err(StoreError::Disk)?);
+    Ok((quietly(|| FileStore::on(disk.clone()))?, disk))
+}
+
 /// Describes an error of the store at `path`. The `advice` on recovery is added only for damage,
 /// since a full or locked disk is no reason to give up the data.
 pub(crate) fn explain(path: &Path, error: &StoreError, advice: &str) -> String {
@@ -47,4 +70,24 @@ pub(crate) fn explain(path: &Path, error: &StoreError, advice: &str) -> String {
         StoreError::Damaged(_) => format!("{}: {error}\n{advice}", path.display()),
         StoreError::Disk(_) => format!("{}: {error}", path.display()),
     }
+}
+
+/// Writes a file durably, so that a crash leaves either its old or its new contents.
+pub(crate) fn write_atomically(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let unfinished = path.with_extension("tmp");
+    let mut file = File::create(&unfinished)?;
+    file.write_all(bytes)?;
+    file.sync_all()?;
+    fs::rename(unfinished, path)?;
+    match path.parent() {
+        Some(folder) if cfg!(unix) => File::open(folder)?.sync_all(),
+        _ => Ok(()),
+    }
+}
+
+/// Copies a file, so that a library can open it without changing the original.
+pub(crate) fn copy_to_memory(disk: &dyn Disk) -> io::Result<MemoryDisk> {
+    let mut bytes = vec![0; usize::try_from(disk.len()?).map_err(io::Error::other)?];
+    disk.read(0, &mut bytes)?;
+    Ok(MemoryDisk::with(bytes))
 }
