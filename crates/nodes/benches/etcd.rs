@@ -240,3 +240,23 @@ async fn main() {
         measure_traffic(start, &folder.path().join("traffic")).await;
     }
 }
+
+/// `tests/servers` includes this file, and runs this test.
+#[tokio::test]
+async fn only_an_acknowledged_write_counts() {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let cluster = Cluster {
+        _nodes: Vec::new(),
+        addresses: vec![listener.local_addr().unwrap().to_string()],
+        path: "/",
+        body: |number| number.to_string(),
+    };
+    let echo_status = async |body: String| body.parse::<http::StatusCode>().unwrap();
+    tokio::spawn(axum::serve(listener, axum::Router::new().fallback(echo_status)).into_future());
+
+    let peers = HttpPeers::new();
+    assert!(crate::wait::eventually(async || cluster.write(&peers, 0, 201).await).await);
+    for status in [307, 404, 503, 504] {
+        assert!(!cluster.write(&peers, 0, status).await, "{status} counted");
+    }
+}

@@ -20,19 +20,23 @@ fn main() -> ExitCode {
 }
 
 #[cfg(unix)]
-mod demo {
+pub(crate) mod demo {
     use nodes::chaos::Feed;
-    use tokio::time::{Duration, sleep};
+    use tokio::time::{Duration, Instant, sleep};
 
     /// With this first argument, the example runs as one of its own nodes.
     pub const NODE: &str = "feed_node";
 
     pub async fn run() -> Result<(), String> {
+        let executable = std::env::current_exe().map_err(|error| error.to_string())?;
+        run_with(&[&executable.display().to_string(), NODE]).await
+    }
+
+    /// Runs the example on nodes that are started with `command`, and fails if they lose a write.
+    pub async fn run_with(command: &[&str]) -> Result<(), String> {
         let describe = |error: std::io::Error| error.to_string();
-        let executable = std::env::current_exe().map_err(describe)?;
         let folder = tempfile::tempdir().map_err(describe)?;
-        let command = [&executable.display().to_string(), NODE];
-        let mut feed = Feed::start(&command, folder.path())
+        let mut feed = Feed::start(command, folder.path())
             .await
             .map_err(describe)?;
         println!("leader-1, follower-1 and follower-2 run");
@@ -61,13 +65,17 @@ mod demo {
         Ok(())
     }
 
-    async fn until_applied(feed: &Feed, id: u64) -> Result<(), String> {
+    /// Waits for both followers to have the order `last`, and all orders before it.
+    async fn until_applied(feed: &Feed, last: u64) -> Result<(), String> {
+        let start = Instant::now();
         for node in [1, 2] {
-            for _ in 0..200 {
-                if feed.has(node, id).await {
-                    break;
+            for id in (0..=last).rev() {
+                while !feed.has(node, id).await {
+                    if start.elapsed() > Duration::from_secs(30) {
+                        return Err(format!("follower-{node} still lacks order {id} after 30 s"));
+                    }
+                    sleep(Duration::from_millis(100)).await;
                 }
-                sleep(Duration::from_millis(100)).await;
             }
         }
         // The leader learns a follower's position only from its next poll.

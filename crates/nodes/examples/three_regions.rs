@@ -22,7 +22,7 @@ fn main() -> ExitCode {
 }
 
 #[cfg(unix)]
-mod demo {
+pub(crate) mod demo {
     use http::Method;
     use nodes::chaos::Regions;
     use serde_json::json;
@@ -32,11 +32,15 @@ mod demo {
     pub const NODE: &str = "order_node";
 
     pub async fn run() -> Result<(), String> {
+        let executable = std::env::current_exe().map_err(|error| error.to_string())?;
+        run_with(&[&executable.display().to_string(), NODE]).await
+    }
+
+    /// Runs the example on nodes that are started with `command`, and fails if they lose a write.
+    pub async fn run_with(command: &[&str]) -> Result<(), String> {
         let describe = |error: std::io::Error| error.to_string();
-        let executable = std::env::current_exe().map_err(describe)?;
         let folder = tempfile::tempdir().map_err(describe)?;
-        let command = [&executable.display().to_string(), NODE];
-        let mut regions = Regions::start(&command, folder.path())
+        let mut regions = Regions::start(command, folder.path())
             .await
             .map_err(describe)?;
         println!("five nodes: eu 0 1, us 2 3, asia 4");
@@ -55,9 +59,11 @@ mod demo {
         }
         println!("eu cut off: 20 orders in eu, 20 elsewhere, all accepted");
         let path = format!("/orders/{first}/status");
+        let mut is_filled = false;
         for (node, status) in [(0, "Filled"), (2, "Cancelled")] {
             let set = regions.ask(node, Method::PUT, &path, &json!(status)).await;
             println!("order {first}: {status} at node {node}, answer {}", set.0);
+            is_filled |= status == "Filled" && set.0 == 200;
         }
         regions.cluster.part(&[0, 1], &[2, 3, 4], false);
         let healed = Instant::now();
@@ -66,15 +72,12 @@ mod demo {
         }
         let took = healed.elapsed().as_secs_f64();
         sleep(Duration::from_secs(1)).await;
-        let order = regions.look(3, first).await.unwrap_or_default();
         println!(
             "healed: {} orders on both sides after {took:.1} s",
             orders.len()
         );
-        println!(
-            "order {first} is {}",
-            order["status"].as_str().unwrap_or("gone")
-        );
+        let status = merged_status(&regions, first, is_filled).await?;
+        println!("order {first} is {status}");
 
         let homes = async |regions: &Regions| {
             let mut homes = Vec::new();
@@ -96,9 +99,9 @@ mod demo {
         sleep(Duration::from_secs(2)).await;
         let after = homes(&regions).await;
         let moved = after.iter().filter(|home| !before.contains(home)).count();
-        let found = regions.readable(0, &orders).await;
+        regions.until_readable(0, &orders).await?;
         println!(
-            "killed node 3: {moved} of {} copies moved, {found} of {} orders readable",
+            "killed node 3: {moved} of {0} copies moved, {1} of {1} orders readable",
             before.len(),
             orders.len()
         );
@@ -115,5 +118,27 @@ mod demo {
             orders.len()
         );
         Ok(())
+    }
+
+    /// Reads an order's status in `us`. If its fill was confirmed, no other status is accepted.
+    pub async fn merged_status(
+        regions: &Regions,
+        id: u64,
+        is_filled: bool,
+    ) -> Result<String, String> {
+        let start = Instant::now();
+        loop {
+            let order = regions.look(3, id).await.unwrap_or_default();
+            match order["status"].as_str() {
+                Some(status) if status == "Filled" || !is_filled => return Ok(status.to_owned()),
+                status if start.elapsed() > Duration::from_secs(10) => {
+                    let status = status.unwrap_or("gone");
+                    return Err(format!(
+                        "order {id} is {status}, so a confirmed write was lost"
+                    ));
+                }
+                _ => sleep(Duration::from_millis(100)).await,
+            }
+        }
     }
 }

@@ -1,10 +1,12 @@
 //! Crashes and recovery of `feed_node`.
 
-use http::Method;
-use nodes::chaos::{Feed, Load};
-use serde_json::json;
+use std::fs;
 
-use crate::support::{FEED_NODE, Process, damage};
+use nodes::chaos::Feed;
+use serde_json::Value;
+
+use crate::support::FEED_NODE;
+use crate::trio::{Kind, Trio};
 use crate::wait::eventually;
 
 #[tokio::test]
@@ -34,39 +36,36 @@ async fn expect_everywhere(feed: &Feed, id: u64) {
     }
 }
 
-#[tokio::test]
-#[ignore = "runs a real cluster for several seconds"]
-async fn the_advice_for_a_damaged_follower_or_leader_keeps_the_replicated_orders() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut feed = Feed::start(&[FEED_NODE], folder.path()).await.unwrap();
-    feed.insist(1).await.unwrap();
-    expect_everywhere(&feed, 1).await;
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_follower_saves_exactly_the_orders_that_its_new_leader_lacks() {
+    let mut trio = Trio::running(Kind::Feed).await;
+    let [leader, complete, stale] = [0, 1, 2];
+    trio.create(leader).await;
+    trio.create(leader).await;
+    trio.expect_all_writes().await;
+    trio.stop(stale);
+    trio.update(leader, 1).await;
+    trio.create(leader).await;
+    trio.expect_all_writes().await;
 
-    damage(&mut feed.cluster, 1, "feed.redb", "Start this follower").await;
-    feed.cluster.revive(1).unwrap();
-    expect_everywhere(&feed, 1).await;
+    // Restarting the stale follower resets its lag, but not its position.
+    trio.stop(leader);
+    trio.start(stale).await;
+    assert_eq!(trio.best_follower().await, complete);
 
-    // Node 1 takes over from the damaged leader, and the other two follow it.
-    damage(&mut feed.cluster, 0, "feed.redb", "Promote a follower").await;
-    let leader = feed.cluster.address(1);
-    let mut servers = Vec::new();
-    for node in [1, 2, 0] {
-        feed.cluster.kill(node).await.unwrap();
-        let address = feed.cluster.address(node);
-        let (_, port) = address.split_once(':').unwrap();
-        let mut flags = format!("--id=node-{node} --port={port}");
-        if address != leader {
-            flags += &format!(" --leader={leader}");
-        }
-        let server = Process::server(FEED_NODE, &flags, &feed.cluster.data(node));
-        server.expect_output("answers at").await;
-        servers.push(server);
+    trio.promote(stale).await;
+    trio.process(complete)
+        .expect_output("the leader lacks 2 of this node's orders")
+        .await;
+    let mut files = fs::read_dir(trio.data(complete))
+        .unwrap()
+        .map(|it| it.unwrap().path());
+    let saved = files.find(|it| it.extension().unwrap() == "jsonl").unwrap();
+    for line in fs::read_to_string(saved).unwrap().lines() {
+        let order: Value = serde_json::from_str(line).unwrap();
+        trio.insist(stale, http::Method::POST, "/collections/orders", &order)
+            .await;
     }
-
-    let client = Load::new(vec![leader]);
-    let order = json!({ "id": 2, "item": "coffee", "amount": 3 });
-    let write = || client.ask(0, Method::POST, "/collections/orders", None, &order);
-    assert!(eventually(async || write().await.0 == 201).await);
-    expect_everywhere(&feed, 2).await;
-    expect_everywhere(&feed, 1).await;
+    trio.create(stale).await;
+    trio.expect_all_writes().await;
 }

@@ -2,10 +2,14 @@
 #![cfg(unix)]
 
 mod feed;
+mod folders;
 mod guide;
 mod metrics;
 mod orders;
 mod raft;
+mod recovery;
 mod startup;
 mod support;
+mod trio;
+mod verdicts;
 mod wait;

@@ -1,11 +1,14 @@
 //! Crashes, partitions and recovery of `order_node`.
 
+use std::fs;
+
 use http::Method;
 use nodes::chaos::{Cluster, Launch, Limits, Load, Regions, free_ports};
 use serde_json::{Value, json};
 use tokio::time::{Duration, sleep};
 
 use crate::support::{ORDER_NODE, damage};
+use crate::trio::{Kind, Trio};
 use crate::wait::eventually;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 8)]
@@ -89,4 +92,51 @@ async fn place_order(client: &Load) -> u64 {
     .await;
     assert!(accepted, "{response:?}");
     response.1["id"].as_u64().unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_torn_record_is_reported_and_the_node_does_not_wait_for_all_others() {
+    let mut trio = Trio::running(Kind::Orders).await;
+    trio.create(0).await;
+    trio.stop(0);
+    trio.stop(2);
+    let mut log = fs::read(trio.data_file(0)).unwrap();
+    log.extend([0; 7]);
+    fs::write(trio.data_file(0), &log).unwrap();
+
+    trio.start(0).await;
+    trio.process(0)
+        .expect_output(&format!("cut from {} to", log.len()))
+        .await;
+    trio.create(0).await;
+    trio.expect_all_writes().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_zeroed_tail_is_refused_or_without_a_seal_refilled_before_the_next_order() {
+    let mut trio = Trio::running(Kind::Orders).await;
+    for _ in 0..8 {
+        trio.create(0).await;
+    }
+    trio.stop_all();
+    let mut log = fs::read(trio.data_file(0)).unwrap();
+    let tail = log.len() * 2 / 3;
+    log[tail..].fill(0);
+    fs::write(trio.data_file(0), &log).unwrap();
+    trio.expect_refusal(0, "an empty folder").await;
+    assert_eq!(fs::read(trio.data_file(0)).unwrap(), log);
+
+    // The folder now looks as if release 0.3.0 had written it.
+    for file in ["orders.owner", "orders.seal"] {
+        fs::remove_file(trio.data(0).join(file)).unwrap();
+    }
+    for warning in ["cut from", "may have lost confirmed records"] {
+        trio.stop(0);
+        trio.start(0).await;
+        trio.process(0).expect_output(warning).await;
+        trio.try_create(0).await;
+    }
+    trio.start_all().await;
+    trio.create(0).await;
+    trio.expect_all_writes().await;
 }

@@ -54,7 +54,9 @@ async fn an_unusable_port_folder_or_store_is_reported_with_a_remedy() {
 
     let free = flags(0);
     let store = data.join("raft.redb");
-    for contents in ["{}".repeat(10_000), String::new()] {
+    drop(node_kit::real::FileStore::open(&store).unwrap());
+    let part_of_header = fs::read(&store).unwrap()[..100].to_vec();
+    for contents in [b"{}".repeat(10_000), part_of_header, Vec::new()] {
         fs::write(&store, contents).unwrap();
         let reason = "raft.redb: what is stored is damaged";
         expect_refusal(RAFT_NODE, &free, data, reason).await;
