@@ -79,6 +79,12 @@ impl Call {
         {
             return Err(format!("`{other}` already has the id {}", product.id));
         }
+        let is_twin = |(id, other): (&String, &String)| other == name && *id != product.id;
+        if self.id.is_none() && ledger.created.iter().any(is_twin) {
+            return Err(format!(
+                "`{name}` was created again, despite its idempotency key"
+            ));
+        }
         match self.price {
             Some(price) if product.price != price as f64 => {
                 Err(format!("the price is {} instead of {price}", product.price))

@@ -196,6 +196,8 @@ fn consistency(load: &Load) -> Finding {
     Finding { what, seen, kept }
 }
 
+/// Creates a product at `node`. Few of the clients' requests for new products meet a fault and are
+/// repeated, so this one is repeated on purpose.
 async fn accepts_a_write(load: &Load, node: usize) -> bool {
     let call = Call::create(Uuid::new_v4());
     let attempts = async {
@@ -208,7 +210,9 @@ async fn accepts_a_write(load: &Load, node: usize) -> bool {
         }
         Err(Status::Unknown)
     };
-    load.record(FINAL_CLIENT, &call, attempts).await.is_ok()
+    let is_accepted = load.record(FINAL_CLIENT, &call, attempts).await.is_ok();
+    let _ = load.attempt((node + 1) % load.nodes(), &call).await;
+    is_accepted
 }
 
 /// Why the nodes' lists of products are not acceptable.

@@ -241,6 +241,7 @@ async fn a_wrong_response_breaks_consistency_even_if_the_retry_succeeds() {
         (Bug::WritesEchoAnotherPrice, "the price is 1 instead of"),
         (Bug::WritesEchoAnotherProduct, r#""id":"other""#),
         (Bug::IdsAreReused, "already has the id 0"),
+        (Bug::KeysAreIgnored, "was created again"),
     ];
     expect_broken("consistency", &cases).await;
 }
