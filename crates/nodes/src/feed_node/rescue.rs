@@ -112,9 +112,9 @@ impl RescuingPeers {
         Ok(())
     }
 
-    /// Lists the follower's orders. The store's layout is up to the student, and only a leader lists
-    /// its records, so this promotes a copy in memory. The follower is waiting for our response, and
-    /// commits nothing while the file is copied.
+    /// Lists the follower's orders. The store's layout is up to the student, and only a leader
+    /// lists its records, so this promotes a copy in memory. The follower is waiting for our
+    /// response, and commits nothing while the file is copied.
     async fn own_snapshot(&self) -> Result<Snapshot> {
         let copy = FileStore::on(Arc::new(storage::copy_to_memory(&*self.disk)?))?;
         let db = PrkDb::builder()

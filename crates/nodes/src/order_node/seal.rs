@@ -172,7 +172,7 @@ impl<D: Disk> Disk for SealedDisk<D> {
         let mut state = self.state();
         if state.is_opening && len < self.log.len()? {
             eprintln!(
-                "warning: the log ends in an incomplete record, so it is cut from {} to {len} bytes",
+                "warning: the log ends in an incomplete record, and is cut from {} to {len} bytes",
                 self.log.len()?
             );
             state.seal.needs_refill |= len < state.seal.len;

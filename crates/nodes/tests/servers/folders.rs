@@ -66,7 +66,12 @@ async fn another_number_of_nodes_is_refused() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_foreign_missing_or_unreadable_file_is_damage() {
     for kind in [Kind::Raft, Kind::Orders] {
-        let mut trio = with_folders(kind).await;
+        let mut trio = Trio::running(kind).await;
+        trio.create(0).await;
+        trio.stop(1);
+        trio.create(0).await;
+        trio.stop_all();
+
         fs::copy(trio.data_file(1), trio.data_file(0)).unwrap();
         trio.expect_refusal(0, "an empty folder").await;
         fs::remove_file(trio.data_file(0)).unwrap();
