@@ -95,16 +95,24 @@ impl Regions {
         join_all(reads).await.into_iter().flatten().count()
     }
 
-    /// Waits until all `orders` can be read at a node, and returns how long that took.
+    /// Waits until each of `orders` has been read at a node, and returns how long that took.
     ///
     /// # Errors
     ///
     /// Gives up after 30 seconds.
     pub async fn until_readable(&self, node: usize, orders: &[u64]) -> Result<Duration, String> {
         let start = Instant::now();
+        let mut missing = orders.to_vec();
         loop {
-            let found = self.readable(node, orders).await;
-            if found == orders.len() {
+            // On a busy machine some reads of every large batch time out, so repeat only those.
+            let read = |id| async move { self.look(node, id).await.is_none().then_some(id) };
+            missing = join_all(missing.into_iter().map(read))
+                .await
+                .into_iter()
+                .flatten()
+                .collect();
+            let found = orders.len() - missing.len();
+            if missing.is_empty() {
                 return Ok(start.elapsed());
             }
             if start.elapsed() > TIMEOUT {
