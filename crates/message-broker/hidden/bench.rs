@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::call::{self, Call, group_by_partition, name_of};
-use super::model::client::TestClock;
+use super::model::client::{POLL_TIMEOUT, TestClock};
 use super::{id, message, topic};
 use crate::{
     BrokerConfig, BrokerError, ConsumedMessage, DeliverySemantics, Message, MessageBroker, Offset,
@@ -227,7 +227,7 @@ impl Bench {
         }
 
         let mut ids = Vec::new();
-        while let Ok(polled) = self.broker.poll(&group, &reader, 10, Duration::ZERO)
+        while let Ok(polled) = self.broker.poll(&group, &reader, 10, POLL_TIMEOUT)
             && !polled.is_empty()
         {
             assert!(
@@ -271,7 +271,7 @@ impl Bench {
             Call::Rebalance => broker.rebalance_group(&group),
             Call::Poll(who, max) => {
                 self.polled.clear();
-                self.polled = broker.poll(&group, &id(who), max, Duration::from_millis(10))?;
+                self.polled = broker.poll(&group, &id(who), max, POLL_TIMEOUT)?;
                 return Ok(group_by_partition(&self.polled));
             }
             Call::Acknowledge(who, last) => broker.acknowledge(&group, &id(who), call::map(last)),

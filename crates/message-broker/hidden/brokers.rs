@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use testbed::strategy::BoxedStrategy;
 use testbed::{Difference, Side};
 
-use super::model::client::ordered_map;
+use super::model::client::{POLL_TIMEOUT, ordered_map};
 use super::{message, topic};
 use crate::{BrokerConfig, DeliverySemantics, Message, Offset, PartitionId, TopicConfig};
 

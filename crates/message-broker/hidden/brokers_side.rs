@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use super::{
-    Answer, Broker, BrokerStats, Consumer, Delivered, Offset, Offsets, PartitionId, Place, Report,
-    Target, ordered_map,
+    Answer, Broker, BrokerStats, Consumer, Delivered, Offset, Offsets, POLL_TIMEOUT, PartitionId,
+    Place, Report, Target, ordered_map,
 };
 use api::{BrokerError, Clock, MessageBroker};
 
@@ -123,7 +123,7 @@ impl Broker for SideBroker {
 
     fn poll(&mut self, by: Consumer, max: usize) -> Answer<Vec<Delivered>> {
         let (group, consumer) = ids_of(by);
-        let polled = self.broker.poll(&group, &consumer, max, Duration::ZERO);
+        let polled = self.broker.poll(&group, &consumer, max, POLL_TIMEOUT);
         let polled = polled.map_err(error_name)?.into_iter();
         let delivered = polled.map(|it| Delivered {
             topic: it.topic,

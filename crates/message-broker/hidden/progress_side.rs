@@ -12,6 +12,7 @@ use super::brokers::{
     Answer, Broker, Consumer, Delivered, Offsets, Place, Producer, Report, Target, offsets_of,
     text_of,
 };
+use super::model::client::UNREACHED_ATTEMPTS;
 use super::random_calls::{ALL, Call, PLACES};
 use super::reading::Reading;
 use super::scene::{Essential, GROUPS, Scene};
@@ -129,10 +130,11 @@ impl World {
     /// Whether correct brokers may differ in what the call does.
     pub(super) fn leaves_open(&self, call: &Call) -> bool {
         let config = &self.scene.config;
+        let has_dead_letters = (1..UNREACHED_ATTEMPTS).contains(&config.max_delivery_attempts);
         match call {
             Call::Report { by, call, offsets } => offsets.iter().any(|&(place, offset)| {
                 let reading = self.reading(by.group, place);
-                if *call == Report::Acknowledge && config.max_delivery_attempts > 0 {
+                if *call == Report::Acknowledge && has_dead_letters {
                     return reading.may_be_dead_letter(offset);
                 }
                 reading.leaves_open(*call, offset, self.broker.committed_at(by.group, place))

@@ -15,6 +15,9 @@ const MAX_DELIVERIES: usize = 10_000;
 const POLL_SIZE: usize = 1_000;
 /// About four months, which no consumer stays silent for unless the test wants it to die.
 const MONTHS_MS: u64 = 10_000_000_000;
+/// More failures than any test causes. A limit of 0 is a special case with a test of its own.
+pub const UNREACHED_ATTEMPTS: u32 = 65_535;
+/// A timeout of zero is a special case with a test of its own.
 pub const POLL_TIMEOUT: Duration = Duration::from_millis(1);
 
 /// A clock that stands still at the instant that it holds.
@@ -71,7 +74,7 @@ pub fn config() -> BrokerConfig {
         ack_timeout_ms: 30_000,
         max_unacked_messages: 1_000_000,
         session_timeout_ms: MONTHS_MS,
-        max_delivery_attempts: 0,
+        max_delivery_attempts: UNREACHED_ATTEMPTS,
         dead_letter_suffix: id(".dlq"),
     }
 }
