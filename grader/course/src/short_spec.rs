@@ -12,7 +12,7 @@ use rules::text::nearest;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
-use super::{CourseError, read};
+use super::CourseError;
 use unique_keys::UniqueKeys;
 
 type Fields = Map<String, Value>;
@@ -73,6 +73,11 @@ pub(super) fn named_exercise(path: &Path) -> Result<Option<String>, CourseError>
     })?;
     let name = fields.get("crate").or_else(|| fields.get("name"));
     Ok(name.and_then(as_package))
+}
+
+/// Reads a spec without the byte order mark that some editors on Windows add.
+fn read(path: &Path) -> Result<String, CourseError> {
+    Ok(super::read(path)?.trim_start_matches('\u{feff}').to_owned())
 }
 
 fn as_package(name: &Value) -> Option<String> {

@@ -20,8 +20,7 @@ const RULES: &str = "time-zone = 'UTC'\nlate-days = 1\nlate.per-day = 10\ndue = 
                      final.groups = [{ items = ['quorum'] }]\n";
 const GRADED_IN_DECEMBER: &str = "DELETE FROM correction; UPDATE result SET graded_at = \
      '2020-12-01T00:00:00Z'; UPDATE download SET saved_at = '2020-12-01T00:00:00Z';";
-const FORMAT_3: &str =
-    "DROP TABLE seed; DROP TABLE download; DROP TABLE enrolment; PRAGMA user_version = 3;";
+const FORMAT_3: &str = "DROP TABLE download; DROP TABLE enrolment; PRAGMA user_version = 3;";
 const FORMAT_2: &str =
     "DROP TABLE upload; DROP TABLE overlay; DROP TABLE ungraded; PRAGMA user_version = 2;";
 /// Separates the texts of several rosters.
