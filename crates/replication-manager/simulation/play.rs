@@ -5,6 +5,7 @@ mod guarantees;
 mod message;
 mod node;
 mod picture;
+mod saved_write;
 mod server;
 mod status;
 mod transport;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use replication_manager::{Epoch, Lsn};
+use replication_manager::Epoch;
 use testbed::{NodeId, World};
 
 use super::node::Node;
-use super::status::{Role, Status};
+use super::status::Role;
 
 const ONE_PRIMARY: &str = "an epoch has at most one elected primary";
 const ONE_HISTORY: &str = "no two acknowledged writes have the same LSN";
@@ -20,25 +20,6 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     ),
     (NO_LOSS, "An acknowledged write was lost."),
 ];
-
-/// A write for which `replicate` has returned `Ok`.
-pub(super) struct SavedWrite {
-    pub(super) node: NodeId,
-    pub(super) epoch: Epoch,
-    pub(super) lsn: Lsn,
-    pub(super) value: String,
-}
-
-impl SavedWrite {
-    pub(super) fn is_in(&self, log: &[String]) -> bool {
-        log.get(self.lsn.0 as usize - 1) == Some(&self.value)
-    }
-
-    /// Whether a node lacks this write although it leads the write's epoch or a later one.
-    pub(super) fn is_lost_at(&self, node: &Status) -> bool {
-        node.role == Role::Primary && node.epoch >= self.epoch && !self.is_in(&node.log)
-    }
-}
 
 pub(super) fn add_to(world: &mut World<Node>) {
     let mut winners = BTreeMap::new();

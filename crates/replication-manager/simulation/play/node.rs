@@ -12,8 +12,8 @@ use replication_manager::{Lsn, ReplicationError, ReplicationManager, WalRecord};
 use stories::Links;
 use testbed::{Boot, Effects, NodeId, Process, ms};
 
-use super::guarantees::SavedWrite;
 use super::message::{Message, Request, Response};
+use super::saved_write::SavedWrite;
 use super::server::Server;
 use super::status::Answer;
 
