@@ -194,6 +194,10 @@ async fn a_second_run_has_the_same_faults(source: &Source, seed: u64) {
     let rounds = record_rounds(&rig).await;
     rig.run(scenario(source)).await;
     let first = rounds.take();
+    assert!(
+        first.iter().any(|round| *round != first[0]),
+        "with seed {seed}, each injection should make its own choices for {source:?} (1.4)"
+    );
 
     rig.run(scenario(source)).await;
     for (round, expected) in rounds.take().iter().zip(&first) {
