@@ -14,10 +14,12 @@ mod compat;
 mod costs;
 mod course_files;
 mod deprecation;
+mod digest;
 mod essential;
 mod generated;
 mod lost_points;
 mod matrix;
+mod measured_costs;
 mod messages;
 mod mutants;
 mod nested_tests;
@@ -107,6 +109,7 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
         stories::add_rejected(exercise, required, &mut observed.caught_publicly, report);
         essential::check(exercise, observed, report);
         costs::check(exercise, report);
+        measured_costs::check(exercise, report);
         generated::record::check(exercise, report);
     }
 

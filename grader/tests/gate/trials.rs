@@ -19,6 +19,7 @@ pub fn run() -> ! {
         stories_are_checked_in_both_directions,
         an_unknown_exercise_gets_a_suggestion,
         the_result_of_generated_mutants_is_kept,
+        measured_costs_are_written_and_kept_exact,
         a_test_that_ends_late_still_kills_a_mutant,
         a_public_test_that_hangs_rejects_a_mutant,
         a_mutant_of_the_released_form_is_still_tried,
@@ -107,6 +108,30 @@ fn the_result_of_generated_mutants_is_kept() {
     let again = verify::try_generated_keeping_survivors(&course, &[], &options).unwrap();
     assert_eq!(again[0].render(), text);
     assert_passes(&tiny.verify(1));
+}
+
+/// Neither mutant of the tiny course has a `Costs:` line, although both fail the exercise.
+fn measured_costs_are_written_and_kept_exact() {
+    let tiny = Tiny::with(&[("crates/quorum/mutants/costs.json", "", "\n")]);
+    let culprits = || -> Vec<String> {
+        let report = tiny.verify(1);
+        let breaches = report.exercises[0].breaches.iter();
+        breaches.map(|breach| breach.culprit.clone()).collect()
+    };
+    assert_eq!(culprits(), ["mutants/costs.json"], "nothing is measured");
+
+    let course = tiny.course();
+    let matrices = verify::matrix_for_headers(&course, &[], &tiny.options()).unwrap();
+    verify::write_proposals(&course, &matrices[0]).unwrap();
+
+    // One mutant understates its cost, and an instructor adds another that was never measured.
+    let marked = "(nodes) // MUTANT: more than a majority\n";
+    let unmeasured = RELEASED_WITHOUT_MARKER.replace("(nodes)\n", marked);
+    tiny.change(&[
+        (HALF_IS_A_MAJORITY, "Costs: fails", "Costs: serious"),
+        (RELEASED, "", &unmeasured),
+    ]);
+    assert_eq!(culprits(), ["mutants/half-is-a-majority.patch"]);
 }
 
 /// Plants a mistake, and checks that `verify` reports it and nothing else.

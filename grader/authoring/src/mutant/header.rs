@@ -1,5 +1,6 @@
 //! Parses a mutant's header: the lines above a patch's diff, or the `//!` lines of a `.rs` file.
 
+use serde::{Deserialize, Serialize};
 use similar::get_close_matches;
 
 pub(super) struct Header {
@@ -27,7 +28,8 @@ pub enum DiesBy {
 }
 
 /// How much a mistake must lower the grade, which reflects the harm it would do in production.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Cost {
     /// Some points.
     #[default]

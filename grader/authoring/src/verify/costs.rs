@@ -1,7 +1,8 @@
 //! Check 9: a mistake costs what it would cost in production.
 //!
 //! Check 3 proves that a mutant fails every test that it names. Further failures can only lower its
-//! score, so those tests give a lower bound on its cost without running anything again.
+//! score, so those tests give a lower bound on its cost without running anything again. The
+//! upper bound comes from `measured_costs`.
 
 use std::collections::BTreeMap;
 
@@ -55,12 +56,19 @@ pub(super) fn mutants_of<'a>(
 }
 
 /// Whether a score of `left` is low enough for a mistake with these `costs`.
-pub(super) fn costs_enough(spec: &Spec, costs: Cost, left: Points) -> bool {
+fn costs_enough(spec: &Spec, costs: Cost, left: Points) -> bool {
     match costs {
         Cost::Slight => true,
         Cost::Serious => left <= Points::whole(100 - MIN_SERIOUS_COST),
         Cost::Fails => !left.reaches(spec.passing_score),
     }
+}
+
+/// The cost of a mistake that fails the tests in `failed` and nothing else.
+pub(super) fn cost_of(spec: &Spec, failed: &[String]) -> Cost {
+    let left = points_left(spec, failed);
+    let is_reached = |cost: &Cost| costs_enough(spec, *cost, left);
+    Cost::ALL.into_iter().rfind(is_reached).unwrap_or_default()
 }
 
 /// The points of a submission that fails `failed` and nothing else.

@@ -7,13 +7,16 @@ use verdict::stage::{Names, StagedTest};
 
 use super::mutants::dies;
 use super::opening::{open, resolve_names};
-use super::proposal::is_complete;
+use super::proposal::{is_complete, needs_more_tests};
 use super::rows::{Matrix, MatrixRow};
-use crate::mutant::DiesBy;
+use crate::mutant::{Cost, DiesBy};
 use crate::report::ExerciseReport;
 use crate::under_test::{
     BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, build_tests,
 };
+
+/// How often a failure must repeat before a header may name its test.
+const REPEATS: usize = 10;
 
 /// Computes the kill matrix of each exercise in `names`, or of all exercises if it is empty.
 ///
@@ -32,8 +35,9 @@ pub fn matrix(
 
 /// Like [`matrix`], but runs only enough tests to check the mutants' headers.
 ///
-/// Each mutant runs with the tests that it names and those that no mutant names. The others run
-/// only if its header is wrong, and otherwise count as [`Status::NotRun`].
+/// A fatal mutant runs with the tests that it names and those that no mutant names. The others run
+/// only if its header is wrong, and otherwise count as [`Status::NotRun`]. Any other mutant runs
+/// with all hidden tests, because it may cost more than it says.
 ///
 /// # Errors
 ///
@@ -110,7 +114,9 @@ fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Opt
 
 fn add_rows(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
     let add = |binary: &TestBinary, mutant: &PreparedMutant, matrix: &mut Matrix| {
-        if !only_headers || !add_row_if_header_holds(exercise, binary, mutant, matrix) {
+        if only_headers {
+            add_row_for_header(exercise, binary, mutant, matrix);
+        } else {
             add_row(exercise, binary, mutant, &|_| true, matrix);
         }
     };
@@ -118,8 +124,12 @@ fn add_rows(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matri
         .mutants
         .iter()
         .partition(|mutant| mutant.is_folded());
+    let mut suites = exercise.suites().to_vec();
+    if only_headers {
+        suites.retain(|(name, _)| *name == HIDDEN);
+    }
     let build = |files, names: &Names| {
-        build_tests(exercise, files, &exercise.suites(), names).map_err(BuildError::into_message)
+        build_tests(exercise, files, &suites, names).map_err(BuildError::into_message)
     };
     if !folded.is_empty() {
         match build(&exercise.folded, &exercise.names) {
@@ -141,30 +151,76 @@ fn add_rows(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matri
     }
 }
 
-/// Runs the tests that the mutant names and those that no mutant names. If they confirm its header,
-/// this adds the row and returns `true`.
-fn add_row_if_header_holds(
+/// Runs as few tests as it takes to confirm or correct the mutant's header, and adds its row.
+fn add_row_for_header(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     mutant: &PreparedMutant,
     matrix: &mut Matrix,
-) -> bool {
-    let is_named = |test: &String| {
-        let mut mutants = exercise.mutants.iter();
-        mutants.any(|mutant| mutant.killed_by.contains(test))
-    };
-    let is_wanted = |test: &StagedTest| {
-        let is_hidden = test.suite == HIDDEN;
-        is_hidden && (mutant.killed_by.contains(&test.name) || !is_named(&test.name))
-    };
-    let rows = matrix.rows.len();
-    add_row(exercise, binary, mutant, &is_wanted, matrix);
-    let row = matrix.rows.get(rows);
-    let is_right = row.is_some_and(|row| is_complete(matrix, row, exercise.kit.spec()));
-    if !is_right {
-        matrix.rows.truncate(rows);
+) {
+    let spec = exercise.kit.spec();
+    let index = matrix.rows.len();
+    if mutant.costs == Some(Cost::Fails) {
+        let is_named = |test: &String| {
+            let mut mutants = exercise.mutants.iter();
+            mutants.any(|mutant| mutant.killed_by.contains(test))
+        };
+        let is_wanted =
+            |test: &StagedTest| mutant.killed_by.contains(&test.name) || !is_named(&test.name);
+        add_row(exercise, binary, mutant, &is_wanted, matrix);
+        let row = matrix.rows.get(index);
+        if row.is_some_and(|row| is_complete(matrix, row, spec)) {
+            return;
+        }
+        matrix.rows.truncate(index);
     }
-    is_right
+    add_row(exercise, binary, mutant, &|_| true, matrix);
+    if matrix.rows.len() > index && needs_more_tests(matrix, &matrix.rows[index], spec) {
+        drop_chance_failures(exercise, binary, mutant, matrix);
+    }
+}
+
+/// Repeats the failures in the last row that the mutant's header does not name yet, and counts a
+/// test as passed if it ever passes. A mistake that depends on a race or on hash order fails some
+/// tests only by chance, and naming one of these would make `verify` flaky.
+fn drop_chance_failures(
+    exercise: &ExerciseUnderTest,
+    binary: &TestBinary,
+    mutant: &PreparedMutant,
+    matrix: &mut Matrix,
+) {
+    let Some(row) = matrix.rows.last_mut() else {
+        return;
+    };
+    for (column, name) in matrix.hidden.iter().enumerate() {
+        let repeats = match row.ends[column] {
+            _ if row.named[column] => continue,
+            Status::Failed | Status::Panicked => REPEATS,
+            // Each timeout takes the test's whole time limit.
+            Status::TimedOut => 1,
+            _ => continue,
+        };
+        let test = binary.tests.iter().find(|test| test.name == *name);
+        let cases = exercise.cases(
+            std::iter::repeat_n(test, repeats).flatten(),
+            mutant.selector(),
+        );
+        match exercise.run(binary, &cases, &without_shrinking(exercise)) {
+            Ok(results) if results.iter().any(|it| it.status == Status::Passed) => {
+                row.ends[column] = Status::Passed;
+                row.kills[column] = false;
+            }
+            Ok(_) => {}
+            Err(error) => matrix.troubles.push(format!("{}: {error}", mutant.name)),
+        }
+    }
+}
+
+fn without_shrinking(exercise: &ExerciseUnderTest) -> Grading {
+    Grading {
+        shrink: false,
+        ..exercise.options.grading.clone()
+    }
 }
 
 /// Runs the tests selected by `is_wanted` on a mutant, and adds its row.
@@ -177,10 +233,7 @@ fn add_row(
 ) {
     let wanted = binary.tests.iter().filter(|test| is_wanted(test));
     let cases = exercise.cases(wanted, mutant.selector());
-    let options = Grading {
-        shrink: false,
-        ..exercise.options.grading.clone()
-    };
+    let options = without_shrinking(exercise);
     options.report_step(exercise.name(), "testing mutants");
     let ran = match exercise.run(binary, &cases, &options) {
         Ok(ran) => ran,

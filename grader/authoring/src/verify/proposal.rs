@@ -6,7 +6,8 @@ use rules::spec::Spec;
 use verdict::course::Course;
 use verdict::score::Status;
 
-use super::costs::{costs_enough, points_left};
+use super::costs::cost_of;
+use super::measured_costs;
 use super::rows::{Matrix, MatrixRow};
 use crate::mutant::{Cost, DiesBy, with_fields};
 
@@ -61,8 +62,8 @@ fn proposals(matrix: &Matrix, spec: &Spec) -> Vec<Proposal> {
     wanted.into_values().collect()
 }
 
-/// Updates the headers that are incomplete or disagree with the matrix. Returns the changed paths,
-/// relative to the checkout's root.
+/// Updates the headers that are incomplete or disagree with the matrix, and `mutants/costs.json` if
+/// the exercise has one. Returns the changed paths, relative to the checkout's root.
 ///
 /// # Errors
 ///
@@ -89,20 +90,58 @@ pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<
         std::fs::write(&file, text)?;
         written.push(path);
     }
+
+    let measure = |row: &MatrixRow| {
+        let cost = measured_cost(matrix, row, &exercise.spec);
+        (row.mutant.clone(), cost)
+    };
+    if measured_costs::update(&exercise, matrix.rows.iter().map(measure).collect())? {
+        written.push(format!("crates/{}/{}", exercise.name, measured_costs::FILE));
+    }
     Ok(written)
 }
 
-/// Whether the header names tests that fail on it, and what it says of the cost is true.
+/// Whether the header states the mutant's cost, and names tests that prove it.
 pub(super) fn is_complete(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> bool {
-    let mut named = row
-        .named
-        .iter()
-        .zip(&row.kills)
-        .filter(|(named, _)| **named);
-    let dies = row.named.contains(&true) && named.all(|(_, kills)| *kills);
-    let dies = dies && !row.names_missing_test;
-    let left = points_left(spec, &current_header(matrix, row).killed_by);
-    dies && costs_enough(spec, row.costs, left)
+    row.says_cost
+        && row.costs == measured_cost(matrix, row, spec)
+        && !needs_more_tests(matrix, row, spec)
+}
+
+/// Whether the tests that the header names fall short of proving the mutant's whole cost.
+pub(super) fn needs_more_tests(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> bool {
+    let proven = cost_of(spec, &current_header(matrix, row).killed_by);
+    !names_only_killers(row) || proven < measured_cost(matrix, row, spec)
+}
+
+/// Whether the header names at least one test, and all of them kill the mutant.
+fn names_only_killers(row: &MatrixRow) -> bool {
+    let mut tests = row.named.iter().zip(&row.kills);
+    row.named.contains(&true)
+        && !row.names_missing_test
+        && tests.all(|(is_named, kills)| !is_named || *kills)
+}
+
+/// Returns the columns of the tests that a header with this `Dies by:` line may name.
+fn killers(row: &MatrixRow, dies_by: DiesBy) -> Vec<usize> {
+    let kills = |column: &usize| match row.ends[*column] {
+        Status::Failed => true,
+        Status::Panicked => dies_by == DiesBy::Panic,
+        Status::TimedOut => dies_by == DiesBy::Timeout,
+        _ => false,
+    };
+    (0..row.ends.len()).filter(kills).collect()
+}
+
+fn test_names(matrix: &Matrix, columns: &[usize]) -> Vec<String> {
+    let name = |column: &usize| matrix.hidden[*column].clone();
+    columns.iter().map(name).collect()
+}
+
+/// Returns the highest cost that a header can prove with the tests that failed.
+fn measured_cost(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Cost {
+    let cost = |dies_by| cost_of(spec, &test_names(matrix, &killers(row, dies_by)));
+    cost(DiesBy::Panic).max(cost(DiesBy::Timeout))
 }
 
 fn current_header(matrix: &Matrix, row: &MatrixRow) -> Proposal {
@@ -120,50 +159,47 @@ fn current_header(matrix: &Matrix, row: &MatrixRow) -> Proposal {
 
 /// Proposes a header for one mutant, or returns `None` if it survives every test.
 fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
-    let ways = [
-        (DiesBy::Assertion, Status::Failed),
-        (DiesBy::Panic, Status::Panicked),
-        (DiesBy::Timeout, Status::TimedOut),
-    ];
-    let (dies_by, status) = ways
-        .into_iter()
-        .find(|(_, status)| row.ends.contains(status))?;
-    let costs = if row.says_cost {
-        row.costs
-    } else {
-        let is_true = |cost: &Cost| costs_enough(spec, *cost, row.points);
-        Cost::ALL.into_iter().rfind(is_true).unwrap_or_default()
+    let measured = measured_cost(matrix, row, spec);
+    // A cost is never lowered, since it is then the tests that are too lenient.
+    let costs = row.costs.max(measured);
+    let proves_cost = |columns: &[usize]| {
+        !columns.is_empty() && cost_of(spec, &test_names(matrix, columns)) == measured
     };
-    let mut killers: Vec<usize> = (0..row.ends.len())
-        .filter(|column| row.ends[*column] == status)
-        .collect();
-    // Prefer tests of essential rules for a fatal mistake, then tests that the header already
-    // names, and then those that kill the fewest mutants.
-    killers.sort_by_key(|column| {
+
+    // Keep as much of the header as is true.
+    let mut ways = vec![DiesBy::Assertion, DiesBy::Panic, DiesBy::Timeout];
+    let mut min_tests = TESTS_TO_NAME;
+    if names_only_killers(row) {
+        ways.insert(0, row.dies_by);
+        min_tests = 1;
+    }
+    let dies_by = ways
+        .into_iter()
+        .find(|way| proves_cost(&killers(row, *way)))?;
+    let (mut chosen, mut others): (Vec<usize>, Vec<usize>) = killers(row, dies_by)
+        .into_iter()
+        .partition(|column| row.named[*column]);
+
+    // Prefer tests of essential rules for a fatal mistake, and then those that kill the fewest
+    // mutants.
+    others.sort_by_key(|column| {
         let test = &matrix.hidden[*column];
         let is_essential = spec
             .essential_rules
             .iter()
             .any(|rule| rule.tests.contains(test));
         let kills = matrix.rows.iter().filter(|row| row.kills[*column]).count();
-        (
-            costs != Cost::Fails || !is_essential,
-            !row.named[*column],
-            kills,
-        )
+        (costs != Cost::Fails || !is_essential, kills)
     });
-    let mut killed_by: Vec<String> = Vec::new();
-    for column in killers {
-        if killed_by.len() >= TESTS_TO_NAME
-            && costs_enough(spec, costs, points_left(spec, &killed_by))
-        {
+    for column in others {
+        if chosen.len() >= min_tests && proves_cost(&chosen) {
             break;
         }
-        killed_by.push(matrix.hidden[column].clone());
+        chosen.push(column);
     }
     Some(Proposal {
         mutant: row.mutant.clone(),
-        killed_by,
+        killed_by: test_names(matrix, &chosen),
         dies_by,
         costs,
     })
@@ -190,7 +226,7 @@ mod tests {
             public_kills: 0,
             points: Points::whole(60),
             dies_by: DiesBy::Assertion,
-            costs: Cost::Slight,
+            costs: Cost::Fails,
             says_cost: true,
         }
     }
@@ -213,6 +249,7 @@ mod tests {
     fn what_is_missing_is_proposed_and_what_holds_is_left_alone() {
         use Status::{Failed, Panicked, Passed};
         let mut silent = row("b-panics", [Passed, Panicked], [false, false]);
+        silent.costs = Cost::Slight;
         silent.says_cost = false;
         let good = row("a-good", [Failed, Failed], [true, true]);
         let found = proposals(&matrix(vec![good, silent]), &quorum_spec());
