@@ -9,6 +9,7 @@ use super::mutants::dies;
 use super::opening::{open, resolve_names};
 use super::proposal::{is_complete, needs_more_tests};
 use super::rows::{Matrix, MatrixRow};
+use super::second_run::{run_once, run_with_longer_deadline};
 use crate::mutant::{Cost, DiesBy};
 use crate::report::ExerciseReport;
 use crate::under_test::{
@@ -193,19 +194,18 @@ fn drop_chance_failures(
         return;
     };
     for (column, name) in matrix.hidden.iter().enumerate() {
-        let repeats = match row.ends[column] {
+        let test = binary.tests.iter().find(|test| test.name == *name);
+        let cases = |count| {
+            let tests = std::iter::repeat_n(test, count).flatten();
+            exercise.cases(tests, mutant.selector())
+        };
+        let results = match row.ends[column] {
             _ if row.named[column] => continue,
-            Status::Failed | Status::Panicked => REPEATS,
-            // Each timeout takes the test's whole time limit.
-            Status::TimedOut => 1,
+            Status::Failed | Status::Panicked => run_once(exercise, binary, &cases(REPEATS)),
+            Status::TimedOut => run_with_longer_deadline(exercise, binary, &cases(1)),
             _ => continue,
         };
-        let test = binary.tests.iter().find(|test| test.name == *name);
-        let cases = exercise.cases(
-            std::iter::repeat_n(test, repeats).flatten(),
-            mutant.selector(),
-        );
-        match exercise.run(binary, &cases, &without_shrinking(exercise)) {
+        match results {
             Ok(results) if results.iter().any(|it| it.status == Status::Passed) => {
                 row.ends[column] = Status::Passed;
                 row.kills[column] = false;
@@ -213,13 +213,6 @@ fn drop_chance_failures(
             Ok(_) => {}
             Err(error) => matrix.troubles.push(format!("{}: {error}", mutant.name)),
         }
-    }
-}
-
-fn without_shrinking(exercise: &ExerciseUnderTest) -> Grading {
-    Grading {
-        shrink: false,
-        ..exercise.options.grading.clone()
     }
 }
 
@@ -233,9 +226,25 @@ fn add_row(
 ) {
     let wanted = binary.tests.iter().filter(|test| is_wanted(test));
     let cases = exercise.cases(wanted, mutant.selector());
-    let options = without_shrinking(exercise);
+    let options = Grading {
+        shrink: false,
+        ..exercise.options.grading.clone()
+    };
     options.report_step(exercise.name(), "testing mutants");
-    let ran = match exercise.run(binary, &cases, &options) {
+    let ran = exercise.run(binary, &cases, &options).and_then(|mut ran| {
+        // As in `verify`, a busy machine must not make a header look wrong.
+        for (case, result) in cases.iter().zip(&mut ran) {
+            let is_unexpected_timeout = result.status == Status::TimedOut
+                && mutant.dies_by != DiesBy::Timeout
+                && mutant.killed_by.contains(&result.name);
+            if is_unexpected_timeout {
+                let case = std::slice::from_ref(case);
+                *result = run_with_longer_deadline(exercise, binary, case)?.remove(0);
+            }
+        }
+        Ok(ran)
+    });
+    let ran = match ran {
         Ok(ran) => ran,
         Err(error) => {
             matrix.troubles.push(format!("{}: {error}", mutant.name));
