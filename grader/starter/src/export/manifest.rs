@@ -255,7 +255,10 @@ pub(super) fn for_simulator(
     root: &DocumentMut,
     exported: &PackageNames,
 ) -> Result<Member, ManifestError> {
-    for_students(read_in_folder(folder)?, root, exported, |_| false)
+    let (path, mut manifest) = read_in_folder(folder)?;
+    // A doctest may need a file that students do not get, such as the package's README.
+    manifest.entry("lib").or_insert_with(toml_edit::table)["doctest"] = toml_edit::value(false);
+    for_students((path, manifest), root, exported, |_| false)
 }
 
 /// The manifest of a package of the students' commands, which comes without its tests and its

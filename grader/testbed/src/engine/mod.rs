@@ -201,6 +201,12 @@ impl Engine {
         self.record(node, What::Skewed { by_ms });
     }
 
+    /// Sets a clock ahead before the run begins. Unlike a jump, this is not an event.
+    pub(crate) fn set_clock_ahead(&mut self, id: NodeId, by: Duration) {
+        let by_us = i64::try_from(by.as_micros()).unwrap_or(i64::MAX);
+        self.clocks[id as usize].shift(self.now, by_us);
+    }
+
     pub(crate) fn drift(&mut self, node: NodeId, ppm: i64) {
         let now = self.now;
         self.clocks[node as usize].drift(now, ppm);

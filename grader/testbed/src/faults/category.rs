@@ -68,7 +68,7 @@ impl Fault {
                 Self::Partition
             }
             FaultKind::Pause(_) | FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => Self::Pause,
-            FaultKind::Skew(..) => Self::ClockJump,
+            FaultKind::Skew(..) | FaultKind::ClockAhead(..) => Self::ClockJump,
             FaultKind::Drift(..) => Self::ClockDrift,
             FaultKind::Messages(fault) => match fault.effect {
                 Effect::Lose => Self::Loss,

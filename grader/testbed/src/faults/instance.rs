@@ -120,6 +120,8 @@ pub enum FaultKind {
     SlowDisk(NodeId, Duration),
     /// Each timer fires up to this much too late.
     LateTimers(Duration),
+    /// The node's clock is ahead by this much for the whole run.
+    ClockAhead(NodeId, Duration),
 }
 
 impl fmt::Display for Fault {
@@ -202,6 +204,9 @@ impl fmt::Display for PlannedFault {
             }
             FaultKind::LateTimers(max) => write!(f, "timers are late by up to {}", Millis(*max))?,
             FaultKind::PowerFailure => f.write_str("all nodes are down")?,
+            FaultKind::ClockAhead(node, by) => {
+                return write!(f, "the clock of node {node} is {} ahead", Millis(*by));
+            }
             FaultKind::Stop(node) => {
                 return write!(f, "node {node} crashes for good at {}", Millis(self.begins));
             }

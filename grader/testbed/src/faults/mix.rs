@@ -15,6 +15,8 @@ use crate::process::NodeId;
 use crate::random::{Random, log_uniform};
 use crate::time::{micros, ms};
 
+const DEFAULT_MAX_DRIFT_PPM: u32 = 100_000;
+
 /// The faults that a system has to survive. [`World::random_faults`](crate::World::random_faults)
 /// draws a different mix of them for each seed. A [`Sim`](crate::sim::Sim) does that by itself.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,7 +27,8 @@ pub struct FaultMix {
     /// If set, crashes are permanent, and a run has at most this many.
     pub(crate) max_stopped: Option<usize>,
     /// The nodes that may crash, unless all may.
-    nodes: Option<Vec<NodeId>>,
+    pub(crate) nodes: Option<Vec<NodeId>>,
+    pub(crate) max_drift_ppm: Option<u32>,
     pub(crate) busy_times: Vec<Duration>,
     is_aimed: bool,
 }
@@ -48,6 +51,7 @@ impl FaultMix {
             kinds: Self::DEFAULT_KINDS.to_vec(),
             max_stopped: None,
             nodes: None,
+            max_drift_ppm: None,
             busy_times: Vec::new(),
             is_aimed: false,
         }
@@ -279,9 +283,10 @@ impl Planner<'_> {
                 ));
             }
             Fault::ClockDrift => {
+                let max_ppm = self.mix.max_drift_ppm.unwrap_or(DEFAULT_MAX_DRIFT_PPM);
                 return Some(FaultKind::Drift(
                     node,
-                    sign * self.random.below(100_001) as i64,
+                    sign * self.random.below(max_ppm as usize + 1) as i64,
                 ));
             }
             _ if self.mix.is_aimed => return Some(self.aimed_fault(kind, ends)),

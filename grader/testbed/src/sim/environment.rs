@@ -2,6 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use super::seed::Generation;
@@ -31,6 +32,7 @@ pub(super) struct Environment<S: Service> {
     pub(super) actions: Cell<Actions>,
     /// Each timer that has been set, and whether it has ever fired.
     pub(super) timers: RefCell<BTreeMap<S::Timer, bool>>,
+    pub(super) has_read_clock: AtomicBool,
     pub(super) warnings: RefCell<Vec<Warning>>,
 }
 
@@ -42,6 +44,7 @@ impl<S: Service> Environment<S> {
             slowdowns: RefCell::default(),
             actions: Cell::default(),
             timers: RefCell::default(),
+            has_read_clock: AtomicBool::default(),
             warnings: RefCell::default(),
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::faults::INSTANT;
+use super::faults::{INSTANT, is_spared};
 use super::panics::MutedPanics;
 use super::run::{Plan, Run};
 use super::seed::RunSeed;
@@ -42,7 +42,9 @@ impl<S: Service> Sim<S> {
 
         let mut plans = vec![plan(0, None)];
         for fault in targets.faults(self.every_step_window(), self.faults.max_stopped) {
-            if kinds.contains(&Fault::from_kind(&fault.kind)) {
+            if kinds.contains(&Fault::from_kind(&fault.kind))
+                && !is_spared(&fault.kind, &self.spared)
+            {
                 plans.push(plan(plans.len(), Some(fault)));
             }
         }

@@ -26,6 +26,8 @@ pub struct Operation<S: Service> {
     pub started: u64,
     /// The step in which the client got the response.
     pub finished: Option<u64>,
+    /// The time at which the client got the response.
+    pub(super) finished_at: Option<Duration>,
     /// The later attempts that reached a node.
     pub(super) retries: Vec<Retry>,
     /// The responses that were lost, or that came after the first. Each has the node that sent it.
@@ -136,6 +138,7 @@ impl<S: Service> History<S> {
                 } else {
                     operation.response = Some(response);
                     operation.finished = Some(step);
+                    operation.finished_at = Some(world.now());
                 }
             }
         }
@@ -159,6 +162,7 @@ impl<S: Service> History<S> {
             response: None,
             started: step,
             finished: None,
+            finished_at: None,
             retries: Vec::new(),
             ignored_responses: Vec::new(),
         });

@@ -72,6 +72,7 @@ impl<S: Service> Hosted<S> {
         let mut io = Io {
             node: &mut fx.context,
             commands: &mut commands,
+            has_read_clock: &self.environment.has_read_clock,
         };
         handler(&mut self.service, &mut io);
 

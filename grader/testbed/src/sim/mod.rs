@@ -15,10 +15,12 @@
 //! | the faults | `seed.rs`, `faults/`, `every_step.rs` |
 //! | the guarantees | `safety.rs`, `liveness.rs`, `linearizability/` |
 //!
-//! A failing run goes to `report.rs`, and the passing runs add up to `summary.rs`. The network and
-//! the virtual clock belong to [`World`](crate::World), which the exercises use too.
+//! A failing run goes to `report.rs`, and the passing runs add up to `summary.rs`, for which
+//! `cost.rs` measures a few more. The network and the virtual clock belong to
+//! [`World`](crate::World), which the exercises use too.
 
 mod clients;
+mod cost;
 mod disk;
 mod environment;
 mod every_step;
@@ -62,7 +64,7 @@ use crate::engine::queue::Tag;
 use crate::faults::chaos::Chaos;
 use crate::faults::mix::FaultMix;
 use crate::network::Network;
-use linearizability::Model;
+use linearizability::{Apply, Model};
 use liveness::Goal;
 use safety::{Keys, Safety};
 
@@ -84,6 +86,9 @@ pub struct Sim<S: Service> {
     /// Replaces the fault mix, for comparison.
     independent_faults: Option<(Network, Chaos)>,
     is_in_order: bool,
+    /// The nodes that never crash.
+    spared: Vec<NodeId>,
+    clock_skew: Duration,
     generators: Vec<Generator<S>>,
     max_requests: usize,
     retry_after: Option<Duration>,
@@ -113,6 +118,8 @@ impl<S: Service> Sim<S> {
             faults: FaultMix::new(ms(2_000)),
             independent_faults: None,
             is_in_order: false,
+            spared: Vec::new(),
+            clock_skew: Duration::ZERO,
             generators: Vec::new(),
             max_requests: 40,
             retry_after: None,
@@ -215,12 +222,55 @@ impl<S: Service> Sim<S> {
 
     /// Adds the guarantee that the cluster behaves like a single server. That server starts in the
     /// state `initial`, and handles each request with `apply`. If a node cannot serve a request, it
-    /// should leave the request unanswered.
+    /// should leave the request unanswered. To let it refuse, use
+    /// [`linearizable_with`](Self::linearizable_with).
     pub fn linearizable<M: Clone + Ord + 'static>(
         mut self,
         initial: M,
         apply: fn(&mut M, &S::Request) -> S::Response,
     ) -> Self {
+        let apply = Apply::Computes(apply);
+        self.safety
+            .push(Safety::Linearizable(Rc::new(Model { initial, apply })));
+        self
+    }
+
+    /// Adds the guarantee of [`linearizable`](Self::linearizable) for a server that has a choice of
+    /// responses, such as one that may abort a transaction or that picks its own ids. `accepts`
+    /// updates the state, and returns whether the server could have given this response.
+    ///
+    /// The response is `None` if the client has not received one yet, which can happen even with
+    /// [`retry_after`](Self::retry_after). Apply such a request as if it had succeeded; the checker
+    /// also tries leaving it out. If its effect depends on the server's choice, record that choice
+    /// as unknown, and accept whichever one a later response reveals.
+    ///
+    /// ```
+    /// # use testbed::sim::{Service, Sim};
+    /// # #[derive(Clone, Debug)]
+    /// # enum Request { Read, Write(u64) }
+    /// # #[derive(Clone, Debug, PartialEq)]
+    /// # enum Response { Aborted, Value(u64) }
+    /// # fn add<S: Service<Request = Request, Response = Response>>(sim: Sim<S>) -> Sim<S> {
+    /// sim.linearizable_with(0, |value, request, response| {
+    ///     if response == Some(&Response::Aborted) {
+    ///         return true; // An abort is always allowed, and has no effect.
+    ///     }
+    ///     if let Request::Write(new) = request {
+    ///         *value = *new;
+    ///     }
+    ///     response.is_none_or(|response| *response == Response::Value(*value))
+    /// })
+    /// # }
+    /// ```
+    ///
+    /// A server that aborts everything satisfies this model, so also demand a success with
+    /// [`sometimes`](Self::sometimes).
+    pub fn linearizable_with<M: Clone + Ord + 'static>(
+        mut self,
+        initial: M,
+        accepts: fn(&mut M, &S::Request, Option<&S::Response>) -> bool,
+    ) -> Self {
+        let apply = Apply::Accepts(accepts);
         self.safety
             .push(Safety::Linearizable(Rc::new(Model { initial, apply })));
         self
@@ -229,6 +279,7 @@ impl<S: Service> Sim<S> {
     /// Says which key a request touches, so that [linearizability](Self::linearizable) can be
     /// checked for each key separately, which is much faster. Each key gets its own copy of the
     /// initial state. Use this only if a request never affects the responses for another key.
+    /// A report says so if its history would be linearizable without the keys.
     pub fn keyed_by<K: Ord>(mut self, key: impl Fn(&S::Request) -> K + 'static) -> Self {
         self.keys = Some(Rc::new(move |operations| {
             safety::number_keys(operations, &key)
@@ -237,7 +288,8 @@ impl<S: Service> Sim<S> {
     }
 
     /// Chooses the kinds of fault. The default is loss, delay, duplication, partitions, crashes and
-    /// pauses.
+    /// pauses. If you add clock faults, a clock jumps by up to the [duration](Self::duration), and
+    /// drifts by up to 10% unless you set [`clock_drift`](Self::clock_drift).
     ///
     /// # Panics
     ///
@@ -258,6 +310,50 @@ impl<S: Service> Sim<S> {
     /// Makes crashes permanent, and lets at most this many nodes crash in a run.
     pub fn crash_stop(mut self, max_nodes: usize) -> Self {
         self.faults.max_stopped = Some(max_nodes);
+        self
+    }
+
+    /// Spares a node from crashes, as papers often assume for a master. Other faults still strike
+    /// it. Call this once for each such node.
+    ///
+    /// # Panics
+    ///
+    /// If the node does not exist.
+    #[track_caller]
+    pub fn never_crash(mut self, node: NodeId) -> Self {
+        let nodes = self.nodes;
+        assert!(
+            (1..=nodes).contains(&node),
+            "`never_crash` names node {node}, but the ids are 1 to {nodes}"
+        );
+        self.spared.push(node);
+        self
+    }
+
+    /// Lets any two clocks differ by up to `max`. By default, all clocks agree exactly.
+    ///
+    /// In each random run, each clock is ahead by its own constant amount, whichever
+    /// [`faults`](Self::faults) you choose. That affects neither timers nor the intervals that a
+    /// node measures. If you also allow jumps or drift, they add to the difference.
+    /// [`Search::EveryStep`] leaves the clocks alone.
+    pub fn clock_skew(mut self, max: Duration) -> Self {
+        self.clock_skew = max;
+        self
+    }
+
+    /// Adds [`Fault::ClockDrift`] to the faults, and lets a clock and its timers run fast or slow
+    /// by up to `max_ppm` parts per million. Leases depend on such a bound.
+    ///
+    /// # Panics
+    ///
+    /// Unless the bound is between 1 and 999,999.
+    #[track_caller]
+    pub fn clock_drift(mut self, max_ppm: u32) -> Self {
+        assert!(
+            (1..1_000_000).contains(&max_ppm),
+            "`clock_drift` is {max_ppm}, but it must be 1 to 999,999 parts per million"
+        );
+        self.faults.max_drift_ppm = Some(max_ppm);
         self
     }
 

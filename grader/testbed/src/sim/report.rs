@@ -4,6 +4,7 @@ use super::Sim;
 use super::linearizability::Verdict;
 use super::panics::{MutedPanics, catch};
 use super::run::{Plan, Run};
+use super::safety::WRONG_KEYS;
 use super::service::Service;
 use super::timeline::Timeline;
 use super::watchdog::Activity;
@@ -179,6 +180,9 @@ impl<S: Service> Sim<S> {
                 catch(activity, || self.first_violation(&history, activity))
         {
             failure.explanation = Timeline::new(&history.operations, &violation).to_string();
+            if self.passes_without_keys(&history, activity) {
+                failure.explanation.insert_str(0, WRONG_KEYS);
+            }
 
             // The diagram also marks the latest response that the failing one contradicts.
             let contradicted = violation

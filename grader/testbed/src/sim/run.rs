@@ -94,6 +94,8 @@ pub(super) struct Run<'a, S: Service> {
     pub(super) reached: Vec<bool>,
     /// The kinds of the faults that have struck.
     pub(super) faults: Vec<Fault>,
+    /// The largest difference between two clocks at the start.
+    pub(super) clock_skew: Duration,
     pub(super) verdict: Verdict,
     /// A hash of the time and place of each step.
     fingerprint: u64,
@@ -114,6 +116,7 @@ impl<'a, S: Service> Run<'a, S> {
             is_long: false,
             reached: vec![false; sim.situations.len()],
             faults: Vec::new(),
+            clock_skew: Duration::ZERO,
             verdict: Verdict::Linearizable,
             fingerprint: 0,
         }
@@ -259,6 +262,7 @@ impl<'a, S: Service> Run<'a, S> {
                 seed.generation != Generation::First && world.random_below(LONG_RUN_ODDS) == 0;
             let times: Vec<Duration> = self.clients.iter().map(|client| client.first.at).collect();
             self.aimed_faults = sim.plan_random_faults(world, &times, &self.environment);
+            self.clock_skew = sim.skew_clocks(world);
         }
         if let Some(last) = self.clients.last() {
             self.quiet_from = self.quiet_from.max(last.first.at);

@@ -12,6 +12,7 @@ use super::Sim;
 use super::history::{History, Operation, View};
 use super::hosted::Hosted;
 use super::linearizability::{Checker, Conflict, Verdict};
+use super::panics::catch;
 use super::service::Service;
 use super::watchdog::{Activity, Code};
 use crate::report::failure::Broken;
@@ -19,6 +20,13 @@ use crate::rerun;
 use crate::world::World;
 
 pub(super) const LINEARIZABLE: &str = "linearizable";
+/// Precedes the timeline of a violation that disappears without keys.
+pub(super) const WRONG_KEYS: &str = "\
+`keyed_by` is probably wrong: without it, this history is linearizable.
+  Remove it if a request can affect another key, as a transaction can.
+  If your model describes just one key, check whether your nodes mix up keys.
+  The timeline shows one key; the list at the end has the requests for all keys.
+";
 
 type Invariant<S> = Box<dyn FnMut(&View<'_, S>) -> Result<(), String>>;
 type Model<S> = Rc<dyn Checker<<S as Service>::Request, <S as Service>::Response>>;
@@ -240,6 +248,19 @@ impl<S: Service> Sim<S> {
             }
         }
         verdict
+    }
+
+    /// Whether a history that is a violation would be linearizable without `keyed_by`.
+    pub(super) fn passes_without_keys(&self, history: &History<S>, activity: &Activity) -> bool {
+        let passes = |model| {
+            let unkeyed = Linearizability {
+                keys: None,
+                ..self.linearizability(model, activity)
+            };
+            // A model of a single key may panic on the requests of several.
+            catch(activity, || unkeyed.check(history, u64::MAX)) == Ok(Verdict::Linearizable)
+        };
+        self.keys.is_some() && self.models().all(passes)
     }
 
     pub(super) fn first_violation(

@@ -110,7 +110,7 @@ impl<S: Service> Sim<S> {
         let has_searched = replay.task() == Task::Search;
         replay.end(result.is_err());
         if has_searched {
-            self.check_coverage(search, result?)
+            self.check_coverage(search, result?, &activity)
         } else {
             result
         }
@@ -193,11 +193,13 @@ impl<S: Service> Sim<S> {
         Ok(summary)
     }
 
-    /// Decides whether a search in which no run failed has tested enough to pass.
+    /// Decides whether a search in which no run failed has tested enough to pass, and completes
+    /// its summary.
     pub(super) fn check_coverage(
         &self,
         search: Search,
         mut summary: Summary,
+        activity: &Activity,
     ) -> Result<Summary, Box<Failure>> {
         // Neither a single run nor an interrupted search is expected to cover everything.
         if matches!(search, Search::Seed(_)) || rerun::is_out_of_time() {
@@ -210,12 +212,13 @@ impl<S: Service> Sim<S> {
         assert!(
             undecided <= runs.div_ceil(10) && (undecided == 0 || undecided < runs),
             "in {undecided} of {runs} runs, the history was too hard to check for \
-             linearizability; lower `max_requests`, use `keyed_by`, or use a model in which the \
-             order of the requests leads to fewer states"
+             linearizability; lower `max_requests`, use `keyed_by` if each request touches only \
+             one key, or use a model in which the order of the requests leads to fewer states"
         );
 
         summary.warn_about_gaps(self);
         let Some((rule, message)) = self.missing_coverage(&summary) else {
+            self.measure_cost(&mut summary, activity);
             return Ok(summary);
         };
         Err(Box::new(Failure {

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
 
 use super::Sim;
 use super::linearizability::Verdict;
@@ -13,6 +15,7 @@ use super::warning::{Warning, is_unused};
 use crate::faults::category::Fault;
 use crate::search::cluster::Explored;
 use crate::search::shrink::RunOutcome;
+use crate::time::Millis;
 
 /// A kind of request needs this many attempts before a lack of responses is suspicious.
 const MIN_REQUESTS: u64 = 20;
@@ -22,13 +25,24 @@ const MAX_REQUESTS_PER_RESPONSE: u64 = 20;
 const MAX_KINDS: usize = 10;
 
 /// What a search tried without finding a failure. `Display` prints the figures and the warnings.
+///
+/// The lines `latency` and `messages` come from up to ten extra runs without faults, in which
+/// requests still overlap. Latency is the time from a client's first attempt to the response, and
+/// clients reach the nodes instantly. All messages between different nodes count, even heartbeats.
+///
+/// The line `clocks` says how far apart [`Sim::clock_skew`] set the clocks, or that the nodes read
+/// clocks that always agreed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Summary {
     /// The numbers of runs, steps, messages and undecided histories.
     pub explored: Explored,
-    /// The requests by their name, and by the index of the generator that made them.
-    requests: BTreeMap<(String, usize), RequestCount>,
+    requests: BTreeMap<RequestKind, RequestCount>,
+    cost: Cost,
+    nodes: u64,
+    has_read_clock: bool,
+    /// The largest difference between two clocks at the start of a run.
+    clock_skew: Duration,
     faults: BTreeMap<Fault, u64>,
     /// The name of each timer that was set, and whether it ever fired.
     timers: BTreeMap<String, bool>,
@@ -37,6 +51,18 @@ pub struct Summary {
     pub(super) checks_linearizability: bool,
     /// The warnings. One that is about a single run has the seed of an example.
     warnings: Vec<(Warning, Option<RunSeed>)>,
+}
+
+/// The name of a request, and the index of the generator that made it.
+type RequestKind = (String, usize);
+
+/// The totals of the runs without faults.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+struct Cost {
+    requests: usize,
+    messages: usize,
+    /// The latencies of the answered requests.
+    latencies: BTreeMap<RequestKind, Vec<Duration>>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -64,6 +90,7 @@ impl Summary {
     /// Makes the summary of no runs.
     pub(super) fn new<S: Service>(sim: &Sim<S>) -> Self {
         Self {
+            nodes: sim.nodes,
             situations: sim
                 .situations
                 .iter()
@@ -84,6 +111,8 @@ impl Summary {
         self.explored.steps += outcome.steps;
         self.explored.delivered += outcome.delivered;
         self.explored.undecided += u32::from(run.verdict == Verdict::Undecided);
+        self.has_read_clock |= run.environment.has_read_clock.load(Relaxed);
+        self.clock_skew = self.clock_skew.max(run.clock_skew);
 
         let history = run.history.borrow();
         for client in &run.clients {
@@ -106,12 +135,30 @@ impl Summary {
         }
     }
 
+    /// Adds the cost of a run without faults, in which the nodes sent this many `messages`.
+    pub(super) fn add_cost<S: Service>(&mut self, run: &Run<'_, S>, messages: usize) {
+        self.cost.requests += run.clients.len();
+        self.cost.messages += messages;
+        let history = run.history.borrow();
+        for client in &run.clients {
+            if let Some(operation) = history.get(client.id())
+                && let Some(finished_at) = operation.finished_at
+            {
+                let kind = (name_of(&client.request.1), client.generator);
+                let latencies = self.cost.latencies.entry(kind).or_default();
+                latencies.push(finished_at - client.first.at);
+            }
+        }
+    }
+
     /// Adds the runs that another thread has made.
     pub(super) fn merge(&mut self, other: Self) {
         self.explored.runs += other.explored.runs;
         self.explored.steps += other.explored.steps;
         self.explored.delivered += other.explored.delivered;
         self.explored.undecided += other.explored.undecided;
+        self.has_read_clock |= other.has_read_clock;
+        self.clock_skew = self.clock_skew.max(other.clock_skew);
 
         for (kind, theirs) in other.requests {
             let count = self.requests.entry(kind).or_default();
@@ -176,18 +223,71 @@ impl Summary {
         self.requests.values().any(|count| count.answered > 0)
     }
 
-    /// Labels each kind of request. If two generators make the same name, their numbers tell them
-    /// apart.
     fn request_kinds(&self) -> impl Iterator<Item = (String, RequestCount)> {
-        self.requests.iter().map(|((name, generator), count)| {
-            let namesakes = self
-                .requests
-                .range((name.clone(), 0)..=(name.clone(), usize::MAX));
-            match namesakes.count() {
-                1 => (format!("`{name}`"), *count),
-                _ => (format!("`{name}` (no. {})", generator + 1), *count),
-            }
-        })
+        self.requests
+            .iter()
+            .map(|(kind, count)| (self.label(kind), *count))
+    }
+
+    /// Labels a kind of request. If two generators make the same name, their numbers tell them
+    /// apart.
+    fn label(&self, (name, generator): &RequestKind) -> String {
+        let namesakes = self
+            .requests
+            .range((name.clone(), 0)..=(name.clone(), usize::MAX));
+        match namesakes.count() {
+            0 | 1 => format!("`{name}`"),
+            _ => format!("`{name}` (no. {})", generator + 1),
+        }
+    }
+
+    fn write_clocks(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let has_clock_faults = self.faults.contains_key(&Fault::ClockJump)
+            || self.faults.contains_key(&Fault::ClockDrift);
+        if !self.clock_skew.is_zero() {
+            writeln!(
+                f,
+                "  clocks:    started up to {} apart",
+                Millis(self.clock_skew)
+            )?;
+        } else if self.has_read_clock && self.nodes > 1 && !has_clock_faults {
+            writeln!(
+                f,
+                "  clocks:    the nodes read clocks that always agreed; see `Sim::clock_skew`"
+            )?;
+        }
+        Ok(())
+    }
+
+    fn write_cost(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Cost {
+            requests,
+            messages,
+            latencies,
+        } = &self.cost;
+        if *requests == 0 {
+            return Ok(());
+        }
+        if !latencies.is_empty() {
+            let medians = list_kinds(latencies.iter().map(|(kind, times)| {
+                let mut times = times.clone();
+                times.sort_unstable();
+                format!("{} {}", self.label(kind), Millis(times[times.len() / 2]))
+            }));
+            writeln!(f, "  latency:   {medians} (median, without faults)")?;
+        }
+
+        let mean = *messages as f64 / *requests as f64;
+        write!(
+            f,
+            "  messages:  {mean:.1} per request (mean, without faults)"
+        )?;
+        // Ignored requests make a protocol look cheaper than it is.
+        let answered: usize = latencies.values().map(Vec::len).sum();
+        if (1..*requests).contains(&answered) {
+            write!(f, ", but only {answered} of {requests} were answered")?;
+        }
+        writeln!(f)
     }
 }
 
@@ -213,6 +313,7 @@ impl fmt::Display for Summary {
             .iter()
             .map(|(fault, count)| format!("{fault} {count}"));
         writeln!(f, "  faults:    {}", list_kinds(faults))?;
+        self.write_clocks(f)?;
 
         if self.checks_linearizability {
             writeln!(
@@ -224,6 +325,7 @@ impl fmt::Display for Summary {
         for (name, count) in &self.situations {
             writeln!(f, "  reached:   \"{name}\" in {count} of the runs")?;
         }
+        self.write_cost(f)?;
         for warning in self.warnings() {
             writeln!(f, "warning: {warning}")?;
         }

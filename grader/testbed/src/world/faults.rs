@@ -254,8 +254,8 @@ impl<P: Process> World<P> {
             FaultKind::PowerFailure => self.ids().for_each(|id| self.crash(id)),
             FaultKind::Messages(fault) => self.announce_losses(&fault, "from here on"),
             FaultKind::Pause(id) => self.pause(id),
-            // A `Sim` applies these two itself.
-            FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => {}
+            // A `Sim` applies these itself.
+            FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) | FaultKind::ClockAhead(..) => {}
             FaultKind::Skew(id, ms) => self.skew(id, ms),
             FaultKind::Drift(id, ppm) => self.drift(id, ppm),
             FaultKind::Cut(from, to) => self.engine.cut(&[from], &[to], false, Some(index)),
@@ -285,7 +285,7 @@ impl<P: Process> World<P> {
                 }
             }
             FaultKind::Pause(id) => self.resume(id),
-            FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => {}
+            FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) | FaultKind::ClockAhead(..) => {}
             FaultKind::Skew(id, ms) => self.skew(id, -ms),
             FaultKind::Drift(id, _) => self.drift(id, 0),
             FaultKind::Cut(..) | FaultKind::Partition(_) | FaultKind::PartialPartition(..) => {

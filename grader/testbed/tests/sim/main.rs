@@ -1,6 +1,9 @@
 //! Tests `Sim` through its public interface.
 
+mod assumptions;
+mod cost;
 mod failures;
+mod models;
 mod panics;
 mod passes;
 mod register;

@@ -44,6 +44,8 @@ fn a_summary_counts_requests_faults_histories_and_situations() {
         "  faults:    none",
         "  histories: 200 linearizable, 0 undecided",
         "  reached:   \"a request\" in 200 of the runs",
+        "  latency:   `get` 0.000 ms (median, without faults)",
+        "  messages:  0.0 per request (mean, without faults)",
     ];
     assert_eq!(summary.lines().collect::<Vec<_>>(), expected);
 }

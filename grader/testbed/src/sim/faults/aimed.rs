@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use super::INSTANT;
+use super::{INSTANT, is_spared};
 use crate::engine::Engine;
 use crate::faults::instance::{FaultKind, PlannedFault};
 use crate::process::NodeId;
@@ -60,12 +60,15 @@ pub(in crate::sim) struct AimedFaults {
     waiting: Vec<(u32, AimedFault)>,
     /// The time by which every fault must be over.
     end: Duration,
+    /// The nodes that never crash. A crash that would strike one of them keeps waiting.
+    spared: Vec<NodeId>,
 }
 
 impl AimedFaults {
     pub(super) fn new(
         mut aimed_faults: Vec<AimedFault>,
         end: Duration,
+        spared: &[NodeId],
         engine: &mut Engine,
     ) -> Self {
         aimed_faults.sort_by_key(|aimed| aimed.from);
@@ -75,6 +78,7 @@ impl AimedFaults {
         Self {
             waiting: waiting.collect(),
             end,
+            spared: spared.to_vec(),
         }
     }
 
@@ -90,6 +94,9 @@ impl AimedFaults {
         let triggered = self.waiting.extract_if(..watching, |(_, aimed)| {
             let is_watched = aimed.watches.is_none_or(|id| id == node);
             if !is_watched || !aimed.cue.matches(actions) || is_isolated(node, engine) {
+                return false;
+            }
+            if is_spared(&(aimed.fault)(aimed.victim.unwrap_or(node)), &self.spared) {
                 return false;
             }
             let is_due = aimed.skips == 0;

@@ -13,12 +13,19 @@ use super::hosted::Hosted;
 use super::seed::Generation;
 use super::service::Service;
 use crate::faults::category::Fault;
-use crate::faults::instance::FaultKind;
+use crate::faults::instance::{FaultKind, PlannedFault};
 use crate::faults::mix::FaultMix;
+use crate::process::NodeId;
+use crate::time::micros;
 use crate::world::World;
 
 /// The smallest step of the simulator's clock.
 pub(super) const INSTANT: Duration = Duration::from_micros(1);
+
+/// Whether this is the crash of a single node that is one of the `spared`.
+pub(super) fn is_spared(kind: &FaultKind, spared: &[NodeId]) -> bool {
+    matches!(kind, FaultKind::Crash(node) | FaultKind::Stop(node) if spared.contains(node))
+}
 
 impl<S: Service> Sim<S> {
     /// Returns the faults that the settings allow.
@@ -27,7 +34,41 @@ impl<S: Service> Sim<S> {
         if self.is_in_order {
             mix.kinds.retain(|kind| *kind != Fault::Duplication);
         }
+        if mix.max_drift_ppm.is_some() && !mix.kinds.contains(&Fault::ClockDrift) {
+            mix.kinds.push(Fault::ClockDrift);
+        }
+        if !self.spared.is_empty() {
+            mix = mix.crash_only((1..=self.nodes).filter(|node| !self.spared.contains(node)));
+        }
         mix
+    }
+
+    /// Sets some clocks ahead, and returns the largest difference between two clocks. Each offset
+    /// is a fault of its own, so that a report lists only those that its failure needs.
+    pub(super) fn skew_clocks(&self, world: &mut World<Hosted<S>>) -> Duration {
+        let max_us = micros(self.clock_skew);
+        if max_us == 0 {
+            return Duration::ZERO;
+        }
+        let mut earliest = Duration::MAX;
+        let mut latest = Duration::ZERO;
+        for node in world.ids() {
+            // A margin that is slightly too small fails only at the extremes.
+            let offset = Duration::from_micros(match world.random_below(3) {
+                0 => 0,
+                1 => max_us,
+                _ => world.random_below(max_us),
+            });
+            let kind = FaultKind::ClockAhead(node, offset);
+            let fault = PlannedFault::new(Duration::ZERO, Duration::ZERO, kind);
+            if !offset.is_zero() && !world.engine.plan_faults(vec![fault]).is_empty() {
+                world.engine.set_clock_ahead(node, offset);
+            }
+            let reading = world.engine.clock(node).read(world.engine.now);
+            earliest = earliest.min(reading);
+            latest = latest.max(reading);
+        }
+        latest - earliest
     }
 
     /// Returns how long faults strike in a run that is repeated for every step, and so must be
@@ -64,6 +105,6 @@ impl<S: Service> Sim<S> {
                 environment.slowdowns.borrow_mut().push(fault.clone());
             }
         }
-        AimedFaults::new(aimed_faults, mix.window, &mut world.engine)
+        AimedFaults::new(aimed_faults, mix.window, &self.spared, &mut world.engine)
     }
 }

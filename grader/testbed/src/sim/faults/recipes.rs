@@ -278,6 +278,17 @@ impl Planner<'_> {
     /// Adds an aimed fault, unless the settings rule it out.
     fn add_aimed(&mut self, aimed: AimedFault) {
         let example = (aimed.fault)(1);
+        // If some nodes are spared, a power failure crashes all the others at the same cue.
+        if let (FaultKind::PowerFailure, Some(nodes)) = (&example, &self.allowed.nodes) {
+            for node in nodes {
+                self.add_aimed(AimedFault {
+                    victim: Some(*node),
+                    fault: FaultKind::Crash,
+                    ..aimed
+                });
+            }
+            return;
+        }
         let is_forbidden_restart =
             self.allowed.max_stopped.is_some() && matches!(example, FaultKind::Crash(_));
         if self.allows(Fault::from_kind(&example)) && !is_forbidden_restart {

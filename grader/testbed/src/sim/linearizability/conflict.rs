@@ -1,6 +1,6 @@
 //! Explains a violation by the few calls that conflict, and by the responses that would not.
 
-use super::{Call, Model, Verdict, search, spans};
+use super::{Apply, Call, Model, Verdict, search, spans};
 
 /// A model can have countless responses, so only this many are tried.
 const MAX_CANDIDATES: usize = 50;
@@ -44,10 +44,12 @@ impl<R: PartialEq> Conflict<R> {
 
         // Collect what the culprit returns in the states that those searches came across.
         let mut responses = Vec::new();
-        for state in graph.states() {
-            let response = (model.apply)(&mut state.clone(), calls[culprit].request);
-            if responses.len() < MAX_CANDIDATES && !responses.contains(&response) {
-                responses.push(response);
+        if let Apply::Computes(compute) = model.apply {
+            for state in graph.states() {
+                let response = compute(&mut state.clone(), calls[culprit].request);
+                if responses.len() < MAX_CANDIDATES && !responses.contains(&response) {
+                    responses.push(response);
+                }
             }
         }
         responses.retain(|response| {

@@ -59,7 +59,15 @@ pub(crate) trait Checker<Q, R> {
 /// The single server that a cluster must behave like.
 pub(crate) struct Model<M, Q, R> {
     pub(crate) initial: M,
-    pub(crate) apply: fn(&mut M, &Q) -> R,
+    pub(crate) apply: Apply<M, Q, R>,
+}
+
+/// How a model applies a request to its state.
+pub(crate) enum Apply<M, Q, R> {
+    /// The function returns the only legal response.
+    Computes(fn(&mut M, &Q) -> R),
+    /// The function sees the actual response, if there is one, and returns whether it is legal.
+    Accepts(fn(&mut M, &Q, Option<&R>) -> bool),
 }
 
 impl<M: Clone + Ord, Q, R: PartialEq> Model<M, Q, R> {
@@ -70,8 +78,14 @@ impl<M: Clone + Ord, Q, R: PartialEq> Model<M, Q, R> {
     ) -> StateGraph<'a, M, impl Fn(&mut M, usize) -> bool> {
         StateGraph::new(self.initial.clone(), on_progress, |state, index| {
             let call = calls[index];
-            let response = (self.apply)(state, call.request);
-            call.finished.is_none_or(|(_, actual)| *actual == response)
+            let actual = call.finished.map(|(_, response)| response);
+            match self.apply {
+                Apply::Computes(compute) => {
+                    let expected = compute(state, call.request);
+                    actual.is_none_or(|actual| *actual == expected)
+                }
+                Apply::Accepts(accepts) => accepts(state, call.request, actual),
+            }
         })
     }
 }

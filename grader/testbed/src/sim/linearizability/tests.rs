@@ -1,4 +1,4 @@
-use super::{Call, Checker, Model, Verdict};
+use super::{Apply, Call, Checker, Model, Verdict};
 use crate::random::Random;
 use crate::random::seed::seed_for;
 
@@ -7,23 +7,23 @@ type Table = [(usize, u8); 4];
 
 const TABLES: Model<usize, Table, u8> = Model {
     initial: 0,
-    apply: |state, table| {
+    apply: Apply::Computes(|state, table| {
         let (next, response) = table[*state];
         *state = next;
         response
-    },
+    }),
 };
 
 /// A write has a value and returns 0. A read has none, and returns the last value.
 const REGISTER: Model<u64, Option<u64>, u64> = Model {
     initial: 0,
-    apply: |value, request| match request {
+    apply: Apply::Computes(|value, request| match request {
         Some(new) => {
             *value = *new;
             0
         }
         None => *value,
-    },
+    }),
 };
 
 /// A request, the step in which it starts, and its last step with its response.
