@@ -137,6 +137,8 @@ fn sim() -> Sim<Node> {
         .request(|_, _| Request::Take)
         .request(|_, _| Request::Count)
         .retry_after(ms(200))
+        // Real clocks disagree, so `io.now()` differs by up to this much between nodes.
+        .clock_skew(ms(100))
         .linearizable(0, |issued, request| {
             if let Request::Take = request {
                 *issued += 1;
