@@ -14,7 +14,7 @@ This program tests a protocol on a simulated cluster. It takes these arguments:
 
   (none)                  Search for a run that breaks a guarantee
   SEED                    Repeat the run with this seed, which a report has printed
-  [SEED] --all            Also print the schedule of the failing run
+  [SEED] --all            Also print every event of the failing run
   play                    Control the network yourself, at a prompt
   play --web [--port N]   Watch and control the cluster in the browser
   play --seed SEED [--web [--port N]]

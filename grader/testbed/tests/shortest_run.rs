@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use rules::rerun::{Line, Program, Rerun};
+use testbed::sim::{Io, RequestId, Search, Service, Sim};
 use testbed::strategy::{any, vec};
 use testbed::{Boot, Bounds, Cluster, Effects, Network, NodeId, Process, Step, Steps, ms};
 
@@ -207,6 +208,55 @@ fn a_state_search_replays_only_the_failing_path() {
         "the last state: visits 9",
     ];
     assert_eq!(prints(&rerun), expected);
+}
+
+/// Sends requests to node 1, which panics if one is late and finds it restarted.
+struct Fragile {
+    has_restarted: bool,
+}
+
+impl Service for Fragile {
+    type Message = Duration;
+    type Timer = ();
+    type Request = ();
+    type Response = ();
+    type Record = ();
+
+    fn on_request(&mut self, _: RequestId, (): (), io: &mut Io<'_, Self>) {
+        io.send(1, io.now());
+    }
+
+    fn on_message(&mut self, _: NodeId, sent_at: Duration, io: &mut Io<'_, Self>) {
+        assert!(!self.has_restarted || io.now() < sent_at + ms(10), "late");
+    }
+}
+
+#[test]
+fn a_sim_replays_the_reported_run_with_the_numbers_of_its_steps() {
+    let search = || {
+        let sim = Sim::new(2, |boot| Fragile {
+            has_restarted: boot.restarts > 0,
+        });
+        sim.request(|_, _| ()).seed(1).search(Search::Runs(200))
+    };
+    let rerun = replay(|| {
+        search().unwrap();
+    });
+    let calls = rerun.transcript.lines.iter().filter_map(|line| match line {
+        Line::Call(_, call) => Some(call.clone()),
+        _ => None,
+    });
+
+    let failure = search().unwrap_err();
+    let (_broken, events) = failure.schedule.split_last().unwrap();
+    let expected = events
+        .iter()
+        .map(|event| format!("{} [step {}]", event.what, event.step));
+    assert_eq!(
+        calls.collect::<Vec<_>>(),
+        expected.collect::<Vec<_>>(),
+        "{failure}"
+    );
 }
 
 /// Passes a countdown from node to node, and calls its function in each step.

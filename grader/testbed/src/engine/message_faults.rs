@@ -6,8 +6,10 @@ use std::time::Duration;
 use super::{Engine, Phase, PlanEntry, Sent};
 use crate::faults::category;
 use crate::faults::instance::{Fault, FaultKind};
+use crate::faults::list::hash;
 use crate::faults::messages::{Effect, kind_of};
 use crate::network::cause::Cause;
+use crate::network::fate::Fate;
 use crate::process::{NO_NODE, NodeId};
 use crate::random::draws::{Purpose, below, mix};
 use crate::time::{Time, micros};
@@ -61,6 +63,7 @@ impl Engine {
         }
         let message_id = message_id(self.now, self.earlier_sends);
 
+        let due = at;
         self.aim_faults(link);
         for index in 0..self.plan.len() {
             let entry = &mut self.plan[index];
@@ -90,7 +93,14 @@ impl Engine {
             self.record_strike(index as u32, message);
 
             match effect {
-                Effect::Lose => return self.lose(link.0, Cause::Planned),
+                Effect::Lose => {
+                    let fate = Fate {
+                        lost: true,
+                        ..Fate::default()
+                    };
+                    self.record_fate(link, message, fate);
+                    return self.lose(link.0, Cause::Planned);
+                }
                 Effect::Jitter(max) => {
                     at = at.max(self.now.after(below(mix(bits), micros(max) + 1)))
                 }
@@ -121,6 +131,26 @@ impl Engine {
             }
         }
 
+        if self.is_recorded_sim() {
+            let soonest = self.now.after(self.network.delay_min_us);
+            let lateness = |at: Time| at.micros().saturating_sub(soonest.micros());
+            if at > due {
+                let fate = Fate {
+                    late_us: lateness(at),
+                    passes_cuts: self.past_cuts.contains(&tag),
+                    ..Fate::default()
+                };
+                self.record_fate(link, message, fate);
+            }
+            if copy_at.is_some() {
+                let fate = Fate {
+                    copy_late_us: copy_at.map(lateness),
+                    copy_passes_cuts: true,
+                    ..Fate::default()
+                };
+                self.record_fate(link, message, fate);
+            }
+        }
         let at = self.reserve_arrival(link.0, link.1, at);
         Sent::Underway { tag, at, copy_at }
     }
@@ -157,6 +187,18 @@ impl Engine {
                 }
                 _ => false,
             })
+    }
+
+    /// Records what has happened to the latest message, so that a `Sim` can repeat it on its own.
+    fn record_fate(&mut self, (from, to): (NodeId, NodeId), message: &dyn Debug, fate: Fate) {
+        if let Some(trace) = &mut self.trace
+            && trace.is_sim
+        {
+            let text = hash(&format!("{message:?}"));
+            if let Some(nth) = self.occurrences.get(&(from, to, text)) {
+                trace.strikes.push(((from, to, text, *nth), fate));
+            }
+        }
     }
 
     /// Adds the kind of `message` to those that a report lists for the planned fault `index`.

@@ -70,7 +70,7 @@ pub(crate) struct Engine {
     pub(crate) trace: Option<Trace>,
     pub(crate) plan: Vec<PlanEntry>,
     pub(crate) network: Network,
-    fault_source: FaultSource,
+    pub(crate) fault_source: FaultSource,
     nodes: u64,
     clocks: Vec<Clock>,
     paused: Vec<bool>,
@@ -245,6 +245,10 @@ impl Engine {
     pub(crate) fn plan_faults(&mut self, mut drawn: Vec<PlannedFault>) -> Vec<u32> {
         for (index, fault) in (self.plan.len() as u32..).zip(&mut drawn) {
             fault.index = index;
+            if let Some(placement) = self.fault_source.placement(index) {
+                fault.begins = placement.begins;
+                fault.ends = placement.ends;
+            }
         }
         self.fault_batches += 1;
 
@@ -302,6 +306,10 @@ impl Engine {
         self.trace.is_some()
     }
 
+    fn is_recorded_sim(&self) -> bool {
+        self.trace.as_ref().is_some_and(|trace| trace.is_sim)
+    }
+
     /// Advances the time to `at`, and counts a step of `node`. Fails if the run appears endless.
     pub(crate) fn begin_step(
         &mut self,
@@ -347,7 +355,7 @@ impl Engine {
         let at = self.now.since_start();
         if let Some(trace) = &mut self.trace {
             if rerun::is_announcing() && !matches!(what, What::Broken { .. }) {
-                rerun::before_call(rerun::node_name(node), &what);
+                rerun::before_call(rerun::node_name(node), format_args!("{what} [step {step}]"));
             }
             trace.record(Event {
                 step,

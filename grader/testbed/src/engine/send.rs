@@ -1,11 +1,14 @@
 //! Decides whether and when a message arrives.
 
+use std::time::Duration;
+
 use super::Engine;
 use crate::engine::queue::Tag;
 use crate::faults::list::{Occurrence, faults_of, hash};
 use crate::network::Network;
 use crate::network::cause::Cause;
 use crate::process::NodeId;
+use crate::report::event::What;
 use crate::time::Time;
 
 /// What becomes of a message that was just sent.
@@ -54,6 +57,20 @@ impl Engine {
         }
         if fate.lost {
             return self.lose(from, Cause::Network);
+        }
+        if fate.passes_cuts {
+            self.past_cuts.insert(tag);
+        }
+        if fate.copy_passes_cuts {
+            self.past_cuts.insert(tag.copy());
+        }
+        if let Some(text) = text
+            && fate.late_us > 0
+            && self.is_recorded_sim()
+        {
+            let by = Duration::from_micros(fate.late_us);
+            let message = text.to_owned();
+            self.record(from, What::Delayed { to, by, message });
         }
 
         let soonest = self.now.after(network.delay_min_us);

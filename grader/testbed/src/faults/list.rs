@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::faults::instance::Fault;
+use crate::faults::instance::{Fault, FaultKind, PlannedFault};
 use crate::network::fate::Fate;
-use crate::process::NodeId;
+use crate::process::{NO_NODE, NodeId};
 use crate::time::micros;
 
 /// Identifies a message as the `nth` on its link with this `text`. Unlike its sequence number, this
@@ -16,12 +16,24 @@ pub(crate) struct Occurrence<'a> {
     pub(crate) nth: u32,
 }
 
+/// A message's sender, its receiver, the [`hash`] of its text, and [`Occurrence::nth`].
+pub(crate) type MessageKey = (NodeId, NodeId, u64, u32);
+
+/// When and where a planned fault strikes, in place of what was drawn for it.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Placement {
+    pub(crate) begins: Duration,
+    pub(crate) ends: Duration,
+    /// The node to strike, for a fault that would have chosen it during the run.
+    pub(crate) victim: NodeId,
+}
+
 /// The fates of individual messages, and the indices of the planned faults and choices to keep.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct FaultList {
-    /// The key is the sender, the receiver, the [`hash`] of the text, and [`Occurrence::nth`].
-    messages: BTreeMap<(NodeId, NodeId, u64, u32), Fate>,
+    messages: BTreeMap<MessageKey, Fate>,
     planned: Vec<u32>,
+    placements: BTreeMap<u32, Placement>,
 }
 
 impl FaultList {
@@ -61,22 +73,58 @@ impl FaultList {
         list
     }
 
-    /// Adds the number of a choice that the run keeps.
-    pub(crate) fn keep(&mut self, choice: u32) {
-        self.planned.push(choice);
+    /// Adds the number of a choice or of a planned fault that the run keeps.
+    pub(crate) fn keep(&mut self, index: u32) {
+        self.planned.push(index);
     }
 
-    /// Encodes the list for `replay`, with one line for the planned faults and one for each
-    /// message.
+    /// Keeps a planned fault, and makes it strike exactly when and where `fault` says.
+    pub(crate) fn pin(&mut self, fault: &PlannedFault) {
+        let victim = match &fault.kind {
+            FaultKind::Crash(node) | FaultKind::Stop(node) | FaultKind::Pause(node) => *node,
+            FaultKind::Partition(side) if side.len() == 1 => side[0],
+            _ => NO_NODE,
+        };
+        let placement = Placement {
+            begins: fault.begins,
+            ends: fault.ends,
+            victim,
+        };
+        self.placements.insert(fault.index, placement);
+        self.keep(fault.index);
+    }
+
+    pub(crate) fn placement(&self, index: u32) -> Option<Placement> {
+        self.placements.get(&index).copied()
+    }
+
+    /// Adds `fate` to whatever already happens to a message.
+    pub(crate) fn strike(&mut self, key: MessageKey, fate: Fate) {
+        let known = self.messages.entry(key).or_default();
+        known.lost |= fate.lost;
+        known.late_us += fate.late_us;
+        known.copy_late_us = known.copy_late_us.or(fate.copy_late_us);
+        known.passes_cuts |= fate.passes_cuts;
+        known.copy_passes_cuts |= fate.copy_passes_cuts;
+    }
+
+    /// Encodes the list for `replay`, with one line for the planned faults, and one for each
+    /// placement and message.
     pub(crate) fn to_text(&self) -> String {
         let planned = self.planned.iter().map(|index| format!("{index} "));
+        let placements = self.placements.iter().map(|(index, placement)| {
+            let begins = micros(placement.begins);
+            let ends = micros(placement.ends);
+            format!("\n{index} {begins} {ends} {}", placement.victim)
+        });
         let messages = self.messages.iter().map(|((from, to, hash, nth), fate)| {
-            let lost = u8::from(fate.lost);
+            let [lost, passes, copy_passes] =
+                [fate.lost, fate.passes_cuts, fate.copy_passes_cuts].map(u8::from);
             let late = fate.late_us;
             let copy = fate.copy_late_us.map_or(String::new(), |us| us.to_string());
-            format!("\n{from} {to} {hash} {nth} {lost} {late} {copy}")
+            format!("\n{from} {to} {hash} {nth} {lost} {late} {passes} {copy_passes} {copy}")
         });
-        planned.chain(messages).collect()
+        planned.chain(placements).chain(messages).collect()
     }
 
     pub(crate) fn from_text(text: &str) -> Self {
@@ -84,20 +132,31 @@ impl FaultList {
             let numbers = line.split_whitespace().flat_map(str::parse);
             numbers.collect::<Vec<u64>>()
         });
-        let planned = lines.next().unwrap_or_default();
-        let messages = lines.filter_map(|numbers| {
-            let (&[from, to, hash, nth, lost, late_us], copy) = numbers.split_first_chunk()?;
-            let fate = Fate {
-                lost: lost == 1,
-                late_us,
-                copy_late_us: copy.first().copied(),
-            };
-            Some(((from, to, hash, nth as u32), fate))
-        });
-        Self {
-            messages: messages.collect(),
-            planned: planned.into_iter().map(|index| index as u32).collect(),
+        let mut list = Self::default();
+        for index in lines.next().unwrap_or_default() {
+            list.keep(index as u32);
         }
+        for numbers in lines {
+            if let [index, begins, ends, victim] = numbers[..] {
+                let placement = Placement {
+                    begins: Duration::from_micros(begins),
+                    ends: Duration::from_micros(ends),
+                    victim,
+                };
+                list.placements.insert(index as u32, placement);
+            } else if let Some((fields, copy)) = numbers.split_first_chunk() {
+                let [from, to, hash, nth, lost, late_us, passes, copy_passes] = *fields;
+                let fate = Fate {
+                    lost: lost == 1,
+                    late_us,
+                    copy_late_us: copy.first().copied(),
+                    passes_cuts: passes == 1,
+                    copy_passes_cuts: copy_passes == 1,
+                };
+                list.strike((from, to, hash, nth as u32), fate);
+            }
+        }
+        list
     }
 
     fn fate_mut(&mut self, (from, to): (NodeId, NodeId), text: &str, nth: u32) -> &mut Fate {

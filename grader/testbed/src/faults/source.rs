@@ -1,6 +1,6 @@
 //! Decides the fate of each message, either at random or from a list of faults.
 
-use crate::faults::list::{FaultList, Occurrence};
+use crate::faults::list::{FaultList, Occurrence, Placement};
 use crate::network::fate::Fate;
 use crate::network::{Chance, Network};
 use crate::process::NodeId;
@@ -34,6 +34,14 @@ impl FaultSource {
     /// Whether a message's fate depends on its text.
     pub(crate) fn needs_message_text(&self) -> bool {
         matches!(self, FaultSource::Listed(list) if list.has_message_faults())
+    }
+
+    /// Returns where the shrinker has moved the planned fault `index`, if it has.
+    pub(crate) fn placement(&self, index: u32) -> Option<Placement> {
+        match self {
+            FaultSource::Drawn => None,
+            FaultSource::Listed(list) => list.placement(index),
+        }
     }
 
     /// Whether the planned fault `index` happens.

@@ -8,4 +8,8 @@ pub(crate) struct Fate {
     pub(crate) late_us: u64,
     /// The extra delay of the duplicate, if there is one.
     pub(crate) copy_late_us: Option<u64>,
+    /// Whether the message arrives even if its link is cut after it was sent.
+    pub(crate) passes_cuts: bool,
+    /// Whether the duplicate arrives even if its link is cut after it was sent.
+    pub(crate) copy_passes_cuts: bool,
 }

@@ -157,6 +157,15 @@ pub enum What {
         /// How it was broken.
         message: String,
     },
+    /// A message of this node will arrive late. Only a [`Sim`](crate::sim::Sim) records this.
+    Delayed {
+        /// The receiver.
+        to: NodeId,
+        /// The extra delay.
+        by: Duration,
+        /// The message, in its debug form.
+        message: String,
+    },
 }
 
 impl fmt::Display for Event {
@@ -199,6 +208,9 @@ impl fmt::Display for What {
                 )
             }
             What::Duplicated { to, message } => write!(f, "{message} to {to} will arrive twice"),
+            What::Delayed { to, by, message } => {
+                write!(f, "{message} to {to} will be late by {}", Millis(*by))
+            }
             What::TimerFired { timer } => write!(f, "timer {timer} runs out"),
             What::Input { input } => write!(f, "a client submits {input}"),
             What::Called => f.write_str("the script calls the process"),
@@ -233,23 +245,6 @@ impl fmt::Display for What {
             What::Reached { rule } => write!(f, "as expected: {rule}"),
             What::Broken { rule, message } => write!(f, "BROKEN: {rule}: {message}"),
         }
-    }
-}
-
-impl What {
-    /// Whether a shortened schedule keeps this event. It keeps faults, but omits routine traffic.
-    pub(crate) fn is_notable(&self) -> bool {
-        !matches!(
-            self,
-            What::Received { .. }
-                | What::TimerFired { .. }
-                | What::Noted { .. }
-                | What::Lost {
-                    cause: Cause::Cut | Cause::Down | Cause::Filter | Cause::Planned,
-                    ..
-                }
-                | What::Started { restarts: 0 }
-        )
     }
 }
 
@@ -321,23 +316,5 @@ mod tests {
         assert!(line(2, What::Started { restarts: 0 }).ends_with("node 2: starts"));
         assert!(line(2, What::Started { restarts: 2 }).ends_with("node 2: restarts (no. 2)"));
         assert!(line(2, What::Skewed { by_ms: 5 }).ends_with("jumps by +5 ms"));
-    }
-
-    #[test]
-    fn faults_are_notable_and_traffic_is_not() {
-        assert!(What::Crashed.is_notable() && What::Started { restarts: 1 }.is_notable());
-        assert!(
-            !What::TimerFired {
-                timer: String::new()
-            }
-            .is_notable()
-        );
-        let lost = |cause| What::Lost {
-            to: 3,
-            sent_at: ms(2),
-            cause,
-            message: String::new(),
-        };
-        assert!(lost(Cause::Network).is_notable() && !lost(Cause::Down).is_notable());
     }
 }

@@ -109,6 +109,9 @@ pub struct Failure {
     /// What a `Sim` prints between the heading and the diagram, such as a timeline of requests.
     #[cfg_attr(feature = "serde", serde(skip))]
     pub(crate) explanation: String,
+    /// The diagram of a `Sim`, which takes more to draw than the schedule.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) diagram: Option<spacetime::Run>,
     /// The rule that was broken: the name of an invariant, or the sentence of an expectation.
     pub rule: String,
     /// Explains how the rule was broken.
@@ -137,8 +140,6 @@ pub struct Failure {
     pub repeatable: bool,
 }
 
-/// A printed schedule always includes this many of the last events.
-const SCHEDULE_TAIL_EVENTS: usize = 40;
 /// The report of a timeout shows this many of the last events.
 const MAX_STALL_EVENTS: usize = 10;
 const MAX_LISTED_FAULTS: usize = 8;
@@ -231,7 +232,11 @@ impl Failure {
     /// Draws the steps that led to a broken rule. After a timeout, it lists the nodes' states
     /// instead.
     fn write_picture(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let run = picture::diagram(&self.schedule, &self.marks, self.is_sim);
+        let run = if self.is_sim {
+            self.diagram.clone()
+        } else {
+            picture::diagram(&self.schedule, &self.marks)
+        };
         if run.is_none() || (self.is_sim && self.kind == Kind::Panic) {
             let when = if run.is_some() {
                 " before this step"
@@ -278,6 +283,10 @@ impl Failure {
             Origin::Seed(_) if needed == 0 => {
                 writeln!(f, "no fault is needed to cause this failure")?
             }
+            // A `Sim` splits faults, so their number cannot be compared with the original one.
+            Origin::Seed(_) if self.is_sim => {
+                writeln!(f, "faults that this failure needs (after {reruns} runs):")?;
+            }
             Origin::Seed(_) => {
                 writeln!(
                     f,
@@ -288,10 +297,15 @@ impl Failure {
                 writeln!(f, "shrunk from {before} steps, after {reruns} runs")?;
             }
         }
-        for fault in self.faults.iter().take(MAX_LISTED_FAULTS) {
+        let listed = if f.alternate() {
+            needed
+        } else {
+            MAX_LISTED_FAULTS
+        };
+        for fault in self.faults.iter().take(listed) {
             writeln!(f, "  - {fault}")?;
         }
-        if let more @ 1.. = needed.saturating_sub(MAX_LISTED_FAULTS) {
+        if let more @ 1.. = needed.saturating_sub(listed) {
             writeln!(f, "  and {more} more")?;
         }
 
@@ -305,24 +319,15 @@ impl Failure {
 
     fn write_schedule(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "schedule:")?;
-        let tail = self.schedule.len().saturating_sub(SCHEDULE_TAIL_EVENTS);
-        let mut skipped = self.forgotten;
-        for (index, event) in self.schedule.iter().enumerate() {
-            if index < tail && !event.what.is_notable() {
-                skipped += 1;
-                continue;
-            }
-            write_skipped(f, std::mem::take(&mut skipped))?;
-            writeln!(f, "{event}")?;
+        if self.forgotten > 0 {
+            writeln!(
+                f,
+                "        (the run is too long to keep its first {} events)",
+                self.forgotten
+            )?;
         }
-        write_skipped(f, skipped)
-    }
-}
-
-fn write_skipped(f: &mut fmt::Formatter<'_>, count: u64) -> fmt::Result {
-    match count {
-        0 => Ok(()),
-        1 => writeln!(f, "        (one event)"),
-        count => writeln!(f, "        ({count} events)"),
+        self.schedule
+            .iter()
+            .try_for_each(|event| writeln!(f, "{event}"))
     }
 }

@@ -14,8 +14,6 @@ use crate::report::event::{Event, What};
 pub(crate) const MAX_ROWS: usize = 22;
 /// Only this many of the most recent faults are listed before a row.
 pub(crate) const MAX_FAULTS: usize = 3;
-/// The diagram of a `Sim` adds at most this many messages that left a node's facts unchanged.
-const MAX_OTHER_MESSAGES: usize = 3;
 
 struct Step<'a> {
     node: NodeId,
@@ -23,7 +21,6 @@ struct Step<'a> {
     from: Option<NodeId>,
     caused_by: Option<u64>,
     cause: String,
-    is_first_boot: bool,
     state: Option<&'a str>,
 }
 
@@ -31,14 +28,9 @@ type Steps<'a> = BTreeMap<u64, Step<'a>>;
 
 /// Builds a diagram of what led to the steps in `marks`. Returns `None` if no step is marked, as
 /// after a timeout.
-pub(crate) fn diagram(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run> {
+pub(crate) fn diagram(schedule: &[Event], marks: &[u64]) -> Option<Run> {
     let steps = collect_steps(schedule);
-    let select = if is_sim {
-        select_changes
-    } else {
-        select_causes
-    };
-    let kept: Vec<u64> = select(&steps, marks).into_iter().collect();
+    let kept: Vec<u64> = select_causes(&steps, marks).into_iter().collect();
     let first = *kept.first()?;
 
     let mut previous = first;
@@ -57,7 +49,7 @@ pub(crate) fn diagram(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option
             cause: step.cause.clone(),
             state: step.state.map(str::to_owned),
             is_marked: marks.contains(&number),
-            faults: recent_faults(schedule, previous..number, is_sim),
+            faults: recent_faults(schedule, previous..number),
         });
         previous = number;
     }
@@ -90,32 +82,37 @@ pub(crate) fn last_states(schedule: &[Event]) -> BTreeMap<NodeId, &str> {
 fn collect_steps(schedule: &[Event]) -> Steps<'_> {
     let mut steps = Steps::new();
     for event in schedule {
-        let (from, cause) = match &event.what {
-            What::Noted { text } => {
-                let step = steps.get_mut(&event.step);
-                if let Some(step) = step.filter(|step| step.node == event.node) {
-                    step.state = Some(text);
-                }
-                continue;
-            }
-            What::Received { from, message, .. } => (Some(*from), message.clone()),
-            What::TimerFired { timer } if timer == "()" => (None, "a timer".to_owned()),
-            What::TimerFired { timer } => (None, format!("timer {timer}")),
-            What::Input { input } => (None, format!("a client: {input}")),
-            What::Called => (None, "the test".to_owned()),
-            What::Started { .. } => (None, event.what.to_string()),
-            _ => continue,
+        if let What::Noted { text } = &event.what
+            && let Some(step) = steps.get_mut(&event.step)
+            && step.node == event.node
+        {
+            step.state = Some(text);
+        }
+        let Some((from, cause)) = describe_cause(event) else {
+            continue;
         };
         steps.entry(event.step).or_insert(Step {
             node: event.node,
             from,
             caused_by: event.caused_by,
             cause,
-            is_first_boot: matches!(event.what, What::Started { restarts: 0 }),
             state: None,
         });
     }
     steps
+}
+
+/// If an event makes a node take a step, returns its sender, if any, and its description.
+pub(crate) fn describe_cause(event: &Event) -> Option<(Option<NodeId>, String)> {
+    Some(match &event.what {
+        What::Received { from, message, .. } => (Some(*from), message.clone()),
+        What::TimerFired { timer } if timer == "()" => (None, "a timer".to_owned()),
+        What::TimerFired { timer } => (None, format!("timer {timer}")),
+        What::Input { input } => (None, format!("a client: {input}")),
+        What::Called => (None, "the test".to_owned()),
+        What::Started { .. } => (None, event.what.to_string()),
+        _ => return None,
+    })
 }
 
 /// Selects the marked steps and their causes, and fills the gaps between them if there is room.
@@ -149,47 +146,6 @@ fn select_causes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
         all.extend(steps_between(steps, &kept, node));
     }
     if all.len() > MAX_ROWS { kept } else { all }
-}
-
-/// Selects the marked steps and the messages that led to them. The spare rows go to the latest
-/// steps that changed the facts of the same nodes, in equal shares, and then to the last other
-/// messages that the marked nodes received.
-fn select_changes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
-    let marked: Vec<_> = steps
-        .iter()
-        .filter(|(number, _)| marks.contains(number))
-        .collect();
-    let mut chains = BTreeSet::new();
-    for &(&mark, step) in &marked {
-        keep_with_causes(steps, &mut chains, mark);
-        // The step that set a timer matters, unless it is only the previous tick.
-        let is_no_tick = |by: &u64| steps.get(by).is_some_and(|by| by.cause != step.cause);
-        let origin = step.caused_by.filter(is_no_tick);
-        keep_with_causes(steps, &mut chains, origin.unwrap_or(mark));
-    }
-    let mut kept: BTreeSet<_> = chains.into_iter().rev().take(MAX_ROWS / 2).collect();
-    kept.extend(marked.iter().map(|(number, _)| *number));
-
-    // Rank the remaining steps per node, so that sorting takes from each node in turn.
-    let mut extra = Vec::new();
-    let nodes: BTreeSet<_> = kept.iter().map(|number| steps[number].node).collect();
-    for node in nodes {
-        let own = steps
-            .iter()
-            .rev()
-            .filter(|(number, step)| step.node == node && !kept.contains(number));
-        let (changes, mut others): (Vec<_>, Vec<_>) =
-            own.partition(|(_, step)| step.state.is_some());
-        extra.extend((0..).zip(changes.into_iter().filter(|(_, step)| !step.is_first_boot)));
-        let is_marked = marked.iter().any(|(_, step)| step.node == node);
-        others.retain(|(_, step)| is_marked && step.from.is_some());
-        // These ranks come after those of all the changes that could fit.
-        extra.extend((MAX_ROWS..MAX_ROWS + MAX_OTHER_MESSAGES).zip(others));
-    }
-    extra.sort_by_key(|(rank, _)| *rank);
-    extra.truncate(MAX_ROWS.saturating_sub(kept.len()));
-    kept.extend(extra.into_iter().map(|(_, (number, _))| number));
-    kept
 }
 
 /// Keeps a step, the one that sent its message, and so on, back to one that no message caused.
@@ -237,15 +193,8 @@ fn steps_between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u
 }
 
 /// Describes the most recent faults within a range of steps.
-fn recent_faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) -> Vec<String> {
-    // In a `Sim`, late messages that have no row of their own would crowd out the crashes.
-    let is_clutter = |event: &Event| {
-        is_sim && matches!(event.what, What::Late { .. }) && event.step + 1 < steps.end
-    };
-    let events = schedule
-        .iter()
-        .filter(|event| steps.contains(&event.step) && !is_clutter(event));
-    let brief = if is_sim { str::to_owned } else { brief };
+fn recent_faults(schedule: &[Event], steps: std::ops::Range<u64>) -> Vec<String> {
+    let events = schedule.iter().filter(|event| steps.contains(&event.step));
     let mut lines: Vec<String> = events
         .filter_map(|event| describe_fault(event, brief))
         .collect();
@@ -254,7 +203,8 @@ fn recent_faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) 
     lines
 }
 
-fn describe_fault(event: &Event, brief: fn(&str) -> String) -> Option<String> {
+/// Describes an event that is a fault. `brief` shortens the text of a message.
+pub(crate) fn describe_fault(event: &Event, brief: fn(&str) -> String) -> Option<String> {
     let node = event.node;
     match &event.what {
         What::Lost {

@@ -144,7 +144,7 @@ pub(crate) fn describe_sim(schedule: &[Event]) -> String {
     for event in schedule {
         match &event.what {
             What::TimerFired { .. } | What::Broken { .. } | What::Started { restarts: 0 } => {}
-            What::Late { .. } => {}
+            What::Late { .. } | What::Delayed { .. } => {}
             // A burst or a pause may hold back a hundred equal heartbeats.
             What::Received {
                 from,

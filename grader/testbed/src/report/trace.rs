@@ -3,6 +3,8 @@
 use std::collections::VecDeque;
 
 use crate::faults::instance::Fault;
+use crate::faults::list::MessageKey;
+use crate::network::fate::Fate;
 use crate::report::event::Event;
 
 /// A long run keeps only this many of its most recent events.
@@ -16,6 +18,8 @@ pub(crate) struct Trace {
     /// The number of old events that have been dropped.
     pub(crate) forgotten: u64,
     pub(crate) faults: Vec<Fault>,
+    /// Each loss, delay and copy that the planned faults of a [`Sim`](crate::sim::Sim) have caused.
+    pub(crate) strikes: Vec<(MessageKey, Fate)>,
     /// The number and the description of each choice that [`World::keeps`](crate::World::keeps) has
     /// kept.
     pub(crate) choices: Vec<(u32, String)>,

@@ -94,6 +94,7 @@ pub(crate) fn recorded_failure(broken: Broken, seed: u64, trace: Trace) -> Failu
         exchange: broken.exchange,
         is_sim: trace.is_sim,
         explanation: String::new(),
+        diagram: None,
         rule: broken.rule,
         message: broken.message,
         origin: Origin::Seed(seed),
@@ -140,6 +141,13 @@ pub(crate) fn is_same_violation(one: &str, other: &str) -> bool {
     gist(one) == gist(other)
 }
 
+/// Whether a shrunk run still fails in the way that the `first` did.
+pub(crate) fn is_same_failure(broken: &Broken, first: &Broken) -> bool {
+    // All panics break the same rule, so only their messages tell them apart.
+    broken.rule == first.rule
+        && (first.kind != Kind::Panic || is_same_violation(&broken.message, &first.message))
+}
+
 fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<Part>, usize) {
     let mut runs = 0;
     let mut steps = 0;
@@ -155,9 +163,7 @@ fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<
             if broken.exchange.is_some() {
                 exchange_steps += outcome.steps;
             }
-            // All panics break the same rule, so only their messages tell them apart.
-            broken.rule == first.rule
-                && (first.kind != Kind::Panic || is_same_violation(&broken.message, &first.message))
+            is_same_failure(&broken, first)
         }))
     };
 

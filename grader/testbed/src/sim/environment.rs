@@ -1,7 +1,8 @@
 //! The state that all nodes of a run share with the simulator. Unlike a node, it outlives crashes.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
@@ -10,8 +11,10 @@ use super::service::Service;
 use super::warning::Warning;
 use super::watchdog::Activity;
 use crate::faults::instance::{FaultKind, PlannedFault};
+use crate::faults::list::hash;
 use crate::process::NodeId;
 use crate::random::draws::{below, mix};
+use crate::report::event::{Event, What};
 use crate::time::micros;
 
 /// What a node did in one step, as far as can be seen without knowing the protocol.
@@ -23,9 +26,42 @@ pub(super) struct Actions {
     pub(super) has_unsynced_records: bool,
 }
 
+/// Identifies the message, timer or request that causes a step. Unlike the step's number, this stays
+/// the same when unrelated steps are left out.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Trigger {
+    at: Duration,
+    node: NodeId,
+    from: Option<NodeId>,
+    text_hash: u64,
+}
+
+impl Trigger {
+    fn new(at: Duration, node: NodeId, from: Option<NodeId>, text: &str) -> Self {
+        Self {
+            at,
+            node,
+            from,
+            text_hash: hash(text),
+        }
+    }
+
+    pub(super) fn of_event(event: &Event) -> Option<Self> {
+        let (from, text) = match &event.what {
+            What::Received { from, message, .. } => (Some(*from), message),
+            What::TimerFired { timer } => (None, timer),
+            What::Input { input } => (None, input),
+            _ => return None,
+        };
+        Some(Self::new(event.at, event.node, from, text))
+    }
+}
+
 pub(super) struct Environment<S: Service> {
     pub(super) generation: Generation,
     pub(super) activity: Activity,
+    /// While a report looks for the steps that a failure needs, the nodes react only to these.
+    pub(super) only_triggers: RefCell<Option<BTreeSet<Trigger>>>,
     /// The faults that slow down disks and timers in this run.
     pub(super) slowdowns: RefCell<Vec<PlannedFault>>,
     /// What the node did in the last step, for the faults that wait for something to aim at.
@@ -41,6 +77,7 @@ impl<S: Service> Environment<S> {
         Self {
             generation,
             activity,
+            only_triggers: RefCell::default(),
             slowdowns: RefCell::default(),
             actions: Cell::default(),
             timers: RefCell::default(),
@@ -55,6 +92,19 @@ impl<S: Service> Environment<S> {
         if !warnings.iter().any(|known| known.is_like(&warning)) {
             warnings.push(warning);
         }
+    }
+
+    /// Whether `node` has to ignore a message, timer or request that is due `at` this time.
+    pub(super) fn ignores(
+        &self,
+        at: Duration,
+        node: NodeId,
+        from: Option<NodeId>,
+        cause: &dyn Debug,
+    ) -> bool {
+        self.only_triggers.borrow().as_ref().is_some_and(|only| {
+            !only.contains(&Trigger::new(at, node, from, &format!("{cause:?}")))
+        })
     }
 
     pub(super) fn record_timer_set(&self, timer: &S::Timer) {

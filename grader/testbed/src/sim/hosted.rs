@@ -30,6 +30,8 @@ pub struct Hosted<S: Service> {
     /// The responses since the node booted, which the playground shows.
     pub answered: Vec<Numbered<S::Response>>,
     last_facts: Vec<(&'static str, String)>,
+    /// Describes the changed facts and the responses of a recorded step, until a report takes it.
+    pub(super) change: RefCell<Option<String>>,
 }
 
 impl<S: Service> Hosted<S> {
@@ -53,8 +55,13 @@ impl<S: Service> Hosted<S> {
                 received: Vec::new(),
                 answered: Vec::new(),
                 last_facts: Vec::new(),
+                change: RefCell::default(),
             }
         }
+    }
+
+    fn ignores(&self, from: Option<NodeId>, cause: &dyn Debug, fx: &Effects<Self>) -> bool {
+        self.environment.ignores(fx.elapsed(), self.id, from, cause)
     }
 
     /// Makes one step, in which `handler` calls the service's `method`.
@@ -128,14 +135,26 @@ impl<S: Service> Hosted<S> {
         if facts == self.last_facts && responses.is_empty() {
             return;
         }
-        let mut parts: Vec<String> = facts
+        let describe = |(name, value): &(&str, String)| format!("{name} {value}");
+        let answers = responses
             .iter()
-            .map(|(name, value)| format!("{name} {value}"))
-            .collect();
-        for Numbered(id, response) in responses {
-            parts.push(format!("answers #{id} with {response:?}"));
+            .map(|Numbered(id, response)| format!("answers #{id} with {response:?}"));
+        let all: Vec<String> = facts.iter().map(describe).chain(answers.clone()).collect();
+        fx.note(|| all.join(", "));
+
+        let new_facts = facts.iter().filter(|fact| !self.last_facts.contains(fact));
+        let mut changed: Vec<String> = new_facts.map(describe).collect();
+        for old in self.last_facts.iter().filter(|old| !facts.contains(old)) {
+            let is_replaced = facts
+                .iter()
+                .any(|new| new.0 == old.0 && !self.last_facts.contains(new));
+            if !is_replaced {
+                changed.push(format!("no longer {}", describe(old)));
+            }
         }
-        fx.note(|| parts.join(", "));
+        changed.extend(answers);
+        self.change
+            .replace((!changed.is_empty()).then(|| changed.join(", ")));
         self.last_facts = facts;
     }
 }
@@ -151,12 +170,18 @@ impl<S: Service> Process for Hosted<S> {
     }
 
     fn on_message(&mut self, from: NodeId, message: S::Message, fx: &mut Effects<Self>) {
+        if self.ignores(Some(from), &message, fx) {
+            return;
+        }
         self.step("on_message", fx, |service, io| {
             service.on_message(from, message, io)
         });
     }
 
     fn on_timer(&mut self, timer: Self::Timer, fx: &mut Effects<Self>) {
+        if self.ignores(None, &timer, fx) {
+            return;
+        }
         match timer {
             Timer::Own(timer) => {
                 self.environment.record_timer_fired(&timer);
@@ -179,6 +204,9 @@ impl<S: Service> Process for Hosted<S> {
     fn on_input(&mut self, input: Self::Input, fx: &mut Effects<Self>) {
         self.received.push(input.clone());
         self.request.replace(Some(input.clone()));
+        if self.ignores(None, &input, fx) {
+            return;
+        }
         let Numbered(id, request) = input;
         self.step("on_request", fx, |service, io| {
             service.on_request(id, request, io)

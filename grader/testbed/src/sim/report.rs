@@ -1,5 +1,15 @@
 //! From a failing run to its report: shrinks the run, records it, and explains what went wrong.
 
+mod diagram;
+mod narrow;
+mod needed;
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use spacetime::failure::Kind;
+
 use super::Sim;
 use super::linearizability::Verdict;
 use super::panics::{MutedPanics, catch};
@@ -10,18 +20,21 @@ use super::timeline::Timeline;
 use super::watchdog::Activity;
 use crate::engine::Settings;
 use crate::faults::instance::Fault;
+use crate::faults::source::FaultSource;
 use crate::report::failure::{Broken, Failure};
 use crate::rerun;
 use crate::search::description::{decode_run, encode_run};
 use crate::search::shrink::{
-    self, diagnose, is_same_violation, recorded_failure, unshrunk_failure,
+    self, RunOutcome, diagnose, is_same_violation, recorded_failure, unshrunk_failure,
 };
 
 /// The search for a simpler failure ends at this [size](ShrunkRun::size), which is that of a run
-/// with three faults and four requests.
-const SIMPLE_SIZE: usize = 10;
-/// The search for a simpler failure ends after this many runs.
-const MAX_LATER_RUNS: usize = 1_000;
+/// with four faults, four requests and a short diagram.
+const SIMPLE_SIZE: usize = 12;
+/// Each unit of size above [`SIMPLE_SIZE`] is worth this many runs in the search for a simpler
+/// failure, up to [`MAX_LATER_RUNS`].
+const LATER_RUNS_PER_SIZE: usize = 50;
+const MAX_LATER_RUNS: usize = 2_000;
 /// The search for a simpler failure ends after this many failures.
 const MAX_LATER_FAILURES: usize = 8;
 
@@ -44,7 +57,13 @@ struct ShrunkRun {
 impl ShrunkRun {
     /// Estimates how hard the run is to understand.
     fn size(&self) -> usize {
-        2 * self.failure.faults.len() + self.failure.requests.len()
+        let rows = self
+            .failure
+            .diagram
+            .as_ref()
+            .map_or(0, |run| run.rows.len());
+        let extra_rows = rows.saturating_sub(diagram::SHORT_ROWS);
+        2 * self.failure.faults.len() + self.failure.requests.len() + extra_rows / 3
     }
 }
 
@@ -65,18 +84,10 @@ impl<S: Service> Sim<S> {
             mut failure,
         } = self.simplest_failure(failed, later, activity);
 
-        // The shrinker does not record a run that is too long.
+        // End with the reported run, so that whatever the nodes have printed last belongs to it.
+        plan.save_for_replay();
         if failure.repeatable && plan.is_recorded {
-            match self.explain(plan, activity) {
-                Some(explained) => {
-                    failure = Failure {
-                        size_before: failure.size_before,
-                        reruns: failure.reruns,
-                        ..explained
-                    };
-                }
-                None => failure.repeatable = false,
-            }
+            Run::new(self, plan, activity).execute();
         }
         failure.is_sim = true;
         failure.runs = Some(number);
@@ -93,11 +104,14 @@ impl<S: Service> Sim<S> {
     ) -> ShrunkRun {
         let broken = first.broken.clone();
         let mut simplest = self.shrink(first, activity);
-        let mut later = later.take(MAX_LATER_RUNS);
+        let mut runs = 0;
         for _ in 0..MAX_LATER_FAILURES {
-            if simplest.size() <= SIMPLE_SIZE || !shrink::is_wanted() {
+            let excess = simplest.size().saturating_sub(SIMPLE_SIZE);
+            let max_runs = MAX_LATER_RUNS.min(excess * LATER_RUNS_PER_SIZE);
+            if runs >= max_runs || !shrink::is_wanted() {
                 break;
             }
+            let mut later = later.take(max_runs - runs).inspect(|_| runs += 1);
             let Err(failed) = self.make_runs(&mut later, activity) else {
                 break;
             };
@@ -124,21 +138,58 @@ impl<S: Service> Sim<S> {
             steps,
         } = failed;
         // The shrinker's last run is the smallest that fails, so `plan` ends up describing it.
-        let failure = diagnose(
+        let mut failure = diagnose(
             plan.seed.to_u64(),
-            broken,
+            broken.clone(),
             steps,
-            &mut |fault_source, is_recorded| {
-                plan.fault_source = fault_source;
-                plan.is_recorded = is_recorded;
-                plan.save_for_replay();
-                Run::new(self, plan.clone(), activity).execute()
-            },
+            &mut self.rerun(&mut plan, activity),
         );
+
+        // The shrinker does not record a run that is too long.
+        if failure.repeatable && plan.is_recorded {
+            // Independent faults already strike single messages, and endless runs hardly shrink.
+            if shrink::is_wanted()
+                && self.independent_faults.is_none()
+                && failure.exchange.is_none()
+            {
+                let source = plan.fault_source.clone();
+                let (source, reruns) =
+                    narrow::narrow(source, &broken, &mut self.rerun(&mut plan, activity));
+                plan.fault_source = source;
+                plan.is_recorded = true;
+                failure.reruns += reruns;
+            }
+            plan.save_for_replay();
+            self.stop_at_violation(&mut plan, activity);
+            match self.explain(plan.clone(), failure.kind, activity) {
+                Some(explained) => {
+                    failure = Failure {
+                        size_before: failure.size_before,
+                        reruns: failure.reruns,
+                        ..explained
+                    };
+                }
+                None => failure.repeatable = false,
+            }
+        }
         ShrunkRun {
             number,
             plan,
             failure,
+        }
+    }
+
+    /// Returns the function with which a shrinker gives `plan` other faults, and makes its run.
+    fn rerun(
+        &self,
+        plan: &mut Plan,
+        activity: &Activity,
+    ) -> impl FnMut(FaultSource, bool) -> RunOutcome {
+        |fault_source, is_recorded| {
+            plan.fault_source = fault_source;
+            plan.is_recorded = is_recorded;
+            plan.save_for_replay();
+            Run::new(self, plan.clone(), activity).execute()
         }
     }
 
@@ -165,12 +216,17 @@ impl<S: Service> Sim<S> {
 
     /// Records the shrunk run, and adds what only a `Sim` knows. Returns `None` if it does not fail
     /// again.
-    fn explain(&self, mut plan: Plan, activity: &Activity) -> Option<Failure> {
-        self.stop_at_violation(&mut plan, activity);
+    fn explain(&self, plan: Plan, kind: Kind, activity: &Activity) -> Option<Failure> {
         plan.save_for_replay();
+        let unneeded = if shrink::is_wanted() && kind != Kind::Stall {
+            self.unneeded_steps(&plan, activity)
+        } else {
+            BTreeSet::new()
+        };
+
         let seed = plan.seed.to_u64();
         let mut run = Run::new(self, plan, activity);
-        let outcome = run.execute();
+        let (outcome, changes) = run.execute_with_changes();
         let mut failure =
             recorded_failure(outcome.broken?, seed, outcome.trace.unwrap_or_default());
         let history = run.history.borrow();
@@ -195,6 +251,19 @@ impl<S: Service> Sim<S> {
             if let Some(earlier) = contradicted {
                 failure.marks.insert(0, earlier);
             }
+        }
+        if kind == Kind::BrokenGuarantee && failure.marks.is_empty() {
+            // The world marks no step if a guarantee breaks as a node restarts.
+            failure.marks.push(outcome.steps);
+        }
+        failure.diagram = diagram::draw(&failure, &changes, &unneeded);
+        if failure
+            .diagram
+            .as_ref()
+            .is_some_and(|run| run.rows.len() >= diagram::MAX_ROWS)
+        {
+            failure.explanation +=
+                "the diagram is full and may lack steps that matter; `--all` lists every step\n";
         }
         for warning in run.environment.warnings.take() {
             failure.explanation += &format!("warning: {warning}\n");
@@ -244,6 +313,25 @@ impl<S: Service> Sim<S> {
             Some(broken) => Err(Box::new(unshrunk_failure(broken, seed))),
             None => Ok(()),
         }
+    }
+}
+
+impl<S: Service> Run<'_, S> {
+    /// Makes a recorded run, and collects what each step has changed.
+    fn execute_with_changes(&mut self) -> (RunOutcome, diagram::Changes) {
+        let changes = Rc::new(RefCell::new(diagram::Changes::new()));
+        let outcome = self.execute_with(&|world| {
+            let changes = changes.clone();
+            world.invariant("the changes are listed", move |world| {
+                for (node, hosted) in world.nodes() {
+                    if let Some(change) = hosted.change.take() {
+                        changes.borrow_mut().insert((world.steps(), node), change);
+                    }
+                }
+                Ok(())
+            });
+        });
+        (outcome, changes.take())
     }
 }
 

@@ -61,7 +61,7 @@ fn the_schedule_lists_events_in_order() {
 }
 
 #[test]
-fn a_long_schedule_shows_only_its_faults_and_its_end() {
+fn a_long_schedule_shows_every_event() {
     let failure = failing(|w| {
         w.run_for(ms(1))?;
         w.crash(3);
@@ -74,10 +74,10 @@ fn a_long_schedule_shows_only_its_faults_and_its_end() {
     // Three starts, a crash, a hundred inputs and arrivals, the end.
     assert_eq!((failure.schedule.len(), failure.forgotten), (105, 0));
     let text = format!("{failure:#}");
-    assert!(text.contains("schedule:\n        (3 events)\n"), "{text}");
+    let (_, schedule) = text.split_once("schedule:\n").unwrap();
+    assert_eq!(schedule.lines().count(), 105, "{text}");
     assert!(text.contains("node 3: crashes\n"), "{text}");
-    assert_eq!(text.matches("gets \"tick\"").count(), 20, "{text}");
-    assert_eq!(text.matches("(one event)").count(), 30, "{text}");
+    assert_eq!(text.matches("gets \"tick\"").count(), 50, "{text}");
 }
 
 #[test]

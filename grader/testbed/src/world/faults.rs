@@ -5,7 +5,7 @@ use super::host::Pending;
 use crate::engine::Phase;
 use crate::faults::chaos::Chaos;
 use crate::faults::instance::{Fault, FaultKind, PlannedFault};
-use crate::faults::messages::{Effect, MessageFault};
+use crate::faults::messages::Effect;
 use crate::faults::mix::FaultMix;
 use crate::network::Network;
 use crate::process::{NO_NODE, NodeId, Process};
@@ -252,10 +252,12 @@ impl<P: Process> World<P> {
         match kind {
             FaultKind::Crash(id) | FaultKind::Stop(id) => self.crash(id),
             FaultKind::PowerFailure => self.ids().for_each(|id| self.crash(id)),
-            FaultKind::Messages(fault) => self.announce_losses(&fault, "from here on"),
+            FaultKind::Messages(_) | FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => {
+                self.announce(&kind, "from here on")
+            }
             FaultKind::Pause(id) => self.pause(id),
-            // A `Sim` applies these itself.
-            FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) | FaultKind::ClockAhead(..) => {}
+            // A `Sim` sets its clocks before the run.
+            FaultKind::ClockAhead(..) => {}
             FaultKind::Skew(id, ms) => self.skew(id, ms),
             FaultKind::Drift(id, ppm) => self.drift(id, ppm),
             FaultKind::Cut(from, to) => self.engine.cut(&[from], &[to], false, Some(index)),
@@ -277,7 +279,9 @@ impl<P: Process> World<P> {
         match kind {
             FaultKind::Crash(id) if !self.is_up(id) => self.reboot(id),
             FaultKind::Crash(_) | FaultKind::Stop(_) => {}
-            FaultKind::Messages(fault) => self.announce_losses(&fault, "up to here"),
+            FaultKind::Messages(_) | FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => {
+                self.announce(&kind, "up to here")
+            }
             FaultKind::PowerFailure => {
                 let down: Vec<_> = self.ids().filter(|id| !self.is_up(*id)).collect();
                 for id in down {
@@ -285,7 +289,7 @@ impl<P: Process> World<P> {
                 }
             }
             FaultKind::Pause(id) => self.resume(id),
-            FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) | FaultKind::ClockAhead(..) => {}
+            FaultKind::ClockAhead(..) => {}
             FaultKind::Skew(id, ms) => self.skew(id, -ms),
             FaultKind::Drift(id, _) => self.drift(id, 0),
             FaultKind::Cut(..) | FaultKind::Partition(_) | FaultKind::PartialPartition(..) => {
@@ -296,12 +300,23 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Records that losses begin or end. A late message is recorded when it arrives.
-    fn announce_losses(&mut self, fault: &MessageFault, when: &str) {
-        if fault.effect == Effect::Lose && fault.waits_for.is_none() && self.engine.is_recorded() {
-            let text = format!("{when}, {} are lost", fault.subject(|id| id.to_string()));
-            self.engine.record(NO_NODE, What::Announced { text });
+    /// Records the beginning or the end of a fault that is applied to each message, sync or timer.
+    /// A late message is recorded when it arrives instead.
+    fn announce(&mut self, kind: &FaultKind, when: &str) {
+        if !self.engine.is_recorded() {
+            return;
         }
+        let text = match kind {
+            FaultKind::Messages(fault)
+                if fault.effect == Effect::Lose && fault.waits_for.is_none() =>
+            {
+                format!("{when}, {} are lost", fault.subject(|id| id.to_string()))
+            }
+            FaultKind::SlowDisk(node, _) => format!("{when}, node {node}'s disk is slow"),
+            FaultKind::LateTimers(_) => format!("{when}, timers are late"),
+            _ => return,
+        };
+        self.engine.record(NO_NODE, What::Announced { text });
     }
 
     /// Restarts a node as part of the current step.

@@ -33,7 +33,7 @@ fn an_old_copy_is_found_and_shrunk_to_two_writes_and_a_read() {
         "expected the copy and at most one other fault"
     );
     let report = failure.to_string();
-    assert!(report.contains("arrive again"));
+    assert!(report.contains("arrives twice") && report.contains("(a copy, "));
     // The diagram shows the step that applies the copy, and does not shorten `Some(7)` to `Some,
     // 7`.
     assert!(report.contains("writes 3") && !report.contains("Some, "));

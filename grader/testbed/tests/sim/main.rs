@@ -7,5 +7,6 @@ mod models;
 mod panics;
 mod passes;
 mod register;
+mod reports;
 mod scripted;
 mod stored_seeds;

@@ -1,7 +1,8 @@
 //! Users keep seeds as regression tests, so each must go on replaying the same failure.
 //!
-//! `stored_seeds.txt` has a paragraph for each failure. The seeds whose last six digits are below
-//! `800000` were recorded with version 0.2.0. Add paragraphs, but never change one.
+//! `stored_seeds.txt` has a paragraph for each failure. It describes the original run, so that
+//! shrinking is free to improve. The seeds whose last six digits are below `800000` come from
+//! version 0.2.0. Add paragraphs, but never change one.
 
 use testbed::sim::{Search, ms};
 
@@ -20,16 +21,22 @@ fn each_stored_seed_replays_its_failure() {
             "panic" => register(Mistake::PanicsAfterRestart),
             _ => panic!("there is no mistake called {name}"),
         };
-        let search = Search::Seed(u64::from_str_radix(seed, 16).unwrap());
-        let failure = sim.search(search).expect_err(paragraph);
+        let seed = u64::from_str_radix(seed, 16).unwrap();
+        let original = sim.steer_before_failure(seed).expect(paragraph);
+        let shrunk = sim.search(Search::Seed(seed)).expect_err(paragraph);
+        assert_eq!(shrunk.rule, original.broken.rule(), "{paragraph}");
 
-        let mut actual = vec![failure.message];
-        actual.extend(failure.faults.iter().map(ToString::to_string));
-        actual.extend(failure.requests);
+        let steps = original.world.steps();
+        let messages = original.world.total_traffic().delivered;
+        let time = original.world.now();
+        let actual = vec![
+            format!("{steps} steps and {messages} messages in {time:?}"),
+            original.broken.to_string(),
+        ];
         assert_eq!(
             actual,
             lines.collect::<Vec<_>>(),
-            "{name} with the seed 0x{seed}"
+            "{name} with the seed {seed:#018x}"
         );
     }
 }

@@ -18,7 +18,7 @@ const MAX_TRANSCRIPT_LINES: usize = 40;
 const MAX_PANIC_LINES: usize = 20;
 /// The maximum number of lines that are shown of a failure, which may include a diagram and the
 /// state of each node.
-const MAX_RESULT_LINES: usize = 150;
+const MAX_RESULT_LINES: usize = 300;
 const MAX_FRAMES: usize = 8;
 
 /// Formats the transcript, labelling each printed line with the node that was called last.

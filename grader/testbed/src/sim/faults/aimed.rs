@@ -82,6 +82,24 @@ impl AimedFaults {
         }
     }
 
+    /// Takes out the faults that the shrinker has given a time and a victim, and that therefore
+    /// wait for no cue. Each comes with its index in the engine's plan.
+    pub(super) fn take_pinned(&mut self, engine: &Engine) -> Vec<(u32, PlannedFault)> {
+        let mut faults = Vec::new();
+        self.waiting.retain(|(index, aimed)| {
+            let Some(placement) = engine.fault_source.placement(*index) else {
+                return true;
+            };
+            let kind = (aimed.fault)(placement.victim);
+            faults.push((
+                *index,
+                PlannedFault::new(placement.begins, placement.ends, kind),
+            ));
+            false
+        });
+        faults
+    }
+
     /// Returns the faults that a step of `node` sets off, each with its index in the engine's plan.
     pub(in crate::sim) fn trigger(
         &mut self,

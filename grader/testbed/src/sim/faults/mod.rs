@@ -105,6 +105,11 @@ impl<S: Service> Sim<S> {
                 environment.slowdowns.borrow_mut().push(fault.clone());
             }
         }
-        AimedFaults::new(aimed_faults, mix.window, &self.spared, &mut world.engine)
+        let mut aimed_faults =
+            AimedFaults::new(aimed_faults, mix.window, &self.spared, &mut world.engine);
+        for (index, fault) in aimed_faults.take_pinned(&world.engine) {
+            world.plan_reserved_fault(index, fault);
+        }
+        aimed_faults
     }
 }

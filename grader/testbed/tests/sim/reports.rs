@@ -1,0 +1,195 @@
+//! A report shows the cause of its failure, even if a client notices the damage much later.
+
+use testbed::sim::{Failure, Fault, Io, NodeId, RequestId, Search, Service, Sim, ms};
+use testbed::{FaultKind, What};
+
+use crate::register::{Mistake, failure, register};
+
+#[derive(Clone, Debug)]
+enum Message {
+    Store(u64),
+    Heartbeat(u64),
+}
+
+/// Node 1 stores two versions at node 2, which wrongly lets an old version replace a newer one.
+/// The facts say nothing about that, but change with each of the many heartbeats.
+#[derive(Default)]
+struct Replica {
+    ticks: u64,
+    heard: u64,
+    version: u64,
+    has_gone_back: bool,
+}
+
+impl Service for Replica {
+    type Message = Message;
+    type Timer = ();
+    type Request = ();
+    type Response = ();
+    type Record = ();
+
+    fn on_start(&mut self, io: &mut Io<'_, Self>) {
+        io.set_timer((), ms(20));
+    }
+
+    fn on_request(&mut self, _: RequestId, (): (), _: &mut Io<'_, Self>) {}
+
+    fn on_timer(&mut self, (): (), io: &mut Io<'_, Self>) {
+        self.ticks += 1;
+        if io.id() == 1 && self.ticks <= 2 {
+            io.send(2, Message::Store(self.ticks));
+        }
+        io.broadcast(Message::Heartbeat(self.ticks));
+        io.set_timer((), ms(20));
+    }
+
+    fn on_message(&mut self, _: NodeId, message: Message, _: &mut Io<'_, Self>) {
+        match message {
+            Message::Heartbeat(tick) => self.heard = tick,
+            Message::Store(version) => {
+                self.has_gone_back |= version < self.version;
+                self.version = version;
+            }
+        }
+    }
+
+    fn facts(&self) -> Vec<(&'static str, String)> {
+        vec![
+            ("role", "replica".to_owned()),
+            ("heard", self.heard.to_string()),
+        ]
+    }
+}
+
+/// Finds a run in which node 2 `is_wrong`, which is noticed only after hundreds of steps.
+fn late_failure(fault: Fault, is_wrong: fn(&Replica) -> bool) -> Failure {
+    let sim = Sim::new(3, |_| Replica::default()).faults([fault]).seed(1);
+    let sim = sim.invariant("node 2 is right", move |view| match view.last_stepped() {
+        Some((2, node)) if node.ticks == 40 && is_wrong(node) => Err("it is not".to_owned()),
+        _ => Ok(()),
+    });
+    failure(&sim, Search::Runs(500))
+}
+
+fn diagram(failure: &Failure) -> String {
+    let report = failure.to_string();
+    report.split_once("steps are shown").unwrap().0.to_owned()
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "expected `{part}` in:\n{text}");
+    }
+}
+
+#[test]
+fn a_delay_of_all_messages_shrinks_to_one_and_its_silent_steps_are_drawn() {
+    let failure = late_failure(Fault::Delay, |node| node.has_gone_back);
+    let [testbed::Fault::Delayed { message, by, .. }] = &failure.faults[..] else {
+        panic!("expected a single late message");
+    };
+    assert_eq!(message, "Store(1)");
+    assert!(
+        (ms(20)..ms(28)).contains(by),
+        "expected little more than a tick"
+    );
+
+    let diagram = diagram(&failure);
+    assert_has(
+        &diagram,
+        &[
+            "1 to 2: Store(2)\n",
+            "1 to 2: Store(1) (2",
+            "ms late)",
+            "\n22 of 3",
+        ],
+    );
+    assert_has(&diagram, &["node   1   2   3\n", "): heard 39\n"]);
+    assert!(
+        !diagram.contains("role"),
+        "expected only facts that changed"
+    );
+}
+
+#[test]
+fn a_message_that_never_arrives_is_named_and_drawn() {
+    for (fault, line) in [
+        (Fault::Loss, "Store(2) from 1 to 2 is lost"),
+        (Fault::Delay, "Store(2) from 1 to 2 is delayed"),
+    ] {
+        let failure = late_failure(fault, |node| node.version == 1 && !node.has_gone_back);
+        assert_eq!(failure.faults.len(), 1);
+        assert_has(&diagram(&failure), &["1 to 2: Store(1)\n", line]);
+    }
+}
+
+#[test]
+fn an_early_crash_is_shortened_and_drawn_with_its_restart() {
+    let failure = late_failure(Fault::Crash, |node| node.version == 0);
+    let [testbed::Fault::Planned(crash)] = &failure.faults[..] else {
+        panic!("expected a single crash");
+    };
+    assert_eq!(crash.kind, FaultKind::Crash(2));
+    assert!(
+        crash.ends - crash.begins < ms(2),
+        "expected a crash of about 1 ms"
+    );
+    assert_has(
+        &diagram(&failure),
+        &[
+            "node 2 crashes",
+            "at 2: restarts (no. 1): role replica, heard 0",
+        ],
+    );
+}
+
+#[test]
+fn a_guarantee_that_breaks_in_a_restart_gets_a_diagram() {
+    let sim = register(Mistake::None).invariant("no node restarts", |view| {
+        match view.nodes().find(|(_, node)| node.restarts > 0) {
+            Some((id, _)) => Err(format!("node {id} has")),
+            None => Ok(()),
+        }
+    });
+    let failure = failure(&sim, Search::Runs(100));
+    assert_has(
+        &diagram(&failure),
+        &["crashes", "restarts (no. 1): writes 0 (breaks"],
+    );
+}
+
+#[test]
+fn a_clock_that_is_ahead_from_the_start_is_drawn() {
+    let sim = crate::scripted::sim(|id, _, io| io.respond(id, io.now().as_secs()));
+    let sim = sim.faults([]).clock_skew(ms(60_000));
+    let sim = sim.invariant("time never goes back", |view| {
+        let times = view.history().iter().filter_map(|call| call.response);
+        times.is_sorted().then_some(()).ok_or_else(String::new)
+    });
+    assert_has(
+        &diagram(&failure(&sim, Search::Runs(100))),
+        &["│   the clock of node"],
+    );
+}
+
+#[test]
+fn a_full_diagram_says_so_and_the_schedule_has_the_rest() {
+    let sim = Sim::new(2, |_| Replica::default()).faults([]);
+    let mut heard = std::collections::BTreeSet::new();
+    let sim = sim.invariant("few heartbeats arrive", move |view| {
+        heard.extend(view.nodes().map(|(_, node)| node.heard));
+        (heard.len() < 50).then_some(()).ok_or_else(String::new)
+    });
+    let failure = failure(&sim, Search::Runs(1));
+    assert_has(&diagram(&failure), &["the diagram is full", "\n80 of "]);
+
+    let all = format!("{failure:#}");
+    for event in &failure.schedule {
+        assert_has(&all, &[&event.to_string()]);
+        // Programs read a node's whole state from its notes.
+        if let What::Noted { text } = &event.what {
+            assert_has(text, &["role replica, heard "]);
+        }
+    }
+}
