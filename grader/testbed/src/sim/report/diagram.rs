@@ -131,7 +131,8 @@ fn collect_steps<'a>(
             origin: event
                 .caused_by
                 .and_then(|by| indices.get(&(by, from.unwrap_or(node))).copied()),
-            is_needed: Trigger::of_event(event).is_some_and(|it| !unneeded.contains(&it)),
+            is_needed: marks.contains(&step)
+                || Trigger::of_event(event).is_some_and(|it| !unneeded.contains(&it)),
             is_copy,
             delayed_by: match sent_in {
                 Some(sent_in) if !is_copy => delays.remove(&(sent_in, node, cause.clone())),
