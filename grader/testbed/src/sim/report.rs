@@ -31,10 +31,8 @@ use crate::search::shrink::{
 /// The search for a simpler failure ends at this [size](ShrunkRun::size), which is that of a run
 /// with four faults, four requests and a short diagram.
 const SIMPLE_SIZE: usize = 12;
-/// Each unit of size above [`SIMPLE_SIZE`] is worth this many runs in the search for a simpler
-/// failure, up to [`MAX_LATER_RUNS`].
-const LATER_RUNS_PER_SIZE: usize = 50;
-const MAX_LATER_RUNS: usize = 2_000;
+/// The search for a simpler failure ends after this many runs.
+const MAX_LATER_RUNS: usize = 1_000;
 /// The search for a simpler failure ends after this many failures.
 const MAX_LATER_FAILURES: usize = 8;
 
@@ -105,10 +103,11 @@ impl<S: Service> Sim<S> {
         let broken = first.broken.clone();
         let mut simplest = self.shrink(first, activity);
         let mut runs = 0;
-        for _ in 0..MAX_LATER_FAILURES {
+        for failures in 0..MAX_LATER_FAILURES {
+            // A run that is almost simple is worth little effort, and a confusing one a lot.
             let excess = simplest.size().saturating_sub(SIMPLE_SIZE);
-            let max_runs = MAX_LATER_RUNS.min(excess * LATER_RUNS_PER_SIZE);
-            if runs >= max_runs || !shrink::is_wanted() {
+            let max_runs = MAX_LATER_RUNS.min(excess.saturating_pow(2));
+            if runs >= max_runs || 2 * failures >= excess || !shrink::is_wanted() {
                 break;
             }
             let mut later = later.take(max_runs - runs).inspect(|_| runs += 1);
