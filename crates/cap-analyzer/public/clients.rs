@@ -72,7 +72,7 @@ async fn node_3_behind() -> CapSimulator {
     system
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 3.
 #[tokio::test]
 async fn a_node_that_is_behind_writes_the_newest_version() {
     let mut system = node_3_behind().await;
@@ -106,7 +106,7 @@ async fn a_read_finds_the_last_write_through_one_common_node() {
     }
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 4.
 /// Green is written at node 3 without knowing of black, so both have the count 1.
 #[tokio::test]
 async fn the_node_decides_between_equal_counts() {
@@ -399,7 +399,7 @@ async fn a_session_orders_its_writes_key_by_key() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 4.
 #[tokio::test]
 async fn both_sides_agree_after_healing() {
     let mut system = CapSimulator::new(3, AP);

@@ -51,7 +51,7 @@ async fn a_cut_off_client_is_not_shown_less_than_it_has_written() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 2.
 #[tokio::test]
 async fn an_eventual_read_takes_no_time() {
     let mut system = CapSimulator::new(3, CapClassification::CP);

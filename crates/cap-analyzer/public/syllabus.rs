@@ -41,7 +41,7 @@ async fn test_ap_accepts_during_partition() {
     );
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 7.
 #[test]
 fn test_consistency_ordering() {
     assert!(

@@ -44,7 +44,7 @@ async fn a_simulated_day_takes_no_time() {
     );
 }
 
-/// Section 1.7, hints 2 and 3.
+/// Section 1.7, hints 2 and 5.
 #[tokio::test]
 async fn a_crashed_node_refuses_to_write() {
     let runner = runner();
@@ -141,7 +141,7 @@ async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
     );
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 4.
 #[tokio::test]
 async fn a_scenario_with_an_unknown_action_is_refused() {
     let scenario = ScenarioBuilder::new("typo")

@@ -62,7 +62,7 @@ async fn the_targets_of_a_partition_stay_together() {
     );
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 4.
 #[tokio::test(start_paused = true)]
 async fn a_crashed_node_is_off_the_network() {
     let rig = Rig::new().await;
@@ -114,7 +114,7 @@ async fn work_does_not_outlive_a_short_crash() {
     );
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 5.
 #[tokio::test(start_paused = true)]
 async fn a_random_target_is_as_many_nodes_as_it_says() {
     let rig = Rig::new().await;
@@ -156,7 +156,7 @@ fn interrupt_probe(kind: FaultType) -> ScenarioBuilder {
     ])
 }
 
-/// Section 1.7, hints 2 and 4.
+/// Section 1.7, hints 2 and 6.
 #[tokio::test(start_paused = true)]
 async fn work_that_has_begun_is_slowed_while_a_fault_lasts() {
     for kind in [FaultType::ProcessPause, FaultType::CpuThrottle(0.01)] {
@@ -173,7 +173,7 @@ async fn work_that_has_begun_is_slowed_while_a_fault_lasts() {
     }
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 4.
 #[tokio::test(start_paused = true)]
 async fn a_message_in_flight_does_not_reach_a_crashed_node() {
     let slow = NetworkConfig {

@@ -38,7 +38,7 @@ fn assert_linearizable(history: &History<RegisterOp, RegisterRet>, why: &str) {
     );
 }
 
-/// Section 1.12, no hint.
+/// Section 1.12, hint 7.
 #[test]
 fn the_model_behaves_like_a_register() {
     let model = RegisterModel { initial: 5 };
@@ -78,7 +78,7 @@ fn either_of_two_overlapping_writes_may_win() {
     }
 }
 
-/// Section 1.12, hints 1, 2 and 5.
+/// Section 1.12, hints 1, 2 and 10.
 #[test]
 fn a_write_that_timed_out_may_arrive_late() {
     let history = History::new();
@@ -91,7 +91,7 @@ fn a_write_that_timed_out_may_arrive_late() {
     );
 }
 
-/// Section 1.12, no hint.
+/// Section 1.12, hint 6.
 #[test]
 fn a_refused_write_must_not_be_read() {
     let history = History::new();
@@ -105,7 +105,7 @@ fn a_refused_write_must_not_be_read() {
     );
 }
 
-/// Section 1.12, no hint.
+/// Section 1.12, hint 7.
 #[test]
 fn a_lost_compare_and_set_changes_nothing() {
     let history = History::new();
@@ -120,7 +120,7 @@ fn a_lost_compare_and_set_changes_nothing() {
     );
 }
 
-/// Section 1.12, no hint.
+/// Section 1.12, hint 4.
 #[test]
 fn a_write_to_x_leaves_y_alone() {
     let history = History::new();
@@ -129,7 +129,7 @@ fn a_write_to_x_leaves_y_alone() {
     assert_linearizable(&history, "x and y are two registers");
 }
 
-/// Section 1.12, hints 3 and 4.
+/// Section 1.12, hints 3 and 9.
 #[test]
 fn three_calls_cannot_decide_ten_writes() {
     let history = History::new();
@@ -144,7 +144,7 @@ fn three_calls_cannot_decide_ten_writes() {
     );
 }
 
-/// Section 1.12, hints 2, 4 and 5.
+/// Section 1.12, hints 2, 9 and 10.
 #[test]
 fn forty_pairs_of_writes_fit_in_the_budget() {
     let history = History::new();

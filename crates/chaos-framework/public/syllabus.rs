@@ -53,7 +53,7 @@ async fn a_failpoint_fails_until_it_is_disabled() {
     assert_eq!(after, 0, "a hit of a disabled failpoint should pass");
 }
 
-/// Section 1.13, no hint.
+/// Section 1.13, hint 5.
 #[tokio::test]
 async fn a_failpoint_fails_half_the_time() {
     const NAME: &str = "maybe::fail";
@@ -121,7 +121,7 @@ async fn an_asymmetric_partition_cuts_one_way() {
     check_link(&network, "follower", "leader", true, why).await;
 }
 
-/// Section 1.6, hints 3 and 4.
+/// Section 1.6, hints 5 and 6.
 #[tokio::test]
 async fn a_latency_rule_makes_a_link_slower() {
     let slow = "slow_node".to_owned();
@@ -155,7 +155,7 @@ async fn a_clock_can_be_advanced() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 6.
 #[tokio::test(start_paused = true)]
 async fn nodes_have_clocks_that_are_wrong() {
     let clock = ClockSimulator::new(1.0);
@@ -290,7 +290,7 @@ fn count_variants<T>(values: &[T]) -> usize {
         .len()
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 7.
 #[test]
 fn there_are_ten_kinds_of_faults() {
     use FaultType as Fault;
@@ -314,7 +314,7 @@ fn there_are_ten_kinds_of_faults() {
     );
 }
 
-/// Section 1.11, no hint.
+/// Section 1.11, hint 4.
 #[test]
 fn there_are_seven_kinds_of_events() {
     use ChaosEventType as Event;

@@ -90,7 +90,7 @@ fn test_replication_different_nodes() {
     );
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 4.
 #[test]
 fn test_weight_distribution() {
     let mut ring = ring(100, 1, 0);

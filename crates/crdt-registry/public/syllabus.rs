@@ -92,7 +92,7 @@ fn test_pncounter_concurrent_operations() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 1.
 #[test]
 fn test_lww_register_last_write_wins() {
     let mut reg_a = LWWRegister::<String>::new("A".to_string());

@@ -16,7 +16,7 @@ fn nothing_arrives_at_once() {
     );
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 2.
 #[test]
 fn a_node_that_is_silent_is_suspected() {
     let detector = FailureDetector::new(300);
@@ -32,7 +32,7 @@ fn a_node_that_is_silent_is_suspected() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 3.
 #[tokio::test(start_paused = true)]
 async fn the_third_try_succeeds() {
     let mut tries = 0;
@@ -63,7 +63,7 @@ async fn the_third_try_succeeds() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 2.
 #[test]
 fn an_answer_after_silence_is_omission() {
     let answered = |question| Observation::Answered {

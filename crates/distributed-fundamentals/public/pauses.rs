@@ -2,7 +2,7 @@
 
 use crate::{PartialFailureHandler, RetryBudget};
 
-/// Section 1.4.
+/// Section 1.4, hints 1 and 2.
 #[test]
 fn pauses_double_up_to_the_limit() {
     let retries = PartialFailureHandler::default();
@@ -13,7 +13,7 @@ fn pauses_double_up_to_the_limit() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[tokio::test(start_paused = true)]
 async fn callers_that_fail_together_spread_out() {
     let mut pauses = Vec::new();
@@ -36,7 +36,7 @@ async fn callers_that_fail_together_spread_out() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 6.
 #[test]
 fn ten_calls_refill_the_budget() {
     let mut budget = RetryBudget::new(1);

@@ -176,7 +176,7 @@ async fn a_dropped_or_failed_call_uses_up_its_key() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 4.
 #[tokio::test(start_paused = true)]
 async fn a_refusal_does_not_remove_the_doubt() {
     for (doubtful, expected) in [
@@ -207,7 +207,7 @@ async fn a_refusal_does_not_remove_the_doubt() {
     }
 }
 
-/// Section 1.5, hint 3.
+/// Section 1.5, hint 6.
 #[tokio::test(start_paused = true)]
 async fn a_call_ends_by_its_deadline() {
     let network = Network::new(&[Silence, Silence]);
@@ -230,7 +230,7 @@ async fn a_call_ends_by_its_deadline() {
     );
 }
 
-/// Section 1.5, hints 3 and 4.
+/// Section 1.5, hints 6 and 7.
 #[tokio::test(start_paused = true)]
 async fn an_empty_budget_ends_the_call() {
     let network = Network::new(&[ResponseLost, Answered]);

@@ -132,7 +132,7 @@ fn a_lost_guard_neither_extends_nor_ends_the_next_lease() {
     }
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 5.
 #[test]
 fn a_guard_does_not_shorten_a_manual_renewal() {
     let (mut service, clock, guard) = paused_guard(0);

@@ -125,7 +125,7 @@ fn the_end_of_a_session_frees_the_locks_of_one_client() {
     );
 }
 
-/// Section 1.6, hint 2.
+/// Section 1.6, hint 3.
 #[test]
 fn a_lease_has_a_maximum() {
     let (mut service, _clock) = service();
@@ -137,7 +137,7 @@ fn a_lease_has_a_maximum() {
     );
 }
 
-/// Section 1.10, no hint.
+/// Section 1.10, hint 4.
 #[test]
 fn a_holder_is_warned_before_its_lease_ends() {
     let (mut service, clock) = service();
@@ -174,7 +174,7 @@ fn the_instant_between_two_leases_belongs_to_the_second() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 6.
 #[test]
 fn the_holder_is_refused_too() {
     let (mut service, clock) = service();
@@ -222,7 +222,7 @@ fn a_duplicate_release_leaves_the_next_lease_alone() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 9.
 #[test]
 fn a_token_lasts_through_a_renewal_and_ends_with_the_release() {
     let (mut service, clock) = service();
@@ -246,7 +246,7 @@ fn a_token_lasts_through_a_renewal_and_ends_with_the_release() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 8.
 #[test]
 fn only_the_current_grant_releases_or_renews() {
     // The client, and its token: of an earlier grant, of the current one, or a greater one.
@@ -272,7 +272,7 @@ fn only_the_current_grant_releases_or_renews() {
     }
 }
 
-/// Section 1.7, hint 3.
+/// Section 1.7, hint 6.
 #[test]
 fn a_late_renewal_does_not_cut_a_lease_short() {
     let (mut service, clock) = service();
@@ -290,7 +290,7 @@ fn a_late_renewal_does_not_cut_a_lease_short() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 5.
 #[test]
 fn no_clean_up_ends_a_renewed_lease_or_resets_the_tokens() {
     let (mut service, clock) = service();

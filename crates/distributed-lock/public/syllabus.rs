@@ -76,7 +76,7 @@ fn tokens_rise_from_lock_to_lock() {
     );
 }
 
-/// Section 1.7, hint 4.
+/// Section 1.7, hint 7.
 #[test]
 fn another_client_cannot_release() {
     let mut service = LockService::new(LockServiceConfig::default());
@@ -90,7 +90,7 @@ fn another_client_cannot_release() {
     );
 }
 
-/// Section 1.7, hint 4.
+/// Section 1.7, hint 7.
 #[test]
 fn another_token_cannot_release() {
     let mut service = LockService::new(LockServiceConfig::default());
@@ -106,7 +106,7 @@ fn another_token_cannot_release() {
     );
 }
 
-/// Section 1.7, hint 3.
+/// Section 1.7, hint 6.
 #[test]
 fn a_renewal_puts_the_end_off() {
     let config = LockServiceConfig {
@@ -151,7 +151,7 @@ fn an_expired_lock_is_free_again() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 3.
 #[test]
 fn only_the_token_of_the_holder_is_valid() {
     let mut service = LockService::new(LockServiceConfig::default());

@@ -2,7 +2,7 @@
 
 use crate::{DatabaseService, fail_each_hit};
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 3.
 #[test]
 fn fail_each_hit_runs_a_test_once_for_each_hit() {
     let mut runs = 0;
@@ -18,7 +18,7 @@ fn fail_each_hit_runs_a_test_once_for_each_hit() {
     );
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 4.
 #[test]
 fn a_write_that_fails_stores_nothing() {
     let result = fail_each_hit(|registry| {

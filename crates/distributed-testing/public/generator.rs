@@ -51,7 +51,7 @@ fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 11.
 #[test]
 fn a_failure_that_does_not_repeat_is_flaky() {
     for length in [0, 2, 12] {
@@ -120,7 +120,7 @@ impl System for Broker {
     }
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 7.
 #[test]
 fn a_correct_broker_survives_all_200_runs() {
     let made = Cell::new(0);

@@ -4,7 +4,7 @@ use super::queue::{Queue, failure, sends};
 use super::store::{Store, history, lost_value};
 use crate::{Outcome, Step, find, run};
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 2.
 #[test]
 fn a_run_ends_at_the_first_failure() {
     let outcome = run(Queue::default, &sends(&[1, 2, 3, 4, 5]));
@@ -33,7 +33,7 @@ fn a_search_finds_the_lost_message() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 2.
 #[test]
 fn a_later_write_does_not_hide_a_lost_value() {
     assert_eq!(

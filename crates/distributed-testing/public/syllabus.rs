@@ -26,7 +26,7 @@ fn counters(nodes: u64, count: u64, entries: usize) -> impl Strategy<Value = CRD
     vec((0..nodes, 1..count), 0..entries).prop_map(|increments| counted(&increments))
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 5.
 /// The first of three laws, checked with the crate `proptest`. A counter that forgets updates may obey them all.
 #[test]
 fn merging_is_commutative() {
@@ -38,7 +38,7 @@ fn merging_is_commutative() {
     outcome.expect("the order of two counters should not matter to their merge");
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 5.
 #[test]
 fn merging_is_idempotent() {
     let outcome = TestRunner::deterministic().run(&counters(10, 50, 10), |a| {
@@ -48,7 +48,7 @@ fn merging_is_idempotent() {
     outcome.expect("a merge with its own copy should not change a counter");
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 5.
 #[test]
 fn merging_is_associative() {
     let triples = [(); 3].map(|()| counters(5, 20, 5));

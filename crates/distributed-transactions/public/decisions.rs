@@ -134,7 +134,7 @@ async fn book(
     )
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn two_of_three_are_not_enough() {
     for car in [Some(VoteAbort), None] {
@@ -152,7 +152,7 @@ async fn two_of_three_are_not_enough() {
     }
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 4.
 #[tokio::test(start_paused = true)]
 async fn slow_participants_hear_the_decision_too() {
     for (vote, delay, decision) in [
@@ -251,7 +251,7 @@ async fn a_restart_finishes_what_the_log_has_begun() {
     }
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[tokio::test(start_paused = true)]
 async fn a_restart_gets_to_the_end_of_a_long_log_on_a_full_disk() {
     let disk = Disk {

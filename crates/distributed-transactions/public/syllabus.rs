@@ -50,7 +50,7 @@ async fn execute_with(ballots: [ParticipantVote; 2]) -> Result<(), TwoPCError> {
     coordinator.execute("journey").await
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_coordinator_commits_if_all_say_yes() {
     assert_eq!(
@@ -60,7 +60,7 @@ async fn a_coordinator_commits_if_all_say_yes() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_coordinator_aborts_if_one_says_no() {
     assert_eq!(
@@ -90,7 +90,7 @@ fn a_participant_commits_in_three_phases() {
     );
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 3.
 #[tokio::test]
 async fn sagas_that_succeed_compensate_nothing() {
     let calls = Arc::new(Mutex::new(Vec::new()));
@@ -115,7 +115,7 @@ async fn sagas_that_succeed_compensate_nothing() {
     );
 }
 
-/// Section 1.6, hint 3.
+/// Section 1.6, hint 6.
 #[test]
 fn the_event_store_of_sagas_keeps_an_event() {
     let store = SagaEventStore::default();

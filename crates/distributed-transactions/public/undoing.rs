@@ -89,7 +89,7 @@ async fn log_during(name: &str) -> Vec<SagaEvent> {
     call.log
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 5.
 #[tokio::test(start_paused = true)]
 async fn a_journey_is_cancelled_from_its_end() {
     let mut journey = Journey::new(
@@ -124,7 +124,7 @@ async fn a_silent_hotel_is_cancelled_too() {
     );
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 5.
 #[tokio::test(start_paused = true)]
 async fn a_cancellation_is_never_given_up() {
     let (start, tries) = (Instant::now(), AtomicU32::new(0));
@@ -164,7 +164,7 @@ async fn the_log_shows_a_step_in_doubt() {
     );
 }
 
-/// Section 1.6, hints 2 and 3.
+/// Section 1.6, hints 2 and 6.
 #[tokio::test(start_paused = true)]
 async fn a_crash_leaves_no_half_journey() {
     for call in ["book hotel", "cancel hotel"] {
@@ -221,7 +221,7 @@ fn oslo() -> Vec<SagaEvent> {
     ]
 }
 
-/// Section 1.6, hints 2 and 3.
+/// Section 1.6, hints 2 and 6.
 #[tokio::test(start_paused = true)]
 async fn a_crash_at_any_moment_leaves_all_or_nothing() {
     let failing = ["book flight", "book hotel", "book car", "no call"];

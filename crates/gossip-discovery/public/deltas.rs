@@ -27,7 +27,7 @@ async fn ask(to: &ChitchatCluster, from: &ChitchatCluster) -> usize {
     changes
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 8.
 #[tokio::test]
 async fn only_new_changes_are_sent() {
     let (api, web) = (node("api", 1), node("web", 1));
@@ -96,7 +96,7 @@ async fn the_rest_of_a_cut_delta_arrives_later() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 7.
 #[tokio::test]
 async fn a_late_delta_does_not_undo_a_newer_one() {
     let (api, web) = (node("api", 1), node("web", 1));
@@ -112,7 +112,7 @@ async fn a_late_delta_does_not_undo_a_newer_one() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 3.
 #[tokio::test]
 async fn a_restart_replaces_the_old_keys() {
     let (api, web) = (node("api", 1), node("web", 1));
@@ -177,7 +177,7 @@ async fn a_copy_that_missed_a_tombstone_is_reset() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 3.
 #[tokio::test]
 async fn a_restart_discards_the_old_tombstones() {
     let (api, web) = (node("api", 1), node("web", 1));

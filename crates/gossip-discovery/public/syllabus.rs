@@ -3,7 +3,7 @@
 use super::AVERAGING;
 use crate::{AggregateGossip, ChitchatCluster, GossipMessage, GossipMode, GossipProtocol};
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 4.
 #[tokio::test]
 async fn test_gossip_announce() {
     let node = GossipProtocol::new("node1".to_string(), GossipMode::PushPull);
@@ -20,7 +20,7 @@ async fn test_gossip_announce() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 5.
 #[tokio::test]
 async fn test_gossip_merge() {
     let [node1, node2] =
@@ -53,7 +53,7 @@ async fn test_aggregate_gossip() {
     }
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 5.
 #[tokio::test]
 async fn test_chitchat_state() {
     let cluster = ChitchatCluster::new("node1".to_string());
@@ -69,7 +69,7 @@ async fn test_chitchat_state() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 5.
 #[tokio::test]
 async fn test_chitchat_merge() {
     let [cluster1, cluster2] = ["node1", "node2"].map(|id| ChitchatCluster::new(id.to_string()));

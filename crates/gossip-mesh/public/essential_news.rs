@@ -69,7 +69,7 @@ fn first_receivers(n: u16) -> Vec<u16> {
     sends(&actions).into_iter().map(|(to, _)| to).collect()
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 3.
 #[test]
 fn members_make_different_random_choices() {
     assert_ne!(

@@ -3,7 +3,7 @@
 use super::{address, id, listed, node1, sync_of};
 use crate::{GossipAction, GossipConfig, GossipMessage, MemberState, MemberUpdate};
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 4.
 #[test]
 fn a_ping_is_answered() {
     let mut gossip = node1(GossipConfig::default());
@@ -57,7 +57,7 @@ fn a_suspicion_that_is_not_refuted_is_death() {
     }
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 6.
 #[test]
 fn timers_work_for_any_id() {
     for name in ["db_eu_2", "suspicion_2", "Node-2.é:80"] {

@@ -49,7 +49,7 @@ fn one_broken_link_makes_no_suspect() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 4.
 #[test]
 fn silence_on_every_path_makes_a_suspect() {
     let mut gossip = node1_of_three();

@@ -47,7 +47,7 @@ fn failure_detection_probe_cycle() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 4.
 #[test]
 fn failure_detection_suspicion_on_timeout() {
     let config = GossipConfig {

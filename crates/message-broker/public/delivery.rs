@@ -139,7 +139,7 @@ fn a_late_commit_does_not_undo_work() {
     );
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 5.
 #[test]
 fn a_commit_cannot_skip_unread_orders() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);

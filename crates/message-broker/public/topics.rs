@@ -48,7 +48,7 @@ fn old_messages_are_dropped() {
     );
 }
 
-/// Section 1.4, no hint. The producer got no response, and publishes the same message again.
+/// Section 1.4, hint 3. The producer got no response, and publishes the same message again.
 #[test]
 fn a_retried_order_is_stored_once() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &[]);

@@ -42,7 +42,7 @@ fn a_slow_accept_is_rejected() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 4.
 #[test]
 fn every_promise_reports_the_accepted_value() {
     let mut acceptor = Acceptor::new(0);
@@ -88,7 +88,7 @@ fn the_report_with_the_greatest_number_wins() {
     }
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 3.
 #[test]
 fn only_fresh_promises_make_a_quorum() {
     let mut proposer = Proposer::new(1);
@@ -118,7 +118,7 @@ fn only_fresh_promises_make_a_quorum() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 3.
 #[test]
 fn a_promise_survives_a_restart() {
     let mut before = Acceptor::new(0);
@@ -139,7 +139,7 @@ fn a_promise_survives_a_restart() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[test]
 fn a_restarted_proposer_takes_a_new_round() {
     let mut proposer = Proposer::restore(1, 70);
@@ -158,7 +158,7 @@ fn a_restarted_proposer_takes_a_new_round() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 2.
 #[test]
 fn a_proposer_jumps_past_every_nack() {
     let mut proposer = Proposer::new(1);
@@ -179,7 +179,7 @@ fn a_proposer_jumps_past_every_nack() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 4.
 #[test]
 fn a_nack_does_not_renumber_the_current_proposal() {
     let mut proposer = Proposer::new(1);
@@ -227,7 +227,7 @@ fn acceptances_count_under_one_number() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 2.
 #[test]
 fn a_learner_needs_three_acceptors_of_four() {
     let mut learner = Learner::new(0);

@@ -11,7 +11,7 @@ const SECOND: ProposalNumber = ProposalNumber {
     proposer_id: 0,
 };
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 6.
 #[test]
 fn test_proposal_ordering() {
     assert!(
@@ -20,7 +20,7 @@ fn test_proposal_ordering() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 2.
 #[test]
 fn test_acceptor_promise() {
     let answer = Acceptor::new(0).receive_prepare(FIRST);
@@ -30,7 +30,7 @@ fn test_acceptor_promise() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 2.
 #[test]
 fn test_acceptor_nack_lower() {
     let mut acceptor = Acceptor::new(0);
@@ -42,7 +42,7 @@ fn test_acceptor_nack_lower() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 2.
 #[tokio::test]
 async fn test_consensus_reached() {
     let mut instance = PaxosInstance::new(0, 5, 1);
@@ -53,7 +53,7 @@ async fn test_consensus_reached() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 2.
 #[tokio::test]
 async fn test_minority_failure_ok() {
     let mut instance = PaxosInstance::new(0, 5, 1);
@@ -66,7 +66,7 @@ async fn test_minority_failure_ok() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 2.
 #[tokio::test]
 async fn test_majority_failure_no_quorum() {
     let mut instance = PaxosInstance::new(0, 5, 1);

@@ -74,7 +74,7 @@ fn a_slow_success_confirms_no_newer_entry() {
     );
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 5.
 #[test]
 fn a_success_counts_only_in_its_term() {
     let mut node = member_of(5, 1);
@@ -106,7 +106,7 @@ fn a_success_counts_only_in_its_term() {
     );
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 3.
 #[test]
 fn a_follower_applies_each_entry_once() {
     let mut node = member(2);
@@ -135,7 +135,7 @@ fn a_follower_applies_each_entry_once() {
     }
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 3.
 #[test]
 fn one_call_applies_thousands_of_entries() {
     let mut node = member(1);

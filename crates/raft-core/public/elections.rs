@@ -128,7 +128,7 @@ fn a_leader_that_steps_down_arms_its_election_timer() {
     }
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 6.
 #[test]
 fn every_heartbeat_arms_the_timer_for_the_next() {
     let mut node = member(1);
@@ -266,7 +266,7 @@ fn the_last_term_counts_before_the_length() {
     }
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[test]
 fn a_candidate_names_its_last_entry() {
     let mut node = member(1);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{answer, append, elect, leader, member, terms, vote};
 use crate::{AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftCore, RaftOutput};
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 4.
 #[test]
 fn the_next_heartbeat_carries_what_was_proposed() {
     let mut node = leader();
@@ -64,7 +64,7 @@ fn a_follower_takes_over_entries_and_says_how_far_it_agrees() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 3.
 #[test]
 fn the_previous_entry_must_match() {
     for (log, reason) in [
@@ -96,7 +96,7 @@ fn the_previous_entry_must_match() {
     }
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 3.
 #[test]
 fn an_empty_heartbeat_must_match_too() {
     for (log, reason) in [
@@ -173,7 +173,7 @@ fn leftovers_are_neither_confirmed_nor_committed() {
     );
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 3.
 #[test]
 fn a_follower_turns_clients_away() {
     let (mut candidate, mut deposed) = (member(1), leader());

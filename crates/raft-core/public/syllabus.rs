@@ -6,7 +6,7 @@ use crate::{
     RequestVoteRequest, RequestVoteResponse,
 };
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 5.
 #[test]
 fn elections_initial_state() {
     let node = member(1);
@@ -29,7 +29,7 @@ fn elections_initial_state() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[test]
 fn elections_timeout_starts_election() {
     let mut node = member(1);
@@ -192,7 +192,7 @@ fn replication_commits_on_a_majority() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 3.
 #[test]
 fn replication_log_matching_rejection() {
     let mut node = member(2);

@@ -4,7 +4,7 @@ use tokio::time::{Duration, sleep};
 
 use super::cluster::TestCluster;
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 3.
 #[tokio::test(start_paused = true)]
 async fn a_forwarded_request_finds_the_next_leader() {
     let cluster = TestCluster::new(3).await;
@@ -19,7 +19,7 @@ async fn a_forwarded_request_finds_the_next_leader() {
     );
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 4.
 #[tokio::test(start_paused = true)]
 async fn a_write_in_doubt_is_not_reported_as_refused() {
     let mut cluster = TestCluster::new(3).await;
@@ -47,7 +47,7 @@ async fn a_write_in_doubt_is_not_reported_as_refused() {
     );
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 4.
 #[tokio::test(start_paused = true)]
 async fn a_forwarded_write_stays_in_doubt() {
     for fault in ["steps down", "crashes"] {
@@ -81,7 +81,7 @@ async fn a_forwarded_write_stays_in_doubt() {
     }
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 4.
 #[tokio::test(start_paused = true)]
 async fn a_failed_commit_leaves_a_write_in_doubt() {
     // Node 1 leads, and is the first to stand for election again.
@@ -127,7 +127,7 @@ async fn a_follower_catches_up_after_a_lost_request() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 9.
 #[tokio::test(start_paused = true)]
 async fn the_longer_log_and_the_later_term_find_a_leader() {
     let mut cluster = TestCluster::new(3).await;
@@ -154,7 +154,7 @@ async fn the_longer_log_and_the_later_term_find_a_leader() {
     );
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 8.
 #[tokio::test(start_paused = true)]
 async fn overwritten_entries_leave_the_store_too() {
     let mut cluster = TestCluster::new(3).await;

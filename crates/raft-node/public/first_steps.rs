@@ -32,7 +32,7 @@ fn raft_core_is_finished() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[tokio::test(start_paused = true)]
 async fn a_node_that_hears_no_leader_asks_for_votes() {
     let config = crate::RaftConfig {

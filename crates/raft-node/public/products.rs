@@ -29,7 +29,7 @@ async fn every_node_lists_what_was_created() {
     }
 }
 
-/// Section 1.8, no hint.
+/// Section 1.8, hint 5.
 #[tokio::test(start_paused = true)]
 async fn a_product_needs_a_name() {
     let cluster = TestCluster::new(3).await;

@@ -10,7 +10,7 @@ fn test_product() -> Value {
     json!({ "name": "Test Product", "price": 19.99 })
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[tokio::test(start_paused = true)]
 async fn test_leader_election() -> Result<(), PeerError> {
     let mut cluster = TestCluster::new(3).await;

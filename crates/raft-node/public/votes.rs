@@ -77,7 +77,7 @@ impl Store for FailingRead {
     }
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 6.
 #[tokio::test(start_paused = true)]
 async fn a_failed_read_is_not_an_empty_store() {
     let cluster = TestCluster::new(3).await;

@@ -87,7 +87,7 @@ async fn an_overwritten_entry_is_not_reported_as_created() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 7.
 #[tokio::test(start_paused = true)]
 async fn a_restart_applies_nothing_that_is_not_committed() {
     let mut cluster = TestCluster::new(3).await;

@@ -68,7 +68,7 @@ async fn write_without(run: &Run, cluster: &Cluster, missing: Vec<u64>) {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 3.
 #[test]
 fn overlapping_writes_wait_for_replicas_of_any_id_and_priority() {
     for_seeds(8, async |run| {

@@ -36,7 +36,7 @@ impl ReplicationClient for PlainClient {
     }
 }
 
-/// Section 1.12, no hint.
+/// Section 1.12, hint 5.
 #[test]
 fn the_default_append_acknowledges_what_the_replica_has_applied() {
     for_seeds(30, async |run| {

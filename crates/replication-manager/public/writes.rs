@@ -51,7 +51,7 @@ async fn a_copy_on_an_observer_is_not_enough() {
     );
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 9.
 #[tokio::test(start_paused = true)]
 async fn only_the_primary_takes_writes() {
     let network = Network::start(&[100, 90, 80], Asynchronous).await;

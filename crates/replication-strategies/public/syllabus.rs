@@ -5,7 +5,7 @@ use chrono::{Duration, Utc};
 use crate::{ConflictResolver, ConflictableValue, LeaderlessCluster, MultiLeaderCluster};
 use crate::{ReplicationMode, SingleLeaderCluster};
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 2.
 #[tokio::test]
 async fn test_single_leader_sync() {
     let cluster = SingleLeaderCluster::new(ReplicationMode::Synchronous);

@@ -84,7 +84,7 @@ fn setting_the_wall_clock_back_keeps_the_order() {
     }
 }
 
-/// Section 1.6, no hint.
+/// Section 1.6, hint 3.
 #[test]
 fn a_wrong_clock_cannot_drag_this_one_along() {
     let (_, mut clock) = node();

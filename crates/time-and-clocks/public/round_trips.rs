@@ -31,7 +31,7 @@ fn four_times_enclose_the_true_offset() {
     );
 }
 
-/// Section 1.3, no hint. The request takes no time, and the reply 2 s.
+/// Section 1.3, hint 4. The request takes no time, and the reply 2 s.
 #[test]
 fn the_bounds_hold_on_both_sides_of_2036() {
     // The timestamps start again at 0 after these seconds.
@@ -49,7 +49,7 @@ fn the_bounds_hold_on_both_sides_of_2036() {
     }
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 2.
 #[test]
 fn the_quickest_round_trip_is_the_best_sample() {
     let samples = [

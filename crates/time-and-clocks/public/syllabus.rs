@@ -5,7 +5,7 @@ use std::time::{Duration, SystemTime};
 
 use crate::{LamportClock, PhysicalClock, VectorClock, VectorComparison};
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 3.
 #[test]
 fn test_clock_skew() {
     let clock = PhysicalClock::new();
@@ -17,7 +17,7 @@ fn test_clock_skew() {
     );
 }
 
-/// Section 1.5, no hint.
+/// Section 1.5, hint 3.
 #[test]
 fn test_clock_drift() {
     let mut clock = PhysicalClock::new();
@@ -67,7 +67,7 @@ fn test_vector_clock_rules() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 2.
 #[test]
 fn test_vector_comparison() {
     let mut clock1 = VectorClock::new(1);

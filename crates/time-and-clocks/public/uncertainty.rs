@@ -42,7 +42,7 @@ fn every_offset_that_a_majority_allows_is_kept() {
     );
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hints 1 and 6.
 #[tokio::test]
 async fn one_wrong_server_is_outvoted() {
     for servers in [
@@ -73,7 +73,7 @@ async fn one_wrong_server_is_outvoted() {
     }
 }
 
-/// Section 1.4, no hint. The machine gains or loses 14 ppm, which is 50 ms in an hour.
+/// Section 1.4, hint 4. The machine gains or loses 14 ppm, which is 50 ms in an hour.
 #[tokio::test]
 async fn the_bounds_widen_while_the_clock_drifts() {
     for ppm in [14, -14] {
@@ -117,7 +117,7 @@ async fn the_bounds_widen_while_the_clock_drifts() {
     }
 }
 
-/// Section 1.4, no hint. The second reply is slow, so the first one remains the best sample.
+/// Section 1.4, hint 4. The second reply is slow, so the first one remains the best sample.
 #[tokio::test]
 async fn an_old_sample_is_less_certain_than_it_was() {
     for ppm in [14, -14] {
@@ -141,7 +141,7 @@ async fn an_old_sample_is_less_certain_than_it_was() {
     }
 }
 
-/// Section 1.4, no hint. The client knows the time to within ± 5 ms.
+/// Section 1.4, hint 5. The client knows the time to within ± 5 ms.
 #[tokio::test]
 async fn a_write_waits_out_the_uncertainty() {
     let machine = Machine::new(0);

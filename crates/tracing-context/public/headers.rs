@@ -6,7 +6,7 @@ use crate::{Baggage, Propagator, TraceContext, TraceFlags, TraceState, W3CTraceC
 
 const HEADER: &str = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 4.
 #[test]
 fn each_flag_is_a_bit_of_its_own() {
     for (bits, expected) in [

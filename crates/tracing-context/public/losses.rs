@@ -181,7 +181,7 @@ impl Clock for ManualClock {
     }
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 2.
 #[test]
 fn spans_are_exported_whatever_the_clock_does() {
     for seconds in [0, 60] {

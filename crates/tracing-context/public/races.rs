@@ -160,7 +160,7 @@ fn no_call_gives_up_on_a_slow_export() {
     });
 }
 
-/// Section 1.11, no hint. With nothing to export, the call that hangs is the exporter's `shutdown`.
+/// Section 1.11, hint 3. With nothing to export, the call that hangs is the exporter's `shutdown`.
 #[test]
 fn closing_the_tracer_delays_no_span() {
     run_once(|run| {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::backend::Backend;
 use crate::{AlwaysOffSampler, AlwaysOnSampler, SpanBuilder, Tracer};
 
-/// Section 1.10, no hint.
+/// Section 1.10, hint 4.
 #[test]
 fn a_span_that_is_not_sampled_is_not_exported() {
     let backend = Arc::new(Backend::default());
@@ -80,7 +80,7 @@ fn the_root_decides_for_the_whole_trace() {
     }
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[test]
 fn a_grandchild_is_below_the_child_and_not_below_the_root() {
     let tracer = Tracer::new(

@@ -45,14 +45,14 @@ impl Carrier for HashMap<String, String> {
     }
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[test]
 fn a_new_root_has_no_parent() {
     let parent = TraceContext::new_root().parent_span_id;
     assert_eq!(parent, None, "a root should have no parent span");
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[test]
 fn a_child_is_of_the_same_trace() {
     let root = TraceContext::new_root();
@@ -144,7 +144,7 @@ fn a_child_span_knows_its_parent() {
     );
 }
 
-/// Section 1.10, hint 2.
+/// Section 1.10, hint 3.
 #[test]
 fn ratios_of_0_and_1_are_never_and_always() {
     let root = TraceContext::new_root();
@@ -194,7 +194,7 @@ fn events_are_exported_with_their_span() {
     );
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 6.
 #[test]
 fn baggage_is_set_read_and_removed() {
     const KEYS: [&str; 3] = ["user_id", "tenant", "nonexistent"];

@@ -161,7 +161,7 @@ fn every_span_of_a_tree_follows_its_own_parent() {
     });
 }
 
-/// Section 1.4, no hint.
+/// Section 1.4, hint 5.
 #[test]
 fn a_span_without_a_tracer_follows_its_parent() {
     for_each_seed(20, |run| {

@@ -37,7 +37,7 @@ fn a_zero_says_the_same_as_no_entry() {
     );
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 4.
 #[test]
 fn garbage_is_refused() {
     for text in ["not a clock", "null", "[]", "{a:1}", r#"{"a":1,}"#] {
@@ -46,7 +46,7 @@ fn garbage_is_refused() {
     assert_refused(b"{\"\xff\":1}");
 }
 
-/// Section 1.3, no hint.
+/// Section 1.3, hint 5.
 #[test]
 fn threads_can_share_a_clock() {
     // If this does not compile, something inside `VectorClock` is not `Send` or not `Sync`.
@@ -133,7 +133,7 @@ fn all_comparisons_follow_the_table() {
     }
 }
 
-/// Section 1.7, no hint.
+/// Section 1.7, hint 3.
 #[test]
 fn names_and_counts_arrive_as_they_were_sent() {
     let mut sent = VectorClock::new();
@@ -161,7 +161,7 @@ fn names_and_counts_arrive_as_they_were_sent() {
     }
 }
 
-/// Section 1.9, no hint.
+/// Section 1.9, hint 4.
 #[test]
 fn half_a_clock_and_two_clocks_are_refused() {
     let whole = br#"{"Lima":2,"Oslo":1}"#;

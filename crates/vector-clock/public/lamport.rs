@@ -49,7 +49,7 @@ fn every_message_moves_the_time_forward() {
     }
 }
 
-/// Section 1.10, no hint.
+/// Section 1.10, hint 3.
 #[test]
 fn the_name_decides_between_equal_times() {
     let lima = LamportClock::new("Lima".to_string()).tick();
