@@ -7,23 +7,26 @@
 //! therefore names the failing run, and a second process can repeat that run alone.
 
 mod debugger;
+mod kill;
 mod output;
 mod process;
 #[doc(hidden)]
 pub mod replay_command;
 mod search;
+mod stopwatch;
 
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 pub use debugger::Stack;
 pub use output::{Line, Panic, Transcript};
-pub use process::{CAN_LIMIT_MEMORY, Crash, Finished, IsObsolete};
+pub use process::{CAN_LIMIT_MEMORY, Crash, Finished, IsObsolete, supervise};
 pub use search::STEP_SECONDS_VARIABLE;
+use stopwatch::Stopwatch;
 
 /// The environment variable that names the journal to which a test writes its runs.
 const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
@@ -97,9 +100,13 @@ impl Program {
     ///
     /// Fails if the program cannot be started.
     pub fn run_whole(&self) -> io::Result<Rerun> {
+        self.run_whole_until(&|| false)
+    }
+
+    fn run_whole_until(&self, is_obsolete: IsObsolete<'_>) -> io::Result<Rerun> {
         let mut program = self.with("RUST_BACKTRACE", "full");
         program.memory_mib += BACKTRACE_MEMORY_MIB;
-        let finished = program.execute(&|| false)?;
+        let finished = program.execute(is_obsolete)?;
         Ok(Rerun::new(program, finished))
     }
 
@@ -122,7 +129,21 @@ impl Program {
     ///
     /// Fails if the program cannot be started, or `journal` cannot be written.
     pub fn run_shortest(&self, journal: &Path) -> io::Result<Rerun> {
-        let found = self.find_run(journal)?;
+        self.run_shortest_until(journal, &|| false)
+    }
+
+    /// Like [`run_shortest`](Self::run_shortest), but gives up once `is_obsolete` returns true.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the program cannot be started, or `journal` cannot be written.
+    #[doc(hidden)]
+    pub fn run_shortest_until(
+        &self,
+        journal: &Path,
+        is_obsolete: IsObsolete<'_>,
+    ) -> io::Result<Rerun> {
+        let found = self.find_run(journal, is_obsolete)?;
         let has_run = names_a_run(&read_journal(journal));
         let mut shown = self.with(SHOW_VARIABLE, journal.display());
         if found.finished.has_passed() {
@@ -139,14 +160,14 @@ impl Program {
             shown.limit = RUN_LIMIT;
         }
 
-        let mut rerun = shown.run_whole()?;
+        let mut rerun = shown.run_whole_until(is_obsolete)?;
         let fails_alike = if has_run {
             rerun.transcript.has_calls()
         } else {
             rerun.result == found.result
         };
         if rerun.finished.has_passed() || !fails_alike {
-            let mut whole = self.run_whole()?;
+            let mut whole = self.run_whole_until(is_obsolete)?;
             whole.is_slow = found.is_slow && !whole.finished.has_ended;
             return Ok(whole);
         }
@@ -164,25 +185,25 @@ impl Program {
     }
 
     /// Runs the test, which writes each of its runs to `journal`, and stops it if a run hangs.
-    fn find_run(&self, journal: &Path) -> io::Result<Rerun> {
+    fn find_run(&self, journal: &Path, is_obsolete: IsObsolete<'_>) -> io::Result<Rerun> {
         std::fs::write(journal, "")?;
-        let last_change = Mutex::new((String::new(), Instant::now()));
+        let last_change = Mutex::new((String::new(), Stopwatch::start()));
         let run_hangs = || {
             let text = read_journal(journal);
             let (last_text, since) = &mut *last_change.lock().expect("no holder panics");
             if text != *last_text {
                 last_text.clone_from(&text);
-                *since = Instant::now();
+                *since = Stopwatch::start();
             }
-            names_a_run(&text) && !text.ends_with(END_MARK) && since.elapsed() > RUN_LIMIT
+            since.read() > RUN_LIMIT && names_a_run(&text) && !text.ends_with(END_MARK)
         };
         let finder = self.with(FIND_VARIABLE, journal.display());
-        let mut found = Rerun::new(self.clone(), finder.execute(&run_hangs)?);
-        let (_, since) = *last_change.lock().expect("no holder panics");
+        let finished = finder.execute(&|| run_hangs() || is_obsolete())?;
+        let mut found = Rerun::new(self.clone(), finished);
+        let (_, mut since) = last_change.into_inner().expect("no holder panics");
         // The search was still making progress if the journal changed shortly before the time ran
         // out. Under a short time limit, that means within its last quarter.
-        found.is_slow =
-            !found.finished.has_ended && since.elapsed() < RUN_LIMIT.min(self.limit / 4);
+        found.is_slow = !found.finished.has_ended && since.read() < RUN_LIMIT.min(self.limit / 4);
         Ok(found)
     }
 }

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::cargo_event::{Artifact, Event, Message, TargetKind};
+use crate::cargo_event::{Artifact, BuildScript, Event, Message, TargetKind};
 use crate::exit::Failure;
 use crate::freshness::SourceHashes;
-use crate::terminal;
+use crate::{build_inputs, terminal};
 
 /// How long a build may run before we show a progress line.
 const PROGRESS_DELAY: Duration = Duration::from_secs(3);
@@ -107,8 +107,6 @@ pub struct Binary {
     /// The folder of the crates that it was compiled from.
     pub crates: PathBuf,
     pub warnings: Vec<Diagnostic>,
-    /// All test programs of the build. A project may have several.
-    pub tests: Vec<PathBuf>,
 }
 
 /// An error or a warning.
@@ -146,7 +144,8 @@ pub fn build_staged_tests(
     root: &Path,
 ) -> Result<Build, Failure> {
     cargo.args(["--lib", "--no-run", "--package", package]);
-    run(cargo.args(JSON_FLAGS))?.into_build(root, TargetKind::Lib)
+    let activity = format!("building {package} and its libraries");
+    run(cargo.args(JSON_FLAGS), &activity)?.into_build(root, TargetKind::Lib)
 }
 
 /// Builds the tests of a package in the students' workspace, as `cargo test` does.
@@ -156,8 +155,11 @@ pub fn build_tests(root: &Path, package: &str, has_tests_folder: bool) -> Result
     if has_tests_folder {
         cargo.arg("--tests");
     }
-    build_current(cargo, root, TargetKind::Lib)
+    build_current(cargo, root, TargetKind::Lib, "building your own tests")
 }
+
+/// The activity that is shown while an exercise's simulation compiles.
+pub const SIMULATOR: &str = "building the simulator";
 
 /// What an exercise's simulation is built for.
 #[derive(Clone, Copy, PartialEq)]
@@ -168,14 +170,19 @@ pub enum Purpose {
     Debugging,
 }
 
-/// Builds a package's program in the student's workspace.
-pub fn build_program(root: &Path, package: &str, purpose: Purpose) -> Result<Build, Failure> {
+/// Builds a package's program in the student's workspace. A long build shows the `activity`.
+pub fn build_program(
+    root: &Path,
+    package: &str,
+    purpose: Purpose,
+    activity: &str,
+) -> Result<Build, Failure> {
     let mut cargo = command(root);
     cargo.args(["build", "--package", package]);
     if purpose == Purpose::Debugging {
         cargo.arg(format!("--config=profile.dev.package.{package}.debug=true"));
     }
-    build_current(cargo, root, TargetKind::Bin)
+    build_current(cargo, root, TargetKind::Bin, activity)
 }
 
 /// The cargo profile in which a project's program is built.
@@ -209,29 +216,45 @@ pub fn build_project(
         Profile::Dev => "--profile=dev",
         Profile::Test => "--profile=test",
     });
-    build_current(cargo, root, TargetKind::Bin)
+    build_current(
+        cargo,
+        root,
+        TargetKind::Bin,
+        "building the project and its libraries",
+    )
 }
 
 /// Builds the tests of the project in `folder`, as `cargo test` does.
 pub fn build_project_tests(root: &Path, folder: &Path) -> Result<Build, Failure> {
     let mut cargo = for_project(root, "test", folder);
     cargo.arg("--no-run");
-    build_current(cargo, root, TargetKind::Bin)
+    build_current(
+        cargo,
+        root,
+        TargetKind::Bin,
+        "building the project's tests and libraries",
+    )
 }
 
 /// Builds in the students' workspace from the sources as they are now, whatever their modification
 /// times.
-fn build_current(mut cargo: Command, root: &Path, kind: TargetKind) -> Result<Build, Failure> {
+fn build_current(
+    mut cargo: Command,
+    root: &Path,
+    kind: TargetKind,
+    activity: &str,
+) -> Result<Build, Failure> {
     let hashes = SourceHashes::read(root);
-    let mut output = run(cargo.args(JSON_FLAGS))?;
+    let mut output = run(cargo.args(JSON_FLAGS), activity)?;
     // A failed build does not report the packages that it never reached, so we may need two
     // retries.
     for _ in 0..2 {
         if !hashes.remove_stale_results(&output.artifacts) {
             break;
         }
-        output = run(&mut cargo)?;
+        output = run(&mut cargo, activity)?;
     }
+    build_inputs::record(&output.artifacts, &output.scripts, &output.failed_folders);
     output.into_build(root, kind)
 }
 
@@ -240,12 +263,16 @@ fn build_current(mut cargo: Command, root: &Path, kind: TargetKind) -> Result<Bu
 struct Output {
     artifacts: Vec<Artifact>,
     messages: Vec<Message>,
+    scripts: Vec<BuildScript>,
+    /// The folders of the packages that have errors.
+    failed_folders: Vec<PathBuf>,
     stderr: String,
+    has_succeeded: bool,
 }
 
 impl Output {
     /// Returns the errors in the code, or else the executable of the target of this `kind`. Fails
-    /// if there is neither.
+    /// if the build has failed for another reason, such as an error from the linker.
     fn into_build(self, root: &Path, kind: TargetKind) -> Result<Build, Failure> {
         let errors = self.diagnostics("error");
         if !errors.is_empty() {
@@ -254,7 +281,8 @@ impl Output {
 
         let of_kind = self.executables(|artifact| artifact.has_kind(kind));
         let tests = self.executables(|artifact| artifact.profile.test);
-        let Some(path) = of_kind.last().or(tests.first()).cloned() else {
+        let path = of_kind.last().or(tests.first()).cloned();
+        let (true, Some(path)) = (self.has_succeeded, path) else {
             return Err(Failure::setup(format!(
                 "cargo failed, but its error does not point to a line of your Rust code:\n{}{}",
                 self.rendered_errors(),
@@ -263,7 +291,6 @@ impl Output {
         };
         Ok(Build::Binary(Binary {
             path,
-            tests,
             crates: root.join("crates"),
             warnings: self.diagnostics("warning"),
         }))
@@ -296,7 +323,7 @@ impl Output {
     }
 }
 
-fn run(cargo: &mut Command) -> Result<Output, Failure> {
+fn run(cargo: &mut Command, activity: &str) -> Result<Output, Failure> {
     cargo.stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = cargo.spawn().map_err(not_started)?;
     let stdout = BufReader::new(child.stdout.take().expect("it is piped"));
@@ -309,15 +336,16 @@ fn run(cargo: &mut Command) -> Result<Output, Failure> {
                 .map_while(Result::ok)
                 .try_for_each(|line| sender.send(line))
         });
-        scope.spawn(|| output = collect_with_progress(lines));
+        scope.spawn(|| output = collect_with_progress(lines, activity));
         child.wait_with_output().map_err(not_started)
     })?;
     output.stderr = String::from_utf8_lossy(&exited.stderr).into_owned();
+    output.has_succeeded = exited.status.success();
     Ok(output)
 }
 
 /// Parses cargo's standard output until it ends, and shows a progress line if that takes long.
-fn collect_with_progress(lines: mpsc::Receiver<String>) -> Output {
+fn collect_with_progress(lines: mpsc::Receiver<String>, activity: &str) -> Output {
     let started = Instant::now();
     let mut output = Output::default();
     let mut built = 0;
@@ -329,15 +357,32 @@ fn collect_with_progress(lines: mpsc::Receiver<String>) -> Output {
                     built += usize::from(!artifact.fresh);
                     output.artifacts.push(artifact);
                 }
-                Some(Event::CompilerMessage { message }) => output.messages.push(message),
+                Some(Event::CompilerMessage {
+                    manifest_path,
+                    message,
+                }) => {
+                    if message.level == "error" {
+                        output
+                            .failed_folders
+                            .extend(manifest_path.parent().map(Path::to_owned));
+                    }
+                    output.messages.push(message);
+                }
+                Some(Event::BuildScriptExecuted(script)) => output.scripts.push(script),
                 None => {}
             },
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => return output,
         }
         if started.elapsed() > PROGRESS_DELAY {
-            let count = format!("{built} built, {} s", started.elapsed().as_secs());
-            status.show("cargo is building, or waiting for another cargo", &count);
+            let seconds = started.elapsed().as_secs();
+            // Cargo reports nothing while another one, such as an editor's, holds its lock.
+            let count = if output.artifacts.is_empty() {
+                format!("{seconds} s, perhaps after another cargo")
+            } else {
+                format!("{seconds} s, {built} built")
+            };
+            status.show(activity, &count);
         }
     }
 }

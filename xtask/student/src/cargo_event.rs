@@ -8,7 +8,11 @@ use serde::Deserialize;
 #[serde(tag = "reason", rename_all = "kebab-case")]
 pub enum Event {
     CompilerArtifact(Artifact),
-    CompilerMessage { message: Message },
+    CompilerMessage {
+        manifest_path: PathBuf,
+        message: Message,
+    },
+    BuildScriptExecuted(BuildScript),
 }
 
 impl Event {
@@ -21,6 +25,7 @@ impl Event {
 /// A compiled library, program or test program.
 #[derive(Deserialize)]
 pub struct Artifact {
+    pub package_id: String,
     pub manifest_path: PathBuf,
     pub target: Target,
     pub profile: Profile,
@@ -31,6 +36,11 @@ pub struct Artifact {
 }
 
 impl Artifact {
+    /// Whether the package is in a folder of the student's, rather than downloaded.
+    pub fn is_local(&self) -> bool {
+        self.package_id.starts_with("path+")
+    }
+
     pub fn has_kind(&self, kind: TargetKind) -> bool {
         self.target.kind.first() == Some(&kind)
     }
@@ -39,6 +49,12 @@ impl Artifact {
     pub fn is_program(&self) -> bool {
         self.has_kind(TargetKind::Bin) && !self.profile.test
     }
+}
+
+#[derive(Deserialize)]
+pub struct BuildScript {
+    pub package_id: String,
+    pub out_dir: PathBuf,
 }
 
 #[derive(Deserialize)]

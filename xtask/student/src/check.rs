@@ -15,7 +15,7 @@ use rules::catalogue::{self, Exercise, PublicTest};
 use rules::rerun::Program;
 use rules::source::Files;
 
-pub use cause::{Kind, relabel_comparison};
+pub use cause::{Cause, Kind, relabel_comparison};
 pub use outcome::{Checked, FailedTest, Outcome};
 pub use render::{findings, first_finding, notes, report, summary};
 pub use rules::rerun::IsObsolete;
@@ -59,8 +59,19 @@ pub fn run(
     exercise: &Exercise,
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Checked, Failure> {
+    run_with_preview(workspace, exercise, is_obsolete, &mut drop)
+}
+
+/// Like [`run`], but hands the result of the public tests to `preview` before the later stages,
+/// which may need a long build.
+pub fn run_with_preview(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    is_obsolete: IsObsolete<'_>,
+    preview: &mut dyn FnMut(Outcome),
+) -> Result<Checked, Failure> {
     match sources::library(&workspace.folder(exercise))? {
-        Ok(library) => run_on(workspace, exercise, &library, is_obsolete),
+        Ok(library) => run_on(workspace, exercise, &library, is_obsolete, preview),
         Err(message) => Ok(Outcome::Unreadable(vec![message]).into()),
     }
 }
@@ -71,6 +82,7 @@ pub fn run_on(
     exercise: &Exercise,
     library: &Files,
     is_obsolete: IsObsolete<'_>,
+    preview: &mut dyn FnMut(Outcome),
 ) -> Result<Checked, Failure> {
     let given = workspace.given(exercise)?;
     let solution = Solution::new(workspace, exercise, &given)?;
@@ -79,6 +91,14 @@ pub fn run_on(
         Err(rejected) => return Ok(rejected),
     };
     let mut failed = run_tests(&compiled.tests, exercise, is_obsolete)?;
+    let is_started = catalogue::checksum(library) != exercise.starter;
+    if is_started && !is_obsolete() {
+        preview(Outcome::Tested {
+            failed: failed.clone(),
+            is_started,
+            story_fails: false,
+        });
+    }
 
     // Problems in the student's own tests only produce notes.
     let mut notes = Vec::new();
@@ -97,7 +117,6 @@ pub fn run_on(
     }
 
     // The stories take time to build, so skip them for an untouched starter.
-    let is_started = catalogue::checksum(library) != exercise.starter;
     let mut story_fails = false;
     if is_started && !is_obsolete() {
         let stories = stories::check(workspace, exercise, &failed, is_obsolete)?;

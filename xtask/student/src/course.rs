@@ -2,15 +2,19 @@
 //! `hunt`, `book`, and `replay` of a hidden test. They call the course's program, which works in
 //! its own folders so that nothing hidden ends up in the workspace.
 
+mod last_grade;
 mod link;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
 use rules::catalogue::Exercise;
-use rules::rerun::{BRIEF_VARIABLE, Program};
-use rules::spec::Criterion;
+use rules::rerun::{BRIEF_VARIABLE, IsObsolete, Program, supervise};
 use serde_json::Value;
+
+use last_grade::report_path;
+pub use last_grade::{Finding, LastGrade};
 
 use crate::exit::{self, FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
@@ -50,6 +54,10 @@ pub fn record_grade(
         None => folder.join("src"),
     };
     let report = report_path(workspace, exercise);
+    if !report.exists() {
+        terminal::note("the first grade takes longer, because it builds the grader's libraries");
+    }
+    last_grade::remember_sources(workspace, exercise)?;
     // Empty the file, so that an old report cannot be mistaken for this run's.
     state::replace(&report, b"")?;
     let code = run(program
@@ -71,11 +79,6 @@ pub fn record_grade(
     Ok(code)
 }
 
-fn report_path(workspace: &Workspace, exercise: &Exercise) -> PathBuf {
-    let path = format!("target/reports/{}.json", exercise.spec.package);
-    workspace.root().join(path)
-}
-
 /// Returns the verdict in a JSON report, or `null` if the file is missing or damaged.
 fn read_verdict(report: &Path) -> Value {
     let text = input::read_optional(report).unwrap_or_default();
@@ -94,21 +97,9 @@ pub fn failed_test(workspace: &Workspace, exercise: &Exercise) -> Option<String>
     Some(test.to_owned())
 }
 
-/// Returns the first criterion that lost points in the last grade on this computer.
-pub fn failed_criterion<'a>(
-    workspace: &Workspace,
-    exercise: &'a Exercise,
-) -> Option<&'a Criterion> {
-    let verdict = read_verdict(&report_path(workspace, exercise));
-    let failed = verdict["criteria"]
-        .as_array()?
-        .iter()
-        .find(|row| row["points"].as_f64() < row["max"].as_f64())?;
-    exercise
-        .spec
-        .criteria
-        .iter()
-        .find(|criterion| failed["name"] == criterion.name)
+/// Returns the verdict of the last grade on this computer, or `null` if there is none.
+pub fn last_verdict(workspace: &Workspace, exercise: &Exercise) -> Value {
+    read_verdict(&report_path(workspace, exercise))
 }
 
 /// Suggests ways to investigate the failures in the JSON `report`: a story, a game or a hint.
@@ -150,6 +141,36 @@ pub fn hidden_test(
     workspace: &Workspace,
     exercise: &Exercise,
     test: &str,
+) -> Result<Option<Program>, Failure> {
+    build_hidden_test(workspace, exercise, test, run)
+}
+
+/// Like [`hidden_test`], but prints nothing, and stops once `is_obsolete` returns true.
+pub fn hidden_test_silently(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    test: &str,
+    is_obsolete: IsObsolete<'_>,
+) -> Result<Program, Failure> {
+    let mut output = String::new();
+    let program = build_hidden_test(workspace, exercise, test, |command| {
+        let finished = supervise(command, Duration::MAX, is_obsolete).map_err(Failure::setup)?;
+        output = report_text::final_error(&finished.output).to_owned();
+        Ok(if finished.has_passed() {
+            SUCCESS
+        } else {
+            FINDINGS
+        })
+    })?;
+    program.ok_or_else(|| Failure::setup(output))
+}
+
+/// Builds a hidden test. `run` runs the course's program, and returns its exit code.
+fn build_hidden_test(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    test: &str,
+    run: impl FnOnce(&mut Command) -> Result<u8, Failure>,
 ) -> Result<Option<Program>, Failure> {
     let package = &exercise.spec.package;
     let refusal = format!(

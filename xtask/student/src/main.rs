@@ -4,6 +4,7 @@
 //! [`cli`] parses the arguments, and [`run`] hands each command to its module. Start reading at
 //! [`check`], which most other commands build on. [`state`] stores the student's progress.
 
+mod build_inputs;
 mod cargo;
 mod cargo_event;
 mod check;
@@ -16,6 +17,7 @@ mod hint;
 mod input;
 mod lesson;
 mod list;
+mod merge_driver;
 mod moved;
 mod next;
 mod progress;
@@ -64,6 +66,7 @@ fn run() -> Result<u8, Failure> {
     });
     let project = find_project(request.exercise.as_deref());
 
+    merge_driver::define(workspace.root());
     if request.command.builds() {
         moved::remove_stale_builds(&workspace)?;
     }

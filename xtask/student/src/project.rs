@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use rules::exported::{PROJECTS, package_name, with_project};
 
-pub use program::{build, check, run};
+pub use program::{build, check, run, test_command};
 
 use crate::exit::{Failure, SUCCESS};
 use crate::workspace::Workspace;

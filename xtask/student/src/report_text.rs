@@ -46,3 +46,20 @@ pub fn final_error(output: &str) -> &str {
 pub fn shorten_quote(report: &str, quote: &str, max_lines: usize) -> String {
     report.replace(quote, &crate::excerpt::message(quote, max_lines))
 }
+
+/// Returns a failure's `message`, followed by versions that leave out more and more of its calls.
+/// The last call always remains.
+pub fn with_fewer_calls(message: &str) -> Vec<String> {
+    let mut versions = vec![message.to_owned()];
+    if let Some((before, after)) = message.split_once("after these calls:\n") {
+        let lines: Vec<&str> = after.lines().collect();
+        let calls = lines.iter().take_while(|line| line.starts_with("  "));
+        for first in 1..calls.count() {
+            let rest = lines[first..].join("\n");
+            versions.push(format!(
+                "{before}after earlier calls (press a) and these:\n{rest}"
+            ));
+        }
+    }
+    versions
+}

@@ -122,7 +122,7 @@ fn require_package<'a>(
 }
 
 fn build(workspace: &Workspace, package: &str, purpose: Purpose) -> Result<Binary, Failure> {
-    cargo::build_program(workspace.root(), package, purpose)?.binary_or_report(
+    cargo::build_program(workspace.root(), package, purpose, cargo::SIMULATOR)?.binary_or_report(
         "the simulation runs on your code, which does not compile; run `cargo xtask check` for \
          details",
     )

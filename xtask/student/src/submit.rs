@@ -49,7 +49,7 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
         terminal::print(&wrap(&format!("{message}."), ""));
     }
 
-    let checked = check::run_on(workspace, exercise, &library, &|| false)?;
+    let checked = check::run_on(workspace, exercise, &library, &|| false, &mut drop)?;
     check::record(workspace, exercise, &checked.outcome)?;
     terminal::print(&check::findings(exercise, &checked, false));
     if !checked.outcome.can_be_graded() {

@@ -45,7 +45,11 @@ pub struct StatusLine {
 
 impl StatusLine {
     pub fn show(&mut self, activity: &str, count: &str) {
+        // The line has to cover the previous one, and must not wrap.
+        let width = self.width.unwrap_or(0);
+        let columns = screen_size().map_or(MAX_WIDTH, |size| size.columns - 1);
         let line = format!("{activity}: {count}");
+        let line = format!("{line:width$.columns$}");
         if std::io::stderr().is_terminal() {
             let _ = write!(std::io::stderr(), "\r{line}");
         } else if self.width.is_none() {
@@ -95,6 +99,13 @@ pub fn clear() {
     }
 }
 
+/// Moves the screen's contents into the terminal's history, where [`clear`] does not erase them.
+pub fn scroll_away() {
+    if let Some(size) = screen_size() {
+        print(&"\n".repeat(size.rows - 1));
+    }
+}
+
 /// Empties the line of the screen that the cursor is in.
 pub fn clear_line() {
     if is_screen() {
@@ -109,7 +120,7 @@ fn send_escape_code(code: &str) {
 }
 
 /// Indents each line of `text`, and wraps it to the terminal's width. Short lines keep their
-/// spacing.
+/// spacing, and long ones their own indentation.
 pub fn wrap(text: &str, indent: &str) -> String {
     let columns = terminal_size::terminal_size_of(std::io::stdout());
     let width = columns.map_or(MAX_WIDTH, |(width, _)| MAX_WIDTH.min(width.0.into()));
@@ -118,7 +129,9 @@ pub fn wrap(text: &str, indent: &str) -> String {
         if line.chars().count() <= room {
             vec![line.to_owned()]
         } else {
-            rules::text::fill(line.split_whitespace(), room)
+            let own = (line.len() - line.trim_start().len()).min(room / 2);
+            let parts = rules::text::fill(line.split_whitespace(), room - own);
+            parts.iter().map(|part| " ".repeat(own) + part).collect()
         }
     });
     lines.map(|line| format!("{indent}{line}\n")).collect()

@@ -52,7 +52,7 @@ impl Rerun {
         gdb.args(commands.iter().flat_map(|command| ["-ex", command]));
         gdb.arg(&program.path);
         let limit = program.limit.saturating_add(STARTUP_TIME);
-        let finished = process::watch(gdb, limit, &|| false).ok()?;
+        let finished = process::supervise(&mut gdb, limit, &|| false).ok()?;
         parse_stack(&finished.output, &program.crates)
     }
 

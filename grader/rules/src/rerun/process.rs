@@ -4,9 +4,10 @@
 use std::io::{self, BufRead, BufReader, Read};
 use std::process::{Command, ExitStatus, Stdio};
 use std::sync::{Mutex, PoisonError, mpsc};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use super::Program;
+use super::stopwatch::Stopwatch;
+use super::{Program, kill};
 
 /// A callback that returns true once the result is no longer needed.
 pub type IsObsolete<'a> = &'a (dyn Fn() -> bool + Sync);
@@ -106,7 +107,7 @@ impl Program {
                 .arg(&self.path);
         }
         self.prepare(&mut command).args(&self.arguments);
-        watch(command, self.limit, is_obsolete)
+        supervise(&mut command, self.limit, is_obsolete)
     }
 
     /// Returns a shell script that runs its arguments under the memory limit. An error from
@@ -130,12 +131,30 @@ impl Program {
 }
 
 /// Runs `command` and collects its output. Kills it after `limit`, or as soon as `is_obsolete`
-/// returns true.
-pub(super) fn watch(
-    mut command: Command,
+/// returns true. Time in which this program is suspended does not count.
+///
+/// # Errors
+///
+/// Fails if the command cannot be started.
+#[doc(hidden)]
+pub fn supervise(
+    command: &mut Command,
     limit: Duration,
     is_obsolete: IsObsolete<'_>,
 ) -> io::Result<Finished> {
+    let mut stopwatch = Stopwatch::start();
+    let finished = run_until(command, || stopwatch.read() > limit || is_obsolete())?;
+    stopwatch.read();
+    if !stopwatch.was_suspended || !finished.has_ended || finished.has_passed() {
+        return Ok(finished);
+    }
+
+    // A test may have deadlines of its own, which ran out while it was suspended.
+    let mut stopwatch = Stopwatch::start();
+    run_until(command, || stopwatch.read() > limit || is_obsolete())
+}
+
+fn run_until(command: &mut Command, mut should_stop: impl FnMut() -> bool) -> io::Result<Finished> {
     // macOS sets close-on-exec on a new pipe in a separate step. A test that started in between
     // would inherit this pipe and keep it open.
     static STARTING: Mutex<()> = Mutex::new(());
@@ -146,16 +165,15 @@ pub(super) fn watch(
     let mut child = command.stdout(writer.try_clone()?).stderr(writer).spawn()?;
     // `command` holds our copies of the pipe's write end. The reader sees the end of the output
     // only once all copies are closed.
-    drop((command, starting));
+    command.stdout(Stdio::null()).stderr(Stdio::null());
+    drop(starting);
     let (sender, receiver) = mpsc::channel();
     std::thread::spawn(move || sender.send(read_tail(reader)));
-    let started = Instant::now();
     let (output, has_ended) = loop {
         match receiver.recv_timeout(POLL_INTERVAL) {
             Ok(output) => break (output, true),
-            Err(_) if started.elapsed() > limit || is_obsolete() => {
-                // Killing can fail if the process has just ended.
-                let _ = child.kill();
+            Err(_) if should_stop() => {
+                kill::with_descendants(&mut child);
                 break (
                     receiver.recv_timeout(DRAIN_TIMEOUT).unwrap_or_default(),
                     false,

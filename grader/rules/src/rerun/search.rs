@@ -2,9 +2,10 @@
 
 use std::path::Path;
 use std::sync::Mutex;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use std::{fs, io};
 
+use super::stopwatch::Stopwatch;
 use super::{FIND_VARIABLE, Program, Rerun, SHOW_VARIABLE, names_a_run, read_journal};
 
 /// The environment variable with the time limit for one step of the simulator, in seconds. The
@@ -46,7 +47,7 @@ impl Program {
     }
 
     fn run_while_stepping(self, journal: &Path, on_wait: &(dyn Fn() + Sync)) -> io::Result<Rerun> {
-        let last_heartbeat = Mutex::new((None, Instant::now()));
+        let last_heartbeat = Mutex::new((None, Stopwatch::start()));
         let step_hangs = || {
             on_wait();
             let modified = fs::metadata(journal)
@@ -55,9 +56,9 @@ impl Program {
             let (last_modified, since) = &mut *last_heartbeat.lock().expect("no holder panics");
             if modified != *last_modified {
                 *last_modified = modified;
-                *since = Instant::now();
+                *since = Stopwatch::start();
             }
-            since.elapsed() > self.limit
+            since.read() > self.limit
         };
         let mut unlimited = self.with(HEARTBEAT_VARIABLE, journal.display());
         unlimited.limit = Duration::MAX;

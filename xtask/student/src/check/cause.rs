@@ -1,4 +1,4 @@
-//! Works out why a public test has failed.
+//! Works out why a test has failed.
 
 use rules::rerun::{Finished, Program, Transcript};
 
@@ -8,7 +8,7 @@ const MAX_MESSAGE_LINES: usize = 20;
 /// The panic message of `todo!()`.
 const TODO_MESSAGE: &str = "not yet implemented";
 
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cause {
     pub message: String,
     /// The location as `file:line`, relative to the workspace.

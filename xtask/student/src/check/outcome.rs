@@ -48,6 +48,7 @@ pub enum Outcome {
     },
 }
 
+#[derive(Clone)]
 pub struct FailedTest {
     pub test: PublicTest,
     pub cause: Cause,

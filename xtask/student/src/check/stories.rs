@@ -41,7 +41,11 @@ pub fn check(
         return Ok(Stories::default());
     }
 
-    let program = match cargo::build_program(workspace.root(), package, Purpose::Running)? {
+    let total = exercise.public_tests.len();
+    let passed = total - failed.len();
+    let activity = format!("{passed} of {total} tests pass; {}", cargo::SIMULATOR);
+    let built = cargo::build_program(workspace.root(), package, Purpose::Running, &activity)?;
+    let program = match built {
         Build::Binary(binary) => test_process::program(&binary, workspace, exercise),
         Build::Errors(errors) => {
             let notes = vec![format!(
@@ -85,8 +89,13 @@ pub fn check(
 /// Finds a story whose rule the student's code breaks, if there is one.
 pub fn failing_story(workspace: &Workspace, exercise: &Exercise) -> Option<FailedStory> {
     let package = workspace.story_package(exercise)?;
-    let Build::Binary(built) =
-        cargo::build_program(workspace.root(), package, Purpose::Running).ok()?
+    let Build::Binary(built) = cargo::build_program(
+        workspace.root(),
+        package,
+        Purpose::Running,
+        cargo::SIMULATOR,
+    )
+    .ok()?
     else {
         return None;
     };

@@ -1,5 +1,7 @@
 //! Builds and runs a project's program and its tests.
 
+use std::process::Command;
+
 use rules::exported::PROJECTS;
 use rules::rerun::Program;
 
@@ -33,13 +35,19 @@ pub fn build(workspace: &Workspace, name: &str, profile: Profile) -> Result<Prog
     Ok(program.with("CARGO_MANIFEST_DIR", program.folder.display()))
 }
 
+/// Returns the command with which both `check` and `watch` run the project's tests.
+pub fn test_command(workspace: &Workspace, name: &str) -> Command {
+    let mut cargo = cargo::for_project(workspace.root(), "test", &folder(workspace, name));
+    cargo.arg("--quiet");
+    cargo
+}
+
 /// Runs the project's tests and its saved games.
 pub fn check(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
     let root = workspace.root();
     let folder = folder(workspace, name);
     cargo::build_project_tests(root, &folder)?.binary_or_report(DOES_NOT_COMPILE)?;
-    let status = cargo::for_project(root, "test", &folder)
-        .arg("--quiet")
+    let status = test_command(workspace, name)
         .status()
         .map_err(cargo::not_started)?;
     if !status.success() {

@@ -1,7 +1,6 @@
-//! The settings that a project needs outside its own folder, in cargo's workspace and in git.
+//! The settings that a project needs outside its own folder, in the workspace's manifest.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
 
 use rules::exported::{with_optimised_tests, with_project};
 
@@ -9,11 +8,6 @@ use super::{folder, package};
 use crate::exit::Failure;
 use crate::workspace::Workspace;
 use crate::{cargo, input, state, terminal};
-
-/// The git setting for the merge driver that the workspace's `.gitattributes` names.
-const DRIVER_SETTING: &str = "merge.cargo-lock.driver";
-/// Merges as usual, but keeps our side of a conflict. The next build adds whatever is missing.
-const DRIVER: &str = "git merge-file --ours %A %O %B";
 
 /// Reads the workspace's manifest as it is, with its line endings.
 pub fn read_manifest(root: &Path) -> Option<String> {
@@ -31,13 +25,10 @@ pub fn add(workspace: &Workspace, name: &str, mut manifest: String) -> Result<()
     state::replace(
         &root.join("Cargo.toml"),
         with_test_profile(root, &manifest, name).as_bytes(),
-    )?;
-    define_merge_driver(root);
-    Ok(())
+    )
 }
 
-/// Adds the settings that a project lacks if it was made by hand, by an earlier release, or in
-/// another clone.
+/// Adds the settings that a project lacks if it was made by hand or by an earlier release.
 pub fn complete(workspace: &Workspace, name: &str) -> Result<(), Failure> {
     let root = workspace.root();
     let manifest = read_manifest(root).unwrap_or_default();
@@ -46,7 +37,6 @@ pub fn complete(workspace: &Workspace, name: &str) -> Result<(), Failure> {
         state::replace(&root.join("Cargo.toml"), optimised.as_bytes())?;
         terminal::note("added a profile to the workspace's Cargo.toml, to speed up your tests");
     }
-    define_merge_driver(root);
     Ok(())
 }
 
@@ -57,28 +47,5 @@ fn with_test_profile(root: &Path, manifest: &str, package: &str) -> String {
         with_optimised_tests(manifest, package)
     } else {
         manifest.to_owned()
-    }
-}
-
-/// Defines the merge driver for `Cargo.lock` in git's local settings, which a repository cannot
-/// ship. Without it, git reports a conflict when a project and a new exercise are inserted at the
-/// same line.
-fn define_merge_driver(root: &Path) {
-    let git_config = |arguments: &[&str]| {
-        let mut git = Command::new("git");
-        git.args(["config", "--local"])
-            .args(arguments)
-            .current_dir(root);
-        git.stdin(Stdio::null())
-            .output()
-            .is_ok_and(|output| output.status.success())
-    };
-    if root.join(".git").exists()
-        && !git_config(&[DRIVER_SETTING])
-        && git_config(&[DRIVER_SETTING, DRIVER])
-    {
-        terminal::note(&format!(
-            "set `{DRIVER_SETTING}` in this repository, so that git can merge Cargo.lock"
-        ));
     }
 }

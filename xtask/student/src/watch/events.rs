@@ -3,24 +3,41 @@
 //! Files are polled, because the system's notifications miss changes on network drives, where many
 //! students keep their work.
 
-use std::path::PathBuf;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
+
+use rules::exported::Given;
 
 use super::keyboard::{Key, Keyboard};
 use crate::check::IsObsolete;
 use crate::exit::Failure;
-use crate::sources;
 use crate::terminal::{self, FAINT};
+use crate::{build_inputs, sources};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Editors save in several steps, so a run begins only after this long without a change.
 const QUIET_PERIOD: Duration = Duration::from_millis(150);
 
-/// The path and hash of each file that the compiler reads. Modification times would miss a file
-/// that was copied along with its old time.
-type Snapshot = Vec<(PathBuf, u64)>;
+/// The workspace's files that affect every build.
+const SETTINGS: [&str; 4] = [
+    "Cargo.toml",
+    "Cargo.lock",
+    ".cargo/config.toml",
+    Given::PATH,
+];
+
+type Snapshot = BTreeMap<PathBuf, Version>;
+
+#[derive(PartialEq)]
+enum Version {
+    /// The hash of a source in a watched folder. It changes even if the file keeps its time.
+    Hash(u64),
+    /// The time of any other file. Libraries have too many files to read them on every poll.
+    Modified(SystemTime),
+}
 
 pub enum Event {
     Saved,
@@ -30,35 +47,36 @@ pub enum Event {
 
 pub struct Watcher<'a> {
     keyboard: &'a Keyboard,
-    folders: Vec<PathBuf>,
+    /// The watched files and folders. Each check adds those that its builds have read.
+    paths: BTreeSet<PathBuf>,
     seen: Snapshot,
 }
 
 impl<'a> Watcher<'a> {
-    pub fn new(keyboard: &'a Keyboard, folders: Vec<PathBuf>) -> Self {
+    pub fn new(keyboard: &'a Keyboard, root: &Path, folders: Vec<PathBuf>) -> Self {
+        let settings = SETTINGS.map(|path| root.join(path));
         Self {
             keyboard,
-            seen: snapshot(&folders),
-            folders,
+            paths: folders.into_iter().chain(settings).collect(),
+            seen: Snapshot::new(),
         }
     }
 
     /// Repeats `check` until no file changes while it runs. Returns its result and its duration, or
     /// `None` if the student quits first.
-    pub fn run<T>(&mut self, check: impl Fn(IsObsolete<'_>) -> T) -> Option<(T, Duration)> {
+    pub fn run<T>(&mut self, mut check: impl FnMut(IsObsolete<'_>) -> T) -> Option<(T, Duration)> {
         if terminal::is_screen() {
             terminal::print(&format!("{FAINT}Checking…{FAINT:#}\r"));
         }
         let has_quit = &self.keyboard.has_quit;
         while !has_quit.load(Ordering::Relaxed) {
-            self.seen = wait_until_settled(&self.folders);
+            self.seen = wait_until_settled(&self.paths);
             let is_obsolete =
-                || has_quit.load(Ordering::Relaxed) || snapshot(&self.folders) != self.seen;
+                || has_quit.load(Ordering::Relaxed) || snapshot(&self.paths) != self.seen;
             let started = Instant::now();
-            // A running compiler may finish. Killing cargo would leave it behind, writing to the
-            // same files as the next one.
+            let start_time = SystemTime::now();
             let result = check(&is_obsolete);
-            if !is_obsolete() {
+            if !is_obsolete() && self.add_build_inputs(start_time) {
                 return Some((result, started.elapsed()));
             }
         }
@@ -66,9 +84,24 @@ impl<'a> Watcher<'a> {
         None
     }
 
+    /// Starts to watch what the last check has read. Returns whether those files are unchanged
+    /// since its `start_time`.
+    fn add_build_inputs(&mut self, start_time: SystemTime) -> bool {
+        self.paths.extend(build_inputs::take());
+        let mut is_unchanged = true;
+        for (path, version) in snapshot(&self.paths) {
+            if !self.seen.contains_key(&path) {
+                let during_check = start_time..SystemTime::now();
+                is_unchanged &= !modified(&path).is_some_and(|time| during_check.contains(&time));
+                self.seen.insert(path, version);
+            }
+        }
+        is_unchanged
+    }
+
     pub fn wait(&self) -> Result<Event, Failure> {
         let size = terminal::screen_size();
-        while snapshot(&self.folders) == self.seen {
+        while snapshot(&self.paths) == self.seen {
             if let Some(key) = self.keyboard.poll(POLL_INTERVAL)? {
                 return Ok(Event::Pressed(key));
             }
@@ -80,11 +113,11 @@ impl<'a> Watcher<'a> {
     }
 }
 
-fn wait_until_settled(folders: &[PathBuf]) -> Snapshot {
-    let mut before = snapshot(folders);
+fn wait_until_settled(paths: &BTreeSet<PathBuf>) -> Snapshot {
+    let mut before = snapshot(paths);
     loop {
         thread::sleep(QUIET_PERIOD);
-        let now = snapshot(folders);
+        let now = snapshot(paths);
         if now == before {
             return now;
         }
@@ -92,9 +125,22 @@ fn wait_until_settled(folders: &[PathBuf]) -> Snapshot {
     }
 }
 
-fn snapshot(folders: &[PathBuf]) -> Snapshot {
-    folders
-        .iter()
-        .flat_map(|folder| sources::hashes(folder, &["rs", "toml", "story"]))
-        .collect()
+fn snapshot(paths: &BTreeSet<PathBuf>) -> Snapshot {
+    let mut snapshot = Snapshot::new();
+    for path in paths {
+        if path.is_dir() {
+            for (file, hash) in sources::hashes(path, &["rs", "toml", "story"]) {
+                snapshot.insert(file, Version::Hash(hash));
+            }
+        } else if let Some(time) = modified(path) {
+            snapshot
+                .entry(path.clone())
+                .or_insert(Version::Modified(time));
+        }
+    }
+    snapshot
+}
+
+fn modified(path: &Path) -> Option<SystemTime> {
+    path.metadata().ok()?.modified().ok()
 }

@@ -5,7 +5,7 @@ use rules::catalogue::Exercise;
 use crate::lesson::Step;
 use crate::progress;
 use crate::state::{Score, State};
-use crate::terminal::{BOLD, FAINT, GOOD};
+use crate::terminal::{BAD, BOLD, FAINT, GOOD};
 use crate::workspace::Workspace;
 
 const BAR_WIDTH: usize = 24;
@@ -29,10 +29,22 @@ pub fn render(
         ),
         None => (0, "no tests ran".to_owned()),
     };
-    text + &format!(
-        "[{GOOD}{}{GOOD:#}{FAINT}{}{FAINT:#}] {count} · {}\n\n",
+    text += &format!(
+        "[{GOOD}{}{GOOD:#}{FAINT}{}{FAINT:#}] {count} · {}\n",
         "#".repeat(filled),
         "-".repeat(BAR_WIDTH - filled),
         progress::done_summary(workspace, state)
-    )
+    );
+    if let Some(grade) = state.progress(&exercise.spec.package).graded {
+        let (style, result) = if grade.passed {
+            (GOOD, "passed")
+        } else {
+            (BAD, "not passed")
+        };
+        text += &format!(
+            "Last grade: {} of 100 points, {style}{result}{style:#}\n",
+            grade.points
+        );
+    }
+    text + "\n"
 }

@@ -74,7 +74,7 @@ impl Keyboard {
         thread::spawn(move || {
             while is_interactive && let Ok(typed) = read_keys() {
                 for character in typed.chars() {
-                    let key = Key::parse(&character.to_string());
+                    let key = Key::parse(&character.to_lowercase().to_string());
                     quit_flag.fetch_or(key == Key::Quit, Ordering::Relaxed);
                     let _ = sender.try_send(Ok(key));
                 }

@@ -1,9 +1,10 @@
 //! Watches a student's own project, and runs its tests and saved games whenever a file changes.
 
+use std::process::Command;
 use std::time::Duration;
 
 use rules::exported::PROJECTS;
-use rules::rerun::{IsObsolete, Program};
+use rules::rerun::{IsObsolete, supervise};
 
 use super::events::{Event, Watcher};
 use super::keyboard::{Key, Keyboard};
@@ -14,8 +15,13 @@ use crate::terminal::{self, BAD, BOLD, GOOD};
 use crate::workspace::Workspace;
 use crate::{check, excerpt, project};
 
-/// A project is not graded, so its tests get more memory than any laptop has.
-const MEMORY_MIB: u64 = 1 << 20;
+/// The beginnings of the test harness's lines that tell the student nothing.
+const NOISE: [&str; 4] = [
+    "failures:",
+    "note: run with `RUST_BACKTRACE",
+    "running 0 tests",
+    "test result: ok. 0 passed",
+];
 
 #[derive(PartialEq)]
 enum Status {
@@ -27,7 +33,7 @@ enum Status {
 
 struct Tested {
     status: Status,
-    /// The compiler's errors, or the output of the test programs. A failure comes first.
+    /// The compiler's errors, or the output of the tests.
     reports: Vec<String>,
     warnings: Vec<String>,
 }
@@ -35,7 +41,8 @@ struct Tested {
 pub fn watch(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
     let keyboard = Keyboard::open()?;
     let path = format!("{PROJECTS}/{name}");
-    let mut watcher = Watcher::new(&keyboard, vec![project::folder(workspace, name)]);
+    let folders = vec![project::folder(workspace, name)];
+    let mut watcher = Watcher::new(&keyboard, workspace.root(), folders);
     while let Some((result, time)) = watcher.run(|stop| run_tests(workspace, name, stop)) {
         let prompt = screen::prompt(&keyboard, &path, time, &[]);
         let screen = render(name, &result, &prompt);
@@ -58,8 +65,7 @@ pub fn watch(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
     Ok(SUCCESS)
 }
 
-/// Runs the test programs directly, because a search that `cargo test` has started cannot be
-/// stopped when a file is saved.
+/// Runs the same commands as `check`, but collects their output.
 fn run_tests(
     workspace: &Workspace,
     name: &str,
@@ -89,46 +95,54 @@ fn run_tests(
             .collect(),
     };
 
-    let mut programs = Vec::new();
-    for path in binary.tests {
-        let mut program = Program::default();
-        program.path = path;
-        program.folder = folder.clone();
-        programs.push(program.with("CARGO_MANIFEST_DIR", folder.display()));
-    }
-    if !project::saved_games(workspace, name).is_empty() {
-        let mut games = project::build(workspace, name, Profile::Dev)?;
-        games.arguments.push("test".to_owned());
-        programs.push(games);
+    let mut tests = project::test_command(workspace, name);
+    let mut finished =
+        supervise(&mut tests, Duration::MAX, is_obsolete).map_err(cargo::not_started)?;
+    // Cargo repeats the compiler's warnings before the first test program starts.
+    let start = finished.output.find("\nrunning ").unwrap_or(0);
+    let mut output = finished.output.split_off(start);
+
+    let has_games = !project::saved_games(workspace, name).is_empty();
+    if finished.has_passed() && has_games {
+        let program = project::build(workspace, name, Profile::Dev)?;
+        let mut games = Command::new(&program.path);
+        games
+            .arg("test")
+            .envs(program.environment.clone())
+            .current_dir(workspace.root());
+        finished = supervise(&mut games, Duration::MAX, is_obsolete)
+            .map_err(|error| check::not_run(&program, &error))?;
+        output += &finished.output;
     }
 
-    for mut program in programs {
-        program.limit = Duration::MAX;
-        program.memory_mib = MEMORY_MIB;
-        let finished = program
-            .execute(is_obsolete)
-            .map_err(|error| check::not_run(&program, &error))?;
-        if !finished.has_passed() {
-            tested.status = Status::Failed;
-            tested.reports = vec![condense(&finished.output)];
-            break;
+    let mut report = condense(&output);
+    if !finished.has_passed() {
+        tested.status = Status::Failed;
+        // Leave out the test programs that passed before the failure.
+        if let Some((_, rest)) = output.rsplit_once("\ntest result: ok.") {
+            report = condense(rest.split_once('\n').unwrap_or_default().1);
         }
-        if !finished.output.contains("test result: ok. 0 passed") {
-            tested.status = Status::Passed;
-            tested.reports.push(condense(&finished.output));
-        }
+    } else if has_games || has_run_tests(&report) {
+        tested.status = Status::Passed;
     }
+    tested.reports.push(report);
     Ok(tested)
 }
 
-/// Removes the lines that the test harness prints around every failure.
+/// Whether the condensed output shows more than the count and the marks of ignored tests.
+fn has_run_tests(report: &str) -> bool {
+    report
+        .lines()
+        .any(|line| !line.starts_with("running ") && !line.trim_matches('i').is_empty())
+}
+
+/// Removes the lines that the test harness prints around failures, and for programs without tests.
 fn condense(output: &str) -> String {
     // The list at the end only repeats the names of the failed tests.
     let report = output.rsplit_once("\nfailures:\n    ");
     let lines = report.map_or(output, |(report, _)| report).lines();
     lines
-        .filter(|line| !matches!(*line, "" | "failures:"))
-        .filter(|line| !line.starts_with("note: run with `RUST_BACKTRACE"))
+        .filter(|line| !line.is_empty() && !NOISE.iter().any(|start| line.starts_with(start)))
         .map(|line| excerpt::line(line) + "\n")
         .collect()
 }

@@ -74,7 +74,7 @@ impl Screen {
 
 /// Returns the last lines of a screen. `keys` are listed before those that always work.
 pub fn prompt(keyboard: &Keyboard, folder: &str, time: Duration, keys: &[(&str, &str)]) -> String {
-    let common = [("a", "show all"), ("Enter", "run again"), ("q", "quit")];
+    let common = [("a", "show all"), ("Enter", "rerun"), ("q", "quit")];
     let keys: Vec<String> = keys
         .iter()
         .chain(&common)

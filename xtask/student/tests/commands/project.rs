@@ -132,12 +132,36 @@ fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
     authoring::export::update(&course, &["consistent-hash".to_owned()], &class).unwrap();
     commit(&class);
     git(&own, "pull --no-rebase --no-edit");
+    let lock = |root: &Path| std::fs::read_to_string(root.join("Cargo.lock")).unwrap();
+    assert_eq!(lock(&own), lock(&class), "the two files must not be mixed");
     run(env!("CARGO"), &own, "tree -p consensus -p consistent-hash");
     let manifest = std::fs::read_to_string(own.join("Cargo.toml")).unwrap();
     assert!(
         manifest.contains("[profile.test.package.consensus]\nopt-level = 2"),
         "{manifest}"
     );
+}
+
+#[test]
+fn any_command_replaces_the_earlier_merge_driver_but_not_the_students_own() {
+    const SETTING: &str = "merge.cargo-lock.driver";
+    let workspace = Workspace::new();
+    let git = |arguments: &[&str]| {
+        Answer::of(
+            Command::new("git")
+                .args(arguments)
+                .current_dir(workspace.root()),
+        )
+    };
+    git(&["init"]).expect(0, &[]);
+    for (before, after) in [
+        ("git merge-file --ours %A %O %B", "cp %B %A"),
+        ("my-driver %A", "my-driver %A"),
+    ] {
+        git(&["config", SETTING, before]).expect(0, &[]);
+        workspace.run("list").expect(0, &[]);
+        git(&["config", SETTING]).expect(0, &[after]);
+    }
 }
 
 /// Follows the guide "Test your own protocol" in the workspace at `root`, which was made from the

@@ -15,7 +15,7 @@ fn main() {
     std::process::exit(i32::from(quorum::majority(nodes) != nodes / 2 + 1));
 }"#;
 
-fn with_a_story() -> Workspace {
+pub fn with_a_story() -> Workspace {
     Workspace::with(|it| {
         let package = |name| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
         for name in ["testbed", "spacetime"] {

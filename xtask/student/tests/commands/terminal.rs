@@ -63,9 +63,15 @@ impl Terminal {
     /// Waits for a complete screen of `watch` on which all `parts` are visible, and returns it.
     #[track_caller]
     pub fn expect(&mut self, parts: &[&str]) -> String {
+        self.expect_with_ending(parts, "q quit")
+    }
+
+    /// Waits for a screen that shows all `parts` and has this `ending`, which may be empty.
+    #[track_caller]
+    pub fn expect_with_ending(&mut self, parts: &[&str], ending: &str) -> String {
         loop {
             let screen = self.emulator.screen().contents();
-            let is_complete = screen.trim_end().ends_with("q quit");
+            let is_complete = screen.trim_end().ends_with(ending);
             if is_complete && parts.iter().all(|part| screen.contains(part)) {
                 println!("{screen}\n{}", "=".repeat(COLUMNS.into()));
                 return screen;

@@ -6,9 +6,10 @@ use std::process::Command;
 
 use signal_hook::consts::SIGINT;
 
+use crate::stories::with_a_story;
 use crate::terminal::Terminal;
 use crate::watch::{three_exercises, wait_for_file};
-use crate::workspace::{VOTES, Workspace};
+use crate::workspace::{NODES, VOTES, Workspace};
 
 const CTRL_C: &str = "\x03";
 const ARROW_UP: &str = "\x1b[A";
@@ -16,11 +17,19 @@ const ARROW_UP: &str = "\x1b[A";
 /// Scripts the next grade. The shell that replaces the course's program reads this file.
 fn set_grade(workspace: &Workspace, points: u32) {
     let passed = points >= 70;
+    let test = "decisions::a_majority_decides";
+    let calls: String = (1..=40).map(|node| format!("  vote({node})\n")).collect();
     let report = serde_json::json!({"schema_version": 1, "verdicts": [{
         "exercise": "quorum", "outcome": "graded", "points": points, "passed": passed,
-        "criteria": [{"name": "decisions", "points": points, "max": 100}],
+        "criteria": [{"name": "decisions", "tests": [{"name": test, "status": "failed"}]}],
+        "broken_rules": [{"rule": "A minority never decides.", "tests": [test]}],
+        "findings": [{
+            "subject": "A broken guarantee",
+            "message": format!("after these calls:\n{calls}the decision\n  got: true"),
+            "remedy": format!("cargo xtask replay quorum {test}"),
+        }],
     }]});
-    let script = format!("echo {points} points; echo '{report}' >\"$3\"; {passed}");
+    let script = format!("echo {points} points; printf %s '{report}' >\"$3\"; {passed}");
     workspace.edit_course("grade-own", |_| script);
 }
 
@@ -76,14 +85,14 @@ fn a_learner_gets_from_the_starter_to_the_next_exercise() {
     terminal.expect(&["not caused by your code", "Watching crates/quorum"]);
     set_grade(&workspace, 60);
     terminal.press("n");
-    terminal.expect(&["60 points", "Watching crates/quorum"]);
+    terminal.expect(&["60 of 100 points", "Watching crates/quorum"]);
     terminal.press(&format!("{ARROW_UP}h"));
-    let screen = terminal.expect(&["60 points", "1.3 Decisions, hint 1"]);
+    let screen = terminal.expect(&["60 of 100 points", "1.3 Decisions, hint 1"]);
     assert!(!screen.contains("Unknown key"));
-    set_grade(&workspace, 90);
+    set_grade(&workspace, 100);
     terminal.press("n");
     terminal.expect(&[
-        "90 points",
+        "100 points",
         "1 of 2 core exercises done",
         "Watching crates/leases",
     ]);
@@ -91,6 +100,92 @@ fn a_learner_gets_from_the_starter_to_the_next_exercise() {
     terminal.press("q");
     assert!(terminal.wait_for_exit().success());
     assert!(terminal.is_in_line_mode());
+}
+
+/// Scripts a hidden test that fails with the solution's comment, until that comment is gone.
+fn set_hidden_test(workspace: &Workspace) {
+    let mut program = rules::rerun::Program::default();
+    program.path = "/bin/sh".into();
+    program.arguments = vec!["hidden.sh".to_owned()];
+    program.folder = workspace.root();
+    program.limit = std::time::Duration::from_secs(200);
+    program.memory_mib = 512;
+    workspace.write(
+        "hidden.sh",
+        format!("echo \"thread 'main' panicked at hidden/s0/a.rs:1:1:\"; ! grep -o '//.*' {NODES}"),
+    );
+    let json = serde_json::to_string(&program).unwrap();
+    workspace.edit_course("build-own", |_| format!("printf %s '{json}' >\"$4\""));
+}
+
+#[test]
+fn a_finding_stays_until_its_hidden_test_passes() {
+    let workspace = three_exercises();
+    workspace.start("/bin/sh".as_ref());
+    workspace.solve("nodes / 2 + 1");
+    set_grade(&workspace, 60);
+    set_hidden_test(&workspace);
+    workspace.run("grade").expect(1, &[]);
+
+    // A rerun would pass, but the grade has shown that this very code is wrong.
+    let mut terminal = Terminal::open(&workspace.command("watch"), "xterm");
+    let grade = "Last grade: 60 of 100 points, not passed";
+    let finding = [
+        "2 of 2 tests",
+        grade,
+        "A minority never decides.",
+        "vote(40)",
+        "got: true",
+    ];
+    terminal.expect(&finding);
+    terminal.press("h");
+    terminal.expect(&[&finding[..], &["1.3 Decisions, hint 1"]].concat());
+    workspace.solve("nodes / 2 + 1 // second try");
+    terminal.expect(&[grade, "still fails", "second try"]);
+
+    // The hint follows the screen, from a public failure to the finding of a new grade.
+    workspace.solve("nodes / 2");
+    terminal.expect(&[grade, "expected: 3"]);
+    terminal.press("h");
+    terminal.expect(&["expected: 3", "1.2 Majorities, hint 1"]);
+    terminal.press("g");
+    terminal.expect(&["got: true"]);
+    terminal.press("h");
+    terminal.expect(&["got: true", "1.3 Decisions, hint"]);
+
+    workspace.edit_course("build-own", |_| "echo disk full; exit 3".to_owned());
+    workspace.solve("1 + nodes / 2");
+    terminal.expect(&["got: true", "could not be rerun: disk full"]);
+    set_hidden_test(&workspace);
+    terminal.press("\n");
+    terminal.expect(&[grade, "passes now"]);
+
+    set_grade(&workspace, 98);
+    terminal.press("n");
+    terminal.expect(&["98 of 100 points, passed", "got: true", "n next exercise"]);
+    terminal.press("n");
+    terminal.expect(&["Watching crates/leases"]);
+}
+
+#[test]
+fn the_public_tests_result_is_shown_while_the_simulator_builds() {
+    let workspace = with_a_story();
+    workspace.solve("nodes / 2 + 1");
+    workspace.write("hold", "");
+    workspace.write(
+        "crates/quorum/simulation/build.rs",
+        r#"fn main() {
+            while std::fs::exists("../../../hold").unwrap() {
+                std::thread::sleep(std::time::Duration::from_millis(50));
+            }
+        }"#,
+    );
+    let mut terminal = Terminal::open(&workspace.command("watch"), "xterm");
+    let screen =
+        terminal.expect_with_ending(&["#] 2 of 2 tests pass", "building the simulator"], "");
+    assert!(!screen.contains("press s"), "the stories may still fail");
+    std::fs::remove_file(workspace.root().join("hold")).unwrap();
+    terminal.expect(&["press s"]);
 }
 
 #[test]
@@ -122,6 +217,21 @@ fn q_and_ctrl_c_stop_a_running_test_and_restore_the_terminal() {
         assert!(terminal.is_in_line_mode(), "after {key:?}");
         std::fs::remove_file(&marker).unwrap();
     }
+}
+
+#[test]
+fn a_save_ends_the_test_that_cargo_has_started() {
+    let workspace = with_project(
+        r#"#[test] fn waits() {
+            let _socket = std::os::unix::net::UnixListener::bind("running").unwrap();
+            std::thread::sleep(std::time::Duration::from_secs(300));
+        }"#,
+    );
+    let mut terminal = Terminal::open(&workspace.command("watch chain"), "xterm");
+    wait_for_file(&workspace.root().join("projects/chain/running"));
+    workspace.write("projects/chain/src/main.rs", r#"fn main() {}
+        #[test] fn is_alone() { std::os::unix::net::UnixStream::connect("running").unwrap_err(); }"#);
+    terminal.expect(&["all tests pass"]);
 }
 
 #[test]
@@ -173,6 +283,72 @@ fn a_project_is_tested_whenever_it_is_saved() {
     );
     workspace.write("projects/chain/stories/game.story", "");
     terminal.expect(&["chain: a test fails", "a lost game"]);
+}
+
+#[test]
+fn watch_and_check_agree_about_a_project() {
+    let workspace = with_project("#[test] fn passes() {}");
+    for (library, code, expected) in [
+        (
+            "#[test] fn named() { assert_eq!(std::env::var(\"CARGO_PKG_NAME\").unwrap(), \"chain\") }",
+            0,
+            "1 passed",
+        ),
+        (
+            "//! ```\n//! panic!(\"a wrong example\");\n//! ```",
+            1,
+            "a wrong example",
+        ),
+        (
+            "unsafe extern \"C\" { safe fn not_linked(); } #[test] fn links() { not_linked() }",
+            3,
+            "not_linked",
+        ),
+    ] {
+        workspace.write("projects/chain/src/lib.rs", library);
+        workspace.run("check chain").expect(code, &[expected]);
+        let watched = workspace.run_with_input("watch chain", "q\n");
+        watched.expect(0, &[expected]);
+        assert_eq!(
+            watched.text.contains("all tests pass"),
+            code == 0,
+            "{watched:?}"
+        );
+    }
+}
+
+#[test]
+fn every_file_that_the_build_reads_is_watched() {
+    let workspace = with_project("#[test] fn shows() { panic!(\"<{}>\", words::TEXT) }");
+    workspace.append(
+        "projects/chain/Cargo.toml",
+        "[dependencies]\nwords.path = '../../../my words'",
+    );
+    let write = |path: &str, text: &str| workspace.write(&format!("../my words/{path}"), text);
+    write("Cargo.toml", "[package]\nname = 'words'\nedition = '2024'");
+    write("included.txt", "a");
+    write("scripted.txt", "b");
+    write(
+        "build.rs",
+        r#"fn main() {
+            println!("cargo::rerun-if-changed=scripted.txt");
+            println!("cargo::rustc-env=WORD={}", std::fs::read_to_string("scripted.txt").unwrap());
+        }"#,
+    );
+    write("src/lib.rs", "mod text; pub use text::TEXT;");
+    let mut terminal = Terminal::open(&workspace.command("watch chain"), "xterm");
+    terminal.expect(&["does not compile"]);
+
+    let module =
+        r#"pub const TEXT: &str = concat!(include_str!("../included.txt"), env!("WORD"));"#;
+    for (path, text, expected) in [
+        ("src/text.rs", module, "<ab>"),
+        ("included.txt", "c", "<cb>"),
+        ("scripted.txt", "d", "<cd>"),
+    ] {
+        write(path, text);
+        terminal.expect(&[expected]);
+    }
 }
 
 /// Grades the solved `raft-core` with the real grader, in a workspace of the real course.

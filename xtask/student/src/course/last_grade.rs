@@ -1,0 +1,102 @@
+//! Reads the report of an exercise's last grade on this computer.
+
+use std::path::PathBuf;
+
+use rules::catalogue::{self, Exercise};
+use serde::Deserialize;
+
+use crate::exit::Failure;
+use crate::state::{self, State};
+use crate::workspace::Workspace;
+use crate::{input, report_text, sources};
+
+const FULL_POINTS: f64 = 100.0;
+
+#[derive(Deserialize)]
+struct Report {
+    verdicts: Vec<LastGrade>,
+}
+
+#[derive(Deserialize)]
+pub struct LastGrade {
+    exercise: String,
+    points: f64,
+    #[serde(default)]
+    pub findings: Vec<Finding>,
+    #[serde(default)]
+    broken_rules: Vec<BrokenRule>,
+    /// Whether the code is still the one that was graded.
+    #[serde(skip)]
+    pub is_current: bool,
+}
+
+#[derive(Deserialize)]
+pub struct Finding {
+    #[serde(default)]
+    pub kind: String,
+    pub subject: String,
+    pub message: String,
+    pub remedy: Option<String>,
+}
+
+#[derive(Deserialize)]
+struct BrokenRule {
+    rule: String,
+    tests: Vec<String>,
+}
+
+impl LastGrade {
+    /// Returns the last grade if it lost points, unless one from another computer has replaced it.
+    pub fn with_losses(workspace: &Workspace, exercise: &Exercise, state: &State) -> Option<Self> {
+        let text = input::read_optional(&report_path(workspace, exercise))?;
+        let mut grade = serde_json::from_str::<Report>(&text).ok()?.verdicts.pop()?;
+        let recorded = state.progress(&exercise.spec.package).graded?;
+        if grade.points >= FULL_POINTS || grade.points != recorded.points {
+            return None;
+        }
+
+        // These findings only point to stories, and the grader does not print them either.
+        grade
+            .findings
+            .retain(|finding| finding.kind != "essential_rule");
+        grade.is_current = input::read_optional(&checksum_path(workspace, exercise))
+            == Some(checksum(workspace, exercise));
+        Some(grade)
+    }
+
+    /// Returns the hidden test of the first finding, if that is about a test.
+    pub fn test(&self) -> Option<&str> {
+        report_text::test_to_replay(self.findings.first()?.remedy.as_ref()?, &self.exercise)
+    }
+
+    /// Returns the essential rule that the first finding breaks.
+    pub fn broken_rule(&self) -> Option<&str> {
+        let test = self.test()?.to_owned();
+        let broken = self
+            .broken_rules
+            .iter()
+            .find(|broken| broken.tests.contains(&test))?;
+        Some(&broken.rule)
+    }
+}
+
+pub fn report_path(workspace: &Workspace, exercise: &Exercise) -> PathBuf {
+    let path = format!("target/reports/{}.json", exercise.spec.package);
+    workspace.root().join(path)
+}
+
+/// Notes which code is about to be graded.
+pub fn remember_sources(workspace: &Workspace, exercise: &Exercise) -> Result<(), Failure> {
+    let checksum = checksum(workspace, exercise);
+    state::replace(&checksum_path(workspace, exercise), checksum.as_bytes())
+}
+
+fn checksum_path(workspace: &Workspace, exercise: &Exercise) -> PathBuf {
+    report_path(workspace, exercise).with_extension("checksum")
+}
+
+fn checksum(workspace: &Workspace, exercise: &Exercise) -> String {
+    sources::rust_files(&workspace.folder(exercise))
+        .map(|found| catalogue::checksum(&found.files))
+        .unwrap_or_default()
+}
