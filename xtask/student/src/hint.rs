@@ -1,16 +1,19 @@
 //! Implements `hint`, which reveals one more hint each time.
 
+mod finding;
+mod list;
 mod selection;
 
-use rules::catalogue::{Exercise, PublicTest, section_number};
-use rules::spec::{Criterion, Spec};
+use rules::catalogue::{self, Exercise, PublicTest, section_number};
+use rules::spec::Criterion;
 
+use self::list::{Hint, section_hints};
 use crate::check::{self, FailedTest, Kind, Outcome};
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::lesson::{Lesson, Step};
 use crate::terminal::{self, BOLD, FAINT, wrap};
 use crate::workspace::Workspace;
-use crate::{course, state};
+use crate::{course, input, state};
 
 /// Resolves the arguments to an exercise and an optional section. If the first one is not an
 /// exercise, they may together name a criterion of the current exercise.
@@ -39,7 +42,7 @@ pub fn command(
     if let Some(wanted) = wanted {
         let heading = heading_of(exercise, wanted)?;
         let hints = section_hints(&exercise.spec, heading);
-        terminal::print(&reveal(workspace, exercise, heading, &hints)?);
+        terminal::print(&reveal(workspace, exercise, &hints)?);
         return Ok(SUCCESS);
     }
 
@@ -57,6 +60,7 @@ pub fn command(
         None => outcome.story_fails(),
     };
     terminal::print(&match reveal_for_outcome(workspace, exercise, outcome)? {
+        Some(hint) if explains_itself => check::findings(exercise, &checked, false) + &hint,
         Some(hint) => hint,
         None if explains_itself => check::findings(exercise, &checked, false),
         None => format!(
@@ -69,7 +73,7 @@ pub fn command(
 }
 
 /// Returns the next hint for the first failing test. If all public tests pass, the hint is for the
-/// first criterion that lost points in the last grade.
+/// first finding of the last grade.
 pub fn reveal_for_outcome(
     workspace: &Workspace,
     exercise: &Exercise,
@@ -78,14 +82,34 @@ pub fn reveal_for_outcome(
     if let Some(failure) = outcome.first_failure() {
         return reveal_for_test(workspace, exercise, failure);
     }
-    if outcome.is_success()
-        && let Some(criterion) = course::failed_criterion(workspace, exercise)
-    {
-        let mut hints = section_hints(&exercise.spec, &criterion.passage);
-        hints.retain(|hint| criterion.hints.iter().any(|text| text == hint.text));
-        return reveal(workspace, exercise, &criterion.passage, &hints).map(Some);
+    if outcome.is_success() {
+        return reveal_for_grade(workspace, exercise);
     }
     Ok(None)
+}
+
+fn reveal_for_grade(workspace: &Workspace, exercise: &Exercise) -> Result<Option<String>, Failure> {
+    let Some(test) = course::failed_test(workspace, exercise) else {
+        return Ok(None);
+    };
+    let verdict = course::last_verdict(workspace, exercise);
+    if verdict["findings"][0]["kind"] == "todo" {
+        return Ok(Some(
+            "Replace the `todo!()` that the report names.\n".to_owned(),
+        ));
+    }
+
+    let path = workspace
+        .root()
+        .join(catalogue::hints_path(&exercise.spec.package));
+    let table = input::read_optional(&path)
+        .and_then(|text| serde_json::from_str(&text).ok())
+        .unwrap_or_default();
+    let hints = finding::hints(&exercise.spec, &table, &verdict, &test);
+    if hints.is_empty() {
+        return Ok(None);
+    }
+    reveal(workspace, exercise, &hints).map(Some)
 }
 
 /// Explains why [`reveal_for_outcome`] has no hint, and what to do instead in `watch`.
@@ -117,8 +141,7 @@ fn reveal_for_test(
                 "Replace the `todo!()` in {place}.\n{reading}"
             )));
         }
-        // The hints are about the rules of a section, and such a failure belongs to none.
-        (Kind::PanicOrHang, _) | (_, None) => return Ok(None),
+        (_, None) => return Ok(None),
         (_, Some(heading)) => heading,
     };
 
@@ -132,7 +155,7 @@ fn reveal_for_test(
             "This test has no hint of its own.\n{reading}"
         )));
     }
-    reveal(workspace, exercise, heading, &hints).map(Some)
+    reveal(workspace, exercise, &hints).map(Some)
 }
 
 /// Names the lesson's step and the handout's section that a test belongs to.
@@ -186,44 +209,32 @@ fn list_sections(exercise: &Exercise) -> String {
     )
 }
 
-struct Hint<'a> {
-    /// The hint's position among those of its section, counted from 1.
-    number: usize,
-    text: &'a str,
-}
-
-fn section_hints<'a>(spec: &'a Spec, heading: &str) -> Vec<Hint<'a>> {
-    spec.criteria
-        .iter()
-        .filter(|criterion| section_number(&criterion.passage) == section_number(heading))
-        .flat_map(|criterion| &criterion.hints)
-        .zip(1..)
-        .map(|(text, number)| Hint { number, text })
-        .collect()
-}
-
 /// Returns the `hints` up to the first that the student has not seen, and records that one as seen.
 fn reveal(
     workspace: &Workspace,
     exercise: &Exercise,
-    heading: &str,
     hints: &[Hint<'_>],
 ) -> Result<String, Failure> {
     let package = &exercise.spec.package;
-    let number = section_number(heading);
     let progress = state::load(workspace.root())?.progress(package);
     let first_unseen = hints
         .iter()
-        .position(|hint| !progress.has_seen_hint(number, hint.number));
-    let change = first_unseen.map(|index| progress.change_for_hint(number, hints[index].number));
+        .position(|hint| !progress.has_seen_hint(hint.section(), hint.number));
+    let shown = first_unseen.map_or(hints.len(), |index| index + 1);
+    let Some(latest) = hints[..shown].last() else {
+        return Ok(format!(
+            "There are no hints. Read crates/{package}/README.md.\n"
+        ));
+    };
+    let number = latest.section();
+    let change = first_unseen.map(|_| progress.change_for_hint(number, latest.number));
     state::record(workspace.root(), package, change)?;
 
-    let shown = first_unseen.map_or(hints.len(), |index| index + 1);
-    let mut text = format!("{BOLD}{package}{BOLD:#}, {heading}");
-    if shown > 0 {
-        text += &format!(", hint {shown} of {}", hints.len());
-    }
-    text += ":\n";
+    let mut text = format!(
+        "{BOLD}{package}{BOLD:#}, {}, hint {shown} of {}:\n",
+        latest.criterion.passage,
+        hints.len()
+    );
     for (place, hint) in (1..=shown).zip(hints) {
         let style = if place == shown {
             anstyle::Style::new()

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use course::{Course, Exercise, SIMULATION};
-use rules::catalogue::{self, Catalogue};
+use rules::catalogue::{self, Catalogue, HintsByTest};
 use rules::outline::Outline;
 use rules::source::{Files, ROOT_FILE, SourceTree, read_modules};
 use toml_edit::DocumentMut;
@@ -85,6 +85,9 @@ pub(super) fn assemble(
         packages,
         used: PackageNames::new(),
     };
+    if is_learners {
+        tools.files.extend(hint_files(course, exercises)?);
+    }
 
     // Collect the simulations' dependencies, which may include the story runner.
     let exported: PackageNames = tools
@@ -187,6 +190,26 @@ fn data_files(
     }
     let text = serde_json::to_string_pretty(&catalogue).expect("a catalogue is JSON");
     files.insert(catalogue::PATH.to_owned(), text + "\n");
+    Ok(files)
+}
+
+/// Copies each exercise's `hints.json`, with hashes in place of the hidden tests' names.
+fn hint_files(course: &Course, exercises: &[Exercise]) -> Result<Files, ExportError> {
+    let mut files = Files::new();
+    for exercise in exercises {
+        let path = course.hints_path_of(&exercise.name);
+        if !path.exists() {
+            continue;
+        }
+        let by_name: HintsByTest = rules::json::from_str(&read(&path)?)
+            .map_err(|error| ExportError::Read { path, error })?;
+        let by_key: HintsByTest = by_name
+            .into_iter()
+            .map(|(test, hints)| (catalogue::test_key(&test), hints))
+            .collect();
+        let text = serde_json::to_string(&by_key).expect("a map of strings is JSON");
+        files.insert(catalogue::hints_path(&exercise.name), text + "\n");
+    }
     Ok(files)
 }
 

@@ -31,9 +31,11 @@ fn parse(comment: &str) -> Option<Vec<usize>> {
 
 #[cfg(test)]
 mod tests {
+    use rules::catalogue::HintsByTest;
     use verdict::course::Course;
 
     use super::parse;
+    use crate::hint::list::{all_hints, section_hints};
 
     #[test]
     fn only_the_first_sentence_selects_hints() {
@@ -54,7 +56,7 @@ mod tests {
             let lines = files.values().flat_map(|text| text.lines());
             for comment in lines.filter_map(|line| line.strip_prefix("/// Section ")) {
                 let section = comment.split(',').next().unwrap();
-                let count = crate::hint::section_hints(&exercise.spec, section).len();
+                let count = section_hints(&exercise.spec, section).len();
                 for number in parse(comment).unwrap_or_default() {
                     assert!(
                         (1..=count).contains(&number),
@@ -66,5 +68,42 @@ mod tests {
             }
         }
         assert!(checked > 0, "no test selects a hint");
+    }
+
+    #[test]
+    fn every_test_of_a_core_or_strict_exercise_has_a_hint() {
+        let course = Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap();
+        let places = course.outline().exercises.iter();
+        let mut problems = Vec::new();
+        for place in places.filter(|place| place.core || place.strict) {
+            let name = &place.package;
+            let exercise = course.exercise(name).unwrap();
+            for (file, text) in exercise.public_files().unwrap() {
+                for comment in text
+                    .lines()
+                    .filter_map(|line| line.strip_prefix("/// Section "))
+                {
+                    if parse(comment) == Some(Vec::new()) {
+                        problems.push(format!("{name}/{file}: `Section {comment}` needs a hint"));
+                    }
+                }
+            }
+
+            let text = std::fs::read_to_string(course.hints_path_of(name)).expect(name);
+            let mut table: HintsByTest = serde_json::from_str(&text).expect(name);
+            let known: Vec<String> = all_hints(&exercise.spec).map(|hint| hint.id()).collect();
+            for test in exercise.spec.tests() {
+                let ids = table.remove(test).unwrap_or_default();
+                if ids.is_empty() || !ids.iter().all(|id| known.contains(id)) {
+                    problems.push(format!(
+                        "spec/{name}/hints.json: {test} needs hints from the spec, but has {ids:?}"
+                    ));
+                }
+            }
+            for test in table.keys() {
+                problems.push(format!("spec/{name}/hints.json: there is no test {test}"));
+            }
+        }
+        assert!(problems.is_empty(), "{}", problems.join("\n"));
     }
 }

@@ -26,6 +26,42 @@ fn each_call_shows_one_more_hint_for_the_first_failing_test() {
         .expect(2, &["no hints for `1.7`", "1.3   decisions"]);
 }
 
+#[cfg(unix)]
+#[test]
+fn after_a_grade_the_hint_belongs_to_the_first_finding() {
+    const MAJORITY: &str = "majorities::a_majority_is_more_than_half";
+    const DECISION: &str = "decisions::a_majority_decides";
+    let workspace = Workspace::new();
+    workspace.start("/bin/sh".as_ref());
+    workspace.solve("nodes / 2 + 1");
+    let hint_after = |kind: &str, majority_status: &str, message: &str| {
+        let report = serde_json::json!({"verdicts": [{
+            "findings": [{"kind": kind, "remedy": format!("cargo xtask replay quorum {DECISION}")}],
+            "criteria": [
+                {"name": "majorities", "tests": [{"name": MAJORITY, "status": majority_status}]},
+                {"name": "decisions", "tests": [
+                    {"name": DECISION, "status": "failed", "message": message},
+                ]},
+            ],
+        }]});
+        workspace.write("target/reports/quorum.json", report.to_string());
+        workspace.run("hint")
+    };
+    // Without a `hints.json`, the hints are those of the test's criterion.
+    hint_after("panic", "failed", "").expect(0, &["1.3 Decisions, hint 1 of 1"]);
+    hint_after("todo", "failed", "").expect(0, &["Replace the `todo!()`"]);
+
+    let table = serde_json::json!({MAJORITY: ["1.2#2"], DECISION: ["1.2#2", "1.3#1"]});
+    workspace.edit_course("spec/quorum/hints.json", |_| table.to_string());
+    workspace.start("/bin/sh".as_ref());
+    let exported = workspace.read("tools/hints/quorum.json");
+    assert!(!exported.contains("majority"), "{exported}");
+    hint_after("wrong_value", "failed", "").expect(0, &["hint 1 of 2", "1. Add one."]);
+    // A hint moves back if another of its tests passes, or if the failure cites another section.
+    hint_after("wrong_value", "passed", "").expect(0, &["2. Add one."]);
+    hint_after("wrong_value", "failed", "(1.1, 1.3)").expect(0, &["2. Add one."]);
+}
+
 #[test]
 fn a_test_gets_only_the_hints_that_it_selects() {
     let workspace = Workspace::with(|it| {
