@@ -55,7 +55,7 @@ pub fn record_grade(
     };
     let report = report_path(workspace, exercise);
     if !report.exists() {
-        terminal::note("the first grade takes longer, because it builds the grader's libraries");
+        terminal::note("a first grade may have to build the grader and the exercise's libraries");
     }
     last_grade::remember_sources(workspace, exercise)?;
     // Empty the file, so that an old report cannot be mistaken for this run's.
@@ -129,8 +129,7 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     }
 
     if has_finding("wrong_value") || has_finding("broken_guarantee") || has_finding("stall") {
-        text +=
-            "For a hint, name a section or a criterion of the report: cargo xtask hint SECTION\n";
+        text += "For a hint: cargo xtask hint\n";
     }
     text
 }

@@ -72,7 +72,7 @@ pub fn command(
     Ok(SUCCESS)
 }
 
-/// Returns the next hint for the first failing test. If all public tests pass, the hint is for the
+/// Returns the next hint for the first failing test or story. If all pass, the hint is for the
 /// first finding of the last grade.
 pub fn reveal_for_outcome(
     workspace: &Workspace,
@@ -82,13 +82,39 @@ pub fn reveal_for_outcome(
     if let Some(failure) = outcome.first_failure() {
         return reveal_for_test(workspace, exercise, failure);
     }
+    if outcome.story_fails() {
+        return reveal_for_story(workspace, exercise);
+    }
     if outcome.is_success() {
         return reveal_for_grade(workspace, exercise);
     }
     Ok(None)
 }
 
-fn reveal_for_grade(workspace: &Workspace, exercise: &Exercise) -> Result<Option<String>, Failure> {
+/// Returns the next hint of the handout's sections that the failing story is about.
+fn reveal_for_story(workspace: &Workspace, exercise: &Exercise) -> Result<Option<String>, Failure> {
+    let Some(story) = check::failing_story(workspace, exercise) else {
+        return Ok(None);
+    };
+    let path = format!("stories/{}.story", story.name);
+    let text = input::read_optional(&workspace.folder(exercise).join(path)).unwrap_or_default();
+    let hints: Vec<Hint<'_>> = text
+        .lines()
+        .filter_map(|line| line.trim().strip_prefix("sections:"))
+        .flat_map(str::split_whitespace)
+        .flat_map(|section| section_hints(&exercise.spec, section))
+        .collect();
+    if hints.is_empty() {
+        return Ok(None);
+    }
+    reveal(workspace, exercise, &hints).map(Some)
+}
+
+/// Returns the next hint for the first finding of the last grade.
+pub fn reveal_for_grade(
+    workspace: &Workspace,
+    exercise: &Exercise,
+) -> Result<Option<String>, Failure> {
     let Some(test) = course::failed_test(workspace, exercise) else {
         return Ok(None);
     };
@@ -119,7 +145,7 @@ pub fn why_none(outcome: &Outcome) -> &'static str {
     } else if outcome.first_failure().is_some() {
         "No hint covers this failure. Press r to see where your code stopped."
     } else if outcome.story_fails() {
-        "Stories have no hints. Press r to see the failing run step by step."
+        "No hint covers this run. Press r to see it step by step."
     } else {
         "There is no hint until the error above is corrected."
     }

@@ -255,13 +255,7 @@ impl<'a> Session<'a, '_> {
             if matches!(self.view.retest, Retest::Passes) {
                 return Ok("This test passes now. Press n to run the others.\n".to_owned());
             }
-            // Once the public tests pass, the hint is for the grade.
-            let passing = Outcome::Tested {
-                failed: Vec::new(),
-                is_started: true,
-                story_fails: false,
-            };
-            if let Some(hint) = hint::reveal_for_outcome(self.workspace, self.exercise, &passing)? {
+            if let Some(hint) = hint::reveal_for_grade(self.workspace, self.exercise)? {
                 return Ok(hint);
             }
         }

@@ -125,7 +125,7 @@ impl View<'_> {
         if self.needs_grade() {
             keys.push(("n", "grade and move on"));
         } else if self.is_done() && self.workspace.next(&self.state).is_some() {
-            keys.push(("n", "next exercise"));
+            keys.push(("n", "move on"));
         }
         keys.extend([("h", "hint"), ("r", "replay")]);
         if !self.workspace.is_learners() {

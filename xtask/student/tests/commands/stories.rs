@@ -192,3 +192,16 @@ fn a_saved_story_survives_an_update_and_a_reset() {
     workspace.run("reset quorum").expect(0, &[]);
     assert_eq!(workspace.read(saved), "timeout 1\n");
 }
+
+#[test]
+fn a_failing_story_gets_the_hints_of_its_section() {
+    let workspace = with_a_story();
+    workspace.solve("nodes / 2 + 1");
+    workspace.write(
+        "crates/quorum/simulation/src/main.rs",
+        r#"fn main() { println!("cargo xtask why quorum nine"); std::process::exit(1) }"#,
+    );
+    workspace
+        .run("hint")
+        .expect(0, &["a story fails", "1.2 Majorities, hint 1 of 2"]);
+}

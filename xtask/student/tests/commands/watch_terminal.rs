@@ -162,7 +162,7 @@ fn a_finding_stays_until_its_hidden_test_passes() {
 
     set_grade(&workspace, 98);
     terminal.press("n");
-    terminal.expect(&["98 of 100 points, passed", "got: true", "n next exercise"]);
+    terminal.expect(&["98 of 100 points, passed", "got: true", "n move on"]);
     terminal.press("n");
     terminal.expect(&["Watching crates/leases"]);
 }
@@ -193,7 +193,7 @@ fn a_student_of_a_class_submits_and_moves_on() {
     let workspace = three_exercises();
     workspace.solve("nodes / 2 + 1");
     let mut terminal = Terminal::open(&workspace.command("watch"), "xterm");
-    terminal.expect(&["n next exercise", "s submit"]);
+    terminal.expect(&["n move on", "s submit"]);
     terminal.press("s");
     terminal.expect(&["Upload quorum.zip"]);
     assert!(workspace.root().join("quorum.zip").is_file());
