@@ -90,11 +90,11 @@ impl<'a> Watcher<'a> {
         self.paths.extend(build_inputs::take());
         let mut is_unchanged = true;
         for (path, version) in snapshot(&self.paths) {
-            if !self.seen.contains_key(&path) {
+            self.seen.entry(path).or_insert_with_key(|path| {
                 let during_check = start_time..SystemTime::now();
-                is_unchanged &= !modified(&path).is_some_and(|time| during_check.contains(&time));
-                self.seen.insert(path, version);
-            }
+                is_unchanged &= !modified(path).is_some_and(|time| during_check.contains(&time));
+                version
+            });
         }
         is_unchanged
     }
