@@ -5,13 +5,11 @@
 mod last_grade;
 mod link;
 
-use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use rules::catalogue::Exercise;
 use rules::rerun::{BRIEF_VARIABLE, IsObsolete, Program, supervise};
-use serde_json::Value;
 
 use last_grade::report_path;
 pub use last_grade::{Finding, LastGrade};
@@ -74,50 +72,28 @@ pub fn record_grade(
     })?;
     let result = state::Change::Graded(Some(grade));
     state::record(workspace.root(), package, Some(result))?;
-    terminal::print(&format!("\n{}", advice(workspace, exercise, &report)));
+    terminal::print(&format!("\n{}", advice(workspace, exercise)));
     terminal::print("Your grade was recorded.\n");
     Ok(code)
 }
 
-/// Returns the verdict in a JSON report, or `null` if the file is missing or damaged.
-fn read_verdict(report: &Path) -> Value {
-    let text = input::read_optional(report).unwrap_or_default();
-    let report: Value = serde_json::from_str(&text).unwrap_or_default();
-    report["verdicts"][0].clone()
-}
-
-/// Returns the hidden test that the last grade on this computer suggests replaying.
-pub fn failed_test(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
+/// Suggests ways to investigate the failures of the last grade: a story, a game or a hint.
+fn advice(workspace: &Workspace, exercise: &Exercise) -> String {
+    let Some(grade) = LastGrade::read(workspace, exercise) else {
+        return String::new();
+    };
     let package = &exercise.spec.package;
-    let verdict = read_verdict(&report_path(workspace, exercise));
-    let test = verdict["findings"]
-        .as_array()?
-        .iter()
-        .find_map(|finding| report_text::test_to_replay(finding["remedy"].as_str()?, package))?;
-    Some(test.to_owned())
-}
-
-/// Returns the verdict of the last grade on this computer, or `null` if there is none.
-pub fn last_verdict(workspace: &Workspace, exercise: &Exercise) -> Value {
-    read_verdict(&report_path(workspace, exercise))
-}
-
-/// Suggests ways to investigate the failures in the JSON `report`: a story, a game or a hint.
-fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
-    let verdict = read_verdict(report);
-    let package = &exercise.spec.package;
-    let findings = || verdict["findings"].as_array().into_iter().flatten();
-    let has_finding = |kind: &str| findings().any(|finding| finding["kind"] == kind);
+    let has_finding = |kind: &str| grade.findings.iter().any(|finding| finding.kind == kind);
     let mut text = String::new();
-    if (verdict["broken_rules"].is_array() || has_finding("known_mistake"))
+    if (grade.breaks_a_rule() || has_finding("known_mistake"))
         && let Some(story) = check::failing_story(workspace, exercise)
     {
         text += &format!("A story fails on your code too: {}\n", story.command);
     }
 
-    let rows = verdict["criteria"].as_array().into_iter().flatten();
-    let tests = rows.filter_map(|row| row["tests"].as_array()).flatten();
-    let mut seeds = tests.filter_map(|test| report_text::seed(test["message"].as_str()?));
+    let mut seeds = grade
+        .test_results()
+        .filter_map(|test| report_text::seed(test.message.as_deref()?));
     // Only some simulations of the hidden tests are in the workspace too.
     if let Some(seed) = seeds.next()
         && simulation::fails(workspace, exercise, seed)

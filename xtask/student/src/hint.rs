@@ -9,11 +9,12 @@ use rules::spec::Criterion;
 
 use self::list::{Hint, section_hints};
 use crate::check::{self, FailedTest, Kind, Outcome};
+use crate::course::LastGrade;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::lesson::{Lesson, Step};
 use crate::terminal::{self, BOLD, FAINT, wrap};
 use crate::workspace::Workspace;
-use crate::{course, input, state};
+use crate::{input, state};
 
 /// Resolves the arguments to an exercise and an optional section. If the first one is not an
 /// exercise, they may together name a criterion of the current exercise.
@@ -115,11 +116,13 @@ pub fn reveal_for_grade(
     workspace: &Workspace,
     exercise: &Exercise,
 ) -> Result<Option<String>, Failure> {
-    let Some(test) = course::failed_test(workspace, exercise) else {
+    let Some(grade) = LastGrade::read(workspace, exercise) else {
         return Ok(None);
     };
-    let verdict = course::last_verdict(workspace, exercise);
-    if verdict["findings"][0]["kind"] == "todo" {
+    let Some(test) = grade.failed_test() else {
+        return Ok(None);
+    };
+    if grade.findings.first().is_some_and(|it| it.kind == "todo") {
         return Ok(Some(
             "Replace the `todo!()` that the report names.\n".to_owned(),
         ));
@@ -131,7 +134,7 @@ pub fn reveal_for_grade(
     let table = input::read_optional(&path)
         .and_then(|text| serde_json::from_str(&text).ok())
         .unwrap_or_default();
-    let hints = finding::hints(&exercise.spec, &table, &verdict, &test);
+    let hints = finding::hints(&exercise.spec, &table, &grade, test);
     if hints.is_empty() {
         return Ok(None);
     }

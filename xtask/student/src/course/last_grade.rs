@@ -24,6 +24,8 @@ pub struct LastGrade {
     #[serde(default)]
     pub findings: Vec<Finding>,
     #[serde(default)]
+    pub criteria: Vec<CriterionResult>,
+    #[serde(default)]
     broken_rules: Vec<BrokenRule>,
     /// Whether the code is still the one that was graded.
     #[serde(skip)]
@@ -40,16 +42,34 @@ pub struct Finding {
 }
 
 #[derive(Deserialize)]
+pub struct CriterionResult {
+    pub name: String,
+    pub tests: Vec<TestResult>,
+}
+
+#[derive(Deserialize)]
+pub struct TestResult {
+    pub name: String,
+    pub status: String,
+    pub message: Option<String>,
+}
+
+#[derive(Deserialize)]
 struct BrokenRule {
     rule: String,
     tests: Vec<String>,
 }
 
 impl LastGrade {
+    /// Returns `None` if the report is missing or damaged.
+    pub fn read(workspace: &Workspace, exercise: &Exercise) -> Option<Self> {
+        let text = input::read_optional(&report_path(workspace, exercise))?;
+        serde_json::from_str::<Report>(&text).ok()?.verdicts.pop()
+    }
+
     /// Returns the last grade if it lost points, unless one from another computer has replaced it.
     pub fn with_losses(workspace: &Workspace, exercise: &Exercise, state: &State) -> Option<Self> {
-        let text = input::read_optional(&report_path(workspace, exercise))?;
-        let mut grade = serde_json::from_str::<Report>(&text).ok()?.verdicts.pop()?;
+        let mut grade = Self::read(workspace, exercise)?;
         let recorded = state.progress(&exercise.spec.package).graded?;
         if grade.points >= FULL_POINTS || grade.points != recorded.points {
             return None;
@@ -67,6 +87,21 @@ impl LastGrade {
     /// Returns the hidden test of the first finding, if that is about a test.
     pub fn test(&self) -> Option<&str> {
         report_text::test_to_replay(self.findings.first()?.remedy.as_ref()?, &self.exercise)
+    }
+
+    /// Returns the first hidden test that any finding suggests replaying.
+    pub fn failed_test(&self) -> Option<&str> {
+        self.findings.iter().find_map(|finding| {
+            report_text::test_to_replay(finding.remedy.as_ref()?, &self.exercise)
+        })
+    }
+
+    pub fn test_results(&self) -> impl Iterator<Item = &TestResult> {
+        self.criteria.iter().flat_map(|criterion| &criterion.tests)
+    }
+
+    pub fn breaks_a_rule(&self) -> bool {
+        !self.broken_rules.is_empty()
     }
 
     /// Returns the essential rule that the first finding breaks.

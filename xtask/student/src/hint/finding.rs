@@ -5,76 +5,52 @@
 
 use rules::catalogue::{self, HintsByTest, section_number};
 use rules::spec::Spec;
-use serde_json::Value;
 
 use super::list::{Hint, all_hints};
+use crate::course::LastGrade;
 
 /// Returns the hints for the failed hidden `test`, starting with the most promising. If `table` has
-/// none for the test, they are those of its criterion. `verdict` comes from the JSON report.
+/// none for the test, they are those of its criterion.
 pub fn hints<'a>(
     spec: &'a Spec,
     table: &HintsByTest,
-    verdict: &Value,
+    grade: &LastGrade,
     test: &str,
 ) -> Vec<Hint<'a>> {
-    let results = test_results(verdict, table);
-    let Some(failure) = results.iter().find(|result| result.name == test) else {
+    let Some((criterion, failure)) = grade.criteria.iter().find_map(|criterion| {
+        let result = criterion.tests.iter().find(|result| result.name == test)?;
+        Some((criterion, result))
+    }) else {
         return Vec::new();
     };
-    let mut hints: Vec<Hint<'_>> = failure
-        .hint_ids
-        .iter()
+    let hint_ids = |test: &str| table.get(&catalogue::test_key(test)).into_iter().flatten();
+    let mut hints: Vec<Hint<'_>> = hint_ids(test)
         .filter_map(|id| all_hints(spec).find(|hint| hint.id() == *id))
         .collect();
     if hints.is_empty() {
         return all_hints(spec)
-            .filter(|hint| hint.criterion.name == failure.criterion)
+            .filter(|hint| hint.criterion.name == criterion.name)
             .collect();
     }
 
+    let message = failure.message.as_deref().unwrap_or_default();
     hints.sort_by_cached_key(|hint| {
-        let id = hint.id();
-        let related = || results.iter().filter(|it| it.hint_ids.contains(&id));
+        let related: Vec<_> = grade
+            .test_results()
+            .filter(|result| hint_ids(&result.name).any(|id| *id == hint.id()))
+            .collect();
         // A test that passes speaks against the mistakes that its hints are about.
-        let percent_passed = 100 * related().filter(|it| it.passed).count() / related().count();
-        (percent_passed, !failure.cites(&hint.criterion.passage))
+        let passed = related.iter().filter(|it| it.status == "passed").count();
+        let percent_passed = 100 * passed / related.len();
+        (percent_passed, !cites(message, &hint.criterion.passage))
     });
     hints
 }
 
-struct TestResult<'a> {
-    name: &'a str,
-    criterion: &'a str,
-    passed: bool,
-    message: &'a str,
-    hint_ids: &'a [String],
-}
-
-impl TestResult<'_> {
-    /// Whether the failure message quotes a rule from the handout's section with this heading.
-    fn cites(&self, heading: &str) -> bool {
-        // A rule ends with its sections, as in `(1.4)` or `(1.4, 1.6)`.
-        self.message
-            .split(['(', ',', ')'])
-            .any(|part| part.trim() == section_number(heading))
-    }
-}
-
-fn test_results<'a>(verdict: &'a Value, table: &'a HintsByTest) -> Vec<TestResult<'a>> {
-    let mut results = Vec::new();
-    for row in verdict["criteria"].as_array().into_iter().flatten() {
-        for test in row["tests"].as_array().into_iter().flatten() {
-            let name = test["name"].as_str().unwrap_or_default();
-            results.push(TestResult {
-                name,
-                criterion: row["name"].as_str().unwrap_or_default(),
-                passed: test["status"] == "passed",
-                message: test["message"].as_str().unwrap_or_default(),
-                hint_ids: table
-                    .get(&catalogue::test_key(name))
-                    .map_or(&[], Vec::as_slice),
-            });
-        }
-    }
-    results
+/// Whether a failure's message quotes a rule from the handout's section with this heading.
+fn cites(message: &str, heading: &str) -> bool {
+    // A rule ends with its sections, as in `(1.4)` or `(1.4, 1.6)`.
+    message
+        .split(['(', ',', ')'])
+        .any(|part| part.trim() == section_number(heading))
 }

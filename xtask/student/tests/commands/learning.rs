@@ -36,7 +36,11 @@ fn after_a_grade_the_hint_belongs_to_the_first_finding() {
     workspace.solve("nodes / 2 + 1");
     let hint_after = |kind: &str, majority_status: &str, message: &str| {
         let report = serde_json::json!({"verdicts": [{
-            "findings": [{"kind": kind, "remedy": format!("cargo xtask replay quorum {DECISION}")}],
+            "exercise": "quorum", "points": 60,
+            "findings": [{
+                "kind": kind, "subject": DECISION, "message": message,
+                "remedy": format!("cargo xtask replay quorum {DECISION}"),
+            }],
             "criteria": [
                 {"name": "majorities", "tests": [{"name": MAJORITY, "status": majority_status}]},
                 {"name": "decisions", "tests": [
