@@ -53,6 +53,16 @@ export function button(key, label, action, attributes = {}) {
 }
 
 /**
+ * The switch of a story. Like those of a playground, it is on while the code has the rule.
+ * @type {(hasRule: boolean, toggle: () => void) => HTMLElement}
+ */
+export const ruleSwitch = (hasRule, toggle) =>
+  button("switch", `The rule is ${hasRule ? "on" : "off"}`, toggle, {
+    role: "switch",
+    "aria-checked": String(hasRule),
+  });
+
+/**
  * Calls `redraw`, and then focuses the element that has replaced the focused one, or else `fallback`.
  * @param {HTMLElement} root
  * @param {HTMLElement} fallback

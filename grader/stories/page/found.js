@@ -2,16 +2,20 @@
 // so a link to it needs neither the seed nor the search.
 
 /** @import { PlaygroundSetting, TimedRun } from "./playground-types.js" */
-/** @import { Engine, Narrated, Outline } from "./types.js" */
+/** @import { Engine, Narrated, Narration, Outline } from "./types.js" */
 import { fill, html, paragraph, prose, reasonOf } from "./dom.js";
 import { linkedFigure } from "./link.js";
-import { disclosure, isSkippable, stepText, withMark } from "./narration.js";
+import { disclosure, stepText, withMark, withoutIdleSteps } from "./narration.js";
 import { Player } from "./player.js";
 
 const FOUND = "found";
+/** If a run has more steps than this, the written story is offered first. */
+const MAX_EASY_STEPS = 10;
 const SHRUNK =
   "Only the steps that matter are left, so names and numbers may differ from the full run. " +
   "Messages that do not arrive are lost.";
+
+/** @typedef {Narrated & {source?: Narration}} Account `source` is the written story about the same mistake. */
 
 /** @param {string | null} id */
 export const isFoundStory = (id) => id?.startsWith(`${FOUND}\n`) ?? false;
@@ -57,37 +61,53 @@ export class FoundSteps {
       // Code that fails as it starts needs no step.
       if (moves.length === 0) return;
       const id = [FOUND, story ?? "", start, ...moves].join("\n");
-      fill(this.offer, this.#link(id, `See the ${stepCount(narrated)} that did it`));
-      this.#showList(narrated, story);
+      fill(this.offer, this.#storyOffer(narrated) ?? this.#link(id, `See the ${stepCount(narrated)} that did it`));
+      this.#showList(narrated);
+      this.element.append(html("p", {}, this.#link(id, "Watch this run step by step")));
     } catch (error) {
       if (subject === this.#subject) fill(this.offer, ...prose(reasonOf(error)));
     }
   }
 
   /**
-   * Describes the moves, marks where the missing rule would have acted, and leaves out idle steps at the end.
-   * @type {(start: string, moves: string[], story?: string) => Promise<Narrated>}
+   * Describes the moves, marks where the missing rule would have acted, and leaves out the idle steps.
+   * @type {(start: string, moves: string[], story?: string) => Promise<Account>}
    */
   async #narrate(start, moves, story) {
+    const { ask, stories } = this.#setting;
     const request = { ask: "narrate", start, moves };
     /** @type {Narrated} */
-    const narrated = await this.#setting.ask(request, story);
-    const steps = story ? withMark(narrated.steps, (await this.#setting.ask(request)).steps, true) : narrated.steps;
-    const last = steps.findLastIndex((step, index) => index === 0 || !isSkippable(step));
-    return { ...narrated, steps: steps.slice(0, last + 1) };
+    const narrated = await ask(request, story);
+    if (!story) return { ...narrated, steps: withoutIdleSteps(narrated.steps) };
+
+    const steps = withMark(narrated.steps, (await ask(request)).steps, true);
+    /** @type {Outline} */
+    const { plots } = await ask({ ask: "outline", stories });
+    const source = plots.find((it) => it.narration.name === story)?.narration;
+    return { ...narrated, steps: withoutIdleSteps(steps), source };
   }
 
-  /** @type {(narrated: Narrated, story?: string) => void} */
-  #showList(narrated, story) {
-    const { background, size, steps, verdict } = narrated;
+  /** Returns a link to the written story, if there is one and the run is long. @param {Account} account */
+  #storyOffer({ steps, source }) {
+    if (!source || steps.length <= MAX_EASY_STEPS) return undefined;
+    return this.#link(source.name, "See this mistake in a short story");
+  }
+
+  /** @param {Account} account */
+  #showList(account) {
+    const { background, size, steps, verdict, source } = account;
+    const heading = steps.length > MAX_EASY_STEPS ? "This run takes" : "It takes only";
+    const offer = this.#storyOffer(account);
     fill(
       this.element,
-      html("h2", { tabindex: -1 }, `It takes only ${stepCount(narrated)}`),
+      html("h2", { tabindex: -1 }, `${heading} ${stepCount(account)}`),
+      source && paragraph("premise without", "The mistake:", source.mistake),
+      offer && html("p", {}, offer, " before you read these steps."),
       background && disclosure("background", "How the protocol works", background),
       html("ol", {}, ...steps.map((step) => html("li", {}, ...stepText(step)))),
       verdict && paragraph("finding broken", "✗", verdict),
       paragraph("note", "", size ? `${size} ${SHRUNK}` : SHRUNK),
-      this.#lessonLink(story),
+      this.#lessonLink(source?.name),
     );
   }
 
@@ -103,7 +123,7 @@ export class FoundSteps {
   #link(id, label) {
     const link = html("a", { class: "offer", href: `#${new URLSearchParams({ run: id })}` }, label);
     // A link to the present address would change nothing.
-    link.addEventListener("click", () => link.hash === location.hash && this.openLinked());
+    link.addEventListener("click", () => link.hash === location.hash && dispatchEvent(new Event("hashchange")));
     return link;
   }
 
@@ -119,20 +139,19 @@ export class FoundSteps {
     fill(this.element, figure);
     try {
       const narrated = await this.#narrate(start, moves, story);
-      this.#showList(narrated, story);
+      this.#showList(narrated);
       this.element.append(figure);
       /** @type {Outline} */
       const outline = await ask({ ask: "outline", stories: [...(stories ?? []), [FOUND, narrated.story]] });
-      const [plot, source] = [FOUND, story].map((name) => outline.plots.find((it) => it.narration.name === name));
+      const plot = outline.plots.find((it) => it.narration.name === FOUND);
       if (!plot) throw new Error("it has no steps");
       // A step is a whole exchange here, as in the list, and its sentence needs no scene beside it.
       plot.hasWholeSteps = true;
-      for (const step of plot.steps) step.sentence = plot.narration.scenes[step.scene].text;
-      plot.narration.scenes = [];
-      if (source) Object.assign(plot.narration, { rule: source.narration.rule, mistake: source.narration.mistake });
+      plot.steps = plot.steps.map((step) => ({ ...step, scene: 0, sentence: plot.narration.scenes[step.scene].text }));
+      plot.narration = { ...(narrated.source ?? plot.narration), scenes: [] };
       /** @type {Engine} */
       const engine = (request, isWithoutRule) => ask(request, isWithoutRule === false ? undefined : story);
-      await Player.open(figure, { id, engine, outline, plot, hasSwitch: Boolean(source) });
+      await Player.open(figure, { id, engine, outline, plot, hasSwitch: Boolean(narrated.source) });
     } catch (error) {
       figure.append(paragraph("problem", "", `This link cannot be opened: ${reasonOf(error)}`));
     }

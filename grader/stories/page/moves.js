@@ -159,7 +159,7 @@ export function clickableMoves(board, outline) {
 }
 
 /**
- * What can be clicked in this figure, and the messages in flight. A story lists them only on request.
+ * What can be clicked in this figure, and the messages in flight. A story lists them only after a click.
  * @type {(board: Board, outline: Outline) => Child[]}
  */
 export function messagesInFlight(board, outline) {
@@ -169,10 +169,10 @@ export function messagesInFlight(board, outline) {
   const invitation = paragraph(
     "invitation",
     "",
-    `${followsStory ? "Take over at any step: click" : "Click"} ${targets}.`,
+    `${followsStory ? "Take over at any time: click" : "Click"} ${targets}.`,
   );
-  if (!outline.has_messages || !hasLinks) return [invitation];
-  const isFolded = chosen?.from !== undefined || (followsStory && !chosen);
+  if (!outline.has_messages || !hasLinks || (followsStory && !chosen)) return [invitation];
+  const isFolded = chosen?.from !== undefined;
   const hasMessages = view.in_flight.length > 0 || view.kept.some((it) => !it.is_released);
   return [
     invitation,

@@ -1,6 +1,6 @@
 // What a figure says in words: the story's text, what has gone wrong, and what a screen reader hears of a move.
 
-/** @import { Board, Caption, Plot, Run, Stop, View } from "./types.js" */
+/** @import { Board, Caption, Finding, Run, Scene, Stop, View } from "./types.js" */
 import { html, paragraph, prose } from "./dom.js";
 import { spokenEntry } from "./timeline.js";
 
@@ -27,10 +27,32 @@ export const disclosure = (kind, label, text) =>
   html("details", { class: kind }, html("summary", { "data-key": kind }, label), html("div", {}, ...prose(text)));
 
 /**
- * Whether a step can be left out. One in which the rule prevents something stays, even though nothing happens in it.
- * @type {(caption: Caption) => boolean}
+ * Merges each idle step into the next one, and drops those at the end. If the rule makes a difference in an idle step,
+ * its opening and its mark stay in sight. At least one step remains.
+ * @template {Caption} T
+ * @param {T[]} steps
+ * @returns {T[]}
  */
-export const isSkippable = ({ is_idle: isIdle = false, mark }) => isIdle && !mark;
+export function withoutIdleSteps(steps) {
+  const last = steps.findLastIndex((step, index) => index === 0 || !step.is_idle || step.mark);
+  const kept = [];
+  /** @type {T[]} */
+  let idle = [];
+  for (const [index, step] of steps.slice(0, last + 1).entries()) {
+    if (step.is_idle && index < last) {
+      idle.push(step);
+      continue;
+    }
+    const marked = idle.find((it) => it.mark);
+    kept.push({
+      ...step,
+      sentence: [...idle, step].map((it) => it.sentence).join(" "),
+      ...(marked && { opening: `${marked.opening} ${step.opening}`, mark: marked.mark }),
+    });
+    idle = [];
+  }
+  return kept;
+}
 
 /**
  * Returns the steps of one version of the code, with a mark on the first step that differs in the other version.
@@ -64,27 +86,36 @@ export function withMark(steps, others, isWithoutRule) {
   return steps.map((step, index) => (index === fork ? { ...step, headline, mark } : step));
 }
 
+/** @type {(scenes: Scene[], index: number) => HTMLElement} */
+export const sceneParagraph = (scenes, index) =>
+  paragraph("scene", `Scene ${index + 1} of ${scenes.length}:`, scenes[index].text);
+
 /**
- * What has just happened, its scene, and the question before the next scene.
- * @param {Plot} plot
- * @param {Stop[]} stops
- * @param {number} index Of the last stop.
+ * The author's text for the scene that has just been played, its answer, and the question before the next scene.
+ * @param {Scene[]} scenes
+ * @param {number} index It is -1 before the first scene.
  * @param {boolean} hasMistake Questions and answers are about the run without the rule.
  */
-export function sceneText({ narration: { scenes } }, stops, index, hasMistake) {
-  const [last, next] = [stops[index], stops[index + 1]];
-  const number = (last ?? next)?.scene;
-  const [scene, nextScene] = [scenes[number], next && scenes[next.scene]];
-  const isSceneOver = last?.scene !== next?.scene;
-  const isAsking = hasMistake && isSceneOver && nextScene?.question;
-  // The scene of a single move may have that move's sentence as its text.
-  const hasText = scene?.text && scene.text !== last?.sentence;
+export function sceneText(scenes, index, hasMistake) {
+  const scene = scenes[index];
+  const next = scenes[index + 1];
   return [
-    ...(last ? stepText(last, `Step ${index + 1} of ${stops.length}:`) : []),
-    scene?.text &&
-      paragraph("scene", `Scene ${number + 1} of ${scenes.length}${hasText ? ":" : "."}`, hasText ? scene.text : ""),
-    hasMistake && last && isSceneOver && scene?.answer && paragraph("answer", "", `${scene.question} ${scene.answer}`),
-    isAsking && paragraph("question", "Before you go on:", `${last ? `${nextScene.text} ` : ""}${nextScene.question}`),
+    scene ? sceneParagraph(scenes, index) : paragraph("note", "", "Press “Next” to play the first scene."),
+    hasMistake && scene?.answer && paragraph("answer", "", `${scene.question} ${scene.answer}`),
+    hasMistake && next?.question && paragraph("question", "Before you go on:", `${next.text} ${next.question}`),
+  ];
+}
+
+/**
+ * The generated caption of the stop with this index, and the text of its scene if it has one.
+ * @type {(scenes: Scene[], stops: Stop[], index: number) => import("./dom.js").Child[]}
+ */
+export function stopText(scenes, stops, index) {
+  const stop = stops[index];
+  const scene = (stop ?? stops[0])?.scene;
+  return [
+    ...(stop ? stepText(stop, `Step ${index + 1} of ${stops.length}:`) : []),
+    scenes[scene]?.text && sceneParagraph(scenes, scene),
   ];
 }
 
@@ -95,12 +126,27 @@ export const ownMoveText = (view, { own }) => [
 ];
 
 /**
+ * The findings that a written story shows after the scene with this index. It shows none while its question is open,
+ * and since an answer already describes the harm, the finding beside it only names the guarantee.
+ * @type {(scenes: Scene[], index: number, findings: Finding[]) => Finding[]}
+ */
+export function findingsOfScene(scenes, index, findings) {
+  if (isQuestionOpen(scenes, index)) return [];
+  const broken = findings.find((it) => it.guarantee);
+  if (!broken) return index === scenes.length - 1 ? findings : [];
+  return [scenes[index]?.answer ? { ...broken, verdict: `Broken guarantee: ${broken.guarantee}.` } : broken];
+}
+
+/** @type {(scenes: Scene[], index: number) => boolean} */
+export const isQuestionOpen = (scenes, index) => scenes.slice(index + 1).some((it) => it.question);
+
+/**
  * A broken guarantee stays in sight. An unmet `expect` is shown only as long as nothing worse has happened.
- * @param {View} view
+ * @param {Finding[]} findings
  * @param {boolean} isAtEnd
  * @returns {import("./dom.js").Child[]}
  */
-export function findingText({ findings }, isAtEnd) {
+export function findingText(findings, isAtEnd) {
   const finding = findings.find((it) => it.is_broken_guarantee) ?? findings[0];
   return [
     finding && paragraph(finding.is_broken_guarantee ? "finding broken" : "finding", "✗", finding.verdict),

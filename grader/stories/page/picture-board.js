@@ -5,6 +5,8 @@
 import { Drawing } from "./picture.js";
 
 const FLIGHT_MS = 350;
+/** How long each moment on the way to the end of a scene is shown. */
+const MOMENT_MS = 700;
 /** Of one step. A longer exchange is read better in the timeline. */
 const MAX_FLIGHTS = 6;
 
@@ -50,7 +52,8 @@ function stillOfMoment({ view, chosen, hidesHarm }) {
 export class BoardPicture {
   /** @type {Board | undefined} */
   #board;
-  #frame = 0;
+  /** The moment that was last asked for. An animation of any other one stops. @type {Moment | undefined} */
+  #moment;
   #drawing;
   /** @type {import("./picture.js").DrawingOptions} */
   #clicks = {
@@ -75,31 +78,55 @@ export class BoardPicture {
     this.#drawing.prepareFor(endings.flatMap(drawnNodes));
   }
 
-  /**
-   * @param {Board} board
-   * @param {boolean} [hasAdvanced] Then the messages of the last step travel along their links, one after another.
-   */
-  draw(board, hasAdvanced = false) {
+  /** @type {(board: Board, leadUp?: AsyncIterable<View>) => void} */
+  draw(board, leadUp) {
     this.#board = board;
-    this.drawMoment(board, hasAdvanced);
+    void this.drawMoment(board, leadUp);
   }
 
-  /** @param {Moment} moment */
-  drawMoment(moment, hasAdvanced = false) {
-    const { view, firstNew } = moment;
-    this.#drawing.show(stillOfMoment(moment));
-    const isAnimated = hasAdvanced && !matchMedia("(prefers-reduced-motion: reduce)").matches;
-    const events = isAnimated ? view.timeline.slice(firstNew) : [];
+  /**
+   * @param {Moment} moment
+   * @param {AsyncIterable<View>} [leadUp] If given, the picture passes through these views, and the new messages travel
+   *   along their links. Otherwise it is drawn at once.
+   */
+  async drawMoment(moment, leadUp) {
+    this.#moment = moment;
+    this.#drawing.move({ timers: [], messages: [] });
+    if (!leadUp || matchMedia("(prefers-reduced-motion: reduce)").matches) {
+      this.#drawing.show(stillOfMoment(moment));
+      return;
+    }
+    let { firstNew } = moment;
+    try {
+      for await (const view of leadUp) {
+        if (moment !== this.#moment) return;
+        await this.#animate({ ...moment, view, firstNew }, MOMENT_MS);
+        firstNew = view.timeline.length;
+      }
+    } finally {
+      if (moment === this.#moment) await this.#animate({ ...moment, firstNew });
+    }
+  }
+
+  /**
+   * Shows a moment, and lets its new messages travel one after another.
+   * @type {(moment: Moment, totalMs?: number) => Promise<void>}
+   */
+  async #animate(moment, totalMs) {
+    const goal = this.#moment;
+    const events = moment.view.timeline.slice(moment.firstNew);
     const flights = events.flatMap(({ event }) => (event.delivered ? [event.delivered] : [])).slice(0, MAX_FLIGHTS);
+    const length = totalMs ?? flights.length * FLIGHT_MS;
     const start = performance.now();
-    const fly = () => {
-      const passed = (performance.now() - start) / FLIGHT_MS;
+    this.#drawing.show(stillOfMoment(moment));
+    while (goal === this.#moment) {
+      const elapsed = performance.now() - start;
+      const passed = (elapsed / length) * flights.length;
       const flight = flights[Math.floor(passed)];
       const messages = flight ? [{ from: flight[0], to: flight[1], progress: passed % 1 }] : [];
       this.#drawing.move({ timers: [], messages });
-      if (flight) this.#frame = requestAnimationFrame(fly);
-    };
-    cancelAnimationFrame(this.#frame);
-    fly();
+      if (elapsed >= length) return;
+      await new Promise(requestAnimationFrame);
+    }
   }
 }

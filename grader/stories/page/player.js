@@ -2,13 +2,13 @@
 
 /** @import { Board, Chosen, Engine, Outline, Plot, Run, View } from "./types.js" */
 /** @import { Scenery } from "./stops.js" */
-import { button, fill, html, keepingFocus, paragraph, reasonOf } from "./dom.js";
+import { button, fill, html, keepingFocus, paragraph, reasonOf, ruleSwitch } from "./dom.js";
 import { linkTo, linkedRun, rememberRun } from "./link.js";
 import { clickableMoves, messagesInFlight, typedMoves } from "./moves.js";
-import { findingText, ownMoveText, sceneText, spokenStep } from "./narration.js";
+import { findingText, findingsOfScene, ownMoveText, sceneText, spokenStep, stopText } from "./narration.js";
 import { BoardPicture } from "./picture-board.js";
 import { states } from "./states.js";
-import { RunPlayer, runAtStop, runWithMoves, stopIndex } from "./stops.js";
+import { RunPlayer, isBetweenStops, runAtStop, runWithMoves, stopIndex } from "./stops.js";
 import { timeline } from "./timeline.js";
 
 /**
@@ -29,7 +29,7 @@ export class Player {
   /** Moves are made in the order of their clicks. */
   #queue = Promise.resolve(true);
   #waiting = 0;
-  #spokenScene = "";
+  #spokenPremise = "";
   /** In pixels, from the picture to the end of the caption and the verdict. */
   #textHeight = 0;
   /** @type {Setting} */
@@ -77,7 +77,8 @@ export class Player {
     parent.append(player.element);
     player.#show(first);
     // The address keeps a move that has failed, so that a reload tries it on the corrected code.
-    if (!first.problem) rememberRun(id, first.run);
+    // The book's stories start by themselves, so they leave the address alone until they are used.
+    if (!first.problem && !runs.playsScenes) rememberRun(id, first.run);
     return player;
   }
 
@@ -92,6 +93,12 @@ export class Player {
     this.#shown = first;
     const { controls, premise, scene, findings, problem, stage, moves, flying, status, link } = this.#parts;
     const typed = typedMoves(setting.outline, (line) => this.#play(line));
+    const trace = this.#timeline.element;
+    const summary = html("summary", { "data-key": "inspect", tabindex: 0 }, "Show every state and event");
+    // The table and the trace are for finding a mistake. With a switch, the mistake is known.
+    const tools = setting.hasSwitch
+      ? [flying, html("details", { class: "inspector" }, summary, stage, trace, ...typed)]
+      : [stage, flying, trace, ...typed];
     // Nothing that changes its height stands above the picture, or between the picture and the buttons.
     fill(
       this.element,
@@ -101,12 +108,9 @@ export class Player {
       this.#picture.element,
       moves,
       problem,
-      html("div", { class: "commentary" }, findings, scene),
+      html("div", { class: "commentary" }, scene, findings),
       setting.additions?.belowText,
-      stage,
-      flying,
-      this.#timeline.element,
-      ...typed,
+      ...tools,
       link,
       status,
     );
@@ -159,6 +163,7 @@ export class Player {
     return this.#go(({ run, stops }) => {
       if (run.own.length > 0) return runWithMoves(run, run.own.slice(0, -1));
       const index = stopIndex(stops, run);
+      if (isBetweenStops(stops, run)) return runAtStop(run, stops[index]);
       return index >= 0 && runAtStop(run, stops[index - 1]);
     });
   }
@@ -176,7 +181,7 @@ export class Player {
    */
   #revealCaption() {
     const picture = this.#picture.element;
-    const texts = [...this.element.querySelectorAll(".commentary :is(.move, .fork, .finding)")];
+    const texts = [...this.element.querySelectorAll(".commentary p")];
     const end = Math.max(...texts.map((it) => it.getBoundingClientRect().bottom));
     if (end <= innerHeight) return;
     this.#textHeight = Math.max(this.#textHeight, end - picture.getBoundingClientRect().bottom);
@@ -228,9 +233,9 @@ export class Player {
     keepingFocus(this.element, this.#parts.moves, () => this.#drawCluster(this.#board()));
   }
 
-  /** @param {Board} board */
-  #drawCluster(board, hasAdvanced = false) {
-    this.#picture.draw(board, hasAdvanced);
+  /** @type {(board: Board, leadUp?: AsyncIterable<View>) => void} */
+  #drawCluster(board, leadUp) {
+    this.#picture.draw(board, leadUp);
     fill(this.#parts.stage, states(board));
     fill(this.#parts.moves, ...clickableMoves(board, this.#setting.outline));
     fill(this.#parts.flying, ...messagesInFlight(board, this.#setting.outline));
@@ -244,12 +249,11 @@ export class Player {
     // A button that is disabled outright would lose the focus.
     const unless = (/** @type {boolean} */ isUseless) => ({ "aria-disabled": String(isUseless) });
     const toggle = () => this.#go(({ run }) => ({ ...run, isWithoutRule: !run.isWithoutRule }));
-    const isAtStart = index < 0 && own.length === 0;
+    const isAtStart = run.step + run.part + own.length === 0;
     fill(
       this.#parts.controls,
       additions?.inToolbar,
-      hasSwitch &&
-        button("switch", "Without this rule", toggle, { role: "switch", "aria-checked": String(isWithoutRule) }),
+      hasSwitch && ruleSwitch(!isWithoutRule, toggle),
       button("start", "Start over", () => this.startOver(), unless(isAtStart)),
       button("back", "Back", () => this.#back(), unless(isAtStart)),
       stops.length > 0 &&
@@ -267,18 +271,26 @@ export class Player {
   }
 
   #drawText() {
-    const { plot, hasSwitch = false } = this.#setting;
+    const { scenes } = this.#setting.plot.narration;
     const { run, view, stops, problem } = this.#shown;
     const index = stopIndex(stops, run);
     const isOwn = run.own.length > 0;
-    fill(
-      this.#parts.scene,
-      ...(isOwn ? ownMoveText(view, run) : sceneText(plot, stops, index, hasSwitch && run.isWithoutRule)),
-      isOwn && stops.length > 0 && button("resume", "Resume the story", () => this.#resume()),
+    let { findings } = view;
+    if (isOwn) {
+      const resume = stops.length > 0 && button("resume", "Resume the story", () => this.#resume());
+      fill(this.#parts.scene, ...ownMoveText(view, run), resume);
+    } else if (!this.#runs.playsScenes) {
       // A run that begins just before a failure says here what comes next.
-      ...(isOwn || index >= 0 ? [] : view.notes.map((note) => paragraph("note", "", note))),
-    );
-    fill(this.#parts.findings, ...findingText(view, !isOwn && index >= 0 && index === stops.length - 1));
+      const notes = index < 0 ? view.notes.map((note) => paragraph("note", "", note)) : [];
+      fill(this.#parts.scene, ...stopText(scenes, stops, index), ...notes);
+    } else if (isBetweenStops(stops, run)) {
+      const note = paragraph("note", "", "The picture shows the middle of this scene. Press “Next” to see its end.");
+      fill(this.#parts.scene, ...sceneText(scenes, index + 1, false), note);
+    } else {
+      fill(this.#parts.scene, ...sceneText(scenes, index, run.isWithoutRule));
+      findings = findingsOfScene(scenes, index, findings);
+    }
+    fill(this.#parts.findings, ...findingText(findings, !isOwn && index >= 0 && index === stops.length - 1));
     fill(this.#parts.problem, problem && paragraph("problem", "", problem));
   }
 
@@ -286,16 +298,17 @@ export class Player {
   #show(scenery) {
     const { id, plot, hasSwitch, onView } = this.#setting;
     const { scene, findings, moves, status, link } = this.#parts;
-    const { run, view } = scenery;
+    const { run, view, stops } = scenery;
     const length = (/** @type {Scenery} */ { run, stops }) => stopIndex(stops, run) + run.own.length;
     const hasAdvanced = run.isWithoutRule === this.#shown.run.isWithoutRule && length(scenery) > length(this.#shown);
     this.#shown = scenery;
     // The list of one link would hide the responses to the message that was just delivered.
     if (this.#chosen?.to !== undefined) this.#chosen = null;
     const board = this.#board();
+    const stop = board.followsStory ? stops[stopIndex(stops, run)] : undefined;
     keepingFocus(this.element, moves, () => {
       this.#drawControls();
-      this.#drawCluster(board, hasAdvanced);
+      this.#drawCluster(board, hasAdvanced ? this.#runs.leadUpTo(run, stop) : undefined);
       this.#drawText();
     });
     this.#timeline.draw(board);
@@ -303,11 +316,10 @@ export class Player {
 
     const { rule, mistake } = plot.narration;
     const premise = hasSwitch ? `The rule: ${rule} ${run.isWithoutRule ? `Without it: ${mistake}` : ""}` : "";
-    const setting = `${premise} ${scene.querySelector(".scene")?.textContent ?? ""}`;
-    const said = (/** @type {Element} */ part) =>
-      [...part.querySelectorAll("p:not(.scene)")].map((it) => it.textContent).join(" ");
-    status.textContent = `${setting === this.#spokenScene ? "" : setting} ${said(scene)} ${spokenStep(board)} ${said(findings)}`;
-    this.#spokenScene = setting;
+    const said = (/** @type {Element} */ part) => [...part.querySelectorAll("p")].map((it) => it.textContent).join(" ");
+    const events = board.followsStory && this.#runs.playsScenes ? "" : spokenStep(board);
+    status.textContent = `${premise === this.#spokenPremise ? "" : premise} ${said(scene)} ${events} ${said(findings)}`;
+    this.#spokenPremise = premise;
     onView?.(view);
   }
 }

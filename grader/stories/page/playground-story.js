@@ -1,4 +1,4 @@
-// The written story of a rule, which takes the playground's place when the search finds nothing.
+// The written story of a rule, which takes the playground's place when the search finds nothing, or only a long run.
 
 /** @import { PlaygroundSetting, Rule } from "./playground-types.js" */
 /** @import { Engine, Outline } from "./types.js" */

@@ -79,7 +79,7 @@ export class Playground {
     const weather = html("div", { class: "weather" }, this.#weather, this.#tally, this.#storyLink);
     const panel = html("div", { class: "panel" }, rules || null, weather, this.#guarantees.element);
     fill(this.element, html("div", { class: "board" }, this.#stage, panel), this.#facts.element);
-    parent.append(this.element, html("div", { class: "live" }, this.#found.element), this.#written.element);
+    parent.append(this.element, this.#written.element, html("div", { class: "live" }, this.#found.element));
     // Otherwise the arrow keys would turn the book's page.
     this.element.addEventListener("keydown", (event) => event.stopPropagation());
     new IntersectionObserver((entries) => {

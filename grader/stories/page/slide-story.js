@@ -1,30 +1,29 @@
-// A story on a slide. Each press shows one thing: a step, the question, the verdict or the rule.
+// A story on a slide. Each press plays one scene or asks the question, in the author's words.
 
-/** @import { Engine, Plot, Stop } from "./types.js" */
+/** @import { Engine, Plot, Scene } from "./types.js" */
 /** @import { Scenery } from "./stops.js" */
-import { button, fill, html, keepingFocus, paragraph, reasonOf } from "./dom.js";
-import { sceneText } from "./narration.js";
+import { button, fill, html, keepingFocus, paragraph, reasonOf, ruleSwitch } from "./dom.js";
+import { isQuestionOpen, sceneParagraph } from "./narration.js";
 import { BoardPicture } from "./picture-board.js";
 import { RunPlayer, runAtStop } from "./stops.js";
 
 /**
  * What one press shows.
  * @typedef {object} Beat
- * @property {"opening" | "step" | "question" | "verdict" | "rule"} kind
- * @property {number} stop The index of the last stop that has been played, or -1 before the first.
+ * @property {"opening" | "scene" | "question"} kind
+ * @property {number} scene The index of the last scene that has been played, or -1 before the first.
  * @property {boolean} hasRule
  */
 
-/** @type {(plot: Plot, stops: Stop[], hasRule: boolean) => Beat[]} */
-function beatsOf({ narration: { scenes } }, stops, hasRule) {
+/** @type {(scenes: Scene[], hasRule: boolean) => Beat[]} */
+function beatsOf(scenes, hasRule) {
   /** @type {Beat[]} */
-  const beats = [{ kind: "opening", stop: -1, hasRule }];
-  stops.forEach(({ scene }, stop) => {
-    const asks = !hasRule && scene !== stops[stop - 1]?.scene && scenes[scene].question;
-    if (asks) beats.push({ kind: "question", stop: stop - 1, hasRule });
-    beats.push({ kind: "step", stop, hasRule });
-  });
-  return [...beats, { kind: hasRule ? "rule" : "verdict", stop: stops.length - 1, hasRule }];
+  const beats = [{ kind: "opening", scene: -1, hasRule }];
+  for (const [scene, { question }] of scenes.entries()) {
+    if (question && !hasRule) beats.push({ kind: "question", scene: scene - 1, hasRule });
+    beats.push({ kind: "scene", scene, hasRule });
+  }
+  return beats;
 }
 
 export class SlideStory {
@@ -69,7 +68,7 @@ export class SlideStory {
       const step = this.#plot.steps.length;
       const ending = await this.#runs.play({ step, part: 0, own: [], skipsLinks: false, isWithoutRule: !hasRule });
       this.#endings.push(ending);
-      this.#beats.push(beatsOf(this.#plot, ending.stops, hasRule));
+      this.#beats.push(beatsOf(this.#plot.narration.scenes, hasRule));
     }
     this.#picture.prepareFor(this.#endings.map((it) => it.view));
     this.#endsWithRule = shows === "both";
@@ -83,10 +82,9 @@ export class SlideStory {
 
   /** Returns a picture of the end of a scene. @type {(scene: number, hasRule: boolean) => Promise<HTMLElement>} */
   async stillOf(scene, hasRule) {
-    const stop = this.#endings[Number(hasRule)].stops.findLastIndex((it) => it.scene <= scene);
     const picture = new BoardPicture({ isInteractive: false });
     picture.prepareFor(this.#endings.map((it) => it.view));
-    picture.drawMoment(await this.#momentAt(stop, hasRule));
+    await picture.drawMoment(await this.#momentAt(scene, hasRule));
     return picture.element;
   }
 
@@ -100,12 +98,9 @@ export class SlideStory {
 
   /** Shows the same moment in the other run. */
   toggleRule() {
-    const { kind, stop, hasRule } = this.#path[this.#place];
-    const others = this.#beats[Number(!hasRule)];
-    const step = this.#endings[Number(hasRule)].stops[stop]?.step ?? -1;
-    const otherStop = this.#endings[Number(!hasRule)].stops.findLastIndex((it) => it.step <= step);
-    const isAtEnd = kind === "verdict" || kind === "rule";
-    void this.#enterRun(!hasRule, isAtEnd ? others.length - 1 : others.findIndex((it) => it.stop === otherStop));
+    const { scene, hasRule } = this.#path[this.#place];
+    const place = this.#beats[Number(!hasRule)].findIndex((it) => it.scene === scene);
+    void this.#enterRun(!hasRule, place);
   }
 
   /** @param {number} place */
@@ -120,22 +115,21 @@ export class SlideStory {
   /** @type {(hasRule: boolean, place: number) => Promise<void>} */
   #enterRun(hasRule, place) {
     const [withoutRule, withRule] = this.#beats;
-    // The rule follows the verdict directly, so going back from it restores the failure.
+    // The ending with the rule follows the other one directly, so going back from it restores the failure.
     this.#path = hasRule ? withRule : withoutRule.concat(this.#endsWithRule ? withRule.slice(-1) : []);
     this.#place = place;
     return this.#show(false);
   }
 
-  /** @type {(stop: number, hasRule: boolean) => Promise<import("./picture-board.js").Moment>} */
-  async #momentAt(stop, hasRule) {
+  /** @type {(scene: number, hasRule: boolean) => Promise<import("./picture-board.js").Moment>} */
+  async #momentAt(scene, hasRule) {
     const ending = this.#endings[Number(hasRule)];
     const { run, stops } = ending;
-    const { view } = stop === stops.length - 1 ? ending : await this.#runs.play(runAtStop(run, stops[stop]));
-    const lines = this.#plot.steps[stops[stop]?.step - 1]?.lines.length ?? 1;
+    const { view } = scene >= stops.length - 1 ? ending : await this.#runs.play(runAtStop(run, stops[scene]));
     return {
       view,
-      firstNew: stops[stop]?.first_entry ?? view.first_entries.at(-lines) ?? 0,
-      hidesHarm: this.#beats[Number(hasRule)].some((it) => it.kind === "question" && it.stop >= stop),
+      firstNew: stops[scene]?.first_entry ?? view.timeline.length,
+      hidesHarm: !hasRule && isQuestionOpen(this.#plot.narration.scenes, scene),
     };
   }
 
@@ -144,10 +138,12 @@ export class SlideStory {
     const beat = this.#path[this.#place];
     this.element.ariaBusy = "true";
     try {
-      const moment = await this.#momentAt(beat.stop, beat.hasRule);
+      const moment = await this.#momentAt(beat.scene, beat.hasRule);
       // The speaker may have pressed another key in the meantime.
       if (beat !== this.#path[this.#place]) return;
-      this.#picture.drawMoment(moment, hasAdvanced && beat.kind === "step");
+      const { run, stops } = this.#endings[Number(beat.hasRule)];
+      const leadUp = hasAdvanced && beat.kind === "scene" ? this.#runs.leadUpTo(run, stops[beat.scene]) : undefined;
+      void this.#picture.drawMoment(moment, leadUp).then(this.#onChange);
       this.#drawWords(beat);
     } catch (error) {
       fill(this.#words, paragraph("problem", "", reasonOf(error)));
@@ -157,35 +153,44 @@ export class SlideStory {
     this.#onChange();
   }
 
-  /** Puts one paragraph on the slide. Everything else that the book says here is for the speaker. @param {Beat} beat */
-  #drawWords({ kind, stop, hasRule }) {
-    const { scenes, mistake, rule } = this.#plot.narration;
-    const { stops, view } = this.#endings[Number(hasRule)];
-    const nextScene = scenes[stops[stop + 1]?.scene];
-    const finding = view.findings.find((it) => it.is_broken_guarantee) ?? view.findings[0];
-    const answer = kind === "question" && paragraph("answer", "Answer:", nextScene.answer ?? "");
-    fill(this.#forSpeaker, ...(answer ? [answer] : sceneText(this.#plot, stops, stop, !hasRule)));
-    if (kind === "opening" && !hasRule) fill(this.#forSpeaker, paragraph("", "The mistake:", mistake));
-    this.#forSpeaker.querySelectorAll("details").forEach((it) => (it.open = true));
+  /** @param {Beat} beat */
+  #drawWords({ kind, scene, hasRule }) {
+    const { scenes } = this.#plot.narration;
+    const next = scenes[scene + 1];
+    if (kind === "question") {
+      fill(this.#words, paragraph("question", "Predict:", `${next.text} ${next.question}`));
+      fill(this.#forSpeaker, paragraph("answer", "Answer:", next.answer ?? ""));
+      return;
+    }
+    if (kind === "opening") fill(this.#words, paragraph("opening", "", "The story starts here."));
+    else fill(this.#words, sceneParagraph(scenes, scene), this.#outcomeOf(scene, hasRule));
+    fill(this.#forSpeaker, next && paragraph("", "Next:", next.text));
+  }
 
-    const paragraphs = {
-      opening: () => paragraph("scene", "", nextScene.text),
-      step: () => this.#forSpeaker.querySelector(".move"),
-      question: () => paragraph("question", "Predict:", `${nextScene.text} ${nextScene.question}`),
-      verdict: () => finding && paragraph("verdict", "✗", finding.verdict),
-      rule: () => paragraph("rule", "✓ With the rule:", rule),
-    };
-    fill(this.#words, paragraphs[kind]());
+  /**
+   * A scene's text fits both runs, so this says how it turns out. A verdict is needed only if the story goes on after
+   * its answer.
+   * @type {(scene: number, hasRule: boolean) => import("./dom.js").Child}
+   */
+  #outcomeOf(scene, hasRule) {
+    const { scenes, rule } = this.#plot.narration;
+    const { answer } = scenes[scene];
+    const isLast = scene === scenes.length - 1;
+    if (hasRule) return isLast && paragraph("rule", "✓ With the rule:", rule);
+    if (answer)
+      return isLast ? paragraph("answer verdict", "✗ Answer:", answer) : paragraph("answer", "Answer:", answer);
+    const { findings } = this.#endings[0].view;
+    const finding = findings.find((it) => it.is_broken_guarantee) ?? findings[0];
+    return isLast && finding && paragraph("verdict", "✗", finding.verdict);
   }
 
   /** @param {Beat} beat */
   #drawToolbar({ hasRule }) {
     const atStart = { "aria-disabled": String(this.#place === 0) };
     const atEnd = { "aria-disabled": String(this.#place === this.#path.length - 1) };
-    const asSwitch = { role: "switch", "aria-checked": String(hasRule) };
     fill(
       this.#toolbar,
-      button("switch", hasRule ? "The rule is on" : "The rule is off", () => this.toggleRule(), asSwitch),
+      ruleSwitch(hasRule, () => this.toggleRule()),
       button("start", "Start over", () => this.#enterRun(hasRule, 0), atStart),
       button("back", "Back", () => this.back(), atStart),
       button("next", "Next", () => this.forward(), atEnd),

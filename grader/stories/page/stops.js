@@ -1,8 +1,12 @@
-// Where a run stands in its story. A step is a line of the story, and a reader stops after each move of that line.
+// Where a run is in its story. A step is a line of the story, and the engine has a stop after each move of that line.
+// A link may name any of them, but the book's readers stop only at the end of each scene.
 
 /** @import { Engine, Narrated, Plot, Run, Stop, View } from "./types.js" */
 import { reasonOf } from "./dom.js";
-import { isSkippable, withMark } from "./narration.js";
+import { withMark, withoutIdleSteps } from "./narration.js";
+
+/** How many moments of a scene the picture shows before the last one. */
+const MAX_LEAD_UP = 5;
 
 /**
  * Code that crashes or never returns has a stop after each step, and the view of that stop tells what is wrong. A plot
@@ -28,27 +32,29 @@ async function askForStops(engine, { start, steps, hasWholeSteps }, isWithoutRul
   );
 }
 
+/** @type {(stops: Stop[]) => Stop[][]} */
+const groupByScene = (stops) =>
+  [...new Set(stops.map((it) => it.scene))].map((scene) => stops.filter((it) => it.scene === scene));
+
 /**
- * Leaves out the stops at which nothing changes. Their moves are played along with a neighbouring stop, and every scene
- * keeps at least one stop.
- * @type {(plot: Plot, stops: Stop[]) => Stop[]}
+ * Leaves out the idle stops of a scene. The last one that remains plays the scene to its end.
+ * @type {(stops: Stop[]) => Stop[]}
  */
-function withoutIdleStops({ hasWholeSteps }, stops) {
-  /** @type {Stop[]} */
-  const kept = [];
-  for (const [index, stop] of stops.entries()) {
-    const previous = kept.at(-1);
-    // The steps of a counterexample refer to each other by number, so only its last ones can go.
-    const joinsPrevious = hasWholeSteps ? stops.slice(index).every(isSkippable) : previous?.scene === stop.scene;
-    if (isSkippable(stop) && previous && joinsPrevious) {
-      previous.meaning = [...previous.meaning, stop.sentence];
-      previous.last_step = stop.last_step;
-      previous.lastPart = stop.lines.length;
-    } else if (!isSkippable(stop) || stops[index + 1]?.scene !== stop.scene) {
-      kept.push({ ...stop });
-    }
-  }
-  return kept;
+function withoutIdleStops(stops) {
+  const kept = withoutIdleSteps(stops);
+  const { step, last_step, lines } = stops[stops.length - 1];
+  return [...kept.slice(0, -1), { ...kept[kept.length - 1], step, last_step, lines }];
+}
+
+/**
+ * Joins the stops of a scene into one. A long scene keeps an even sample of them as its lead-up.
+ * @type {(stops: Stop[]) => Stop}
+ */
+function wholeScene(stops) {
+  const earlier = stops.slice(0, -1);
+  const stride = Math.ceil(earlier.length / MAX_LEAD_UP);
+  const leadUp = earlier.filter((_, index) => index % stride === 0);
+  return { ...stops[stops.length - 1], first_entry: stops[0].first_entry, leadUp };
 }
 
 /**
@@ -65,10 +71,20 @@ export const stopIndex = (stops, { step, part }) =>
 export const runAtStop = (run, stop) => ({
   ...run,
   step: stop?.last_step ?? 0,
-  part: stop?.lastPart ?? stop?.lines.length ?? 0,
+  part: stop?.lines.length ?? 0,
   own: [],
   skipsLinks: false,
 });
+
+/**
+ * Whether the run has left one stop without reaching the next, as it may after following a link.
+ * @type {(stops: Stop[], run: Run) => boolean}
+ */
+export function isBetweenStops(stops, run) {
+  const index = stopIndex(stops, run);
+  const { step, part } = runAtStop(run, stops[index]);
+  return index + 1 < stops.length && (run.step > step || (run.step === step && run.part > part));
+}
 
 /** @type {(run: Run, own: string[]) => Run} */
 export const runWithMoves = (run, own) => ({ ...run, own, skipsLinks: run.skipsLinks && own.length > 0 });
@@ -116,6 +132,8 @@ export class RunPlayer {
     this.#hasSwitch = hasSwitch;
     this.#engine = engine;
     this.#plot = plot;
+    /** The author's words hold only for the course's own code. Any other run is described move by move. */
+    this.playsScenes = hasSwitch && !plot.hasWholeSteps;
   }
 
   /** @param {boolean} isWithoutRule */
@@ -128,11 +146,21 @@ export class RunPlayer {
   /** @type {(run: Run) => Promise<Scenery>} */
   async play(run) {
     let stops = await this.#stopsOf(run.isWithoutRule);
-    if (this.#hasSwitch) stops = withMark(stops, await this.#stopsOf(!run.isWithoutRule), run.isWithoutRule);
+    if (this.#hasSwitch && !this.playsScenes)
+      stops = withMark(stops, await this.#stopsOf(!run.isWithoutRule), run.isWithoutRule);
+    // A stored link may name any stop, so the moves come from the full list.
     const moves = linesOfRun(this.#plot, stops, run);
     const view = await this.#engine({ ask: "view", start: this.#plot.start, moves }, run.isWithoutRule);
-    // A stored link may name any stop, so the moves come from the full list.
-    return { run, view, stops: withoutIdleStops(this.#plot, stops) };
+    const scenes = groupByScene(stops).map(withoutIdleStops);
+    return { run, view, stops: this.playsScenes ? scenes.map(wholeScene) : scenes.flat() };
+  }
+
+  /**
+   * Yields the views that lead up to a stop, and asks the engine for each only when it is needed.
+   * @type {(run: Run, stop?: Stop) => AsyncGenerator<View>}
+   */
+  async *leadUpTo(run, stop) {
+    for (const earlier of stop?.leadUp ?? []) yield (await this.play(runAtStop(run, earlier))).view;
   }
 
   /**

@@ -7,7 +7,7 @@
  * @typedef {{narration: Narration, start: string, steps: Step[], hasWholeSteps?: boolean}} Plot
  * @typedef {{text: string, statements: string[]}} Headline The most important event of a step.
  * @typedef {{sentence: string, opening: string, headline?: Headline | null, meaning: string[], statements: string[], is_idle?: boolean, mark?: string}} Caption
- * @typedef {Caption & {scene: number, step: number, last_step: number, lastPart?: number, lines: string[], first_entry?: number | null}} Stop
+ * @typedef {Caption & {scene: number, step: number, last_step: number, lines: string[], first_entry?: number | null, leadUp?: Stop[]}} Stop If it plays a whole scene, `leadUp` has the stops that it passes.
  * @typedef {{background: string, size: string | null, steps: Caption[], story: string, verdict: string | null}} Narrated
  * @typedef {{legend: string, start: string, commands: [string, string][], notation: string, waits: string[], has_messages: boolean, no_restart: string | null, plots: Plot[]}} Outline
  * @typedef {{par: number, hints: string[], section_hint: number, rules: string[], shortest: string[], sentences: string[]}} HuntSheet
@@ -21,7 +21,7 @@
  * @typedef {{label: string, options: string[], is_multiple: boolean}} Choice
  * @typedef {{label: string, key: string, line: string, choices: Choice[], is_enabled: boolean}} NodeButton
  * @typedef {{state: {name: string, is_down?: boolean, facts: [string, string][]}, title: string, buttons: NodeButton[]}} ClusterNode
- * @typedef {{after: number, text: string, verdict: string, is_broken_guarantee: boolean}} Finding
+ * @typedef {{after: number, text: string, verdict: string, is_broken_guarantee: boolean, guarantee: string | null}} Finding
  */
 
 /**

@@ -42,12 +42,12 @@ impl Vocabulary {
         names
     }
 
-    /// Returns a finding as the page shows it. For a broken guarantee, the harm comes first.
+    /// Returns a finding as the page shows it. A broken guarantee is described by its harm.
     pub(crate) fn verdict(&self, finding: &Finding) -> String {
         if let Some((guarantee, details)) = finding.guarantee_and_details()
             && let Some((_, harm)) = self.harms.iter().find(|(name, _)| *name == guarantee)
         {
-            format!("{harm} In this run, {details}. This breaks the guarantee that {guarantee}.")
+            format!("{}: {details}.", harm.trim_end_matches('.'))
         } else {
             finding.to_string()
         }

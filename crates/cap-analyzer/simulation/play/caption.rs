@@ -7,7 +7,7 @@ use super::Node;
 use super::shop::{REFUSAL, REGISTER, SERVICE, SESSION};
 
 pub(super) const HARMS: &[(&str, &str)] = &[
-    (REGISTER, "An outdated value won against a confirmed one."),
+    (REGISTER, "An outdated value won."),
     (
         REFUSAL,
         "A write took effect although its client was told that it had failed.",

@@ -9,7 +9,7 @@ use super::message::{Message, short_key};
 pub(super) const ONCE: &str = "a payment is charged at most once";
 pub(super) const TRUTH: &str = "the shop tells its customer the truth";
 pub(super) const HARMS: &[(&str, &str)] = &[
-    (ONCE, "A customer paid twice."),
+    (ONCE, "A customer lost money."),
     (
         TRUTH,
         "A customer was told something false about a payment.",

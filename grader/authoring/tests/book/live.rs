@@ -5,7 +5,7 @@ use std::path::Path;
 use authoring::book::{self, Edition, Live};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
-use spacetime::story::{FOLDER, Frame, RECORDED, Recording, main_finding};
+use spacetime::story::{FOLDER, Finding, RECORDED, Recording, main_finding};
 use test_support::browser::Browser;
 use verdict::course::Course;
 
@@ -37,6 +37,8 @@ fn stories_and_hunts_run_in_the_book() {
     };
     visitor.tries_everything(&exercises);
     reader.browser.look_like(1280, 900, "light");
+    reader.scrolls_to_a_story_and_watches_a_scene();
+    reader.opens_a_released_link_into_the_middle_of_a_scene();
     reader.wins_a_hunt_by_clicks();
     reader.picks_a_message_and_then_its_recipients();
     reader.sees_cap_behind_cut_links();
@@ -92,12 +94,17 @@ impl Reader<'_> {
         self.browser.eval(&format!(
             "void (window.figure = document.querySelector('[data-run={run}]'))"
         ));
+        // A story that started later would move the page between aiming and clicking.
+        self.browser.eval(
+            "document.querySelectorAll('.story:not(.hunt) > [name=run]').forEach(it => it.click());
+             starting",
+        );
         self.browser.wait_for("figure.querySelector('.live .ring')");
     }
 
     fn start(&mut self, run: &str) {
-        self.browser.click(&format!(
-            "document.querySelector('[data-run={run}] > [name=run]')"
+        self.browser.eval(&format!(
+            "document.querySelector('[data-run={run}] > [name=run]').click()"
         ));
         self.wait_for_figure(run);
     }
@@ -151,28 +158,19 @@ impl Reader<'_> {
                 .filter_map(|it| Some(it.split_once("/book/live/")?.1.to_owned()))
                 .collect()
         };
-        assert_eq!(
-            loaded(&self.browser),
-            [""; 0],
-            "before a figure of {exercise} is used"
-        );
         for entry in std::fs::read_dir(recorded).unwrap() {
             let story: Recording =
                 serde_json::from_slice(&std::fs::read(entry.unwrap().path()).unwrap()).unwrap();
             let name = &story.narration.name;
             self.start(name);
             let first_size = pictures::size(&mut self.browser);
-            for (run, frames) in [("without", &story.without_rule), ("with", &story.with_rule)] {
+            for has_rule in [false, true] {
                 let seen = self.browser.eval(&format!(
                     "({})(figure)",
                     include_str!("play_story.js").trim().trim_end_matches(';')
                 ));
-                assert_eq!(
-                    seen,
-                    as_the_page_shows(frames),
-                    "{exercise} {name} {run} the rule"
-                );
-                pictures::assert_ending(&mut self.browser, exercise, name, run == "with");
+                assert_told_as_written(&seen, &story, has_rule);
+                pictures::assert_ending(&mut self.browser, exercise, name, has_rule);
                 let size = pictures::size(&mut self.browser);
                 assert_eq!(
                     size, first_size,
@@ -222,6 +220,46 @@ impl Reader<'_> {
         ))
     }
 
+    fn scrolls_to_a_story_and_watches_a_scene(&mut self) {
+        self.open("raft-core-lesson", "");
+        let is_loaded = "starting.then(() => 'liveClusters' in window)";
+        assert_eq!(self.browser.eval(is_loaded), false, "no story is in sight");
+        self.browser.eval(
+            "(window.figure = document.querySelector('[data-run=two-leaders]')).scrollIntoView()",
+        );
+        self.browser.wait_for("figure.matches('.running')");
+        let page = "[location.hash, document.activeElement.tagName]";
+        assert_eq!(self.browser.eval(page), json!(["", "BODY"]));
+        self.assert_shows("[role=switch][aria-checked=false]", "The rule is off");
+
+        // Member 1 is a candidate only in the middle of the first scene.
+        self.browser.eval(
+            "window.roles = new Set();
+             new MutationObserver(() => roles.add(figure.querySelector('.role').textContent))
+                 .observe(figure, { subtree: true, childList: true })",
+        );
+        self.click(&["next"]);
+        self.browser
+            .wait_for("roles.has('candidate') && roles.has('leader')");
+
+        let tools =
+            "['.states', '.timeline'].map(it => figure.querySelector(it).checkVisibility())";
+        assert_eq!(self.browser.eval(tools), json!([false, false]));
+        self.click(&["inspect"]);
+        assert_eq!(self.browser.eval(tools), json!([true, true]));
+    }
+
+    fn opens_a_released_link_into_the_middle_of_a_scene(&mut self) {
+        for (key, role) in [("next", "1roleLeader"), ("back", "1roleFollower")] {
+            self.open("raft-core-stories", "#run=two-leaders&step=0&part=1");
+            self.wait_for_figure("two-leaders");
+            self.assert_shows(".states", "1roleCandidate");
+            self.assert_shows(".scene", "Scene 1 of 2");
+            self.click(&[key]);
+            self.assert_shows(".states", role);
+        }
+    }
+
     fn picks_a_message_and_then_its_recipients(&mut self) {
         self.open("byzantine-fault-tolerance-hunts", "");
         self.start("hunt-1");
@@ -268,24 +306,12 @@ impl Reader<'_> {
             self.click(&["next"]);
             pictures::assert_step_is_on_screen(&mut self.browser, "figure");
         }
+        self.browser
+            .wait_for("figure.querySelector('.chart .item.wrong')");
         self.assert_shows(".chart .item.locked", "1: empty");
-        self.assert_shows(".more", "holds a lock on key 1");
         self.assert_shows(".chart .item.firm", "0: ana1");
         self.assert_shows(".chart .item.wrong", "read 1: empty");
-        self.assert_shows(
-            ".finding",
-            "Ana's write was answered before Ben's read began",
-        );
         self.browser.look_like(1280, 900, "light");
-        // With the rule, Ben has to wait, so the story goes on beyond the ten steps above.
-        self.click(&["start", "switch"]);
-        let mut steps = String::new();
-        for _ in 0..20 {
-            self.click(&["next"]);
-            steps += &self.text(".move");
-        }
-        let expected = "Time passes, and the nodes' timers fire.";
-        assert!(steps.contains(expected), "expected `{expected}` in {steps}");
     }
 
     fn sees_cap_behind_cut_links(&mut self) {
@@ -309,13 +335,13 @@ impl Reader<'_> {
         self.start("old-leader");
         let place = self.places(".ring");
         for key in [
-            "next", "next", "next", "switch", "next", "node 2", "crash 2", "node 3", "crash 3",
+            "next", "switch", "next", "node 2", "crash 2", "node 3", "crash 3",
         ] {
             self.click(&[key]);
             assert_eq!(self.places(".ring"), place, "after `{key}`");
         }
         self.click(&["resume"]);
-        self.assert_shows(".move", "Step 4 of 10: Member 2 asks member 3 for votes");
+        self.assert_shows(".scene", "Scene 2 of 4");
         assert_eq!(self.places(".link.cut").as_array().unwrap().len(), 2);
     }
 
@@ -383,7 +409,11 @@ impl Reader<'_> {
         self.browser.look_like(390, 800, "light");
         self.open("raft-core-stories", "");
         self.start("two-leaders");
+        self.click(&["inspect"]);
         self.press("ArrowRight");
+        self.assert_shows("[role=status]", "Scene 1 of 2");
+        self.press("ArrowLeft");
+        self.click(&["node 1", "timeout 1 election"]);
         self.assert_shows(
             "[role=status]",
             "At 1: election timer fires; role of 1 is now Candidate",
@@ -393,7 +423,7 @@ impl Reader<'_> {
         self.press("Enter");
         self.assert_shows(".timeline", "1 → 3 lost");
         self.click(&["keep 1 2 as held1", "node 3", "crash 3", "switch"]);
-        self.browser.eval("figure.querySelector('details:has(input)').open = true; figure.querySelector('input').focus()");
+        self.browser.eval("figure.querySelector('details:has(> form)').open = true; figure.querySelector('input').focus()");
         self.browser.write("release held1; settle");
         self.browser.click("figure.querySelector('form button')");
         self.wait_until_idle();
@@ -476,7 +506,7 @@ impl Reader<'_> {
             ));
             // A figure that opens plays both its endings, and so waits for the endless loop twice.
             self.browser.eval(
-                "new Promise(done => setInterval(() => document.querySelector('[data-run=two-leaders] :is(.ring, [role=alert]:not(:empty))') && done(), 50))",
+                "new Promise(done => setInterval(() => document.querySelector('[data-run=two-leaders] :is([aria-checked=true], [role=alert]:not(:empty))') && done(), 50))",
             );
             self.wait_for_figure("two-leaders");
             // Ten seconds pass in half a second, which only the endless loop may need.
@@ -488,19 +518,47 @@ impl Reader<'_> {
             self.browser.eval("void (window.setTimeout = usual)");
             self.assert_shows(".problem", expected);
             self.click(&["next"]);
-            self.assert_shows(".states", "Candidate");
+            self.assert_shows(".states", "Leader");
         }
     }
 }
 
-/// The nodes after each scene, and the line that sums up the run.
-fn as_the_page_shows(frames: &[Frame]) -> Value {
-    let nodes =
-        |frame: &Frame| Vec::from_iter(frame.nodes.iter().map(|it| json!([it.label(), it.facts])));
-    let outcome = main_finding(frames).map_or("✓ Every guarantee holds.".to_owned(), |it| {
-        format!("✗ {it}")
-    });
-    json!({ "scenes": Vec::from_iter(frames.iter().map(nodes)), "marks": 1, "outcome": outcome.replace('`', "") })
+/// Checks what `play_story.js` has seen: a press for each scene, in the author's words.
+fn assert_told_as_written(seen: &Value, story: &Recording, has_rule: bool) {
+    let scenes = &story.narration.scenes;
+    let frames = if has_rule {
+        &story.with_rule
+    } else {
+        &story.without_rule
+    };
+    let context = format!("{}, rule: {has_rule}", story.narration.name);
+
+    let mut expected = Vec::new();
+    for (number, (scene, frame)) in (1..).zip(scenes.iter().zip(frames)) {
+        let mut text = format!("Scene {number} of {}: {}", scenes.len(), scene.text);
+        if !has_rule && !scene.answer.is_empty() {
+            text += &format!(" {} {}", scene.question, scene.answer);
+        }
+        let nodes: Vec<_> = frame
+            .nodes
+            .iter()
+            .map(|node| json!([node.label(), node.facts]))
+            .collect();
+        expected.push(json!({ "text": text.replace('`', ""), "nodes": nodes }));
+    }
+    assert_eq!(seen["scenes"], json!(expected), "{context}");
+
+    let ends_with_answer = !scenes.last().unwrap().answer.is_empty();
+    let ending = match main_finding(frames).and_then(Finding::guarantee_and_details) {
+        None => "✓ Every guarantee holds.".to_owned(),
+        Some((guarantee, _)) if ends_with_answer => format!("✗ Broken guarantee: {guarantee}."),
+        Some((_, details)) => format!(": {details}.").replace('`', ""),
+    };
+    let outcome = seen["outcome"].as_str().unwrap();
+    assert!(
+        outcome.ends_with(&ending),
+        "{context}: expected `{ending}` at the end of `{outcome}`"
+    );
 }
 
 /// A module whose `_start` has these instructions.

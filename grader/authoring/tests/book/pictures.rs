@@ -52,7 +52,7 @@ pub(crate) fn assert_ending(browser: &mut Browser, exercise: &str, story: &str, 
 #[track_caller]
 pub(crate) fn assert_step_is_on_screen(browser: &mut Browser, figure: &str) {
     let hidden = browser.eval(&format!(
-        "[...{figure}.querySelectorAll('.live :is([data-key=next], .ring, .move, .finding)')]
+        "[...{figure}.querySelectorAll('.live :is([data-key=next], .ring, .commentary p)')]
             .filter(it => it.getBoundingClientRect().top < 0 || it.getBoundingClientRect().bottom > innerHeight)
             .map(it => it.textContent)"
     ));

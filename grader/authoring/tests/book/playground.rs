@@ -33,6 +33,7 @@ impl Visitor<'_> {
         self.reads_about_a_split_vote();
         self.turns_a_rule_of_paxos_off();
         self.gets_the_written_story_after_a_miss();
+        self.is_offered_the_story_before_a_long_run();
         self.opens_links_from_the_last_release();
 
         let mut found_unaided = 0;
@@ -158,9 +159,13 @@ impl Visitor<'_> {
             self.browser.eval("document.documentElement.scrollWidth"),
             390
         );
+        let scale = "document.querySelector('.playground .ring').getScreenCTM().a >= 1";
+        assert_eq!(
+            self.browser.eval(scale),
+            true,
+            "the picture must not shrink"
+        );
         self.browser.look_like(390, 844, "dark");
-        let switches = "probe.isOnFirstScreen('.node, .rules [role=switch]')";
-        assert_eq!(self.browser.eval(switches), true);
 
         self.browser
             .eval("void (crypto.getRandomValues = () => [8])");
@@ -188,14 +193,17 @@ impl Visitor<'_> {
             "Here the missing rule would have acted. With the rule, this would happen \
              instead: “Member",
             "but does not commit",
-            "✗ A committed command was lost.",
+            "✗ A committed command was lost: command",
+            "The mistake: ",
         ] {
             assert!(list.contains(expected), "expected `{expected}` in {list}");
         }
         let letter = "/commits [A-Z]+ from the earlier term/\
                       .test(document.querySelector('.found li:has(.fork)').textContent)";
         assert_eq!(self.browser.eval(letter), true, "{list}");
-        let link = self.browser.eval("document.querySelector('.offer').hash");
+        let link = self
+            .browser
+            .eval("document.querySelector('.found > :last-child .offer').hash");
         self.browser.assert_accessible();
 
         self.open(&format!("index.html{}", link.as_str().unwrap()), "reduce");
@@ -219,7 +227,7 @@ impl Visitor<'_> {
             pictures::assert_labels_are_free(self.browser, "document.querySelector('.found')");
         }
         let finding = "document.querySelector('.replay .finding.broken')\
-                       ?.textContent.includes('every later leader')";
+                       ?.textContent.includes('command was lost')";
         assert_eq!(self.browser.eval(finding), true, "after {steps} steps");
         self.browser
             .click("document.querySelector('.found [data-key=switch]')");
@@ -274,7 +282,9 @@ impl Visitor<'_> {
             .browser
             .eval("document.querySelector('.found .finding').textContent");
         assert!(
-            verdict.to_string().contains("✗ A decision was overturned."),
+            verdict
+                .to_string()
+                .contains("✗ A decision was overturned: "),
             "seed 1: {verdict}"
         );
         self.follows_the_link_to_the_lesson("Which value may a proposer send?");
@@ -355,7 +365,8 @@ impl Visitor<'_> {
             let ending = self
                 .browser
                 .eval(&format!("probe.turnOff({}, false)", rule["story"]));
-            assert_contains(&ending["verdict"], rule["guarantee"].as_str().unwrap());
+            assert_eq!(ending["faults"], json!([]), "{rule}");
+            assert_contains(&ending["broken"], rule["guarantee"].as_str().unwrap());
             assert_eq!(ending["hasTick"], false, "{rule}");
             if ending["notice"].is_null() {
                 found_unaided += 1;
@@ -369,7 +380,7 @@ impl Visitor<'_> {
         self.browser.eval(include_str!("switches.js"));
         let ending = self.browser.eval("probe.turnOff('new-then-old', true)");
         assert_contains(&ending["notice"], "too rare for random faults");
-        assert_contains(&ending["verdict"], "strong operations are linearizable");
+        assert_contains(&ending["broken"], "strong operations are linearizable");
         self.browser.assert_accessible();
 
         let link = self
@@ -378,6 +389,27 @@ impl Visitor<'_> {
         let page = format!("cap-analyzer-playground.html{}", link.as_str().unwrap());
         self.open(&page, "reduce");
         self.wait("document.querySelector('.written-story .finding.broken')");
+    }
+
+    fn is_offered_the_story_before_a_long_run(&mut self) {
+        // No member hears the heartbeats, so they are idle.
+        let elect = "timeout 3 election; deliver 3 1; deliver 1 3; drop\n";
+        let busy = "timeout 3 heartbeat; drop\ndo 3 propose A; drop\n".repeat(9);
+        let rival = "timeout 4 election; deliver 4 2; deliver 2 4";
+        let run = format!("found\ntwo-of-four\nnodes 1 2 3 4\n{elect}{busy}{rival}");
+        self.open("index.html", "reduce");
+        let fields = json!({ "run": run });
+        self.browser.eval(&format!(
+            "void (location.hash = new URLSearchParams({fields}))"
+        ));
+        self.wait("document.querySelector('.replay .ring')");
+        let heading = self
+            .browser
+            .eval("document.querySelector('.found h2').textContent");
+        assert_eq!(heading, "This run takes 11 steps");
+        self.browser
+            .click("document.querySelector('.found .offer')");
+        self.wait("document.querySelector('.written-story .ring')");
     }
 
     fn opens_links_from_the_last_release(&mut self) {
@@ -389,7 +421,7 @@ impl Visitor<'_> {
             self.browser.eval(&format!(
                 "void (location.hash = new URLSearchParams({fields}))"
             ));
-            let ending = "document.querySelector('.replay :is(.finding, .problem)')";
+            let ending = "document.querySelector('.replay :is(.timeline .broken, .problem)')";
             self.wait(ending);
             let verdict = self.browser.eval(&format!("{ending}.textContent"));
             assert_contains(&verdict, link["guarantee"].as_str().unwrap());

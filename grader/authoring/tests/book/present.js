@@ -32,12 +32,13 @@ async () => {
   };
 
   const unmoved = new Set(find("figure"));
+  let wasAsking = false;
   await press("Home");
   for (let before = ""; state() !== before;) {
     // With reduced motion, a playground waits for its button.
     find(".shown [data-key=pause]")[0]?.click();
     await until(() => find(".shown .time .reading").every((it) => parseFloat(it.textContent) > 0));
-    if (find(".shown :is(.move, .time .reading)")[0]) unmoved.delete(find(".shown figure")[0]);
+    if (find(".shown :is(.scene, .time .reading)")[0]) unmoved.delete(find(".shown figure")[0]);
 
     checkLayout();
     if (find(".shown .playground")[0]) {
@@ -47,6 +48,14 @@ async () => {
     if (find(".shown:has(.words .question) .picture :is(.wrong, .missing, .alarm, .conflict, .rival)")[0])
       report("shows the harm before the prediction");
     if (find(".shown [data-shows=without] .rule")[0]) report("gives its rule away");
+
+    // The key frames come from the story's file, so the slide must use their words.
+    const written = find("section:has(.shown) .key-frame .words p").map((it) => it.lastChild?.textContent);
+    for (const shown of find(".shown .slide-story .words :is(.scene, .question, .answer)")) {
+      if (!written.includes(shown.lastChild?.textContent)) report(`says "${shown.textContent}"`);
+    }
+    if (wasAsking && !find(".shown .words .answer")[0]) report("does not answer its question");
+    wasAsking = find(".shown .words .question").length > 0;
 
     before = state();
     await press("PageDown");

@@ -75,6 +75,9 @@ fn print_each_edition(browser: &mut Browser) {
         browser.click(&format!("document.querySelector('[value={edition}]')"));
         browser.call("Emulation.setEmulatedMedia", json!({ "media": "print" }));
         assert_eq!(browser.eval(is_printed), json!(expected), "{edition}");
+        let labels = "[...new Set([...document.querySelectorAll('.key-frame.without')]
+            .filter(it => it.checkVisibility()).map(it => it.innerText.includes('The rule is off')))]";
+        assert_eq!(browser.eval(labels), json!([true]), "{edition}");
         browser.call("Emulation.setEmulatedMedia", json!({ "media": "" }));
     }
 
@@ -88,7 +91,7 @@ fn print_each_edition(browser: &mut Browser) {
 fn pick_a_story_and_return_to_its_failure(browser: &mut Browser) {
     press(browser, "o", 0);
     browser.click("document.querySelector('section:has([data-run=two-leaders])')");
-    let state = "[document.querySelector('.shown .words p').className,
+    let state = "[document.querySelector('.shown .words p:last-child').className,
         document.querySelector('.shown [role=switch]').textContent]";
     let mut after = |key| {
         press(browser, key, 0);
@@ -96,7 +99,7 @@ fn pick_a_story_and_return_to_its_failure(browser: &mut Browser) {
         browser.eval(state)
     };
 
-    let failure = json!(["verdict", "The rule is off"]);
+    let failure = json!(["answer verdict", "The rule is off"]);
     let repair = json!(["rule", "The rule is on"]);
     assert!((0..20).any(|_| after("PageDown") == failure));
     assert_eq!(after("PageDown"), repair);

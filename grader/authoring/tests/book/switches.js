@@ -37,6 +37,21 @@
     }
   }
 
+  /** Says what would make the list of steps hard to follow. */
+  function faultsOfList() {
+    const steps = [...document.querySelectorAll(".found > ol > li")];
+    if (steps.length === 0) return [];
+    const faults = [];
+    if (!find(".found > .premise")) faults.push("the mistake is not named");
+    const offersStory = find(".caption .offer")?.textContent.includes("story");
+    if (offersStory !== steps.length > 10) faults.push(`the offer does not suit ${steps.length} steps`);
+    for (const [index, { textContent }] of steps.entries()) {
+      const origin = Number(textContent.match(/sent in step (\d+)/)?.[1] ?? 0);
+      if (origin > index) faults.push(`step ${index + 1} refers to step ${origin}`);
+    }
+    return faults;
+  }
+
   /** @type {(story: string, forcesMiss: boolean) => Promise<object>} */
   page.probe.turnOff = async (story, forcesMiss) => {
     mustMiss = forcesMiss;
@@ -49,7 +64,8 @@
     await finishWrittenStory();
     return {
       notice: find(".missed p")?.textContent ?? null,
-      verdict: find(":is(.found, .written-story) :is(.finding.broken, .problem)")?.textContent ?? "",
+      broken: find(find(".missed") ? ".written-story .timeline .broken" : ".checked .broken")?.textContent ?? "",
+      faults: faultsOfList(),
       hasTick: find(".playground")?.textContent.includes("✓"),
     };
   };

@@ -129,7 +129,13 @@ fn the_timeline_has_the_sender_of_each_message_and_the_event_that_breaks_a_guara
     assert_eq!(wrong["first_entries"], json!([0, 1, 2, 4]));
     assert_eq!(
         wrong["findings"],
-        json!([{ "after": 2, "text": TWICE, "verdict": TWICE, "is_broken_guarantee": true }])
+        json!([{
+            "after": 2,
+            "text": TWICE,
+            "verdict": TWICE,
+            "is_broken_guarantee": true,
+            "guarantee": "an item is charged once",
+        }])
     );
     assert_eq!(view::<Correct>(&moves)["findings"], json!([]));
 }

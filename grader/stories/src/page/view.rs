@@ -78,6 +78,7 @@ struct FindingView {
     /// suffer, from [`Playable::HARMS`](crate::Playable::HARMS).
     verdict: String,
     is_broken_guarantee: bool,
+    guarantee: Option<String>,
 }
 
 /// Plays a new game from `start` through all `moves`, and returns a view of its final state. The
@@ -156,6 +157,7 @@ fn take_findings(protocol: &Protocol, game: &mut Game, move_index: usize) -> Vec
             text: finding.to_string(),
             verdict: protocol.vocabulary.verdict(finding),
             is_broken_guarantee: finding.is_broken_guarantee(),
+            guarantee: finding.guarantee().map(str::to_owned),
         })
         .collect()
 }

@@ -17,7 +17,8 @@ pub(crate) struct Narrated {
     background: &'static str,
     /// Says how many nodes there are, if there are several and they are all of one kind.
     size: Option<String>,
-    /// There is one step for each move.
+    /// There is one step for each move. The page merges an idle step into the next one, and the
+    /// sentences number the steps accordingly.
     steps: Vec<Step>,
     /// Each step as one text.
     sentences: Vec<String>,
@@ -65,12 +66,15 @@ pub(crate) fn narrate(
         let mut game = game.ok_or("expected `nodes NAME…` before the moves")?;
         game.start_captions();
 
-        let mut steps = Vec::new();
+        let mut steps: Vec<Step> = Vec::new();
         let mut story = start.line();
         let mut history = History::default();
         for line in moves {
             let first_entry = game.timeline.len();
-            history.first_entries.push(first_entry);
+            history.move_start = first_entry;
+            if !steps.last().is_some_and(|step| step.meaning.is_idle) {
+                history.first_entries.push(first_entry);
+            }
             let outcome = game.play_and_list(line);
             let step = match &outcome {
                 Ok(played) => history.describe(
@@ -117,8 +121,10 @@ pub(crate) fn narrate(
 /// Remembers earlier steps, in order to say where a late message comes from.
 #[derive(Default)]
 struct History {
-    /// For each step, the index of its first entry in the timeline.
+    /// For each step that the page shows, the index of its first entry in the timeline.
     first_entries: Vec<usize>,
+    /// The index of the current move's first entry.
+    move_start: usize,
     /// The numbers of the messages that have arrived.
     delivered: Vec<usize>,
 }
@@ -126,7 +132,7 @@ struct History {
 impl History {
     /// Describes the timers, inputs, faults and late messages of a step. The captions describe all
     /// other messages.
-    fn describe(&mut self, game: &Game, played: &[Played], meaning: Meaning) -> Step {
+    fn describe(&mut self, game: &Game, played: &[Played], mut meaning: Meaning) -> Step {
         let mut causes = Vec::new();
         for step in played {
             let command = &step.source.command;
@@ -142,6 +148,12 @@ impl History {
                 _ => causes.push((command, game.wording().describe_command(command))),
             }
         }
+
+        // The reader needs every input, fault and late message, but a timer only if a node reacts.
+        meaning.is_idle = meaning.phrase_sentences.is_empty()
+            && causes
+                .iter()
+                .all(|(command, _)| matches!(command, Command::Timeout(..)));
 
         let lead_up = meaning
             .headline
@@ -182,6 +194,7 @@ impl History {
             0 => "at the start".to_owned(),
             step if step < present => format!("in step {step}"),
             _ if is_duplicate => "in this step".to_owned(),
+            _ if message.sent_in < Some(self.move_start) => "a moment ago".to_owned(),
             _ => return None,
         };
         let how = if is_duplicate { "again" } else { "only now" };

@@ -9,8 +9,7 @@ use crate::steered::Protocol;
 use crate::{Playable, Playground};
 
 const IN_ORDER: &str = "beats are taken in their order";
-const VERDICT: &str = "An old beat won. In this run, b has gone back. This breaks the guarantee \
-    that beats are taken in their order.";
+const VERDICT: &str = "An old beat won: b has gone back.";
 const CAREFUL: u8 = 0;
 /// This variant accepts a late beat as if it were the latest.
 const CARELESS: u8 = 1;
@@ -368,6 +367,27 @@ fn moves_become_a_story_with_sentences() {
     assert_eq!(
         scenes[2]["text"],
         "A message that node a sent in step 1 reaches node b only now."
+    );
+}
+
+#[test]
+fn an_idle_move_does_not_count_when_steps_are_numbered() {
+    let moves = [
+        "do a poke",
+        "drop",
+        "timeout a beat; keep a b as late1",
+        "timeout a beat; deliver a b",
+        "release late1",
+    ];
+    let request = json!({ "ask": "narrate", "start": "nodes a b", "moves": moves });
+    let steps = Page::of::<CAREFUL>().ask(&request)["steps"].take();
+    let idle: Vec<_> = (0..moves.len())
+        .filter(|&index| steps[index]["is_idle"] == true)
+        .collect();
+    assert_eq!(idle, [1], "a late message counts even if it is ignored");
+    assert_eq!(
+        steps[4]["sentence"],
+        "A message that node a sent in step 2 reaches node b only now."
     );
 }
 

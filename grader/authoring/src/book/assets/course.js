@@ -155,7 +155,22 @@ function load(path) {
   return promise;
 }
 
-// A figure that runs loads its code when it is first used, or when the address names it.
+/** Calls `action` when the element first comes into sight. @type {(element: Element, action: () => unknown) => void} */
+function whenInSight(element, action) {
+  const observer = new IntersectionObserver((entries) => {
+    if (!entries.some((entry) => entry.isIntersecting)) return;
+    observer.disconnect();
+    action();
+  });
+  observer.observe(element);
+}
+
+/** Figures start one after another, so that no figure starts twice at once. @type {Promise<unknown>} */
+let starting = Promise.resolve();
+/** @param {() => unknown} action */
+const inTurn = (action) => (starting = starting.then(action));
+
+// A story starts when it comes into sight, and a hunt waits for its button. Both start if the address names them.
 for (const figure of all(document, "figure[data-cluster]")) {
   const { cluster = "", run } = figure.dataset;
   const start = document.createElement("button");
@@ -163,17 +178,17 @@ for (const figure of all(document, "figure[data-cluster]")) {
   const label = figure.matches(".hunt") ? "▶ Start this hunt" : "▶ Run this story";
   const isLinked = () => new URLSearchParams(location.hash.slice(1)).get("run") === run;
 
-  const open = async () => {
+  const open = async (takesFocus = document.activeElement === start) => {
     Object.assign(start, { disabled: true, textContent: "Loading…" });
     try {
       await Promise.all(["live/page.css", "live/page.js", `live/${cluster}.js`].map(load));
       // These two come from the scripts that were just loaded.
       const { startFigure, liveClusters } = /** @type {any} */ (globalThis);
       figure.querySelector(".live")?.remove();
-      figure.classList.add("running");
       figure.removeAttribute("aria-live");
       await startFigure(figure, liveClusters[cluster], run);
-      all(figure, ".live :is([data-key=next], .node)")[0].focus({ preventScroll: true });
+      figure.classList.add("running");
+      if (takesFocus) all(figure, ".live :is([data-key=next], .node)")[0].focus({ preventScroll: true });
       failure.textContent = "";
     } catch (error) {
       figure.classList.remove("running", "runnable");
@@ -181,20 +196,21 @@ for (const figure of all(document, "figure[data-cluster]")) {
     }
     Object.assign(start, { disabled: false, textContent: label });
   };
-  const openLinked = () => isLinked() && open().then(() => figure.scrollIntoView());
+  const openLinked = () => isLinked() && inTurn(() => open(true).then(() => figure.scrollIntoView()));
+  const openOnce = () => inTurn(() => figure.matches(".running") || open());
 
-  Object.assign(start, { name: "run", textContent: label, onclick: open });
+  Object.assign(start, { name: "run", textContent: label, tabIndex: 0, onclick: openOnce });
   figure.classList.add("runnable");
   figure.insertBefore(start, figure.querySelector(".controls")).after(failure);
   addEventListener("hashchange", openLinked);
   openLinked();
+  // Wait until the page has scrolled to its link, which a figure further up would push out of sight.
+  if (!figure.matches(".hunt")) addEventListener("load", () => inTurn(() => whenInSight(figure, openOnce)));
 }
 
 // A playground loads its code when it first comes into sight.
 for (const place of all(document, "[data-playground]")) {
-  const observer = new IntersectionObserver(async (entries) => {
-    if (!entries.some((entry) => entry.isIntersecting)) return;
-    observer.disconnect();
+  whenInSight(place, async () => {
     try {
       await Promise.all(["live/page.css", "live/page.js", `live/${place.dataset.playground}.js`].map(load));
       /** @type {any} */ (globalThis).startPlayground(place);
@@ -203,5 +219,4 @@ for (const place of all(document, "[data-playground]")) {
       place.textContent = `This playground cannot run here: ${error instanceof Error ? error.message : error}`;
     }
   });
-  observer.observe(place);
 }

@@ -135,9 +135,16 @@ fn key_frames_with_rule(story: &Recording, answers_question: bool) -> Vec<String
 }
 
 fn key_frame(run: &str, scene: usize, frame: &Frame, text: &str, is_answer: bool) -> String {
+    // Printed pages are read one at a time, so each must say whether it shows correct code.
+    let label = if run == WITH {
+        "The rule is on."
+    } else {
+        "The rule is off: this run shows code with a mistake."
+    };
     format!(
         "<div class=\"key-frame {run}\" data-scene=\"{scene}\" data-answer=\"{is_answer}\">\
-         <div class=\"still\">{}</div><div class=\"words\">{text}</div></div>",
+         <div class=\"still\">{}</div><div class=\"words\">{text}</div>\
+         <p class=\"version\">{label}</p></div>",
         node_cards(frame)
     )
 }
