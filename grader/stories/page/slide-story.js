@@ -177,8 +177,7 @@ export class SlideStory {
     const { answer } = scenes[scene];
     const isLast = scene === scenes.length - 1;
     if (hasRule) return isLast && paragraph("rule", "✓ With the rule:", rule);
-    if (answer)
-      return isLast ? paragraph("answer verdict", "✗ Answer:", answer) : paragraph("answer", "Answer:", answer);
+    if (answer) return paragraph(isLast ? "answer verdict" : "answer", "Answer:", answer);
     const { findings } = this.#endings[0].view;
     const finding = findings.find((it) => it.is_broken_guarantee) ?? findings[0];
     return isLast && finding && paragraph("verdict", "✗", finding.verdict);

@@ -251,7 +251,7 @@ impl Reader<'_> {
 
     fn opens_a_released_link_into_the_middle_of_a_scene(&mut self) {
         for (key, role) in [("next", "1roleLeader"), ("back", "1roleFollower")] {
-            self.open("raft-core-stories", "#run=two-leaders&step=0&part=1");
+            self.open("raft-core-stories", "#run=two-leaders&step=1");
             self.wait_for_figure("two-leaders");
             self.assert_shows(".states", "1roleCandidate");
             self.assert_shows(".scene", "Scene 1 of 2");

@@ -392,9 +392,9 @@ impl Visitor<'_> {
     }
 
     fn is_offered_the_story_before_a_long_run(&mut self) {
-        // No member hears the heartbeats, so they are idle.
+        // Nine of these 20 moves are idle, because they have no message to drop.
         let elect = "timeout 3 election; deliver 3 1; deliver 1 3; drop\n";
-        let busy = "timeout 3 heartbeat; drop\ndo 3 propose A; drop\n".repeat(9);
+        let busy = "drop\ndo 3 propose A; drop\n".repeat(9);
         let rival = "timeout 4 election; deliver 4 2; deliver 2 4";
         let run = format!("found\ntwo-of-four\nnodes 1 2 3 4\n{elect}{busy}{rival}");
         self.open("index.html", "reduce");

@@ -204,8 +204,10 @@ for (const figure of all(document, "figure[data-cluster]")) {
   figure.insertBefore(start, figure.querySelector(".controls")).after(failure);
   addEventListener("hashchange", openLinked);
   openLinked();
+  // The page for printing has the stories of every exercise, which are too many to run at once.
+  if (figure.matches(".hunt") || location.pathname.endsWith("/print.html")) continue;
   // Wait until the page has scrolled to its link, which a figure further up would push out of sight.
-  if (!figure.matches(".hunt")) addEventListener("load", () => inTurn(() => whenInSight(figure, openOnce)));
+  addEventListener("load", () => inTurn(() => whenInSight(figure, openOnce)));
 }
 
 // A playground loads its code when it first comes into sight.

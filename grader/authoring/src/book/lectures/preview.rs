@@ -95,7 +95,7 @@ fn story_preview(story: &Recording, runs: Runs) -> String {
     let scene = &scenes[asked];
     let mut text = figure(story, &story.without_rule, 0..asked);
     text += &format!(
-        "\n**Predict:** {}\n{}\n",
+        "\n**Predict, with the rule off:** {}\n{}\n",
         escaped(&scene.text),
         escaped(&scene.question)
     );
