@@ -50,9 +50,9 @@ async () => {
     if (find(".shown [data-shows=without] .rule")[0]) report("gives its rule away");
 
     // The key frames come from the story's file, so the slide must use their words.
-    const written = find("section:has(.shown) .key-frame .words p").map((it) => it.lastChild?.textContent);
+    const written = find("section:has(.shown) .key-frame .words p").map((it) => it.lastChild?.textContent?.trim());
     for (const shown of find(".shown .slide-story .words :is(.scene, .question, .answer)")) {
-      if (!written.includes(shown.lastChild?.textContent)) report(`says "${shown.textContent}"`);
+      if (!written.includes(shown.lastChild?.textContent?.trim())) report(`says "${shown.textContent}"`);
     }
     if (wasAsking && !find(".shown .words .answer")[0]) report("does not answer its question");
     wasAsking = find(".shown .words .question").length > 0;
