@@ -37,15 +37,6 @@ pub(super) struct Trigger {
 }
 
 impl Trigger {
-    fn new(at: Duration, node: NodeId, from: Option<NodeId>, text: &str) -> Self {
-        Self {
-            at,
-            node,
-            from,
-            text_hash: hash(text),
-        }
-    }
-
     pub(super) fn of_event(event: &Event) -> Option<Self> {
         let (from, text) = match &event.what {
             What::Received { from, message, .. } => (Some(*from), message),
@@ -53,7 +44,12 @@ impl Trigger {
             What::Input { input } => (None, input),
             _ => return None,
         };
-        Some(Self::new(event.at, event.node, from, text))
+        Some(Self {
+            at: event.at,
+            node: event.node,
+            from,
+            text_hash: hash(text),
+        })
     }
 }
 
@@ -102,9 +98,18 @@ impl<S: Service> Environment<S> {
         from: Option<NodeId>,
         cause: &dyn Debug,
     ) -> bool {
-        self.only_triggers.borrow().as_ref().is_some_and(|only| {
-            !only.contains(&Trigger::new(at, node, from, &format!("{cause:?}")))
-        })
+        let Some(only) = &*self.only_triggers.borrow() else {
+            return false;
+        };
+        // Formatting is slow, and the time alone rules out most steps.
+        let trigger = |text_hash| Trigger {
+            at,
+            node,
+            from,
+            text_hash,
+        };
+        only.range(trigger(0)..=trigger(u64::MAX)).next().is_none()
+            || !only.contains(&trigger(hash(&format!("{cause:?}"))))
     }
 
     pub(super) fn record_timer_set(&self, timer: &S::Timer) {

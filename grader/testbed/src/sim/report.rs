@@ -61,8 +61,12 @@ impl ShrunkRun {
             .as_ref()
             .map_or(0, |run| run.rows.len());
         let extra_rows = rows.saturating_sub(diagram::SHORT_ROWS);
-        2 * self.failure.faults.len() + self.failure.requests.len() + extra_rows / 3
+        size_without_diagram(&self.failure) + extra_rows / 3
     }
+}
+
+fn size_without_diagram(failure: &Failure) -> usize {
+    2 * failure.faults.len() + failure.requests.len()
 }
 
 impl<S: Service> Sim<S> {
@@ -101,13 +105,13 @@ impl<S: Service> Sim<S> {
         activity: &Activity,
     ) -> ShrunkRun {
         let broken = first.broken.clone();
-        let mut simplest = self.shrink(first, activity);
+        let mut simplest = self.shrink(first, usize::MAX, activity);
         let mut runs = 0;
         for failures in 0..MAX_LATER_FAILURES {
             // A run that is almost simple is worth little effort, and a confusing one a lot.
             let excess = simplest.size().saturating_sub(SIMPLE_SIZE);
             let max_runs = MAX_LATER_RUNS.min(excess.saturating_pow(2));
-            if runs >= max_runs || 2 * failures >= excess || !shrink::is_wanted() {
+            if runs >= max_runs || 3 * failures >= excess || !shrink::is_wanted() {
                 break;
             }
             let mut later = later.take(max_runs - runs).inspect(|_| runs += 1);
@@ -117,7 +121,7 @@ impl<S: Service> Sim<S> {
             if failed.broken.rule == broken.rule
                 && is_same_violation(&failed.broken.message, &broken.message)
             {
-                let other = self.shrink(*failed, activity);
+                let other = self.shrink(*failed, simplest.size(), activity);
                 if other.failure.repeatable
                     && other.plan.is_recorded
                     && other.size() < simplest.size()
@@ -129,7 +133,8 @@ impl<S: Service> Sim<S> {
         simplest
     }
 
-    fn shrink(&self, failed: FailedRun, activity: &Activity) -> ShrunkRun {
+    /// Shrinks a run, which will be reported only if it gets smaller than `size_to_beat`.
+    fn shrink(&self, failed: FailedRun, size_to_beat: usize, activity: &Activity) -> ShrunkRun {
         let FailedRun {
             number,
             mut plan,
@@ -160,7 +165,7 @@ impl<S: Service> Sim<S> {
             }
             plan.save_for_replay();
             self.stop_at_violation(&mut plan, activity);
-            match self.explain(plan.clone(), failure.kind, activity) {
+            match self.explain(plan.clone(), failure.kind, size_to_beat, activity) {
                 Some(explained) => {
                     failure = Failure {
                         size_before: failure.size_before,
@@ -215,14 +220,14 @@ impl<S: Service> Sim<S> {
 
     /// Records the shrunk run, and adds what only a `Sim` knows. Returns `None` if it does not fail
     /// again.
-    fn explain(&self, plan: Plan, kind: Kind, activity: &Activity) -> Option<Failure> {
+    fn explain(
+        &self,
+        plan: Plan,
+        kind: Kind,
+        size_to_beat: usize,
+        activity: &Activity,
+    ) -> Option<Failure> {
         plan.save_for_replay();
-        let unneeded = if shrink::is_wanted() && kind != Kind::Stall {
-            self.unneeded_steps(&plan, activity)
-        } else {
-            BTreeSet::new()
-        };
-
         let seed = plan.seed.to_u64();
         let mut run = Run::new(self, plan, activity);
         let (outcome, changes) = run.execute_with_changes();
@@ -255,6 +260,14 @@ impl<S: Service> Sim<S> {
             // The world marks no step if a guarantee breaks as a node restarts.
             failure.marks.push(outcome.steps);
         }
+
+        // Finding the needed steps takes many runs, which only a reported failure is worth.
+        let may_be_reported = size_without_diagram(&failure) < size_to_beat;
+        let unneeded = if may_be_reported && shrink::is_wanted() && kind != Kind::Stall {
+            self.unneeded_steps(&run.plan, activity)
+        } else {
+            BTreeSet::new()
+        };
         failure.diagram = diagram::draw(&failure, &changes, &unneeded);
         if failure
             .diagram
