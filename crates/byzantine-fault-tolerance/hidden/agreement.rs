@@ -5,13 +5,49 @@ use std::cell::Cell;
 use testbed::Cluster;
 
 use super::diagram::picture;
-use super::faulty::{FaultyReplica, NAMES, Report, VIEWS, new_view, report_of};
+use super::faulty::{FaultyReplica, NAMES, Report, VIEWS, X, Y, new_view, report_of};
 use super::node::{Node, TWIN};
 use super::one_of;
 use super::pbft_states::{Move, Pbft, State};
 use super::replica_calls::{Call, submission_side};
 use super::storm::Simulation;
 use crate::{Checkpoint, PbftMessage, PbftReplica};
+
+// Indices of `VIEWS`.
+const VIEW_0: usize = 0;
+const VIEW_4: usize = 1;
+const VIEW_8: usize = 2;
+
+/// The view-changes of a quorum, none of which reports a request.
+const EMPTY_REPORTS: [(u64, Report); 3] = [
+    (0, Report::Nothing),
+    (2, Report::Nothing),
+    (3, Report::Nothing),
+];
+
+/// A valid `NewView` for view 4, which repeats the x of view 0.
+fn view_4_with_x() -> PbftMessage {
+    let mut reports = EMPTY_REPORTS;
+    reports[0] = (0, Report::Prepared(VIEW_0, X));
+    new_view(VIEW_4, &reports, Some(X))
+}
+
+/// Delivers a request's pre-prepare, and the prepares of all backups.
+fn prepare(replica: &mut PbftReplica, view: usize, request: usize) {
+    let faulty = FaultyReplica::new();
+    replica.on_pre_prepare(&faulty.pre_prepares[view][request]);
+    for id in [1, 2, 3] {
+        replica.on_prepare(&faulty.prepares[view][request][id]);
+    }
+}
+
+/// Makes the replica ask for view 8, and returns the `prepared` list of its `ViewChange`.
+fn prepared_for_view_8(replica: &mut PbftReplica) -> Vec<PbftMessage> {
+    match replica.start_view_change(VIEWS[VIEW_8]) {
+        Some(PbftMessage::ViewChange { prepared, .. }) => prepared,
+        _ => Vec::new(),
+    }
+}
 
 #[test]
 fn no_state_executes_two_requests() {
@@ -21,20 +57,22 @@ fn no_state_executes_two_requests() {
 
 #[test]
 fn no_later_view_replaces_an_executed_request() {
-    // The search above rarely gets so far within its limit if a replica has a mistake.
+    // A faulty submission often has so many states that the search above ends before it gets here.
     let (mut pbft, start) = Pbft::new(2, true);
     let (start, moves) = pbft.after_execution(start);
-    let action = "the requests that are executed once two of four replicas, and the faulty replica, have committed x";
+    let action = "the requests that are executed once two of four replicas, and the faulty \
+                  replica, have committed x";
     let executed: Vec<&str> = pbft
         .executed(&start)
         .into_iter()
-        .map(|at| NAMES[at])
+        .map(|request| NAMES[request])
         .collect();
     testbed::check_eq(
         &testbed::in_setup(action),
         executed,
         vec!["x"],
-        "A replica executes a request once the request is prepared and a quorum has sent matching commits for it. (1.4)",
+        "A replica executes a request once the request is prepared and a quorum has sent matching \
+         commits for it. (1.4)",
     );
     all_execute_the_same(pbft, start, &moves);
 }
@@ -43,14 +81,12 @@ fn no_later_view_replaces_an_executed_request() {
 fn a_replica_prepares_one_request_at_a_number() {
     let faulty = FaultyReplica::new();
     let mut replica = PbftReplica::new(1, 4);
-    let prepares = [0, 1].map(|at| {
-        replica
-            .on_pre_prepare(&faulty.pre_prepares[0][at])
-            .is_some()
-    });
+    let prepares_x = replica.on_pre_prepare(&faulty.pre_prepares[VIEW_0][X]);
+    let prepares_y = replica.on_pre_prepare(&faulty.pre_prepares[VIEW_0][Y]);
+    let prepares = [prepares_x.is_some(), prepares_y.is_some()];
     let action = "whether a replica prepares x, and then y, at sequence number 1 of one view";
-    let rule = "In each view, a backup accepts only the first pre-prepare for a sequence number. If it accepted \
-                a second one, two different requests could each get a quorum. (1.4)";
+    let rule = "In each view, a backup accepts only the first pre-prepare for a sequence number. \
+                If it accepted a second one, two different requests could each get a quorum. (1.4)";
     super::check_steps(action, prepares, [true, false], rule);
 }
 
@@ -58,26 +94,22 @@ fn a_replica_prepares_one_request_at_a_number() {
 fn only_commits_of_one_view_count_together() {
     let faulty = FaultyReplica::new();
     let mut replica = PbftReplica::new(1, 4);
-    replica.on_pre_prepare(&faulty.pre_prepares[0][0]);
-    replica.on_commit(&faulty.commits[0][0][2]);
-    let reports = [
-        (0, Report::Prepared(0, 0)),
-        (2, Report::Nothing),
-        (3, Report::Nothing),
-    ];
-    replica.on_new_view(&new_view(1, &reports, Some(0)));
+    replica.on_pre_prepare(&faulty.pre_prepares[VIEW_0][X]);
+    replica.on_commit(&faulty.commits[VIEW_0][X][2]);
+    replica.on_new_view(&view_4_with_x());
     for id in [1, 2, 3] {
-        replica.on_prepare(&faulty.prepares[1][0][id]);
+        replica.on_prepare(&faulty.prepares[VIEW_4][X][id]);
     }
-    let rule = "A request is committed only when a quorum has sent commits for it in the same view. A commit \
-                from an earlier view does not count. (1.4, 1.5)";
-    let answers = [1, 0, 3].map(|id| replica.on_commit(&faulty.commits[1][0][id]));
-    let action = "what on_commit returns for the commits of the replicas 1, 0 and 3 in view 4, after one of replica \
-                  2 in view 0";
+
+    let rule = "A request is committed only when a quorum has sent commits for it in the same \
+                view. A commit from an earlier view does not count. (1.4, 1.5)";
+    let answers = [1, 0, 3].map(|id| replica.on_commit(&faulty.commits[VIEW_4][X][id]));
+    let action = "what on_commit returns for the commits of the replicas 1, 0 and 3 in view 4, \
+                  after one of replica 2 in view 0";
     super::check_steps(action, answers, [false, false, true], rule);
 }
 
-fn text(report: Report) -> String {
+fn describe(report: Report) -> String {
     let (view, request, prepares) = match report {
         Report::Nothing => return "nothing".to_owned(),
         Report::Prepared(view, request) => (view, request, "its"),
@@ -91,39 +123,35 @@ fn text(report: Report) -> String {
 
 #[test]
 fn a_report_has_what_was_prepared_last() {
-    let faulty = FaultyReplica::new();
     let mut replica = PbftReplica::new(1, 4);
-    for (view, request) in [(0, 1), (1, 0)] {
-        if view > 0 {
-            let reports = [0, 2, 3].map(|id| (id, Report::Nothing));
-            replica.on_new_view(&new_view(view, &reports, None));
-        }
-        replica.on_pre_prepare(&faulty.pre_prepares[view][request]);
-        for id in [1, 2, 3] {
-            replica.on_prepare(&faulty.prepares[view][request][id]);
-        }
-    }
-    let view_change = replica.start_view_change(VIEWS[2]);
-    let report = match &view_change {
-        Some(PbftMessage::ViewChange { prepared, .. }) => report_of(prepared),
-        _ => Report::Nothing,
-    };
-    let action = "what the ViewChange of a replica reports after it has prepared y in view 0 and x in view 4";
-    let rule = "For each sequence number, a `ViewChange` reports the request that was prepared in the latest \
-                view. Here x may have been committed, and y cannot have been. (1.5)";
-    testbed::check_text(action, text(report), text(Report::Prepared(1, 0)), rule);
-    let count = match &view_change {
-        Some(PbftMessage::ViewChange { prepared, .. }) => {
-            let is_one = |it: &&PbftMessage| matches!(it, PbftMessage::PrePrepare { .. });
-            prepared.iter().filter(is_one).count()
-        }
-        _ => 0,
-    };
+    prepare(&mut replica, VIEW_0, Y);
+    replica.on_new_view(&new_view(VIEW_4, &EMPTY_REPORTS, None));
+    prepare(&mut replica, VIEW_4, X);
+
+    let prepared = prepared_for_view_8(&mut replica);
+    let report = report_of(&prepared);
+    let action = "what the ViewChange of a replica reports after it has prepared y in view 0 and \
+                  x in view 4";
+    let rule = "For each sequence number, a `ViewChange` reports the request that was prepared in \
+                the latest view. Here x may have been committed, and y cannot have been. (1.5)";
+    testbed::check_text(
+        action,
+        describe(report),
+        describe(Report::Prepared(VIEW_4, X)),
+        rule,
+    );
+
+    let count = prepared
+        .iter()
+        .filter(|message| matches!(message, PbftMessage::PrePrepare { .. }))
+        .count();
     testbed::check_eq(
-        "the number of pre-prepares in the ViewChange of a replica that has prepared sequence number 1 in two views",
+        "the number of pre-prepares in the ViewChange of a replica that has prepared sequence \
+         number 1 in two views",
         count,
         1,
-        "A `ViewChange` holds one pre-prepare for each prepared sequence number, namely the one from the latest view. (1.5)",
+        "A `ViewChange` holds one pre-prepare for each prepared sequence number, namely the one \
+         from the latest view. (1.5)",
     );
 }
 
@@ -138,10 +166,12 @@ fn a_report_proves_the_last_stable_checkpoint() {
     for seq in [1, 2] {
         replica.answers(&Call::Commit { seq, request: seq });
         replica.answers(&Call::Execute);
-        let from = vec![0, 2, 3];
-        let is_same = true;
-        replica.answers(&Call::Checkpoint { from, is_same });
+        replica.answers(&Call::Checkpoint {
+            from: vec![0, 2, 3],
+            is_same: true,
+        });
     }
+
     let report = replica
         .answers(&Call::StartViewChange(1))
         .into_iter()
@@ -149,9 +179,9 @@ fn a_report_proves_the_last_stable_checkpoint() {
     let expected = "ViewChange(view 1, of replica 1, checkpoint 2, prepared nothing)";
     let action =
         "the ViewChange of a replica with stable checkpoints after the sequence numbers 1 and 2";
-    let rule = "A `ViewChange` must include the proof of the replica's last stable checkpoint. The replica has \
-                discarded its log up to that checkpoint. With the proof of an older checkpoint, the new view \
-                would reuse the discarded sequence numbers. (1.5)";
+    let rule = "A `ViewChange` must include the proof of the replica's last stable checkpoint. \
+                The replica has discarded its log up to that checkpoint. With the proof of an \
+                older checkpoint, the new view would reuse the discarded sequence numbers. (1.5)";
     testbed::check_text(
         action,
         report.as_deref().unwrap_or("no ViewChange"),
@@ -162,40 +192,37 @@ fn a_report_proves_the_last_stable_checkpoint() {
 
 #[test]
 fn a_report_has_what_was_prepared_before_the_last_view() {
-    let faulty = FaultyReplica::new();
     let mut replica = PbftReplica::new(1, 4);
-    replica.on_pre_prepare(&faulty.pre_prepares[0][0]);
-    for id in [1, 2, 3] {
-        replica.on_prepare(&faulty.prepares[0][0][id]);
-    }
-    let reports = [
-        (0, Report::Prepared(0, 0)),
-        (2, Report::Nothing),
-        (3, Report::Nothing),
-    ];
-    replica.on_new_view(&new_view(1, &reports, Some(0)));
-    let report = match replica.start_view_change(VIEWS[2]) {
-        Some(PbftMessage::ViewChange { prepared, .. }) => report_of(&prepared),
-        _ => Report::Nothing,
-    };
-    let action = "what the ViewChange of a replica reports after it has prepared x in view 0, and nothing in view 4";
-    let rule = "The request x was prepared in view 0 and may have been committed there, so the replica must \
-                still report it in later view changes. (1.5)";
-    testbed::check_text(action, text(report), text(Report::Prepared(0, 0)), rule);
+    prepare(&mut replica, VIEW_0, X);
+    replica.on_new_view(&view_4_with_x());
+
+    let report = report_of(&prepared_for_view_8(&mut replica));
+    let action = "what the ViewChange of a replica reports after it has prepared x in view 0, and \
+                  nothing in view 4";
+    let rule = "The request x was prepared in view 0 and may have been committed there, so the \
+                replica must still report it in later view changes. (1.5)";
+    testbed::check_text(
+        action,
+        describe(report),
+        describe(Report::Prepared(VIEW_0, X)),
+        rule,
+    );
 }
 
 #[test]
 fn a_replica_enters_no_view_before_the_one_that_it_has_asked_for() {
     let mut replica = PbftReplica::new(1, 4);
-    replica.start_view_change(VIEWS[2]);
-    let reports = [0, 2, 3].map(|id| (id, Report::Nothing));
-    let views = [1, 2].map(|view| {
-        replica.on_new_view(&new_view(view, &reports, None));
+    replica.start_view_change(VIEWS[VIEW_8]);
+    let views = [VIEW_4, VIEW_8].map(|view| {
+        replica.on_new_view(&new_view(view, &EMPTY_REPORTS, None));
         replica.view()
     });
-    let action = "the view of a replica that has asked for view 8, after the `NewView` of view 4 and that of view 8";
-    let rule = "After a replica has asked for a view, it must not enter a view before that one. Otherwise it \
-                could prepare requests that are missing from the `ViewChange` that it has already sent. (1.5)";
+
+    let action = "the view of a replica that has asked for view 8, after the `NewView` of view 4 \
+                  and that of view 8";
+    let rule = "After a replica has asked for a view, it must not enter a view before that one. \
+                Otherwise it could prepare requests that are missing from the `ViewChange` that \
+                it has already sent. (1.5)";
     testbed::check(
         views != [0, 0],
         &testbed::no_progress(action),
@@ -208,20 +235,21 @@ fn a_replica_enters_no_view_before_the_one_that_it_has_asked_for() {
 #[test]
 fn a_new_view_repeats_what_was_prepared_last() {
     let reports = [
-        Report::Prepared(0, 1),
-        Report::Prepared(1, 0),
-        Report::Nothing,
+        (0, Report::Prepared(VIEW_0, Y)),
+        (1, Report::Prepared(VIEW_4, X)),
+        (2, Report::Nothing),
     ];
-    let reports = [(0, reports[0]), (1, reports[1]), (2, reports[2])];
-    let views = [Some(1), None, Some(0)].map(|request| {
+    let views = [Some(Y), None, Some(X)].map(|request| {
         let mut replica = PbftReplica::new(3, 4);
-        replica.on_new_view(&new_view(2, &reports, request));
+        replica.on_new_view(&new_view(VIEW_8, &reports, request));
         replica.view()
     });
-    let action = "y was prepared in view 0 and x in view 4. The view of a replica after a `NewView` for view 8 \
-                  that repeats y, after one that repeats nothing, and after one that repeats x";
-    let rule = "A replica accepts a `NewView` only if it repeats the request that was prepared in the latest \
-                view. Here x may have been committed, and y cannot have been. (1.5)";
+
+    let action = "y was prepared in view 0 and x in view 4. The view of a replica after a \
+                  `NewView` for view 8 that repeats y, after one that repeats nothing, and after \
+                  one that repeats x";
+    let rule = "A replica accepts a `NewView` only if it repeats the request that was prepared in \
+                the latest view. Here x may have been committed, and y cannot have been. (1.5)";
     testbed::check(
         views != [0; 3],
         &testbed::no_progress(action),
@@ -231,38 +259,41 @@ fn a_new_view_repeats_what_was_prepared_last() {
     testbed::check_eq(action, views, [0, 0, 8], rule);
 }
 
+/// A valid `NewView` for view 4 that repeats nothing, and in which replica 0 reports `proof`.
+fn view_4_with_checkpoint(proof: Vec<Checkpoint>) -> PbftMessage {
+    let mut message = new_view(VIEW_4, &EMPTY_REPORTS, None);
+    if let PbftMessage::NewView { view_changes, .. } = &mut message
+        && let PbftMessage::ViewChange { checkpoints, .. } = &mut view_changes[0]
+    {
+        *checkpoints = proof;
+        view_changes[0] = view_changes[0].clone().signed(0);
+    }
+    message.signed(0)
+}
+
 #[test]
 fn a_number_before_a_proven_checkpoint_is_not_given_again() {
     let faulty = FaultyReplica::new();
-    let checkpoints = |seq| {
-        (0..3)
-            .map(|id| Checkpoint::signed(seq, [0; 32], id))
-            .collect()
-    };
-    let prepares = [0, 1].map(|proven| {
-        let mut message = new_view(1, &[0, 2, 3].map(|id| (id, Report::Nothing)), None);
-        if let PbftMessage::NewView { view_changes, .. } = &mut message
-            && let Some(PbftMessage::ViewChange {
-                checkpoints: proof, ..
-            }) = view_changes.first_mut()
-            && proven > 0
-        {
-            *proof = checkpoints(proven);
-            view_changes[0] = view_changes[0].clone().signed(0);
-        }
+    let proof = (0..3).map(|id| Checkpoint::signed(1, [0; 32], id));
+    let prepares = [Vec::new(), proof.collect()].map(|proof| {
         let mut replica = PbftReplica::new(1, 4);
-        replica.on_new_view(&message.signed(0));
-        replica.on_pre_prepare(&faulty.pre_prepares[1][1]).is_some()
+        replica.on_new_view(&view_4_with_checkpoint(proof));
+        replica
+            .on_pre_prepare(&faulty.pre_prepares[VIEW_4][Y])
+            .is_some()
     });
-    let action = "whether a replica that has executed nothing prepares sequence number 1 in a new view: first if \
-                  the NewView proves no checkpoint, and then if it proves a checkpoint at sequence number 1";
-    let rule = "A `NewView` proves a stable checkpoint. In the new view, a replica prepares requests only at \
-                sequence numbers after that checkpoint, because other replicas have already executed the earlier \
-                numbers. (1.5)";
+
+    let action = "whether a replica that has executed nothing prepares sequence number 1 in a new \
+                  view: first if the NewView proves no checkpoint, and then if it proves a \
+                  checkpoint at sequence number 1";
+    let rule = "A `NewView` proves a stable checkpoint. In the new view, a replica prepares \
+                requests only at sequence numbers after that checkpoint, because other replicas \
+                have already executed the earlier numbers. (1.5)";
     super::check_steps(action, prepares, [true, false], rule);
 }
 
-/// `first` are the moves that have led to `start`.
+/// Searches the states after `start` for a disagreement. A failure's picture begins with the
+/// `first` moves, which led to `start`.
 #[track_caller]
 fn all_execute_the_same(mut pbft: Pbft, start: State, first: &[Move]) {
     let mut count = 0;
@@ -279,13 +310,14 @@ fn all_execute_the_same(mut pbft: Pbft, start: State, first: &[Move]) {
     });
     let covered = match covered {
         Ok(covered) => covered,
-        Err(way) => panic!(
-            "{}. The faulty replica leads views 0 and 4, and also votes for each request; most of its votes are not \
-             drawn.\n{}",
-            way.message,
-            picture(&mut pbft, &[first, &way.steps].concat())
+        Err(failure) => panic!(
+            "{}. The faulty replica leads views 0 and 4, and also votes for each request; most of \
+             its votes are not drawn.\n{}",
+            failure.message,
+            picture(&mut pbft, &[first, &failure.steps].concat())
         ),
     };
+
     println!("{covered}; {count} of them with an executed request");
     testbed::check(
         count > 0,
@@ -300,21 +332,21 @@ fn no_storm_executes_two_requests() {
     let executed = Cell::new(0);
     for faulty in 1..TWIN {
         let explored = cluster(faulty).try_explore(&format!("agreement {faulty}"), 15, |world| {
-            let storm = Simulation::run(world, faulty)?;
-            executed.set(executed.get() + storm.executed.len());
-            storm
-                .disagreement
+            let run = Simulation::run(world, faulty)?;
+            executed.set(executed.get() + run.executed.len());
+            run.disagreement
                 .map_or(Ok(()), |message| Err(message.into()))
         });
         if let Err(mut failure) = explored {
             failure.rule = "correct replicas execute the same requests".to_owned();
-            // The storm makes the faults, so the simulator's list of them says nothing.
+            // The run injects its own faults, so the simulator's list of them is empty.
             if failure.repeatable && failure.faults.is_empty() {
                 panic!("{}", failure.without_faults());
             }
             panic!("{failure}");
         }
     }
+
     testbed::check(
         executed.get() > 0,
         &testbed::never_reached("the number of requests that are executed in 60 random histories"),

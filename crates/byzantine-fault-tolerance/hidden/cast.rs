@@ -1,60 +1,61 @@
-//! Replicas as the searches see them: all that a replica has done so far is its state, whatever its id.
+//! Numbers the states of a single replica, for the searches that visit every state of a group.
+//!
+//! A student's replica need not implement `Eq` or `Hash`, so the searches identify its state by its
+//! history, the list of actions that it has taken. They call the number of a history a *member*.
 
 use std::hash::Hash;
 
 use testbed::Interner;
 
-/// How many correct replicas there are. The fourth one, with the id 0, may say anything to anyone, and always leads.
+/// The number of correct replicas. The fourth has the id 0, always leads, and may send anything.
 pub(super) const CORRECT: usize = 3;
 
-/// The replicas `M` that a search has met, each with all that it has done, and their reactions to inputs. Each reaction is
-/// computed once.
-///
-/// A replica does something only for a reason that each other one with the same past has had too. So those that have done
-/// the same are one.
+/// One replica `M` for each history of actions `D` that a search has reached, and a cache of the
+/// transitions between them.
 pub(super) struct Cast<M, D> {
-    pasts: Interner<Vec<D>>,
+    histories: Interner<Vec<D>>,
     replicas: Vec<M>,
-    reactions: Table<usize>,
+    transitions: Table<usize>,
 }
 
 impl<M, D: Copy + Eq + Hash> Cast<M, D> {
-    /// The replica that has done nothing gets the number 0.
+    /// Starts with the replica whose history is empty, which is member 0.
     pub(super) fn new(first: M) -> Self {
-        let mut pasts = Interner::default();
-        pasts.id(Vec::new());
+        let mut histories = Interner::default();
+        histories.id(Vec::new());
         Self {
-            pasts,
+            histories,
             replicas: vec![first],
-            reactions: Table::default(),
+            transitions: Table::default(),
         }
     }
 
     pub(super) fn past(&self, member: usize) -> &[D] {
-        self.pasts.get(member)
+        self.histories.get(member)
     }
 
     pub(super) fn replica(&self, member: usize) -> &M {
         &self.replicas[member]
     }
 
-    /// The number of the replica after an input, which has a number too: its own if it does nothing. `react` returns what
-    /// it does.
+    /// Returns the member that results from an input, which the caller has numbered. On a cache
+    /// miss, `react` computes the new replica and its actions, or returns `None` if it takes none.
     pub(super) fn react(
         &mut self,
         member: usize,
         input: usize,
         react: impl FnOnce(&M) -> Option<(M, Vec<D>)>,
     ) -> usize {
-        let (pasts, replicas) = (&mut self.pasts, &mut self.replicas);
-        self.reactions.get(member, input, || {
-            react(&replicas[member]).map_or(member, |(replica, deeds)| {
-                let after = pasts.id([pasts.get(member), deeds.as_slice()].concat());
-                if after == replicas.len() {
-                    replicas.push(replica);
-                }
-                after
-            })
+        self.transitions.get(member, input, || {
+            let Some((replica, actions)) = react(&self.replicas[member]) else {
+                return member;
+            };
+            let history = [self.histories.get(member), actions.as_slice()].concat();
+            let after = self.histories.id(history);
+            if after == self.replicas.len() {
+                self.replicas.push(replica);
+            }
+            after
         })
     }
 }

@@ -13,14 +13,16 @@ use crate::{
 
 testbed::sides!("counts_side.rs");
 
+/// A reply's sender, the length of its result, its timestamp, and whether it is for this client.
+type Reply = (u64, u8, u64, bool);
+
 #[derive(Clone)]
 enum Call {
-    /// A replica asks for a view.
+    /// `request_view_change(view, replica)`.
     RequestView(u64, u64),
     CompleteView(u64),
-    /// A client has these replies to its request: who sends which result, to which timestamp, and whether to this
-    /// client.
-    Replies(u32, Vec<(u64, u8, u64, bool)>),
+    /// `accepted_result` for a group of this size.
+    Replies(u32, Vec<Reply>),
 }
 
 impl Debug for Call {
@@ -33,18 +35,23 @@ impl Debug for Call {
                     f,
                     "accepted_result for client 1, timestamp 1 and {total_nodes} replicas"
                 )?;
-                replies.iter().try_for_each(|(id, result, timestamp, is_own)| {
+                for (id, result, timestamp, is_own) in replies {
                     let client = if *is_own { 1 } else { 2 };
-                    write!(f, "; replica {id} replies with {result} bytes to client {client}, timestamp {timestamp}")
-                })
+                    write!(
+                        f,
+                        "; replica {id} replies with {result} bytes to client {client}, timestamp \
+                         {timestamp}"
+                    )?;
+                }
+                Ok(())
             }
         }
     }
 }
 
-/// The first f replicas may be faulty, and all others have the same result. Which of two results of a faulty replica
-/// counts is open, so each has only one.
-fn replies(total_nodes: u32, mut replies: Vec<(u64, u8, u64, bool)>) -> Call {
+/// Makes random replies consistent. Only the first f replicas may lie, and each keeps to its first
+/// result, since the handout does not say which of two would count.
+fn replies(total_nodes: u32, mut replies: Vec<Reply>) -> Call {
     let mut results = [None; 8];
     for (id, result, ..) in &mut replies {
         let is_faulty = *id < u64::from(total_nodes - 1) / 3;
@@ -65,8 +72,9 @@ fn any_two_quorums_share_a_correct_replica() {
             &action,
             &quorum,
             &format!(
-                "more than {} and at most {}. With a smaller size, two quorums might share no correct replica. \
-                 With a larger size, the faulty replicas could block every quorum by staying silent. (1.3)",
+                "more than {} and at most {}. With a smaller size, two quorums might share no \
+                 correct replica. With a larger size, the faulty replicas could block every \
+                 quorum by staying silent. (1.3)",
                 (nodes + faults) / 2,
                 nodes - faults
             ),
@@ -76,58 +84,81 @@ fn any_two_quorums_share_a_correct_replica() {
 
 #[test]
 fn too_few_replicas_decide_nothing() {
+    f_replies_are_no_result();
+    a_repeated_request_starts_no_view();
+    stray_checkpoints_are_not_stable();
+}
+
+fn f_replies_are_no_result() {
+    const CLIENT: u64 = 1;
+    const TIMESTAMP: u64 = 5;
     let request = PbftMessage::Request {
-        client_id: 1,
+        client_id: CLIENT,
         operation: Vec::new(),
-        timestamp: 5,
+        timestamp: TIMESTAMP,
     };
-    let reply = |replica_id, client_id, timestamp, result| PbftMessage::Reply {
+    let reply = |replica_id, client_id, timestamp| PbftMessage::Reply {
         view: 0,
         timestamp,
         client_id,
         replica_id,
-        result: vec![result],
+        result: vec![9],
     };
+    let valid = |replica_id| reply(replica_id, CLIENT, TIMESTAMP);
+
     for (total, faults) in [(4, 1), (7, 2)] {
-        let mut replies = Vec::from_iter((0..2 * faults).map(|id| reply(id / 2, 1, 5, 9)));
-        replies.extend([reply(total, 1, 5, 9), reply(3, 2, 5, 9), reply(3, 1, 4, 9)]);
+        let mut replies: Vec<_> = (0..faults).flat_map(|id| [valid(id), valid(id)]).collect();
+        replies.push(valid(total));
+        replies.push(reply(3, CLIENT + 1, TIMESTAMP));
+        replies.push(reply(3, CLIENT, TIMESTAMP - 1));
         let too_few = accepted_result(&request, &replies, total as u32);
-        let replies = Vec::from_iter((0..=faults).map(|id| reply(id, 1, 5, 9)));
+
+        let replies: Vec<_> = (0..=faults).map(valid).collect();
         let enough = accepted_result(&request, &replies, total as u32);
+
         let action = format!(
-            "whether a client of {total} replicas accepts a result in two cases. First, {faults} replicas send \
-             it twice each, and it also arrives in replies to other requests and from replica {total}, which \
-             does not exist. Second, {} replicas send it",
+            "whether a client of {total} replicas accepts a result in two cases. First, {faults} \
+             replicas send it twice each, and it also arrives in replies to other requests and \
+             from replica {total}, which does not exist. Second, {} replicas send it",
             faults + 1
         );
         let accepts = [too_few.is_some(), enough.is_some()];
-        let rule = "A client accepts a result only when f + 1 replicas have sent it for this request, because up \
-                    to f replicas may lie. Each replica counts once, and an id outside the group does not count. \
-                    (1.3)";
+        let rule = "A client accepts a result only when f + 1 replicas have sent it for this \
+                    request, because up to f replicas may lie. Each replica counts once, and an \
+                    id outside the group does not count. (1.3)";
         super::check_steps(&action, accepts, [false, true], rule);
     }
+}
 
+fn a_repeated_request_starts_no_view() {
     let mut manager = ViewChangeManager::new(3);
     for (view, id) in [(1, 0), (1, 0), (1, 1), (2, 2)] {
         manager.request_view_change(view, id);
     }
-    let action = "complete_view_change(1) with a quorum of 3, after replica 0 has asked twice, replica 1 once, and replica 2 \
-                  for view 2";
-    let rule = "A view change is complete only when a quorum of different replicas has asked for that same view. \
-                A repeated request counts once. (1.3)";
+    let action = "complete_view_change(1) with a quorum of 3, after replica 0 has asked twice, \
+                  replica 1 once, and replica 2 for view 2";
+    let rule = "A view change is complete only when a quorum of different replicas has asked for \
+                that same view. A repeated request counts once. (1.3)";
     check_eq(action, manager.complete_view_change(1), false, rule);
+}
 
+fn stray_checkpoints_are_not_stable() {
     let mut replica = PbftReplica::new(1, 4);
     commit(&mut replica, 1);
     replica.execute();
     let mut votes = checkpoints(1, [2, 2, 4].into_iter());
     votes.extend([replica.checkpoint(STATE), Checkpoint::signed(1, [2; 32], 3)]);
-    let is_stable = votes.iter().any(|it| replica.on_checkpoint(it));
-    let action = "whether a replica's checkpoint becomes stable in a group of 4, after replica 2 sends an equal \
-                  one twice, replica 4 (which does not exist) sends an equal one, and replica 3 sends a \
-                  different one";
-    let rule = "A checkpoint is stable only when a quorum of replicas has sent matching checkpoints. Each \
-                replica counts once, and an id outside the group does not count. (1.4)";
+    let mut is_stable = false;
+    for vote in &votes {
+        is_stable |= replica.on_checkpoint(vote);
+    }
+
+    let action = "whether a replica's checkpoint becomes stable in a group of 4, after replica 2 \
+                  sends an equal one twice, replica 4 (which does not exist) sends an equal one, \
+                  and replica 3 sends a different one";
+    let rule = "A checkpoint is stable only when a quorum of replicas has sent matching \
+                checkpoints. Each replica counts once, and an id outside the group does not \
+                count. (1.4)";
     check_eq(action, is_stable, false, rule);
 }
 
@@ -136,8 +167,8 @@ fn a_quorum_is_no_larger_than_it_must_be() {
     for nodes in (4..=100).chain([256, 70_000]) {
         let action = format!("`quorum_size()` of {nodes} replicas");
         let expected = (nodes + (nodes - 1) / 3) / 2 + 1;
-        let rule = "A quorum has `(n + f) / 2 + 1` replicas, rounded down. That is the smallest size at which \
-                    any two quorums share a correct replica. (1.3)";
+        let rule = "A quorum has `(n + f) / 2 + 1` replicas, rounded down. That is the smallest \
+                    size at which any two quorums share a correct replica. (1.3)";
         check_eq(
             &action,
             PbftReplica::new(0, nodes).quorum_size(),
@@ -149,8 +180,14 @@ fn a_quorum_is_no_larger_than_it_must_be() {
 
 #[test]
 fn a_third_of_the_nodes_is_too_many() {
-    let rule = "It takes 3f + 1 nodes to tolerate f faulty ones, so n nodes tolerate (n - 1) / 3, rounded down. \
-                A group of 0 tolerates none. (1.3)";
+    fewer_than_a_third_may_be_faulty();
+    f_faults_need_3f_plus_1_nodes();
+    only_a_group_with_members_has_a_primary();
+}
+
+fn fewer_than_a_third_may_be_faulty() {
+    let rule = "It takes 3f + 1 nodes to tolerate f faulty ones, so n nodes tolerate (n - 1) / 3, \
+                rounded down. A group of 0 tolerates none. (1.3)";
     for (nodes, faults) in [
         (0, 0),
         (1, 0),
@@ -163,7 +200,11 @@ fn a_third_of_the_nodes_is_too_many() {
         let action = format!("`max_faults_for_nodes({nodes})`");
         check_eq(&action, max_faults_for_nodes(nodes), faults, rule);
     }
-    let rule = "Tolerating f faulty nodes takes 3f + 1 nodes. If that number overflows, the result is `u32::MAX`. (1.3)";
+}
+
+fn f_faults_need_3f_plus_1_nodes() {
+    let rule = "Tolerating f faulty nodes takes 3f + 1 nodes. If that number overflows, the \
+                result is `u32::MAX`. (1.3)";
     for (faults, nodes) in [
         (0, 1),
         (1, 4),
@@ -175,6 +216,9 @@ fn a_third_of_the_nodes_is_too_many() {
         let action = format!("`minimum_nodes_for_faults({faults})`");
         check_eq(&action, minimum_nodes_for_faults(faults), nodes, rule);
     }
+}
+
+fn only_a_group_with_members_has_a_primary() {
     let action = "`is_primary()` of a replica in a group without members";
     check_eq(
         action,
@@ -192,7 +236,9 @@ fn a_third_of_the_nodes_is_too_many() {
 }
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
+    // The large numbers expose a cast to `u32`, and a set of voters that is kept in 64 bits.
     let view = || select(vec![0, 1, 2, (1 << 32) + 1]);
+    let voter = select(vec![0, 1, 2, 64, 1 << 32]);
     let reply = (
         0_u64..8,
         0_u8..2,
@@ -200,7 +246,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         select(vec![true, true, true, false]),
     );
     let call = prop_oneof![
-        5 => (view(), select(vec![0, 1, 2, 64, 1 << 32])).prop_map(|(view, id)| Call::RequestView(view, id)),
+        5 => (view(), voter).prop_map(|(view, id)| Call::RequestView(view, id)),
         3 => view().prop_map(Call::CompleteView),
         3 => (select(vec![4_u32, 4, 5, 7]), vec(reply, 0..7))
             .prop_map(|(total, drawn)| replies(total, drawn)),

@@ -29,8 +29,8 @@ impl Side<Call> for Counts {
                     return;
                 }
                 let is_complete = self.manager.is_view_change_complete(new_view);
-                let rule = "A view change is complete when a quorum, which is 3 here, has asked for that view. \
-                            Each replica counts once. (1.3)";
+                let rule = "A view change is complete when a quorum, which is 3 here, has asked \
+                            for that view. Each replica counts once. (1.3)";
                 view.equal(
                     format!("`is_view_change_complete({new_view})`"),
                     is_complete,
@@ -39,9 +39,12 @@ impl Side<Call> for Counts {
             }
             Call::CompleteView(new_view) => {
                 let is_entered = self.manager.complete_view_change(new_view);
-                self.view = if is_entered { new_view } else { self.view };
-                let rule = "The manager enters a view only if both of these hold: the view is later than the \
-                            current view, and a quorum has asked for it. A quorum is 3 replicas here. (1.3)";
+                if is_entered {
+                    self.view = new_view;
+                }
+                let rule = "The manager enters a view only if both of these hold: the view is \
+                            later than the current view, and a quorum has asked for it. A quorum \
+                            is 3 replicas here. (1.3)";
                 view.equal(
                     format!("`complete_view_change({new_view})`"),
                     is_entered,
@@ -63,9 +66,9 @@ impl Side<Call> for Counts {
                 };
                 let replies: Vec<PbftMessage> = replies.iter().map(reply).collect();
                 let result = accepted_result(&request, &replies, total_nodes);
-                let rule = "A client accepts a result when f + 1 replicas have sent it with the request's \
-                            `client_id` and `timestamp`. Each replica counts once, and an id outside the group \
-                            does not count. (1.3)";
+                let rule = "A client accepts a result when f + 1 replicas have sent it with the \
+                            request's `client_id` and `timestamp`. Each replica counts once, and \
+                            an id outside the group does not count. (1.3)";
                 view.equal(
                     format!("`accepted_result` of {total_nodes} replicas"),
                     result,

@@ -1,30 +1,32 @@
-//! The picture of a way through the states of PBFT.
+//! Draws a path of the search in `pbft_states` as a space-time diagram.
 
 use testbed::{NodeId, Recording};
 
 use super::cast::CORRECT;
 use super::faulty::{NAMES, VIEWS};
-use super::pbft_states::{Move, Pbft, State};
-use super::pbft_steps::{Deed, Input, Votes};
+use super::pbft_states::{Execution, Move, Pbft, State};
+use super::pbft_steps::{Action, Input, Votes};
 
 const FAULTY: NodeId = 0;
 
 #[derive(Default)]
 struct Diagram {
     run: Recording,
-    /// Each message of a correct replica, with the replica's place.
+    /// The messages of the correct replicas, each with the index of its sender.
     sent: Vec<(usize, String)>,
     /// The view of the faulty replica's last step.
     led: Option<usize>,
 }
 
-/// Draws the moves from the first state on. The search does not tell equal replicas apart; here the first one moves.
+/// Draws the moves from the first state on. The search does not tell equal replicas apart; here the
+/// first one moves.
 pub(super) fn picture(pbft: &mut Pbft, moves: &[Move]) -> Recording {
     let mut diagram = Diagram::default();
     diagram.run.name(FAULTY, "faulty");
-    (0..CORRECT)
-        .map(node)
-        .for_each(|id| diagram.run.name(id, format!("replica {id}")));
+    for id in (0..CORRECT).map(node) {
+        diagram.run.name(id, format!("replica {id}"));
+    }
+
     let mut state = State::default();
     let mut executed = Vec::new();
     for step in moves {
@@ -33,11 +35,12 @@ pub(super) fn picture(pbft: &mut Pbft, moves: &[Move]) -> Recording {
         };
         state.members[at] = step.after;
         diagram.input(at, step);
-        diagram.deeds(at, pbft.deeds(step));
+        diagram.actions(at, pbft.actions(step));
+
         for execution in pbft.executions(&state) {
             if !executed.contains(&execution.request) {
                 executed.push(execution.request);
-                let (at, view) = (execution.at, execution.view);
+                let Execution { at, view, .. } = execution;
                 diagram.votes(at, "Commit", view, execution.voted, execution.commits);
                 let news = format!("executes {}", NAMES[execution.request]);
                 diagram.run.set_state(node(at), news);
@@ -66,14 +69,16 @@ impl Diagram {
     }
 
     fn send_from_faulty(&mut self, at: usize, view: usize, message: String) {
-        if self.led.replace(view) != Some(view) {
+        if self.led != Some(view) {
+            self.led = Some(view);
             self.run.step(FAULTY, format!("leads view {}", VIEWS[view]));
         }
         self.run.send(FAULTY, &message);
         self.run.receive(node(at), FAULTY, message);
     }
 
-    /// The votes of the other correct replicas arrive, or else the faulty replica's.
+    /// Draws the arrival of the other correct replicas' votes. The faulty replica's vote is drawn
+    /// only if there are none.
     fn votes(
         &mut self,
         at: usize,
@@ -100,13 +105,13 @@ impl Diagram {
         }
     }
 
-    fn deeds(&mut self, at: usize, deeds: &[Deed]) {
-        self.run.set_state(node(at), texts(deeds));
-        for &deed in deeds {
-            let message = match deed {
-                Deed::Prepares(view, request) => label("Prepare", view, request),
-                Deed::Commits(view, request) => label("Commit", view, request),
-                Deed::Asks(..) | Deed::Enters(_) => continue,
+    fn actions(&mut self, at: usize, actions: &[Action]) {
+        self.run.set_state(node(at), texts(actions));
+        for &action in actions {
+            let message = match action {
+                Action::Prepares(view, request) => label("Prepare", view, request),
+                Action::Commits(view, request) => label("Commit", view, request),
+                Action::Asks(..) | Action::Enters(_) => continue,
             };
             self.run.send(node(at), &message);
             self.sent.push((at, message));
@@ -122,12 +127,14 @@ fn label(kind: &str, view: usize, request: usize) -> String {
     format!("{kind} {} in {}", NAMES[request], VIEWS[view])
 }
 
-fn texts(deeds: &[Deed]) -> String {
-    let text = |deed: &Deed| match *deed {
-        Deed::Prepares(view, request) => format!("prepares {} in {}", NAMES[request], VIEWS[view]),
-        Deed::Commits(view, request) => format!("commits {} in {}", NAMES[request], VIEWS[view]),
-        Deed::Asks(view, _) => format!("asks for view {}", VIEWS[view]),
-        Deed::Enters(view) => format!("enters view {}", VIEWS[view]),
+fn texts(actions: &[Action]) -> String {
+    let text = |action: &Action| match *action {
+        Action::Prepares(view, request) => {
+            format!("prepares {} in {}", NAMES[request], VIEWS[view])
+        }
+        Action::Commits(view, request) => format!("commits {} in {}", NAMES[request], VIEWS[view]),
+        Action::Asks(view, _) => format!("asks for view {}", VIEWS[view]),
+        Action::Enters(view) => format!("enters view {}", VIEWS[view]),
     };
-    deeds.iter().map(text).collect::<Vec<_>>().join(", ")
+    actions.iter().map(text).collect::<Vec<_>>().join(", ")
 }

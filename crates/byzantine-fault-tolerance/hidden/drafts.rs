@@ -14,14 +14,17 @@ pub(super) struct Draft {
     pub(super) kind: Kind,
     pub(super) view: u64,
     pub(super) seq: u64,
-    /// The request whose digest it has, and the one whose bytes a pre-prepare has.
+    /// The number of the request whose digest the message has.
     pub(super) digest_of: u64,
+    /// The number of the request whose bytes a pre-prepare carries.
     pub(super) bytes_of: u64,
     pub(super) from: u64,
+    /// Whether another replica than `from` signs the message.
     pub(super) is_forged: bool,
 }
 
-/// Each has a client of its own. Some have an empty operation, or the timestamp 0.
+/// The request with this number. Each has its own client, and some have an empty operation or the
+/// timestamp 0. Ids and timestamps differ only in their upper 32 bits.
 pub(super) fn request(number: u64) -> PbftMessage {
     PbftMessage::Request {
         client_id: number << 32,
@@ -31,7 +34,7 @@ pub(super) fn request(number: u64) -> PbftMessage {
 }
 
 impl Draft {
-    /// About the request whose number is `seq`.
+    /// A valid message about request number `seq`, at sequence number `seq`.
     pub(super) fn new(kind: Kind, view: u64, seq: u64, from: u64) -> Self {
         Self {
             kind,
@@ -46,8 +49,14 @@ impl Draft {
 
     pub(super) fn message(&self) -> PbftMessage {
         let bytes = |number| request(number).request_bytes().unwrap_or_default();
-        let (view, seq, replica_id) = (self.view, self.seq, self.from);
-        let (digest, signature) = (digest(&bytes(self.digest_of)), Vec::new());
+        let Self {
+            view,
+            seq,
+            from: replica_id,
+            ..
+        } = *self;
+        let digest = digest(&bytes(self.digest_of));
+        let signature = Vec::new();
         let message = match self.kind {
             Kind::PrePrepare => PbftMessage::PrePrepare {
                 view,
@@ -74,12 +83,14 @@ impl Draft {
         message.signed(self.from + u64::from(self.is_forged))
     }
 
-    /// Returns whether the replica sends or commits something. It gets its own messages too.
+    /// Signs the message, and passes it to [`deliver`].
     pub(super) fn deliver(&self, replica: &mut PbftReplica) -> bool {
         deliver(replica, &self.message())
     }
 }
 
+/// Delivers a message, and then the replica's own answers. Returns whether it has sent or committed
+/// anything.
 pub(super) fn deliver(replica: &mut PbftReplica, message: &PbftMessage) -> bool {
     let answers = match message {
         PbftMessage::Request { .. } => Vec::from_iter(replica.on_request(message)),
@@ -95,12 +106,9 @@ pub(super) fn deliver(replica: &mut PbftReplica, message: &PbftMessage) -> bool 
     !answers.is_empty()
 }
 
-/// Replica 0 or 1 of four gets all that commits this sequence number in view 0.
+/// Makes replica 0 or 1 of four commit request number `seq` in view 0.
 pub(super) fn commit(replica: &mut PbftReplica, seq: u64) {
-    match replica.is_primary() {
-        true => deliver(replica, &request(seq)),
-        false => Draft::new(Kind::PrePrepare, 0, seq, 0).deliver(replica),
-    };
+    propose(replica, seq);
     for kind in [Kind::Prepare, Kind::Commit] {
         for from in [2, 3] {
             Draft::new(kind, 0, seq, from).deliver(replica);
@@ -108,6 +116,17 @@ pub(super) fn commit(replica: &mut PbftReplica, seq: u64) {
     }
 }
 
+/// Gives request number `seq` to the primary of view 0, or its pre-prepare to a backup. Returns
+/// whether the replica accepts it.
+pub(super) fn propose(replica: &mut PbftReplica, seq: u64) -> bool {
+    if replica.is_primary() {
+        deliver(replica, &request(seq))
+    } else {
+        Draft::new(Kind::PrePrepare, 0, seq, 0).deliver(replica)
+    }
+}
+
+/// The digest of the state in all valid checkpoints.
 pub(super) const STATE: [u8; 32] = [1; 32];
 
 pub(super) fn checkpoints(seq: u64, from: impl Iterator<Item = u64>) -> Vec<Checkpoint> {
@@ -144,7 +163,8 @@ impl ViewChange {
     }
 }
 
-/// The replica of four asks for a view that it leads, and so do the replicas 2 and 3. Returns its `NewView`.
+/// The replica of four asks for a view that it leads, and so do the replicas 2 and 3. Returns its
+/// `NewView`.
 pub(super) fn take_over(replica: &mut PbftReplica, view: u64) -> Option<PbftMessage> {
     let own = replica.start_view_change(view)?;
     replica.on_view_change(&own);

@@ -1,4 +1,6 @@
-//! What a faulty replica can send, with signatures of others where they have signed such a message before.
+//! Messages about two requests that compete for sequence number 1, under a faulty primary.
+//!
+//! Here and in the search, a view is an index of [`VIEWS`], and a request an index of [`NAMES`].
 
 use crate::{PbftMessage, digest};
 
@@ -6,30 +8,35 @@ use crate::{PbftMessage, digest};
 pub(super) const VIEWS: [u64; 3] = [0, 4, 8];
 /// The requests that compete for sequence number 1 of the log.
 pub(super) const NAMES: [&str; 2] = ["x", "y"];
+pub(super) const X: usize = 0;
+pub(super) const Y: usize = 1;
 
-/// What a view-change says of sequence number 1: views are places in `VIEWS`, requests places in `NAMES`.
+/// What a view-change reports for sequence number 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Report {
     Nothing,
+    /// A view and a request, with a valid proof.
     Prepared(usize, usize),
     /// A backup's prepare is missing; the primary has signed one in its place.
     Forged(usize, usize),
 }
 
-pub(super) fn request_named(at: usize) -> PbftMessage {
+pub(super) fn request_named(request: usize) -> PbftMessage {
     PbftMessage::Request {
-        client_id: at as u64,
-        operation: NAMES[at].into(),
+        client_id: request as u64,
+        operation: NAMES[request].into(),
         timestamp: 1,
     }
 }
 
-fn bytes(at: usize) -> Vec<u8> {
-    request_named(at).request_bytes().expect("it is a request")
+fn bytes(request: usize) -> Vec<u8> {
+    request_named(request)
+        .request_bytes()
+        .expect("it is a request")
 }
 
-/// The messages about sequence number 1 that the faulty replica sends, or that it gets from others: by view and
-/// request, and by sender.
+/// All messages of the normal case, signed in advance. The indices are the view, the request and,
+/// for votes, the sender.
 pub(super) struct FaultyReplica {
     pub(super) pre_prepares: [[PbftMessage; NAMES.len()]; VIEWS.len()],
     pub(super) prepares: [[[PbftMessage; 4]; NAMES.len()]; VIEWS.len()],
@@ -127,15 +134,15 @@ pub(super) fn new_view(
     message.signed(0)
 }
 
-/// The place of a view.
+/// The index of a view in [`VIEWS`].
 pub(super) fn place_of(view: u64) -> Option<usize> {
     VIEWS.iter().position(|&other| other == view)
 }
 
-/// The places of view and request of a pre-prepare, a prepare or a commit.
+/// The indices of the view and the request of a pre-prepare, a prepare or a commit.
 pub(super) fn ballot_of(message: &PbftMessage) -> Option<(usize, usize)> {
     let (view, _, found) = message.ballot()?;
-    let request = (0..NAMES.len()).find(|&at| found == digest(&bytes(at)))?;
+    let request = (0..NAMES.len()).find(|&request| found == digest(&bytes(request)))?;
     Some((place_of(view)?, request))
 }
 
@@ -147,7 +154,7 @@ pub(super) fn report_of(prepared: &[PbftMessage]) -> Report {
     let Some(newest) = pre_prepares.filter_map(ballot_of).max() else {
         return Report::Nothing;
     };
-    let is_backup = |message: &&PbftMessage| {
+    let is_backups_prepare = |message: &&PbftMessage| {
         matches!(
             message,
             PbftMessage::Prepare {
@@ -156,8 +163,9 @@ pub(super) fn report_of(prepared: &[PbftMessage]) -> Report {
             }
         ) && ballot_of(message) == Some(newest)
     };
-    match prepared.iter().filter(is_backup).count() {
-        0 | 1 => Report::Forged(newest.0, newest.1),
-        _ => Report::Prepared(newest.0, newest.1),
+    let (view, request) = newest;
+    match prepared.iter().filter(is_backups_prepare).count() {
+        0 | 1 => Report::Forged(view, request),
+        _ => Report::Prepared(view, request),
     }
 }

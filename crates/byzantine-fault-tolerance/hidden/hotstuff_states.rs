@@ -1,5 +1,5 @@
-//! All states of three correct replicas of HotStuff and a faulty replica that leads each view, with two blocks of
-//! which at most one may be decided.
+//! All states of three correct replicas of HotStuff and a faulty replica that leads each view, with
+//! two blocks of which at most one may be decided.
 
 use testbed::Steps;
 
@@ -13,20 +13,29 @@ const PHASES: [HotStuffPhase; 3] = [
     HotStuffPhase::PreCommit,
     HotStuffPhase::Commit,
 ];
-const MOST_VIEWS: usize = 3;
+// Indices of `PHASES`.
+const PREPARE: usize = 0;
+const COMMIT: usize = 2;
+const MAX_VIEWS: usize = 3;
 
-/// A ballot: places of the phase and of the view, which has that number plus 1, and of the block.
+/// The indices of a phase, a view and a block. View 1 has the index 0.
 type Ballot = (usize, usize, usize);
 
 /// The members that have voted, as bits, by phase, view and block.
-type Voters = [[[u8; BLOCKS.len()]; MOST_VIEWS]; PHASES.len()];
+type Voters = [[[u8; BLOCKS.len()]; MAX_VIEWS]; PHASES.len()];
 
-/// A message of the leader: the ballot that it opens, and the one of which it has a certificate.
+/// A certificate as the faulty leader can build it. If too few have voted, it pads the signatures.
+#[derive(Debug, Clone, Copy)]
+struct Claim {
+    ballot: Ballot,
+    has_quorum: bool,
+}
+
+/// A message of the leader.
 #[derive(Debug, Clone, Copy)]
 struct Input {
     opens: Ballot,
-    /// With `false`, too few have signed it.
-    certificate: Option<(Ballot, bool)>,
+    certificate: Option<Claim>,
 }
 
 #[derive(Debug, Clone, Copy, Hash)]
@@ -44,8 +53,8 @@ pub(super) struct HotStuff {
 }
 
 impl HotStuff {
-    /// The first `views` views. With `is_symmetric`, states that differ only in which replica is which, or which block,
-    /// are one.
+    /// Prepares a search of the first `views` views. With `is_symmetric`, states that differ only
+    /// by swapping replicas, or by swapping x and y, count as one.
     pub(super) fn new(views: usize, is_symmetric: bool) -> (Self, State) {
         let mut replica = HotStuffReplica::new(1);
         for (_, block) in BLOCKS {
@@ -69,20 +78,10 @@ impl HotStuff {
         let mut decided = Vec::from_iter(state.decided);
         let voters = self.voters(state);
         for view in 0..self.views {
-            for (block, (_, node)) in BLOCKS.into_iter().enumerate() {
-                let is_valid = has_quorum(&voters, (2, view, block));
+            for block in 0..BLOCKS.len() {
+                let claim = Claim::new(&voters, (COMMIT, view, block));
                 for member in state.members {
-                    let number = 2 * number((2, view, block)) + usize::from(is_valid);
-                    let decides = self.decisions.get(member, number, || {
-                        let mut replica = self.cast.replica(member).clone();
-                        replica.process(HotStuffMessage {
-                            phase: HotStuffPhase::Decide,
-                            view: view as u64 + 1,
-                            node,
-                            justify: Some(certificate((2, view, block), is_valid)),
-                        });
-                        replica.decided() == Some(node)
-                    });
+                    let decides = self.decides(member, claim);
                     if decides && !decided.contains(&block) {
                         decided.push(block);
                     }
@@ -92,43 +91,59 @@ impl HotStuff {
         decided
     }
 
+    /// Whether a member accepts a `Decide` with this certificate.
+    fn decides(&mut self, member: usize, claim: Claim) -> bool {
+        self.decisions.get(member, claim.number(), || {
+            let certificate = claim.certificate();
+            let QuorumCertificate { view, node, .. } = certificate;
+            let mut replica = self.cast.replica(member).clone();
+            replica.process(HotStuffMessage {
+                phase: HotStuffPhase::Decide,
+                view,
+                node,
+                justify: Some(certificate),
+            });
+            replica.decided() == Some(node)
+        })
+    }
+
     /// Whether a quorum has voted for the block in the `Commit` of some view.
     pub(super) fn is_certified(&self, state: &State, block: usize) -> bool {
         let voters = self.voters(state);
-        (0..self.views).any(|view| has_quorum(&voters, (2, view, block)))
+        (0..self.views).any(|view| Claim::new(&voters, (COMMIT, view, block)).has_quorum)
     }
 
     /// Adds all possible next steps. `decided` is what `decided` returns for this state.
     pub(super) fn next(&mut self, state: &State, decided: Option<usize>, steps: &mut Steps<State>) {
         let state = State { decided, ..*state };
         let voters = self.voters(&state);
+        // Before the first vote, the two blocks are interchangeable.
         let is_first = self.is_symmetric && voters == Voters::default();
         let blocks = if is_first { 1 } else { BLOCKS.len() };
+
         for view in 0..self.views {
             for block in 0..blocks {
-                self.send(&state, (0, view, block), None, steps);
+                self.send(&state, (PREPARE, view, block), None, steps);
                 for earlier in 0..view {
                     for proven in 0..BLOCKS.len() {
-                        let certificate = (0, earlier, proven);
-                        let certificate = Some((certificate, has_quorum(&voters, certificate)));
-                        self.send(&state, (0, view, block), certificate, steps);
+                        let claim = Claim::new(&voters, (PREPARE, earlier, proven));
+                        self.send(&state, (PREPARE, view, block), Some(claim), steps);
                     }
                 }
                 for phase in 1..PHASES.len() {
-                    let certificate = (phase - 1, view, block);
-                    let certificate = Some((certificate, has_quorum(&voters, certificate)));
-                    self.send(&state, (phase, view, block), certificate, steps);
+                    let claim = Claim::new(&voters, (phase - 1, view, block));
+                    self.send(&state, (phase, view, block), Some(claim), steps);
                 }
             }
         }
     }
 
-    /// The leader sends a message to any of the replicas.
+    /// Adds a step for each replica that would vote for this message.
     fn send(
         &mut self,
         state: &State,
         opens: Ballot,
-        certificate: Option<(Ballot, bool)>,
+        certificate: Option<Claim>,
         steps: &mut Steps<State>,
     ) {
         let input = Input { opens, certificate };
@@ -138,6 +153,7 @@ impl HotStuff {
             if after == before {
                 continue;
             }
+
             let mut next = *state;
             next.members[at] = after;
             if self.is_symmetric {
@@ -145,10 +161,12 @@ impl HotStuff {
             }
             steps.add(next, || {
                 let past = self.cast.past(before).iter().map(|&ballot| text(ballot));
-                let past = Vec::from_iter(past).join(", ");
+                let past = past.collect::<Vec<_>>().join(", ");
                 let certificate = match certificate {
-                    Some((ballot, true)) => format!("a certificate for {}", text(ballot)),
-                    Some((ballot, false)) => format!("too few signatures for {}", text(ballot)),
+                    Some(claim) if claim.has_quorum => {
+                        format!("a certificate for {}", text(claim.ballot))
+                    }
+                    Some(claim) => format!("too few signatures for {}", text(claim.ballot)),
                     None => "no certificate".to_owned(),
                 };
                 let opens = text(opens);
@@ -170,17 +188,43 @@ impl HotStuff {
     }
 }
 
-/// Whether two correct replicas have voted, so that the faulty replica can complete a certificate.
-fn has_quorum(voters: &Voters, (phase, view, block): Ballot) -> bool {
-    voters[phase][view][block].count_ones() >= 2
+impl Claim {
+    fn new(voters: &Voters, ballot: Ballot) -> Self {
+        let (phase, view, block) = ballot;
+        // The faulty replica adds the third vote.
+        let has_quorum = voters[phase][view][block].count_ones() >= 2;
+        Self { ballot, has_quorum }
+    }
+
+    fn number(self) -> usize {
+        2 * number(self.ballot) + usize::from(self.has_quorum)
+    }
+
+    fn certificate(self) -> QuorumCertificate {
+        let (phase, view, block) = self.ballot;
+        let phase = PHASES[phase];
+        let view = view as u64 + 1;
+        let (_, node) = BLOCKS[block];
+        let signers = if self.has_quorum {
+            [0, 1, 2]
+        } else {
+            [0, 0, 1]
+        };
+        let sign = |id| (id, Authenticator::new(id).sign(&(phase, view, node)));
+        QuorumCertificate {
+            phase,
+            view,
+            node,
+            signatures: signers.map(sign).to_vec(),
+        }
+    }
 }
 
 impl Input {
+    /// A small number that differs for each input, as the key of the cache.
     fn number(self) -> usize {
-        let certificate = self.certificate.map_or(0, |(ballot, is_valid)| {
-            1 + 2 * number(ballot) + usize::from(is_valid)
-        });
-        let certificates = 1 + 2 * PHASES.len() * MOST_VIEWS * BLOCKS.len();
+        let certificate = self.certificate.map_or(0, |claim| 1 + claim.number());
+        let certificates = 1 + 2 * PHASES.len() * MAX_VIEWS * BLOCKS.len();
         number(self.opens) * certificates + certificate
     }
 }
@@ -188,44 +232,25 @@ impl Input {
 fn react(replica: &HotStuffReplica, input: Input) -> Option<(HotStuffReplica, Vec<Ballot>)> {
     let mut after = replica.clone();
     let (phase, view, block) = input.opens;
+    let (_, node) = BLOCKS[block];
     let vote = after.process(HotStuffMessage {
         phase: PHASES[phase],
         view: view as u64 + 1,
-        node: BLOCKS[block].1,
-        justify: input
-            .certificate
-            .map(|(ballot, is_valid)| certificate(ballot, is_valid)),
-    })?;
-    let phase = PHASES.into_iter().position(|phase| phase == vote.phase)?;
-    let block = BLOCKS.into_iter().position(|block| block.1 == vote.node)?;
-    Some((
-        after,
-        vec![(phase, usize::try_from(vote.view).ok()? - 1, block)],
-    ))
-}
-
-/// A certificate with three signatures: without a quorum, two are the faulty replica's.
-fn certificate((phase, view, block): Ballot, is_valid: bool) -> QuorumCertificate {
-    let (phase, view, node) = (PHASES[phase], view as u64 + 1, BLOCKS[block].1);
-    let signers = if is_valid { [0, 1, 2] } else { [0, 0, 1] };
-    let sign = |id| (id, Authenticator::new(id).sign(&(phase, view, node)));
-    QuorumCertificate {
-        phase,
-        view,
         node,
-        signatures: signers.map(sign).to_vec(),
-    }
+        justify: input.certificate.map(Claim::certificate),
+    })?;
+
+    let phase = PHASES.into_iter().position(|phase| phase == vote.phase)?;
+    let view = usize::try_from(vote.view).ok()? - 1;
+    let block = BLOCKS.into_iter().position(|(_, node)| node == vote.node)?;
+    Some((after, vec![(phase, view, block)]))
 }
 
 fn number((phase, view, block): Ballot) -> usize {
-    (phase * MOST_VIEWS + view) * BLOCKS.len() + block
+    (phase * MAX_VIEWS + view) * BLOCKS.len() + block
 }
 
 fn text((phase, view, block): Ballot) -> String {
-    format!(
-        "{} in {:?} of view {}",
-        BLOCKS[block].0,
-        PHASES[phase],
-        view + 1
-    )
+    let (name, _) = BLOCKS[block];
+    format!("{name} in {:?} of view {}", PHASES[phase], view + 1)
 }

@@ -1,4 +1,16 @@
-//! The hidden tests.
+//! The hidden tests compare single replicas with the reference, send them forged messages, and
+//! search the states of a group with a faulty leader for a disagreement.
+//!
+//! The criteria are in `counts`, `normal_case`, `view_changes` (with `agreement` and `forgeries`),
+//! `hotstuff` and `tendermint`. The other modules are helpers:
+//!
+//! - `replica_calls`, `hotstuff_calls` and `tendermint_calls` generate the calls of the
+//!   comparisons. The files that are not modules make those calls, and are included once for each
+//!   side.
+//! - `pbft_states` (with `pbft_steps`), `hotstuff_states` and `tendermint_states` are the searches.
+//!   `cast` numbers their states, and `diagram` draws a failure of the first.
+//! - `storm` runs a group of PBFT `node`s under random faults.
+//! - `drafts` and `faulty` build the messages of PBFT.
 
 // generated: modules
 mod agreement;
@@ -9,6 +21,7 @@ mod drafts;
 mod faulty;
 mod forgeries;
 mod hotstuff;
+mod hotstuff_calls;
 mod hotstuff_states;
 mod node;
 mod normal_case;
@@ -17,13 +30,14 @@ mod pbft_steps;
 mod replica_calls;
 mod storm;
 mod tendermint;
+mod tendermint_calls;
 mod tendermint_states;
 mod view_changes;
 // end generated
 
 use ::byzantine_fault_tolerance as reference;
 
-/// Fails if correct replicas have done two things of which at most one may happen. `done` has their places in `names`.
+/// Fails if correct replicas have decided more than one value. `done` holds indices of `names`.
 fn one_of(done: &[usize], names: &[&str], what: &str) -> Result<(), String> {
     match done {
         [] | [_] => Ok(()),
@@ -34,7 +48,8 @@ fn one_of(done: &[usize], names: &[&str], what: &str) -> Result<(), String> {
     }
 }
 
-/// Checks which steps a replica takes. If it only leaves out a step that is due, it breaks no guarantee.
+/// Checks which steps a replica takes. If it only leaves out a step that is due, it breaks no
+/// guarantee.
 #[track_caller]
 fn check_steps<const N: usize>(action: &str, taken: [bool; N], due: [bool; N], rule: &str) {
     let only_leaves_out = (0..N).all(|at| due[at] || !taken[at]);

@@ -1,4 +1,5 @@
-//! A replica of PBFT as a process of the simulator. The faulty replica runs twice, and so equivocates.
+//! A replica of PBFT as a process of the simulator. The faulty replica runs twice, and so
+//! equivocates.
 
 use std::fmt;
 
@@ -6,7 +7,8 @@ use testbed::{Effects, Process};
 
 use crate::{PbftMessage, PbftReplica};
 
-/// The nodes 1 to 3 are the replicas with these ids, and node 4 is replica 0. This one has the id of the faulty node.
+/// The node that runs a second instance of the faulty replica. Nodes 1 to 3 run the replicas with
+/// those ids, and node 4 runs replica 0.
 pub(super) const TWIN: u64 = 5;
 
 #[derive(Clone)]
@@ -20,7 +22,9 @@ impl fmt::Debug for Wire {
 
 #[derive(Debug, Clone)]
 pub(super) enum Input {
+    /// A request of this client.
     Request(u64),
+    /// A timeout, at which the replica asks for this view.
     Timeout(u64),
 }
 
@@ -34,10 +38,11 @@ pub(super) struct Node {
 
 impl Node {
     pub(super) fn new(node: u64, faulty: u64) -> Self {
-        let correct = (1..TWIN).filter(|other| *other != faulty);
+        let correct: Vec<_> = (1..TWIN).filter(|other| *other != faulty).collect();
+        // The two instances of the faulty replica talk to different correct ones.
         let (id, audience) = match node {
-            TWIN => (faulty, correct.skip(1).take(1).collect()),
-            _ if node == faulty => (faulty, correct.step_by(2).collect()),
+            TWIN => (faulty, vec![correct[1]]),
+            _ if node == faulty => (faulty, vec![correct[0], correct[2]]),
             _ => (node, (1..=TWIN).filter(|other| *other != node).collect()),
         };
         Self {
@@ -58,7 +63,9 @@ impl Node {
                 Vec::new()
             }
         };
-        answers.iter().for_each(|answer| self.send(answer, fx));
+        for answer in &answers {
+            self.send(answer, fx);
+        }
     }
 
     fn send(&mut self, message: &PbftMessage, fx: &mut Effects<Self>) {
@@ -66,9 +73,9 @@ impl Node {
             Some((kind, details)) => format!("{kind} {details}"),
             None => name(message),
         });
-        self.audience
-            .iter()
-            .for_each(|&to| fx.send(to, Wire(message.clone())));
+        for &to in &self.audience {
+            fx.send(to, Wire(message.clone()));
+        }
         self.receive(message, fx);
     }
 }
@@ -96,7 +103,9 @@ impl Process for Node {
             }),
             Input::Timeout(view) => self.replica.start_view_change(view),
         };
-        message.iter().for_each(|message| self.send(message, fx));
+        if let Some(message) = message {
+            self.send(&message, fx);
+        }
     }
 }
 

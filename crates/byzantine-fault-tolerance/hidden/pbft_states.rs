@@ -1,15 +1,16 @@
-//! All states of three correct replicas of PBFT and a faulty replica that is the primary of each view, for one
-//! sequence number of the log and two requests.
+//! All states of three correct replicas of PBFT and a faulty replica that is the primary of each
+//! view, for one sequence number of the log and two requests.
 //!
-//! A message that was sent once may arrive at any time, so the state of the network is all that the replicas have done.
+//! A message that was sent once may arrive at any time, so the state of the network is all that the
+//! replicas have done.
 
 use std::collections::HashMap;
 
 use testbed::Steps;
 
 use super::cast::{CORRECT, Cast, Table};
-use super::faulty::{FaultyReplica, NAMES, Report, VIEWS, new_view, request_named};
-use super::pbft_steps::{Deed, Input, Votes, ballots, react};
+use super::faulty::{FaultyReplica, NAMES, Report, VIEWS, X, Y, new_view, request_named};
+use super::pbft_steps::{Action, Input, Votes, ballots, react};
 use crate::PbftReplica;
 
 /// The members that have voted, as bits, by view and request.
@@ -33,6 +34,7 @@ pub(super) struct Move {
 
 /// A member executes `request` once the commits for `voted` have arrived.
 pub(super) struct Execution {
+    /// The member's index in the state.
     pub(super) at: usize,
     pub(super) view: usize,
     pub(super) voted: usize,
@@ -40,12 +42,15 @@ pub(super) struct Execution {
     pub(super) request: usize,
 }
 
-/// What can start a view: the reports on hand, and for each ballot whether it can be proven.
-type Proofs = (
-    usize,
-    [Option<Report>; CORRECT],
-    [[bool; NAMES.len()]; VIEWS.len()],
-);
+/// All that the faulty primary can build a `NewView` from.
+#[derive(PartialEq, Eq, Hash)]
+struct Proofs {
+    view: usize,
+    /// The reports of the correct replicas that have asked for this view.
+    reports: [Option<Report>; CORRECT],
+    /// For each view and request, whether there are enough prepares to prove it.
+    is_proven: [[bool; NAMES.len()]; VIEWS.len()],
+}
 
 /// A view, and view-changes for it: senders and what they report.
 type Reports = (usize, Vec<(u64, Report)>);
@@ -54,18 +59,18 @@ pub(super) struct Pbft {
     views: usize,
     is_symmetric: bool,
     faulty: FaultyReplica,
-    cast: Cast<PbftReplica, Deed>,
-    /// What a member executes, by member and commits.
+    cast: Cast<PbftReplica, Action>,
+    /// The cache of [`Self::execution`].
     executions: Table<Option<usize>>,
-    /// What the faulty replica can repeat in a new view.
+    /// The cache of [`Self::starts`].
     starts: HashMap<Proofs, Vec<Option<usize>>>,
-    /// The same, by the reports in its `NewView`.
+    /// The cache of [`Self::accepted`].
     accepted: HashMap<Reports, Vec<Option<usize>>>,
 }
 
 impl Pbft {
-    /// The first `views` of `VIEWS`. With `is_symmetric`, states that differ only in which replica is which, or which
-    /// request, are one.
+    /// Prepares a search of the first `views` of `VIEWS`. With `is_symmetric`, states that differ
+    /// only by swapping replicas, or by swapping x and y, count as one.
     pub(super) fn new(views: usize, is_symmetric: bool) -> (Self, State) {
         let pbft = Self {
             views,
@@ -79,14 +84,15 @@ impl Pbft {
         (pbft, State::default())
     }
 
-    /// The state in which a correct replica can just execute x in the first view, and the others know as little as
-    /// possible; and the moves that lead there.
+    /// The state in which a correct replica can just execute x in the first view, and the others
+    /// know as little as possible; and the moves that lead there.
     pub(super) fn after_execution(&mut self, mut state: State) -> (State, [Move; 4]) {
+        let one_other_vote = (1, false);
         let inputs = [
-            (0, Input::PrePrepare(0)),
-            (1, Input::PrePrepare(0)),
-            (0, Input::Prepares(0, (1, false))),
-            (1, Input::Prepares(0, (1, false))),
+            (0, Input::PrePrepare(X)),
+            (1, Input::PrePrepare(X)),
+            (0, Input::Prepares(X, one_other_vote)),
+            (1, Input::Prepares(X, one_other_vote)),
         ];
         let moves = inputs.map(|(at, input)| {
             let before = state.members[at];
@@ -116,8 +122,8 @@ impl Pbft {
     /// What the members can execute now.
     pub(super) fn executions(&mut self, state: &State) -> Vec<Execution> {
         let mut executions = Vec::new();
-        let commits = self.voters(state, |deed| match deed {
-            Deed::Commits(view, request) => Some((view, request)),
+        let commits = self.voters(state, |action| match action {
+            Action::Commits(view, request) => Some((view, request)),
             _ => None,
         });
         for (at, &member) in state.members.iter().enumerate() {
@@ -139,7 +145,7 @@ impl Pbft {
     }
 
     /// What the member does in this move.
-    pub(super) fn deeds(&self, step: &Move) -> &[Deed] {
+    pub(super) fn actions(&self, step: &Move) -> &[Action] {
         &self.cast.past(step.after)[self.cast.past(step.before).len()..]
     }
 
@@ -151,12 +157,14 @@ impl Pbft {
         steps: &mut Steps<State, Move>,
     ) {
         let state = State { executed, ..*state };
-        let prepares = self.voters(&state, |deed| match deed {
-            Deed::Prepares(view, request) => Some((view, request)),
+        let prepares = self.voters(&state, |action| match action {
+            Action::Prepares(view, request) => Some((view, request)),
             _ => None,
         });
+        // Before the first vote, the two requests are interchangeable.
         let is_first = self.is_symmetric && prepares == Voters::default();
         let requests = if is_first { 1 } else { NAMES.len() };
+
         for view in 0..self.views {
             let starts = match view {
                 0 => Vec::new(),
@@ -178,6 +186,7 @@ impl Pbft {
         }
     }
 
+    /// Adds the step in which the member at index `at` gets an input, unless it ignores that.
     fn step(
         &mut self,
         state: &State,
@@ -191,6 +200,7 @@ impl Pbft {
         if after == before {
             return;
         }
+
         let mut next = *state;
         next.members[at] = after;
         if self.is_symmetric {
@@ -211,17 +221,23 @@ impl Pbft {
         self.cast.react(member, number, react)
     }
 
-    fn voters(&self, state: &State, vote: impl Fn(Deed) -> Option<(usize, usize)>) -> Voters {
+    fn voters(&self, state: &State, vote: impl Fn(Action) -> Option<(usize, usize)>) -> Voters {
         let mut voters = Voters::default();
         for (at, &member) in state.members.iter().enumerate() {
-            for (view, request) in self.cast.past(member).iter().filter_map(|&deed| vote(deed)) {
+            for (view, request) in self
+                .cast
+                .past(member)
+                .iter()
+                .filter_map(|&action| vote(action))
+            {
                 voters[view][request] |= 1 << at;
             }
         }
         voters
     }
 
-    /// What a member executes once all commits for a request have arrived, that of the faulty replica included.
+    /// What a member executes once all commits for a request have arrived, that of the faulty
+    /// replica included.
     fn execution(
         &mut self,
         member: usize,
@@ -235,43 +251,55 @@ impl Pbft {
             for (id, request) in ballots(request, commits, true) {
                 replica.on_commit(&self.faulty.commits[view][request][id]);
             }
-            let executed = replica.execute();
-            let is_it = |at: &usize| {
-                executed
-                    .first()
-                    .is_some_and(|it| it.1 == request_named(*at))
-            };
-            (0..NAMES.len()).find(is_it)
+            let (_, executed) = replica.execute().into_iter().next()?;
+            (0..NAMES.len()).find(|&request| executed == request_named(request))
         })
     }
 
-    /// The requests that the faulty replica can repeat in a new view.
+    /// The requests with which the faulty primary can get a `NewView` accepted. `None` stands for a
+    /// `NewView` that repeats nothing.
     fn starts(&mut self, state: &State, view: usize, prepares: &Voters) -> Vec<Option<usize>> {
         let mut reports = state.members.map(|member| {
-            let mut deeds = self.cast.past(member).iter();
-            deeds.find_map(|deed| match *deed {
-                Deed::Asks(at, report) if at == view => Some(report),
+            let mut actions = self.cast.past(member).iter();
+            actions.find_map(|action| match *action {
+                Action::Asks(at, report) if at == view => Some(report),
                 _ => None,
             })
         });
         if reports == [None; CORRECT] {
             return Vec::new();
         }
+
         reports.sort_unstable();
         let is_proven = prepares.map(|of_view| of_view.map(|voters| voters.count_ones() >= 2));
-        let key = (view, reports, is_proven);
+        let key = Proofs {
+            view,
+            reports,
+            is_proven,
+        };
         if let Some(known) = self.starts.get(&key) {
             return known.clone();
         }
+        let starts = self.try_new_views(&key);
+        self.starts.insert(key, starts.clone());
+        starts
+    }
+
+    fn try_new_views(&mut self, proofs: &Proofs) -> Vec<Option<usize>> {
+        let view = proofs.view;
         // The faulty replica reports what it can prove, and also what it cannot.
         let mut claims = vec![Report::Nothing];
-        for (before, is_proven) in is_proven.iter().enumerate().take(view) {
-            claims.extend((0..NAMES.len()).map(|request| match is_proven[request] {
-                true => Report::Prepared(before, request),
-                false => Report::Forged(before, request),
-            }));
+        for before in 0..view {
+            for request in [X, Y] {
+                claims.push(if proofs.is_proven[before][request] {
+                    Report::Prepared(before, request)
+                } else {
+                    Report::Forged(before, request)
+                });
+            }
         }
-        let reports: Vec<Report> = reports.into_iter().flatten().collect();
+
+        let reports: Vec<Report> = proofs.reports.into_iter().flatten().collect();
         let mut starts = Vec::new();
         for (at, &first) in reports.iter().enumerate() {
             for &claim in &claims {
@@ -285,20 +313,21 @@ impl Pbft {
         }
         starts.sort_unstable();
         starts.dedup();
-        self.starts.insert(key, starts.clone());
         starts
     }
 
-    /// What a new replica lets the faulty replica repeat with these view-changes.
+    /// The requests for which a new replica accepts a `NewView` with these view-changes.
     fn accepted(&mut self, view: usize, reports: Vec<(u64, Report)>) -> Vec<Option<usize>> {
         let key = (view, reports);
         if let Some(known) = self.accepted.get(&key) {
             return known.clone();
         }
-        let mut starts = vec![None, Some(0), Some(1)];
+
+        let (_, reports) = &key;
+        let mut starts = vec![None, Some(X), Some(Y)];
         starts.retain(|&start| {
             let mut replica = PbftReplica::new(1, 4);
-            replica.on_new_view(&new_view(view, &key.1, start));
+            replica.on_new_view(&new_view(view, reports, start));
             replica.view() == VIEWS[view]
         });
         self.accepted.insert(key, starts.clone());

@@ -3,9 +3,9 @@
 use super::faulty::{FaultyReplica, Report, VIEWS, ballot_of, new_view, place_of, report_of};
 use crate::{PbftMessage, PbftReplica};
 
-/// What a replica does. Views are places in `VIEWS`, requests places in `NAMES`.
+/// What a replica does. The first field is an index of `VIEWS`, and a vote's second one of `NAMES`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum Deed {
+pub(super) enum Action {
     Prepares(usize, usize),
     Commits(usize, usize),
     Asks(usize, Report),
@@ -23,10 +23,12 @@ pub(super) enum Input {
     NewView(Option<usize>),
 }
 
-/// How many other replicas have voted for a request, and whether one has voted for the other request.
+/// How many other replicas have voted for a request, and whether one has voted for the other
+/// request.
 pub(super) type Votes = (usize, bool);
 
-/// The ballots that give the request these votes: of the correct replicas 2 and 3, and perhaps of the faulty one.
+/// Lists the votes as `(sender, request)`. They come from the correct replicas 2 and 3, and
+/// optionally from the faulty replica 0.
 pub(super) fn ballots(
     request: usize,
     (count, is_mixed): Votes,
@@ -39,6 +41,7 @@ pub(super) fn ballots(
 }
 
 impl Input {
+    /// A small number that differs for each input, as the key of the cache.
     pub(super) fn number(self) -> usize {
         match self {
             Self::PrePrepare(request) => request,
@@ -52,12 +55,14 @@ impl Input {
     }
 }
 
+/// Gives a copy of the replica an input. Returns the copy and its actions, or `None` if it takes
+/// none.
 pub(super) fn react(
     replica: &PbftReplica,
     view: usize,
     input: Input,
     faulty: &FaultyReplica,
-) -> Option<(PbftReplica, Vec<Deed>)> {
+) -> Option<(PbftReplica, Vec<Action>)> {
     match input {
         Input::PrePrepare(request) => perform(replica, |replica| {
             Vec::from_iter(replica.on_pre_prepare(&faulty.pre_prepares[view][request]))
@@ -65,16 +70,18 @@ pub(super) fn react(
         Input::Prepares(request, votes) => {
             let deliver = |votes, with_faulty| {
                 perform(replica, |replica| {
-                    let ballots = ballots(request, votes, with_faulty).into_iter();
-                    let answers = ballots.map(|(id, request)| {
-                        replica.on_prepare(&faulty.prepares[view][request][id])
-                    });
-                    answers.flatten().collect()
+                    let mut answers = Vec::new();
+                    for (id, request) in ballots(request, votes, with_faulty) {
+                        answers.extend(replica.on_prepare(&faulty.prepares[view][request][id]));
+                    }
+                    answers
                 })
             };
             let after = deliver(votes, true)?;
-            // The same without what must not count, so that only the reason is remembered.
-            deliver((votes.0, false), false).or(Some(after))
+            // If the valid votes suffice, keep the copy that has seen only those. It will stand for
+            // every replica with the same history.
+            let (count, _) = votes;
+            deliver((count, false), false).or(Some(after))
         }
         Input::Timeout => perform(replica, |replica| {
             Vec::from_iter(replica.start_view_change(VIEWS[view]))
@@ -88,34 +95,35 @@ pub(super) fn react(
     }
 }
 
-/// What a replica does in a call, and then with its own messages. Nothing if it does nothing.
+/// Makes a call on a copy of the replica, and delivers the copy's own votes to it.
 fn perform(
     replica: &PbftReplica,
     call: impl FnOnce(&mut PbftReplica) -> Vec<PbftMessage>,
-) -> Option<(PbftReplica, Vec<Deed>)> {
+) -> Option<(PbftReplica, Vec<Action>)> {
     let mut after = replica.clone();
     let mut messages = call(&mut after);
-    let mut deeds = Vec::new();
+    let mut actions = Vec::new();
     if after.view() != replica.view() {
-        deeds.push(Deed::Enters(place_of(after.view())?));
+        actions.push(Action::Enters(place_of(after.view())?));
     }
+
     while let Some(message) = messages.pop() {
-        deeds.push(match &message {
+        actions.push(match &message {
             PbftMessage::Prepare { .. } => {
                 let (view, request) = ballot_of(&message)?;
                 messages.extend(after.on_prepare(&message));
-                Deed::Prepares(view, request)
+                Action::Prepares(view, request)
             }
             PbftMessage::Commit { .. } => {
                 let (view, request) = ballot_of(&message)?;
                 after.on_commit(&message);
-                Deed::Commits(view, request)
+                Action::Commits(view, request)
             }
             PbftMessage::ViewChange {
                 new_view, prepared, ..
-            } => Deed::Asks(place_of(*new_view)?, report_of(prepared)),
+            } => Action::Asks(place_of(*new_view)?, report_of(prepared)),
             _ => return None,
         });
     }
-    (!deeds.is_empty()).then_some((after, deeds))
+    (!actions.is_empty()).then_some((after, actions))
 }

@@ -8,7 +8,9 @@ use testbed::strategy::{
     BoxedStrategy, Just, Strategy, any, from_proptest, prop_oneof, select, subsequence, vec,
 };
 
-testbed::sides!(pub(super) "replica_side.rs", "replica_messages.rs", "replica_rules.rs");
+testbed::sides!(
+    pub(super) "replica_side.rs", "replica_messages.rs", "replica_texts.rs", "replica_rules.rs"
+);
 
 /// What is wrong with a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,14 +27,15 @@ pub(super) type Request = u64;
 /// What a replica reports as prepared: the sequence number, and the last view in which it was.
 pub(super) type Prepared = BTreeMap<u64, u64>;
 
-/// The request that a quorum has prepared: there is one at the most for each sequence number and view.
+/// The request that view-changes report. It is fixed, because at most one can be prepared for each
+/// sequence number and view.
 pub(super) fn prepared_request(seq: u64, view: u64) -> Request {
     1 + (seq + 2 * view) % 3
 }
 
 #[derive(Clone)]
 pub(super) enum Call {
-    /// The test begins: which replica of how many it is.
+    /// The first call, which creates the replica.
     Start {
         id: u64,
         total_nodes: u32,
@@ -70,9 +73,9 @@ pub(super) enum Call {
         from: Vec<u64>,
         is_same: bool,
     },
-    /// The replica asks for a view that is so much later than its own.
+    /// The replica asks for its current view plus this number.
     StartViewChange(u64),
-    /// Others ask for such a view, and report what they have prepared.
+    /// Other replicas ask for the current view plus `later`, and report what they have prepared.
     ViewChanges {
         later: u64,
         from: Vec<u64>,
@@ -83,7 +86,8 @@ pub(super) enum Call {
         /// Whether a prepare of each certificate is missing.
         is_short: bool,
     },
-    /// The primary of a later view starts it with view-changes of these replicas, each with what it reports.
+    /// The primary of a later view starts it with view-changes of these replicas, each with what it
+    /// reports.
     NewView {
         later: u64,
         from: Vec<u64>,
@@ -116,16 +120,18 @@ fn name(request: Request) -> String {
     }
 }
 
-/// The senders of view-changes, with what they report of earlier views. The first one proves the checkpoint.
+/// The senders of view-changes, with what they report of earlier views. The first one proves the
+/// checkpoint.
 fn reports(from: &[u64], prepared: &[Prepared], checkpoint: u64) -> String {
     let report = |id: &u64| {
         let numbers = prepared[*id as usize].iter();
         let numbers: Vec<String> = numbers
             .map(|(seq, view)| format!("sequence number {seq} in view {view}"))
             .collect();
-        match numbers.is_empty() {
-            true => id.to_string(),
-            false => format!("{id} (prepared {})", numbers.join(", ")),
+        if numbers.is_empty() {
+            id.to_string()
+        } else {
+            format!("{id} (prepared {})", numbers.join(", "))
         }
     };
     let senders: Vec<String> = from.iter().map(report).collect();
@@ -140,7 +146,7 @@ fn reports(from: &[u64], prepared: &[Prepared], checkpoint: u64) -> String {
 
 impl Debug for Call {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let but = |defect: &Defect| match defect {
+        let describe = |defect: &Defect| match defect {
             Defect::None => "",
             Defect::Signature => ", with a wrong signature",
             Defect::Digest => ", with the digest of the next request",
@@ -157,7 +163,7 @@ impl Debug for Call {
                     f,
                     "a PrePrepare of {} as sequence number {seq}{}",
                     name(*request),
-                    but(defect)
+                    describe(defect)
                 )
             }
             Self::Prepares {
@@ -181,7 +187,7 @@ impl Debug for Call {
                     f,
                     "a {kind} of {} as sequence number {seq} from the others of {from:?}{}",
                     name(*request),
-                    but(defect)
+                    describe(defect)
                 )
             }
             Self::Commit { seq, request } => {
@@ -244,7 +250,7 @@ impl Debug for Call {
     }
 }
 
-/// A sequence number and a request. Most often it is the same pair.
+/// A sequence number and a request. There are few pairs, so that votes often match.
 fn ballot() -> BoxedStrategy<(u64, Request)> {
     let pairs = vec![
         (1, 2),
@@ -263,7 +269,7 @@ fn defects() -> BoxedStrategy<Defect> {
     prop_oneof![8 => Just(Defect::None), 1 => Just(Defect::Signature), 1 => Just(Defect::Digest)]
 }
 
-/// Most replicas, with one that does not exist now and then.
+/// All or some of the ids 0 to 7. The last ones are outside the group.
 fn senders() -> BoxedStrategy<Vec<u64>> {
     let all: Vec<u64> = (0..8).collect();
     prop_oneof![3 => Just(all.clone()), 2 => subsequence(all, 1..=7)]
@@ -278,7 +284,7 @@ fn start() -> BoxedStrategy<(u64, u32)> {
     (select(vec![0_u64, 1, 1, 2, 3]), select(sizes)).boxed()
 }
 
-/// The first call, then the others. Of a `NewView`, senders that do not exist are left out.
+/// Puts a `Start` before the calls, and removes the senders outside its group from each `NewView`.
 fn after_start(calls: BoxedStrategy<Vec<Call>>) -> BoxedStrategy<Vec<Call>> {
     (start(), calls).prop_map(|((id, total_nodes), mut calls)| {
         for call in &mut calls {
@@ -291,7 +297,7 @@ fn after_start(calls: BoxedStrategy<Vec<Call>>) -> BoxedStrategy<Vec<Call>> {
     })
 }
 
-/// Requests are ordered and prepared.
+/// A call that orders or prepares a request.
 fn prepares() -> BoxedStrategy<Call> {
     prop_oneof![
         1 => (1_u64..4).prop_map(Call::Request),
@@ -306,7 +312,7 @@ fn prepares() -> BoxedStrategy<Call> {
     ]
 }
 
-/// They are also committed and executed.
+/// Any call of the normal case, including pre-prepares around the water marks.
 fn normal() -> BoxedStrategy<Call> {
     prop_oneof![
         14 => prepares(),
@@ -347,13 +353,13 @@ fn view_changes() -> BoxedStrategy<Call> {
     prop_oneof![
         2 => later().prop_map(Call::StartViewChange),
         6 => (later(), senders(), vec(prepared(), 8), checkpoint(), 0..16).prop_map(
-            |(later, from, prepared, checkpoint, luck)| Call::ViewChanges {
+            |(later, from, prepared, checkpoint, roll)| Call::ViewChanges {
                 later,
                 from,
                 prepared,
                 checkpoint,
-                is_signed: luck != 0,
-                is_short: luck == 1,
+                is_signed: roll != 0,
+                is_short: roll == 1,
             }
         ),
         4 => (later(), senders(), vec(prepared(), 8), checkpoint(), wrong).prop_map(

@@ -1,4 +1,8 @@
-// The messages of one side, and how a failure tells them: `api` is the reference or the submission.
+// Builds the messages that the other replicas send to the one under test.
+
+const NULL_REQUEST: Request = 0;
+/// The greatest timestamp in any call, including the one that `Defect::Digest` substitutes.
+const MAX_REQUEST: Request = 4;
 
 fn request(time: Request) -> PbftMessage {
     PbftMessage::Request {
@@ -9,22 +13,14 @@ fn request(time: Request) -> PbftMessage {
 }
 
 fn bytes(time: Request) -> Vec<u8> {
-    let bytes = if time == 0 {
-        None
-    } else {
-        request(time).request_bytes()
-    };
-    bytes.unwrap_or_default()
-}
-
-/// A request as the calls name it.
-fn name(bytes: &[u8]) -> String {
-    let known = (0..5).find(|&time| self::bytes(time) == bytes);
-    known.map_or(format!("{bytes:?}"), super::name)
+    match time {
+        NULL_REQUEST => Vec::new(),
+        _ => request(time).request_bytes().unwrap_or_default(),
+    }
 }
 
 fn request_of(found: [u8; 32]) -> Option<Request> {
-    (0..5).find(|&time| digest(&bytes(time)) == found)
+    (0..=MAX_REQUEST).find(|&time| digest(&bytes(time)) == found)
 }
 
 fn reported(view_change: &PbftMessage) -> &[PbftMessage] {
@@ -34,90 +30,164 @@ fn reported(view_change: &PbftMessage) -> &[PbftMessage] {
     }
 }
 
-fn list(texts: &[String]) -> String {
-    match texts {
-        [] => "nothing".to_owned(),
-        _ => format!("[{}]", texts.join(", ")),
+/// The request that a message with this defect is really about.
+fn voted_request(time: Request, defect: Defect) -> Request {
+    match defect {
+        Defect::Digest => time + 1,
+        _ => time,
     }
 }
 
 fn digest_of(time: Request, defect: Defect) -> [u8; 32] {
-    digest(&bytes(if defect == Defect::Digest {
-        time + 1
-    } else {
-        time
-    }))
+    digest(&bytes(voted_request(time, defect)))
 }
 
-/// A message without what a comparison must not depend on.
-fn text(message: &PbftMessage, total_nodes: u32) -> String {
-    let text = match message {
-        PbftMessage::PrePrepare {
-            view, seq, request, ..
-        } => {
-            format!(
-                "PrePrepare(view {view}, sequence number {seq}, {})",
-                name(request)
-            )
-        }
-        PbftMessage::Prepare { replica_id, .. } | PbftMessage::Commit { replica_id, .. } => {
-            let kind = if matches!(message, PbftMessage::Commit { .. }) {
-                "Commit"
-            } else {
-                "Prepare"
-            };
-            let (view, seq, found) = message.ballot().unwrap_or_default();
-            let request = request_of(found).map_or("an unknown digest".to_owned(), super::name);
-            format!(
-                "{kind}(view {view}, sequence number {seq}, {request}, of replica {replica_id})"
-            )
-        }
-        PbftMessage::ViewChange {
-            new_view,
+/// The signer of a message from `sender`. The next replica signs a forged one.
+fn signer(sender: u64, is_forged: bool) -> u64 {
+    sender + u64::from(is_forged)
+}
+
+fn quorum(total_nodes: u32) -> usize {
+    let total = total_nodes as usize;
+    (total + (total - 1) / 3) / 2 + 1
+}
+
+/// An unsigned `Prepare` or `Commit`.
+fn vote(kind: Kind, (view, seq, digest): (u64, u64, [u8; 32]), replica_id: u64) -> PbftMessage {
+    let signature = Vec::new();
+    match kind {
+        Kind::Commit => PbftMessage::Commit {
+            view,
+            seq,
+            digest,
             replica_id,
-            checkpoints,
-            prepared,
-            ..
-        } => {
-            let checkpoint = checkpoints.first().map_or(0, |checkpoint| checkpoint.seq);
-            let mut reported: Vec<String> = prepared
-                .iter()
-                .filter(|message| matches!(message, PbftMessage::PrePrepare { .. }))
-                .map(|pre_prepare| {
-                    let backups = prepared.iter().filter(|message| {
-                        matches!(message, PbftMessage::Prepare { .. })
-                            && message.ballot() == pre_prepare.ballot()
-                            && message.is_authentic(total_nodes)
-                    });
-                    let is_proven = backups.count() + 1 >= quorum(total_nodes);
-                    let proof = if is_proven { "proven" } else { "not proven" };
-                    format!("{} {proof}", self::text(pre_prepare, total_nodes))
-                })
-                .collect();
-            reported.sort();
-            format!(
-                "ViewChange(view {new_view}, of replica {replica_id}, checkpoint {checkpoint}, prepared {})",
-                list(&reported)
-            )
-        }
-        PbftMessage::NewView {
-            view, pre_prepares, ..
-        } => {
-            let repeated: Vec<String> = pre_prepares
-                .iter()
-                .map(|message| self::text(message, total_nodes))
-                .collect();
-            format!("NewView(view {view}, which repeats {})", list(&repeated))
-        }
-        other => format!("{other:?}"),
-    };
-    match message.is_authentic(total_nodes) {
-        true => text,
-        false => format!("{text} without a valid signature"),
+            signature,
+        },
+        _ => PbftMessage::Prepare {
+            view,
+            seq,
+            digest,
+            replica_id,
+            signature,
+        },
     }
 }
 
-/// The quorums of the groups that are compared.
-fn quorum(total_nodes: u32) -> usize {
-    [3, 4, 4, 5][total_nodes as usize - 4]
+impl OneReplica {
+    fn pre_prepare(&self, view: u64, seq: u64, time: Request, defect: Defect) -> PbftMessage {
+        let message = PbftMessage::PrePrepare {
+            view,
+            seq,
+            digest: digest_of(time, defect),
+            request: bytes(time),
+            signature: Vec::new(),
+        };
+        message.signed(signer(self.primary_of(view), defect == Defect::Signature))
+    }
+
+    /// An unsigned view-change that reports what was `prepared` before `view` and after
+    /// `checkpoint`. With `is_short`, each proof lacks one signature.
+    fn view_change(
+        &self,
+        view: u64,
+        from: u64,
+        prepared: &Prepared,
+        checkpoint: u64,
+        is_short: bool,
+    ) -> PbftMessage {
+        let needed = quorum(self.total_nodes) - usize::from(is_short);
+        let state = digest(b"state");
+        let mut checkpoints = Vec::new();
+        if checkpoint > 0 {
+            checkpoints
+                .extend((0..needed as u64).map(|id| Checkpoint::signed(checkpoint, state, id)));
+        }
+
+        let mut proofs = Vec::new();
+        for (&seq, &before) in prepared {
+            if seq <= checkpoint || before >= view {
+                continue;
+            }
+            let time = self.prepared_request(seq, before);
+            let ballot = (before, seq, digest_of(time, Defect::None));
+            proofs.push(self.pre_prepare(before, seq, time, Defect::None));
+            let backups =
+                (0..u64::from(self.total_nodes)).filter(|&id| id != self.primary_of(before));
+            for id in backups.take(needed - 1) {
+                proofs.push(vote(Kind::Prepare, ballot, id).signed(id));
+            }
+        }
+
+        PbftMessage::ViewChange {
+            new_view: view,
+            replica_id: from,
+            checkpoints,
+            prepared: proofs,
+            signature: Vec::new(),
+        }
+    }
+
+    /// The requests that `view` must repeat after these reports, with their sequence numbers.
+    fn repeated(&self, reports: &[&Prepared], view: u64) -> Vec<(u64, Request)> {
+        let mut newest = Prepared::new();
+        for (&seq, &before) in reports.iter().copied().flatten() {
+            if before < view {
+                let newest = newest.entry(seq).or_default();
+                *newest = before.max(*newest);
+            }
+        }
+
+        let request = |seq| match newest.get(&seq) {
+            Some(&view) => (seq, self.prepared_request(seq, view)),
+            None => (seq, NULL_REQUEST),
+        };
+        let last = newest.keys().last().map_or(0, |&seq| seq);
+        (1..=last).map(request).collect()
+    }
+
+    /// The `NewView` for `view` from view-changes of these replicas.
+    fn new_view(
+        &self,
+        view: u64,
+        from: &[u64],
+        prepared: &[Prepared],
+        checkpoint: u64,
+        wrong: Wrong,
+    ) -> PbftMessage {
+        let mut from = from.to_vec();
+        if wrong == Wrong::Repeated {
+            from.truncate(quorum(self.total_nodes) - 1);
+            from.extend(from.first().copied());
+        }
+        let reports: Vec<&Prepared> = from.iter().map(|&id| &prepared[id as usize]).collect();
+        let view_changes = from
+            .iter()
+            .zip(&reports)
+            .enumerate()
+            .map(|(at, (&id, report))| {
+                let checkpoint = if at == 0 { checkpoint } else { 0 };
+                let is_short = wrong == Wrong::Checkpoint && checkpoint > 0;
+                self.view_change(view, id, report, checkpoint, is_short)
+                    .signed(id)
+            });
+
+        let mut repeated = self.repeated(&reports, view);
+        repeated.retain(|(seq, _)| *seq > checkpoint);
+        match (wrong, repeated.first_mut()) {
+            (Wrong::Request, Some((_, request))) => *request = (*request + 1) % MAX_REQUEST,
+            (Wrong::Missing, _) => drop(repeated.pop()),
+            _ => {}
+        }
+        let pre_prepares = repeated
+            .into_iter()
+            .map(|(seq, time)| self.pre_prepare(view, seq, time, Defect::None));
+
+        let message = PbftMessage::NewView {
+            view,
+            view_changes: view_changes.collect(),
+            pre_prepares: pre_prepares.collect(),
+            signature: Vec::new(),
+        };
+        message.signed(signer(self.primary_of(view), wrong == Wrong::Signature))
+    }
 }

@@ -5,19 +5,31 @@ use std::collections::BTreeMap;
 use api::{TendermintPhase, TendermintReplica, TendermintVote};
 use testbed::{Side, View};
 
+use super::super::tendermint_calls::OWN_ID;
 use super::{Call, Value, text};
+
+/// A vote of the replica: its round, its value, and whether it is a precommit.
+type Sent = (u32, Value, bool);
+
+/// An occasion on which a correct replica votes at most once.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct VoteKey {
+    height: u64,
+    round: u32,
+    is_precommit: bool,
+    sender: u64,
+}
 
 pub(super) struct OneReplica {
     replica: TendermintReplica,
-    /// The first vote of each replica, by height, round, whether it is a precommit, and sender: a correct one has no
-    /// other.
-    votes: BTreeMap<(u64, u32, bool, u64), Value>,
+    /// The first vote on each occasion, including the replica's own.
+    votes: BTreeMap<VoteKey, Value>,
 }
 
 impl Default for OneReplica {
     fn default() -> Self {
         Self {
-            replica: TendermintReplica::new(3),
+            replica: TendermintReplica::new(OWN_ID),
             votes: BTreeMap::new(),
         }
     }
@@ -26,28 +38,30 @@ impl Default for OneReplica {
 impl OneReplica {
     /// Value and round of the last precommit at this height.
     pub(super) fn lock(&self) -> Option<(u8, u32)> {
-        let height = self.replica.height;
-        let mut own = self
-            .votes
-            .iter()
-            .filter_map(|(&(at, round, is_precommit, id), &value)| {
-                let is_own = (at, is_precommit, id) == (height, true, 3);
-                value.filter(|_| is_own).map(|value| (value, round))
-            });
-        own.next_back()
+        let is_own_precommit = |key: &VoteKey| {
+            key.height == self.replica.height && key.is_precommit && key.sender == OWN_ID
+        };
+        let own = self.votes.iter().filter(|(key, _)| is_own_precommit(key));
+        own.rev()
+            .find_map(|(key, &value)| Some((value?, key.round)))
     }
 
     /// Whether three of the replicas 0 to 3 have prevoted a value in a round.
     pub(super) fn has_prevotes(&self, round: u32, value: u8) -> bool {
-        let votes = (0..4).filter(|&id| {
-            let key = (self.replica.height, round, false, id);
+        let votes = (0..4).filter(|&sender| {
+            let key = VoteKey {
+                height: self.replica.height,
+                round,
+                is_precommit: false,
+                sender,
+            };
             self.votes.get(&key) == Some(&Some(value))
         });
         votes.count() >= 3
     }
 
-    /// The votes of the replica: round, value and whether it is a precommit.
-    pub(super) fn call(&mut self, call: &Call) -> Vec<(u32, Value, bool)> {
+    /// Makes a call, and returns the votes that it causes.
+    pub(super) fn call(&mut self, call: &Call) -> Vec<Sent> {
         match *call {
             Call::Proposal(value, valid_round) => {
                 let vote = self.replica.on_proposal(vec![value], valid_round);
@@ -63,23 +77,14 @@ impl OneReplica {
                     return Vec::new();
                 };
                 let mut answers = Vec::new();
-                for &replica_id in from {
-                    let key = (self.replica.height, round, is_precommit, replica_id);
-                    if *self.votes.entry(key).or_insert(value) != value {
-                        // Which of two votes of a faulty replica counts is open.
-                        continue;
-                    }
-                    let answer = self.replica.on_vote(&TendermintVote {
+                for &sender in from {
+                    let key = VoteKey {
                         height: self.replica.height,
                         round,
-                        phase: match is_precommit {
-                            true => TendermintPhase::Precommit,
-                            false => TendermintPhase::Prevote,
-                        },
-                        value: value.map(|value| vec![value]),
-                        replica_id,
-                    });
-                    answers.extend(self.send(answer));
+                        is_precommit,
+                        sender,
+                    };
+                    answers.extend(self.deliver(key, value));
                 }
                 answers
             }
@@ -95,8 +100,29 @@ impl OneReplica {
         }
     }
 
-    /// The replica gets its own votes too.
-    fn send(&mut self, vote: Option<TendermintVote>) -> Vec<(u32, Value, bool)> {
+    /// Delivers another replica's vote. A conflicting second vote is withheld, because the handout
+    /// does not say which of the two counts.
+    fn deliver(&mut self, key: VoteKey, value: Value) -> Vec<Sent> {
+        if self.votes.get(&key).is_some_and(|first| *first != value) {
+            return Vec::new();
+        }
+        let answer = self.replica.on_vote(&TendermintVote {
+            height: key.height,
+            round: key.round,
+            phase: if key.is_precommit {
+                TendermintPhase::Precommit
+            } else {
+                TendermintPhase::Prevote
+            },
+            value: value.map(|value| vec![value]),
+            replica_id: key.sender,
+        });
+        self.votes.insert(key, value);
+        self.send(answer)
+    }
+
+    /// Delivers the replica's vote to itself. Returns that vote, and those that follow from it.
+    fn send(&mut self, vote: Option<TendermintVote>) -> Vec<Sent> {
         let mut sent = Vec::new();
         let mut next = vote;
         while let Some(vote) = next {
@@ -105,57 +131,68 @@ impl OneReplica {
                 .as_ref()
                 .map(|value| value.first().copied().unwrap_or(0));
             let is_precommit = vote.phase == TendermintPhase::Precommit;
-            let key = (vote.height, vote.round, is_precommit, vote.replica_id);
+            let key = VoteKey {
+                height: vote.height,
+                round: vote.round,
+                is_precommit,
+                sender: vote.replica_id,
+            };
             self.votes.entry(key).or_insert(value);
             sent.push((vote.round, value, is_precommit));
             next = self.replica.on_vote(&vote);
         }
         sent
     }
-}
 
-impl Side<Call> for OneReplica {
-    fn apply(&mut self, call: &Call, view: &mut View) {
-        let rule = match call {
+    /// The rule that decides how the replica must react to this call.
+    fn rule(&self, call: &Call) -> &'static str {
+        match call {
             Call::Proposal(..) if self.replica.phase != TendermintPhase::Propose => {
                 "A replica prevotes only in phase `Propose`, and so only once in each round. (1.7)"
             }
             Call::Proposal(value, Some(round))
                 if *round >= self.replica.round || !self.has_prevotes(*round, *value) =>
             {
-                "A proposal with a `valid_round` gets no prevote unless that is an earlier round, in which the \
-                 replica has seen a quorum prevote the value. (1.7)"
+                "A proposal with a `valid_round` gets no prevote unless that is an earlier round, \
+                 in which the replica has seen a quorum prevote the value. (1.7)"
             }
-            Call::Proposal(value, _) if self.lock().is_some_and(|lock| lock.0 != *value) => {
-                "A locked replica prevotes another value only if the proposal has a `valid_round` that is not \
-                 before the round of the lock. Otherwise it prevotes nil. (1.7)"
+            Call::Proposal(value, _) if self.lock().is_some_and(|(locked, _)| locked != *value) => {
+                "A locked replica prevotes another value only if the proposal has a `valid_round` \
+                 that is not before the round of the lock. Otherwise it prevotes nil. (1.7)"
             }
             Call::Proposal(..) => {
-                "A replica prevotes the proposed value unless it is locked on another one. It then precommits \
-                 whatever a quorum has prevoted in this round. (1.7)"
+                "A replica prevotes the proposed value unless it is locked on another one. It then \
+                 precommits whatever a quorum has prevoted in this round. (1.7)"
             }
             Call::Votes {
                 is_precommit: false,
                 ..
             } => {
-                "After its own prevote, a replica precommits once, as soon as a quorum has prevoted the same value \
-                 (or nil) in the current round. (1.7)"
+                "After its own prevote, a replica precommits once, as soon as a quorum has \
+                 prevoted the same value (or nil) in the current round. (1.7)"
             }
             Call::Votes { .. } => {
-                "The phase becomes `Commit` once a quorum has precommitted one value in the same round. That round \
-                 need not be the current one. (1.7)"
+                "The phase becomes `Commit` once a quorum has precommitted one value in the same \
+                 round. That round need not be the current one. (1.7)"
             }
             Call::AdvanceRound => {
-                "`advance_round` starts the next round in phase `Propose`, unless a value has been decided. (1.7)"
+                "`advance_round` starts the next round in phase `Propose`, unless a value has been \
+                 decided. (1.7)"
             }
             Call::Commit => {
                 "`commit` starts the next height in round 0, with no lock and no votes. (1.7)"
             }
-        };
+        }
+    }
+}
+
+impl Side<Call> for OneReplica {
+    fn apply(&mut self, call: &Call, view: &mut View) {
+        let rule = self.rule(call);
         // A replica that has decided may still precommit for the others.
         let is_open = self.replica.phase == TendermintPhase::Commit;
         let votes = self.call(call).into_iter();
-        let votes = votes.filter(|vote| !(is_open && vote.2));
+        let votes = votes.filter(|&(_, _, is_precommit)| !(is_open && is_precommit));
         let votes = votes.map(|(round, value, is_precommit)| {
             let kind = if is_precommit { "precommit" } else { "prevote" };
             format!("a {kind} for {} in round {round}", text(value))
@@ -166,9 +203,11 @@ impl Side<Call> for OneReplica {
             votes.unwrap_or("nothing".to_owned()),
             rule,
         );
+
         let replica = &self.replica;
         let place = (replica.height, replica.round, replica.phase);
         view.equal("(height, round, phase)", place, rule);
+
         let name = "(locked_value, locked_round)";
         let lock = (&replica.locked_value, replica.locked_round);
         match call {
@@ -177,15 +216,15 @@ impl Side<Call> for OneReplica {
             _ => view.equal(
                 name,
                 lock,
-                "A replica locks the value that it precommits, and records that round. A precommit for nil \
-                 leaves the lock unchanged. (1.7)",
+                "A replica locks the value that it precommits, and records that round. A \
+                 precommit for nil leaves the lock unchanged. (1.7)",
             ),
         }
         view.equal(
             "`decided()`",
             replica.decided(),
-            "`decided()` returns a value once a quorum has precommitted it in one round of the current height, \
-             and `None` until then. (1.7)",
+            "`decided()` returns a value once a quorum has precommitted it in one round of the \
+             current height, and `None` until then. (1.7)",
         );
     }
 }

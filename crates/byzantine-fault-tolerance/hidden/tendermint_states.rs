@@ -1,34 +1,43 @@
-//! All states of three correct replicas of Tendermint and a faulty replica that makes each proposal, with two values
-//! at one height.
+//! All states of three correct replicas of Tendermint and a faulty replica that makes each
+//! proposal, with two values at one height.
 
 use testbed::Steps;
 
 use super::cast::{CORRECT, Cast, Table};
 use crate::{TendermintPhase, TendermintReplica, TendermintVote};
 
-/// What a vote can be for. The last one is none.
+/// What a vote can be for. In this file, a value is an index of this list.
 pub(super) const VALUES: [&str; 3] = ["x", "y", "nil"];
-const MOST_ROUNDS: usize = 3;
+const NIL: usize = 2;
+const MAX_ROUNDS: usize = 3;
 
-/// What a replica does. Values are places in `VALUES`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-enum Deed {
-    Prevotes(usize, usize),
-    Precommits(usize, usize),
+enum Action {
+    Prevotes { round: usize, value: usize },
+    Precommits { round: usize, value: usize },
     Advances,
+}
+
+/// The votes of the faulty replica and of `count` other correct ones.
+#[derive(Debug, Clone, Copy)]
+struct Votes {
+    round: usize,
+    value: usize,
+    count: usize,
 }
 
 #[derive(Debug, Clone, Copy)]
 enum Input {
-    /// A proposal of a value, perhaps with the prevotes of an earlier round and how many others have cast them.
-    Proposal(usize, Option<(usize, usize)>),
-    /// The prevotes of so many others for a value in a round.
-    Prevotes(usize, usize, usize),
+    /// A proposal of this value, without a `valid_round`.
+    Proposal(usize),
+    /// These prevotes, and then a proposal of their value with their round as `valid_round`.
+    Reproposal(Votes),
+    Prevotes(Votes),
     Timeout,
 }
 
-/// The number of members that have voted, by round and value.
-type Voters = [[u8; VALUES.len()]; MOST_ROUNDS];
+/// The members that have voted, as bits, by round and value.
+type Voters = [[u8; VALUES.len()]; MAX_ROUNDS];
 
 #[derive(Debug, Clone, Copy, Hash)]
 pub(super) struct State {
@@ -40,13 +49,13 @@ pub(super) struct State {
 pub(super) struct Tendermint {
     rounds: usize,
     is_symmetric: bool,
-    cast: Cast<TendermintReplica, Deed>,
+    cast: Cast<TendermintReplica, Action>,
     decisions: Table<Option<usize>>,
 }
 
 impl Tendermint {
-    /// The first `rounds` rounds. With `is_symmetric`, states that differ only in which replica is which, or which
-    /// value, are one.
+    /// Prepares a search of the first `rounds` rounds. With `is_symmetric`, states that differ only
+    /// by swapping replicas, or by swapping x and y, count as one.
     pub(super) fn new(rounds: usize, is_symmetric: bool) -> (Self, State) {
         let tendermint = Self {
             rounds,
@@ -64,22 +73,15 @@ impl Tendermint {
     /// The values that correct replicas have decided, or can decide now.
     pub(super) fn decided(&mut self, state: &State) -> Vec<usize> {
         let mut decided = Vec::from_iter(state.decided);
-        let precommits = self.voters(state, |deed| match deed {
-            Deed::Precommits(round, value) => Some((round, value)),
+        let precommits = self.voters(state, |action| match action {
+            Action::Precommits { round, value } => Some((round, value)),
             _ => None,
         });
         for (at, &member) in state.members.iter().enumerate() {
             for round in 0..self.rounds {
-                for value in 0..2 {
-                    let count = others(&precommits, at, round, value);
-                    let number = (round * VALUES.len() + value) * CORRECT + count;
-                    let found = self.decisions.get(member, number, || {
-                        let mut replica = self.cast.replica(member).clone();
-                        let phase = TendermintPhase::Precommit;
-                        deliver(&mut replica, phase, round, value, count);
-                        let decided = replica.decided();
-                        (0..2).find(|&at| decided == bytes(at))
-                    });
+                for value in 0..NIL {
+                    let votes = others(&precommits, at, round, value);
+                    let found = self.decision(member, votes);
                     decided.extend(found.filter(|found| !decided.contains(found)));
                 }
             }
@@ -87,36 +89,52 @@ impl Tendermint {
         decided
     }
 
+    /// The value that a member decides once these precommits have arrived.
+    fn decision(&mut self, member: usize, precommits: Votes) -> Option<usize> {
+        self.decisions.get(member, precommits.number(), || {
+            let mut replica = self.cast.replica(member).clone();
+            deliver(&mut replica, TendermintPhase::Precommit, precommits);
+            let decided = replica.decided();
+            (0..NIL).find(|&value| decided == bytes(value))
+        })
+    }
+
     /// Adds all possible next steps. `decided` is what `decided` returns for this state.
     pub(super) fn next(&mut self, state: &State, decided: Option<usize>, steps: &mut Steps<State>) {
         let state = State { decided, ..*state };
-        let prevotes = self.voters(&state, |deed| match deed {
-            Deed::Prevotes(round, value) => Some((round, value)),
+        let prevotes = self.voters(&state, |action| match action {
+            Action::Prevotes { round, value } => Some((round, value)),
             _ => None,
         });
+        // Before the first vote, the two values are interchangeable.
         let is_first = self.is_symmetric && prevotes == Voters::default();
         let values = if is_first { 1 } else { VALUES.len() };
+
         for at in 0..CORRECT {
             for value in 0..values {
-                if value < 2 {
-                    self.step(&state, at, Input::Proposal(value, None), steps);
+                if value != NIL {
+                    self.step(&state, at, Input::Proposal(value), steps);
                 }
                 for round in 0..self.rounds {
-                    let count = others(&prevotes, at, round, value);
-                    self.step(&state, at, Input::Prevotes(round, value, count), steps);
-                    if value < 2 {
-                        let proof = Some((round, count));
-                        self.step(&state, at, Input::Proposal(value, proof), steps);
+                    let votes = others(&prevotes, at, round, value);
+                    self.step(&state, at, Input::Prevotes(votes), steps);
+                    if value != NIL {
+                        self.step(&state, at, Input::Reproposal(votes), steps);
                     }
                 }
             }
-            let deeds = self.cast.past(state.members[at]).iter();
-            if deeds.filter(|&&deed| deed == Deed::Advances).count() + 1 < self.rounds {
+
+            let actions = self.cast.past(state.members[at]).iter();
+            let round = actions
+                .filter(|&&action| action == Action::Advances)
+                .count();
+            if round + 1 < self.rounds {
                 self.step(&state, at, Input::Timeout, steps);
             }
         }
     }
 
+    /// Adds the step in which the member at index `at` gets an input, unless it ignores that.
     fn step(&mut self, state: &State, at: usize, input: Input, steps: &mut Steps<State>) {
         let before = state.members[at];
         let react = |replica: &TendermintReplica| react(replica, input);
@@ -124,6 +142,7 @@ impl Tendermint {
         if after == before {
             return;
         }
+
         let mut next = *state;
         next.members[at] = after;
         if self.is_symmetric {
@@ -131,22 +150,26 @@ impl Tendermint {
         }
         steps.add(next, || {
             let past = self.cast.past(before);
-            let deeds = texts(&self.cast.past(after)[past.len()..]);
+            let actions = texts(&self.cast.past(after)[past.len()..]);
             let proof = match input {
-                Input::Proposal(_, Some((round, _))) => {
+                Input::Reproposal(Votes { round, .. }) => {
                     format!(", since the proposal names the prevotes of round {round}")
                 }
                 _ => String::new(),
             };
-            format!("a replica that has done [{}] {deeds}{proof}", texts(past))
+            format!("a replica that has done [{}] {actions}{proof}", texts(past))
         });
     }
 
-    /// Who has voted, as bits.
-    fn voters(&self, state: &State, vote: impl Fn(Deed) -> Option<(usize, usize)>) -> Voters {
+    fn voters(&self, state: &State, vote: impl Fn(Action) -> Option<(usize, usize)>) -> Voters {
         let mut voters = Voters::default();
         for (at, &member) in state.members.iter().enumerate() {
-            for (round, value) in self.cast.past(member).iter().filter_map(|&deed| vote(deed)) {
+            for (round, value) in self
+                .cast
+                .past(member)
+                .iter()
+                .filter_map(|&action| vote(action))
+            {
                 voters[round][value] |= 1 << at;
             }
         }
@@ -154,84 +177,98 @@ impl Tendermint {
     }
 }
 
-/// How many members but this one have voted.
-fn others(voters: &Voters, but: usize, round: usize, value: usize) -> usize {
-    (voters[round][value] & !(1 << but)).count_ones() as usize
+/// The votes of all members except the one at index `but`.
+fn others(voters: &Voters, but: usize, round: usize, value: usize) -> Votes {
+    let count = (voters[round][value] & !(1 << but)).count_ones() as usize;
+    Votes {
+        round,
+        value,
+        count,
+    }
+}
+
+impl Votes {
+    fn number(self) -> usize {
+        (self.round * VALUES.len() + self.value) * CORRECT + self.count
+    }
 }
 
 impl Input {
+    /// A small number that differs for each input, as the key of the cache.
     fn number(self) -> usize {
-        let vote = |round, value, count| (round * VALUES.len() + value) * CORRECT + count;
         match self {
             Self::Timeout => 0,
-            Self::Proposal(value, None) => 1 + value,
-            Self::Proposal(value, Some((round, count))) => 3 + 2 * vote(round, value, count),
-            Self::Prevotes(round, value, count) => 4 + 2 * vote(round, value, count),
+            Self::Proposal(value) => 1 + value,
+            Self::Reproposal(votes) => 3 + 2 * votes.number(),
+            Self::Prevotes(votes) => 4 + 2 * votes.number(),
         }
     }
 }
 
-fn react(replica: &TendermintReplica, input: Input) -> Option<(TendermintReplica, Vec<Deed>)> {
+/// Gives a copy of the replica an input. Returns the copy and its actions, or `None` if it takes
+/// none.
+fn react(replica: &TendermintReplica, input: Input) -> Option<(TendermintReplica, Vec<Action>)> {
     let mut after = replica.clone();
-    let prevote = TendermintPhase::Prevote;
     let vote = match input {
-        Input::Proposal(value, proof) => {
-            if let Some((round, count)) = proof {
-                deliver(&mut after, prevote, round, value, count);
-            }
-            let round = proof.map(|(round, _)| round as u32);
-            after.on_proposal(bytes(value)?, round)?
+        Input::Proposal(value) => after.on_proposal(bytes(value)?, None)?,
+        Input::Reproposal(votes) => {
+            deliver(&mut after, TendermintPhase::Prevote, votes);
+            after.on_proposal(bytes(votes.value)?, Some(votes.round as u32))?
         }
-        Input::Prevotes(round, value, count) => deliver(&mut after, prevote, round, value, count)?,
+        Input::Prevotes(votes) => deliver(&mut after, TendermintPhase::Prevote, votes)?,
         Input::Timeout => {
             after.advance_round();
-            return (after.round > replica.round).then(|| (after, vec![Deed::Advances]));
+            return (after.round > replica.round).then(|| (after, vec![Action::Advances]));
         }
     };
-    let mut deeds = Vec::new();
+
+    // The replica receives its own votes too.
+    let mut actions = Vec::new();
     let mut next = Some(vote);
     while let Some(vote) = next {
+        let round = vote.round as usize;
         let value = (0..VALUES.len()).find(|&at| bytes(at) == vote.value)?;
-        deeds.push(match vote.phase {
-            TendermintPhase::Prevote => Deed::Prevotes(vote.round as usize, value),
-            _ => Deed::Precommits(vote.round as usize, value),
+        actions.push(match vote.phase {
+            TendermintPhase::Prevote => Action::Prevotes { round, value },
+            _ => Action::Precommits { round, value },
         });
         next = after.on_vote(&vote);
     }
-    Some((after, deeds))
+    Some((after, actions))
 }
 
-/// The votes of the faulty replica and of so many others arrive. Returns the last answer.
+/// Delivers the votes, and returns the replica's first answer.
 fn deliver(
     replica: &mut TendermintReplica,
     phase: TendermintPhase,
-    round: usize,
-    value: usize,
-    count: usize,
+    votes: Votes,
 ) -> Option<TendermintVote> {
-    let voters = [0, 2, 3].into_iter().take(1 + count);
-    let answers = voters.map(|replica_id| {
-        replica.on_vote(&TendermintVote {
+    let mut first = None;
+    for replica_id in [0, 2, 3].into_iter().take(1 + votes.count) {
+        let answer = replica.on_vote(&TendermintVote {
             height: 0,
-            round: round as u32,
+            round: votes.round as u32,
             phase,
-            value: bytes(value),
+            value: bytes(votes.value),
             replica_id,
-        })
-    });
-    answers.fold(None, |first, answer| first.or(answer))
+        });
+        first = first.or(answer);
+    }
+    first
 }
 
 /// The value of a vote.
 fn bytes(value: usize) -> Option<Vec<u8>> {
-    (value < 2).then(|| VALUES[value].into())
+    (value != NIL).then(|| VALUES[value].into())
 }
 
-fn texts(deeds: &[Deed]) -> String {
-    let text = |deed: &Deed| match *deed {
-        Deed::Prevotes(round, value) => format!("prevotes {} in round {round}", VALUES[value]),
-        Deed::Precommits(round, value) => format!("precommits {} in round {round}", VALUES[value]),
-        Deed::Advances => "goes to the next round".to_owned(),
+fn texts(actions: &[Action]) -> String {
+    let text = |action: &Action| match *action {
+        Action::Prevotes { round, value } => format!("prevotes {} in round {round}", VALUES[value]),
+        Action::Precommits { round, value } => {
+            format!("precommits {} in round {round}", VALUES[value])
+        }
+        Action::Advances => "goes to the next round".to_owned(),
     };
-    deeds.iter().map(text).collect::<Vec<_>>().join(", ")
+    actions.iter().map(text).collect::<Vec<_>>().join(", ")
 }

@@ -39,8 +39,8 @@ fn three_of_four_replicas_execute_a_request() {
         assert_eq!(
             replica.execute(),
             [(1, request.clone())],
-            "each replica should execute the request as sequence number 1: three of four replicas are a \
-             quorum"
+            "each replica should execute the request as sequence number 1: three of four replicas \
+             are a quorum"
         );
     }
 }

@@ -53,7 +53,8 @@ fn another_branch_needs_a_later_certificate() {
         assert_eq!(
             replica.process(message(Prepare, 4, Y, justify)).is_some(),
             votes,
-            "a replica that locked X in view 2 should vote for Y exactly if Y's certificate is later; its view is {certified_in:?}"
+            "a replica that locked X in view 2 should vote for Y exactly if Y's certificate is \
+             later; its view is {certified_in:?}"
         );
     }
 }

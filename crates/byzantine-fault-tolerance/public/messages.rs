@@ -1,4 +1,5 @@
-//! Signed messages of a group of four PBFT replicas. Each request is a letter, and has a client of its own.
+//! Signed messages of a group of four PBFT replicas. Each request is a letter, and has a client of
+//! its own.
 
 use crate::{PbftMessage, digest};
 

@@ -57,7 +57,8 @@ fn only_matching_prepares_of_backups_count() {
     assert_eq!(
         backup.on_prepare(&prepare(&x, 2)),
         Some(commit(&x, 3)),
-        "with prepares from backups 2 and 3, x is prepared, and the backup should return its signed commit"
+        "with prepares from backups 2 and 3, x is prepared, and the backup should return its \
+         signed commit"
     );
 }
 

@@ -28,7 +28,8 @@ fn a_client_waits_for_a_second_opinion() {
     assert_eq!(
         accepted_result(&request(b'x'), &replies[..3], 4),
         None,
-        "replica 0 says \"lie\" twice and replica 1 says \"paid\": either of them may be the faulty one"
+        "replica 0 says \"lie\" twice and replica 1 says \"paid\": either of them may be the \
+         faulty one"
     );
     assert_eq!(
         accepted_result(&request(b'x'), &replies, 4),

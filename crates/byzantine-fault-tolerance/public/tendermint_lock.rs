@@ -39,7 +39,8 @@ fn another_value_needs_recent_prevotes() {
                 .on_proposal("y".into(), valid_round)
                 .map(|vote| vote.value),
             Some(expected.map(Vec::from)),
-            "a replica that locked x in round 1 should prevote {expected:?} when y is proposed with valid_round {valid_round:?}"
+            "a replica that locked x in round 1 should prevote {expected:?} when y is proposed \
+             with valid_round {valid_round:?}"
         );
     }
 }

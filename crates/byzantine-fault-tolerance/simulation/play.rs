@@ -23,13 +23,17 @@ const FAULTY: u64 = 0;
 
 impl Playable for Node {
     const NODES: &str = "0 1 2 3";
-    const INTRODUCTION: &str = "You speak for replica 0, the faulty primary of view 0. It can sign only in its own name, and is sent \
-        nothing, since you see every message anyway. Each other node is a `PbftReplica`, and its timer asks for the next view. \
-        A request is a letter, v0 is view 0, and 1:x is the request x at sequence number 1. \
-        Try `do 0 pre-prepare v0 1:x to 1 2 3`, and then `settle`.";
-    const LEGEND: &str = "The nodes run PBFT. Replica 0, the primary of view 0, is faulty: do not judge its steps. It signs only in \
-        its own name, and its `claim` is a ViewChange that reports a request without prepares. v0 is view 0, and \
-        1:x is the request x at sequence number 1. A replica's timer makes it ask for the next view.";
+    const INTRODUCTION: &str = "You speak for replica 0, the faulty primary of view 0. It can \
+                                sign only in its own name, and is sent nothing, since you see \
+                                every message anyway. Each other node is a `PbftReplica`, and its \
+                                timer asks for the next view. A request is a letter, v0 is view \
+                                0, and 1:x is the request x at sequence number 1. Try `do 0 \
+                                pre-prepare v0 1:x to 1 2 3`, and then `settle`.";
+    const LEGEND: &str = "The nodes run PBFT. Replica 0, the primary of view 0, is faulty: do not \
+                          judge its steps. It signs only in its own name, and its `claim` is a \
+                          ViewChange that reports a request without prepares. v0 is view 0, and \
+                          1:x is the request x at sequence number 1. A replica's timer makes it \
+                          ask for the next view.";
     const KINDS: &[&str] = &[
         "pre-prepare",
         "prepare",
@@ -89,7 +93,8 @@ impl Playable for Node {
     }
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {
-        // For each place in the order of execution: the first replica to reach it, and what it executed.
+        // For each place in the order of execution: the first replica to reach it, and what it
+        // executed.
         let mut order: Vec<(u64, operation::Entry)> = Vec::new();
         world.invariant(caption::AGREEMENT, move |world| {
             for (id, node) in world.nodes() {
@@ -156,7 +161,8 @@ impl Playable for Node {
             ];
         }
         let to = format!("to [recipients={}]", names[1..].join("|"));
-        let (view, request) = ("{view=v0|v1}", "{request=1:x|1:y}");
+        let view = "{view=v0|v1}";
+        let request = "{request=1:x|1:y}";
         vec![
             ("Pre-prepare", format!("pre-prepare v0 {request} {to}")),
             ("Prepare", format!("prepare {view} {request} {to}")),

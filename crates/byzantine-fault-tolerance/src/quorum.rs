@@ -24,8 +24,8 @@ pub(crate) fn quorum_size(total_nodes: u32) -> u32 {
 }
 // end solution
 
-/// The result of a request that a client may believe: the one that a correct replica must have sent, among `replies` to
-/// this request.
+/// The result that a client may trust, because so many `replies` to its request agree that one of
+/// them must come from a correct replica.
 pub fn accepted_result(
     request: &PbftMessage,
     replies: &[PbftMessage],

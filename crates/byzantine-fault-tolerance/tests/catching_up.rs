@@ -1,4 +1,5 @@
-//! The steps under "Catching up" in section 1.5 of the handout. They are not graded, but the reference takes them.
+//! The steps under "Catching up" in section 1.5 of the handout. They are not graded, but the
+//! reference takes them.
 
 mod group;
 
@@ -7,10 +8,11 @@ use group::{after_requests, broadcast, receive, request};
 
 /// All replicas ask for `view`. Returns the `NewView`, which only its primary has received.
 fn start_view(replicas: &mut [PbftReplica], view: u64) -> PbftMessage {
-    let asks = replicas
-        .iter_mut()
-        .flat_map(|it| it.start_view_change(view));
-    let asks = Vec::from_iter(asks);
+    let mut asks = Vec::new();
+    for replica in &mut *replicas {
+        asks.extend(replica.start_view_change(view));
+    }
+
     let primary = &mut replicas[view as usize % 4];
     let new_view = asks.iter().find_map(|it| primary.on_view_change(it));
     let new_view = new_view.expect("the primary has view-changes from a quorum");
@@ -54,9 +56,11 @@ fn a_pre_prepare_of_a_distant_view_displaces_no_other() {
     for primary in [&mut replicas[1], &mut later[3]] {
         assert_eq!(receive(backup, &receive(primary, &request(1))[0]), []);
     }
+
     let prepared = new_views.map(|new_view| {
         let prepares = backup.on_new_view(&new_view);
-        Vec::from_iter(prepares.iter().flat_map(|it| Some(it.ballot()?.0)))
+        let ballots = prepares.iter().filter_map(PbftMessage::ballot);
+        ballots.map(|(view, ..)| view).collect::<Vec<_>>()
     });
     assert_eq!(prepared, [[1], [7]], "the views of the backup's prepares");
 }
@@ -91,7 +95,8 @@ fn a_replica_adopts_only_a_later_checkpoint_that_it_has_reached() {
         assert_eq!(
             stable_checkpoint(replica),
             expected,
-            "a replica with {executed} executed requests and checkpoint {own} gets the proof of checkpoint 2"
+            "a replica with {executed} executed requests and checkpoint {own} gets the proof of \
+             checkpoint 2"
         );
     }
 }

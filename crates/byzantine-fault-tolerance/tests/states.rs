@@ -1,4 +1,4 @@
-//! More states than a grading run has time for.
+//! Runs the hidden tests' searches on the reference, with bounds that are too large for grading.
 
 use byzantine_fault_tolerance::{
     PbftMessage, PbftReplica, TendermintPhase, TendermintReplica, TendermintVote, digest,
@@ -22,7 +22,7 @@ use pbft_states::{Move, Pbft, State};
 use tendermint_states::Tendermint;
 
 /// More than any of these searches finds.
-const MOST: usize = 20_000_000;
+const MAX_STATES: usize = 20_000_000;
 
 fn at_most_one(done: &[usize]) -> Result<Option<usize>, String> {
     match done {
@@ -37,7 +37,7 @@ fn pbft(views: usize, is_symmetric: bool) -> Covered {
 }
 
 fn pbft_from(mut pbft: Pbft, start: State, first: &[Move]) -> Covered {
-    let covered = try_every_state_with_labels(start, MOST, |state, steps| {
+    let covered = try_every_state_with_labels(start, MAX_STATES, |state, steps| {
         let executed = at_most_one(&pbft.executed(state))?;
         pbft.next(state, executed, steps);
         Ok(())
@@ -50,7 +50,7 @@ fn pbft_from(mut pbft: Pbft, start: State, first: &[Move]) -> Covered {
 
 fn tendermint(rounds: usize, is_symmetric: bool) -> Covered {
     let (mut tendermint, start) = Tendermint::new(rounds, is_symmetric);
-    every_state(start, MOST, |state, steps| {
+    every_state(start, MAX_STATES, |state, steps| {
         let decided = at_most_one(&tendermint.decided(state))?;
         tendermint.next(state, decided, steps);
         Ok(())

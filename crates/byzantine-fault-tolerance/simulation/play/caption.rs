@@ -7,9 +7,10 @@ use super::node::Node;
 use super::operation::Entry;
 use super::wire::{Wire, report_text};
 
-pub(super) const BACKGROUND: &str = "In PBFT, the primary of the current view gives each request a position. A replica \
-    votes for that order, is prepared once a quorum has voted alike, and executes the request once a quorum is prepared. \
-    Replica 0 may lie. If the replicas lose patience, they move to the next view, which has another primary.";
+pub(super) const BACKGROUND: &str = "In PBFT, the primary of the current view gives each request \
+    a position. A replica votes for that order, is prepared once a quorum has voted alike, and \
+    executes the request once a quorum is prepared. Replica 0 may lie. If the replicas lose \
+    patience, they move to the next view, which has another primary.";
 
 pub(super) const AGREEMENT: &str = "correct replicas execute the same requests in the same order";
 pub(super) const HARMS: &[(&str, &str)] = &[(

@@ -7,7 +7,8 @@ use super::FAULTY;
 use super::node::Input;
 use super::operation::Operation;
 
-const USAGE: &str = "replica 0 sends what you say, as in `do 0 pre-prepare v0 1:x to 1 2` or `do 0 view-change v1 to 1`";
+const USAGE: &str = "replica 0 sends what you say, as in `do 0 pre-prepare v0 1:x to 1 2` or `do \
+                     0 view-change v1 to 1`";
 
 pub(super) fn parse(words: &[&str], names: &[String]) -> Result<Input, String> {
     let (message, receivers) = match words {
@@ -45,11 +46,15 @@ fn parse_message(kind: &str, view: u64, entry: &str) -> Result<PbftMessage, Stri
         .and_then(|(seq, letter)| Some((parse_number(seq)?, letter)))
         .ok_or_else(|| {
             format!(
-                "expected a sequence number up to 65535 and a request, such as 1:x, found `{entry}`"
+                "expected a sequence number up to 65535 and a request, such as 1:x, found \
+                 `{entry}`"
             )
         })?;
     let request = Operation::parse(letter)?.bytes();
-    let (digest, replica_id, signature) = (digest(&request), FAULTY, Vec::new());
+    let digest = digest(&request);
+    let replica_id = FAULTY;
+    let signature = Vec::new();
+
     let pre_prepare = |view| PbftMessage::PrePrepare {
         view,
         seq,

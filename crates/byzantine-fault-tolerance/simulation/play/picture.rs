@@ -1,9 +1,10 @@
-//! The liar with all that it has said, and how far each correct replica has got with each request.
+//! Draws the faulty replica's messages, and how far each correct replica has got with each request.
 
 use stories::picture::{Item, Mark, Part, Picture, Shape, Viewpoint};
 
 use super::node::{Node, Replica};
 
+/// Draws each sequence number's request at the furthest stage that it has reached.
 fn requests(replica: &Replica) -> Part {
     let mut slots = Vec::new();
     let voted = replica.voted.values().map(|entry| (entry, "voted"));

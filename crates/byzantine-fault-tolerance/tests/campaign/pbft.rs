@@ -1,9 +1,12 @@
-//! PBFT with the caller that the handout describes: timers that double, checkpoints, and clients that wait for their replies.
+//! PBFT with the caller that the handout describes: timers that double, checkpoints, and clients
+//! that wait for their replies.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use byzantine_fault_tolerance::*;
+use byzantine_fault_tolerance::{
+    Checkpoint, LOG_SIZE, PbftMessage, PbftReplica, accepted_result, digest,
+};
 use testbed::campaign::Injector;
 
 use crate::group;
@@ -12,8 +15,11 @@ use crate::network::Network;
 const CLIENTS: u64 = 2;
 const FAULTY_TIME: u64 = 36;
 const FIRST_TIMEOUT: u64 = 6;
-/// Views that fail without a fault have a faulty primary, or began too far apart. Neither lasts.
+/// The clients must have their results by this view. After the faults, a view fails only if its
+/// primary is faulty or the timeouts are still too short.
 const LAST_VIEW: u64 = 24;
+/// The number of choices that a faulty replica has for each message. See [`Run::forge`].
+const FORGERIES: usize = 60;
 
 #[derive(Clone)]
 enum Message {
@@ -61,7 +67,8 @@ struct Run<'a> {
     requests: Vec<PbftMessage>,
     replies: Vec<PbftMessage>,
     has_checkpoints: bool,
-    /// How long each kind of message takes, also after the last fault. A fast kind always overtakes a slow one.
+    /// How long each kind of message takes, also after the last fault. A fast kind always overtakes
+    /// a slow one.
     latencies: [u64; 6],
     are_faulty_silent: bool,
 }
@@ -91,6 +98,7 @@ impl<'a> Run<'a> {
         &mut self.servers[id as usize]
     }
 
+    /// Restarts a replica's timer, after raising its view to `view` if that is later.
     fn restart_timer(&mut self, id: u64, view: u64) {
         let now = self.network.now;
         let server = self.server(id);
@@ -108,25 +116,31 @@ impl<'a> Run<'a> {
                 self.broadcast(from, Message::Checkpoint(checkpoint));
             }
         }
+
         if !(self.are_faulty_silent && self.network.faulty.contains(&from)) {
-            let mut forgery = self.network.forges(from, "sends a message");
-            for to in self.network.ids().filter(|to| *to != from) {
-                let mut messages = vec![message.clone()];
-                if let Some(forgery) = &mut forgery
-                    && forgery.below(3) > 0
-                {
-                    messages = self.forge(from, &message, forgery.below(60));
-                }
-                for message in messages {
-                    let latency = self.latencies[message.kind()];
-                    self.network.send_with_latency(from, to, message, latency);
-                }
-            }
+            self.send_to_others(from, &message);
         }
         self.receive(from, message);
     }
 
-    /// What a faulty replica sends in place of `message`. It has only its own key, and proposes only requests of clients.
+    fn send_to_others(&mut self, from: u64, message: &Message) {
+        let mut forgery = self.network.forges(from, "sends a message");
+        for to in self.network.ids().filter(|to| *to != from) {
+            let mut messages = vec![message.clone()];
+            if let Some(forgery) = &mut forgery
+                && forgery.below(3) > 0
+            {
+                messages = self.forge(from, message, forgery.below(FORGERIES));
+            }
+            for message in messages {
+                let latency = self.latencies[message.kind()];
+                self.network.send_with_latency(from, to, message, latency);
+            }
+        }
+    }
+
+    /// What a faulty replica sends in place of `message`. It has only its own key, and proposes
+    /// only requests of clients.
     fn forge(&self, id: u64, message: &Message, choice: usize) -> Vec<Message> {
         let mut message = match message.clone() {
             Message::Pbft(message) => message,
@@ -135,16 +149,22 @@ impl<'a> Run<'a> {
                 return vec![Message::Checkpoint(Checkpoint::signed(seq, [0; 32], id))];
             }
         };
+
         let other = self.requests[choice % self.requests.len()].request_bytes();
         let other = other.unwrap_or_default();
         let other_digest = digest(&other);
         match &mut message {
             // It leaves a gap, or orders the request in the next view that it leads.
-            PbftMessage::PrePrepare { seq, .. } if choice < 10 => *seq += 1,
-            PbftMessage::PrePrepare { view, .. } if choice < 20 => *view += self.network.total,
+            PbftMessage::PrePrepare { seq, .. } if choice < FORGERIES / 6 => *seq += 1,
+            PbftMessage::PrePrepare { view, .. } if choice < FORGERIES / 3 => {
+                *view += self.network.total
+            }
             PbftMessage::PrePrepare {
                 digest, request, ..
-            } => (*digest, *request) = (other_digest, other),
+            } => {
+                *digest = other_digest;
+                *request = other;
+            }
             PbftMessage::Prepare { digest, .. } | PbftMessage::Commit { digest, .. } => {
                 *digest = other_digest;
             }
@@ -153,6 +173,7 @@ impl<'a> Run<'a> {
             PbftMessage::NewView { pre_prepares, .. } => pre_prepares.truncate(choice % 3),
             _ => {}
         }
+
         let mut messages = vec![message];
         if let Some((view, seq, digest)) = messages[0].ballot() {
             // It supports its lie with votes, also in the names of the others.
@@ -173,7 +194,8 @@ impl<'a> Run<'a> {
                 });
             }
         }
-        Vec::from_iter(messages.into_iter().map(|it| Message::Pbft(it.signed(id))))
+        let signed = messages.into_iter().map(|message| message.signed(id));
+        signed.map(Message::Pbft).collect()
     }
 
     fn receive(&mut self, id: u64, message: Message) {
@@ -190,12 +212,13 @@ impl<'a> Run<'a> {
             }
             Message::Pbft(message) => group::receive(replica, message),
         };
-        let entered = Some(replica.view()).filter(|now| *now > view);
+        let new_view = replica.view();
+
         for answer in answers {
             self.broadcast(id, Message::Pbft(answer));
         }
-        if let Some(view) = entered {
-            self.restart_timer(id, view);
+        if new_view > view {
+            self.restart_timer(id, new_view);
             for request in self.pending.clone().into_values() {
                 self.receive(id, Message::Pbft(request));
             }
@@ -228,6 +251,7 @@ impl<'a> Run<'a> {
             }
             self.server(id).executed.push((seq, request));
         }
+
         self.restart_timer(id, 0);
         if self.has_checkpoints && last % 2 == 0 {
             let checkpoint = self.server(id).checkpoint();
@@ -235,24 +259,30 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// A client that has its result sends the next request.
+    /// Ends a client's wait if it accepts a result, which a correct replica must have computed.
+    fn collect_result(&mut self, client_id: u64) -> Result<(), String> {
+        if let Some(request) = self.pending.get(&client_id)
+            && let Some(result) = accepted_result(request, &self.replies, self.network.total as u32)
+        {
+            let is_source = |(seq, it): &(u64, _)| it == request && result == [*seq as u8];
+            if !self
+                .correct_servers()
+                .any(|it| it.executed.iter().any(is_source))
+            {
+                return Err(format!(
+                    "the client of {request:?} accepts {result:?}, expected the result of a \
+                     correct replica (1.3)"
+                ));
+            }
+            self.pending.remove(&client_id);
+        }
+        Ok(())
+    }
+
+    /// Collects the results. With `may_begin`, each client that is not waiting sends a new request.
     fn serve_clients(&mut self, may_begin: bool) -> Result<(), String> {
         for client_id in 0..CLIENTS {
-            if let Some(request) = self.pending.get(&client_id)
-                && let Some(result) =
-                    accepted_result(request, &self.replies, self.network.total as u32)
-            {
-                let is_source = |(seq, it): &(u64, _)| it == request && result == [*seq as u8];
-                if !self
-                    .correct_servers()
-                    .any(|it| it.executed.iter().any(is_source))
-                {
-                    return Err(format!(
-                        "the client of {request:?} accepts {result:?}, expected the result of a correct replica (1.3)"
-                    ));
-                }
-                self.pending.remove(&client_id);
-            }
+            self.collect_result(client_id)?;
             if may_begin && !self.pending.contains_key(&client_id) {
                 let request = PbftMessage::Request {
                     client_id,
@@ -279,30 +309,38 @@ impl<'a> Run<'a> {
         while let Some((to, message)) = self.network.receive_until(time) {
             self.receive(to, message);
         }
+
         for id in self.network.ids() {
             let server = &mut self.servers[id as usize];
             if server.deadline > time {
                 continue;
             }
-            let is_done = |request: &PbftMessage| server.executed.iter().any(|it| it.1 == *request);
-            let waits = !self.pending.values().all(is_done);
-            let next = server.view + 1;
-            match waits.then(|| server.replica.start_view_change(next)) {
-                Some(Some(message)) => self.broadcast(id, Message::Pbft(message)),
-                _ => self.restart_timer(id, 0),
+            let is_done =
+                |request: &PbftMessage| server.executed.iter().any(|(_, done)| done == request);
+            let view_change = if self.pending.values().all(is_done) {
+                None
+            } else {
+                server.replica.start_view_change(server.view + 1)
+            };
+            match view_change {
+                Some(message) => self.broadcast(id, Message::Pbft(message)),
+                None => self.restart_timer(id, 0),
             }
         }
     }
 
     fn check_order(&self) -> Result<(), String> {
-        let logs = Vec::from_iter(self.correct_servers().map(|it| &it.executed));
+        let logs: Vec<_> = self.correct_servers().map(|it| &it.executed).collect();
         let longest = logs.iter().max_by_key(|it| it.len()).expect("a replica");
         if let Some(other) = logs.iter().find(|it| !longest.starts_with(it)) {
             return Err(format!(
-                "two correct replicas have executed {other:?} and {longest:?}, expected one order (1.5)"
+                "two correct replicas have executed {other:?} and {longest:?}, expected one order \
+                 (1.5)"
             ));
         }
-        let count = |request: &PbftMessage| longest.iter().filter(|it| it.1 == *request).count();
+
+        let count =
+            |request: &PbftMessage| longest.iter().filter(|(_, done)| done == request).count();
         match self.requests.iter().find(|request| count(request) > 1) {
             Some(request) => Err(format!(
                 "{request:?} is executed twice, expected once (1.4)"
@@ -311,12 +349,14 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Until all clients have their results. Replicas that are behind may stay there: there is no state transfer.
+    /// Runs until all clients have their results. A replica may stay behind, since there is no
+    /// state transfer.
     fn finish_requests(&mut self) -> Result<(), String> {
         while !self.pending.is_empty() {
             if self.correct_servers().any(|it| it.view > LAST_VIEW) {
                 return Err(format!(
-                    "after the last fault, views up to {LAST_VIEW} bring no result for {:?}, expected one for each (1.1)",
+                    "after the last fault, views up to {LAST_VIEW} bring no result for {:?}, \
+                     expected one for each (1.1)",
                     self.pending
                 ));
             }
@@ -336,7 +376,8 @@ impl<'a> Run<'a> {
             self.advance_to(time);
         }
         self.check_order()?;
-        self.network.calm();
+
+        self.network.end_faults();
         self.are_faulty_silent = true;
         self.finish_requests()?;
         self.serve_clients(true)?;
@@ -350,13 +391,16 @@ pub(crate) fn run(faults: &Injector) -> Result<(), String> {
     Run::new(network, replicas).play()
 }
 
-/// Four replicas have reached the end of their log windows, and each has missed the checkpoints there or not. The faulty
-/// replica has crashed, so every quorum needs all the others, and none of them can be left behind.
+/// Four replicas have reached the end of their log windows, and each has missed the checkpoints
+/// there or not. The faulty replica has crashed, so every quorum needs all the others, and none of
+/// them can be left behind.
 pub(crate) fn run_with_full_log(faults: &Injector) -> Result<(), String> {
     static REPLICAS: LazyLock<Vec<PbftReplica>> = LazyLock::new(|| group::after_requests(LOG_SIZE));
     let mut run = Run::new(Network::with_sizes(faults, &[4]), REPLICAS.clone());
-    (run.has_checkpoints, run.are_faulty_silent) = (true, true);
-    let checkpoints = Vec::from_iter(run.servers.iter().map(Server::checkpoint));
+    run.has_checkpoints = true;
+    run.are_faulty_silent = true;
+
+    let checkpoints: Vec<_> = run.servers.iter().map(Server::checkpoint).collect();
     for id in run.network.ids() {
         if run.network.random.below(2) == 0 {
             faults.note(format_args!("replica {id} has missed the checkpoints"));

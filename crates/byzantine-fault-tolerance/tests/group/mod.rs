@@ -5,7 +5,9 @@ use std::collections::VecDeque;
 use byzantine_fault_tolerance::{PbftMessage, PbftReplica};
 
 pub(crate) fn replicas(total: u64) -> Vec<PbftReplica> {
-    Vec::from_iter((0..total).map(|id| PbftReplica::new(id, total as u32)))
+    (0..total)
+        .map(|id| PbftReplica::new(id, total as u32))
+        .collect()
 }
 
 /// A request of a client that the campaign does not use.
@@ -45,7 +47,9 @@ pub(crate) fn broadcast(replicas: &mut [PbftReplica], message: PbftMessage) {
 /// Four replicas that have executed `count` requests, and have no checkpoint.
 pub(crate) fn after_requests(count: u64) -> Vec<PbftReplica> {
     let mut replicas = replicas(4);
-    (1..=count).for_each(|timestamp| broadcast(&mut replicas, request(timestamp)));
+    for timestamp in 1..=count {
+        broadcast(&mut replicas, request(timestamp));
+    }
     for replica in &mut replicas {
         assert_eq!(replica.execute().len() as u64, count);
     }
