@@ -57,7 +57,7 @@ fn no_state_executes_two_requests() {
 
 #[test]
 fn no_later_view_replaces_an_executed_request() {
-    // A faulty submission often has so many states that the search above ends before it gets here.
+    // A wrong solution often has so many states that the search above ends before it gets here.
     let (mut pbft, start) = Pbft::new(2, true);
     let (start, moves) = pbft.after_execution(start);
     let action = "the requests that are executed once two of four replicas, and the faulty \
@@ -128,8 +128,8 @@ fn a_report_has_what_was_prepared_last() {
     replica.on_new_view(&new_view(VIEW_4, &EMPTY_REPORTS, None));
     prepare(&mut replica, VIEW_4, X);
 
-    let prepared = prepared_for_view_8(&mut replica);
-    let report = report_of(&prepared);
+    // Reporting y as well would be safe, so this test of an essential rule allows it.
+    let report = report_of(&prepared_for_view_8(&mut replica));
     let action = "what the ViewChange of a replica reports after it has prepared y in view 0 and \
                   x in view 4";
     let rule = "For each sequence number, a `ViewChange` reports the request that was prepared in \
@@ -139,19 +139,6 @@ fn a_report_has_what_was_prepared_last() {
         describe(report),
         describe(Report::Prepared(VIEW_4, X)),
         rule,
-    );
-
-    let count = prepared
-        .iter()
-        .filter(|message| matches!(message, PbftMessage::PrePrepare { .. }))
-        .count();
-    testbed::check_eq(
-        "the number of pre-prepares in the ViewChange of a replica that has prepared sequence \
-         number 1 in two views",
-        count,
-        1,
-        "A `ViewChange` holds one pre-prepare for each prepared sequence number, namely the one \
-         from the latest view. (1.5)",
     );
 }
 

@@ -343,6 +343,7 @@ fn forged_reports(valid: &ViewChange) -> Vec<(String, ViewChange)> {
             ("one checkpoint twice", &|it| {
                 it.checkpoints[1] = it.checkpoints[2].clone()
             }),
+            ("only one checkpoint", &|it| it.checkpoints.truncate(1)),
             ("one prepare twice", &|it| it.prepared[1] = it.prepared[2]),
             ("a commit in place of a prepare", &|it| {
                 it.prepared[1].kind = Kind::Commit

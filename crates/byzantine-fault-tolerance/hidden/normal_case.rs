@@ -88,6 +88,8 @@ fn the_water_marks_follow_the_stable_checkpoints() {
         WINDOW,
         "`LOG_SIZE`, the distance between the low and the high water mark, must be 100. (1.2)",
     );
+    early_checkpoints_outlast_an_older_stable_one();
+    a_later_view_reopens_no_discarded_number();
     pass_windows(PRIMARY, 3 * WINDOW);
 
     // Each request has its own client, so the backup must remember more than 1,024 of them.
@@ -103,6 +105,50 @@ fn the_water_marks_follow_the_stable_checkpoints() {
         later,
         false,
         "A backup accepts a pre-prepare only if it is for the backup's current view. (1.4)",
+    );
+}
+
+/// A backup whose checkpoint 1 is stable, and which had the others' checkpoints for 2 before that.
+fn backup_that_lags_behind() -> PbftReplica {
+    let mut replica = PbftReplica::new(BACKUP, 4);
+    commit(&mut replica, 1);
+    replica.execute();
+    for seq in [1, 2] {
+        for checkpoint in checkpoints_of_others(BACKUP, seq) {
+            replica.on_checkpoint(&checkpoint);
+        }
+    }
+    replica.on_checkpoint(&replica.checkpoint(STATE));
+    replica
+}
+
+fn early_checkpoints_outlast_an_older_stable_one() {
+    let mut replica = backup_that_lags_behind();
+    commit(&mut replica, 2);
+    replica.execute();
+
+    let is_stable = replica.on_checkpoint(&replica.checkpoint(STATE));
+    check_eq(
+        "on_checkpoint for a replica's own checkpoint 2, if those of all others arrived before \
+         checkpoint 1 became stable",
+        is_stable,
+        true,
+        "A checkpoint is stable once a quorum, this replica included, has sent an equal one. A \
+         stable checkpoint discards nothing after its own sequence number. (1.4)",
+    );
+}
+
+fn a_later_view_reopens_no_discarded_number() {
+    let mut replica = backup_that_lags_behind();
+    Draft::new(Kind::PrePrepare, 4, 1, PRIMARY).deliver(&mut replica);
+
+    let is_prepared = propose(&mut replica, 1);
+    check_eq(
+        "whether a backup with the stable checkpoint 1 prepares sequence number 1 again in view \
+         0, after a pre-prepare for that number in view 4",
+        is_prepared,
+        false,
+        "A replica accepts only sequence numbers after its last stable checkpoint. (1.4)",
     );
 }
 

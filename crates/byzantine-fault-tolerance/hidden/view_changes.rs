@@ -16,6 +16,51 @@ fn replicas_agree_with_the_reference_when_the_primary_changes() {
         view_change_calls,
         OneReplica::default()
     );
+    a_newer_proof_replaces_an_older_one();
+    a_primary_sends_its_new_view_once();
+}
+
+fn a_newer_proof_replaces_an_older_one() {
+    let mut replica = PbftReplica::new(1, 4);
+    commit(&mut replica, 1);
+    take_over(&mut replica, 1);
+    for from in [0, 2, 3] {
+        Draft::new(Kind::Prepare, 1, 1, from).deliver(&mut replica);
+    }
+
+    let prepared = match replica.start_view_change(2) {
+        Some(PbftMessage::ViewChange { prepared, .. }) => prepared,
+        _ => Vec::new(),
+    };
+    let count = prepared
+        .iter()
+        .filter(|message| matches!(message, PbftMessage::PrePrepare { .. }))
+        .count();
+    check_eq(
+        "the number of pre-prepares in the ViewChange of a replica that has prepared sequence \
+         number 1 in two views",
+        count,
+        1,
+        "A `ViewChange` holds one pre-prepare for each prepared sequence number, namely the one \
+         from the latest view. (1.5)",
+    );
+}
+
+fn a_primary_sends_its_new_view_once() {
+    let mut primary = PbftReplica::new(1, 4);
+    take_over(&mut primary, 1);
+
+    // All view-changes arrive again, and then replica 0 alone asks for the next view.
+    for (view, from) in [(1, 1), (1, 2), (1, 3), (2, 0)] {
+        let answer = primary.on_view_change(&ViewChange::new(view, from).message());
+        let action = format!(
+            "whether a primary that has started view 1 returns another NewView when it gets a \
+             ViewChange of replica {from} for view {view}"
+        );
+        let is_new_view = matches!(answer, Some(PbftMessage::NewView { .. }));
+        let rule = "A new primary sends its `NewView` once. (1.8)";
+        check_eq(&action, is_new_view, false, rule);
+    }
 }
 
 fn request(timestamp: u64) -> PbftMessage {
