@@ -14,7 +14,7 @@ enum Call {
         threshold: f64,
         max_samples: usize,
     },
-    /// The intervals before them alternate between two lengths.
+    /// Records `count` heartbeats, whose intervals alternate between two lengths.
     Heartbeats {
         count: usize,
         interval_ms: [u64; 2],
@@ -27,7 +27,7 @@ enum Call {
     IsSuspected {
         silence_ms: u64,
     },
-    /// Asks a detector whose threshold is just the φ of this silence.
+    /// Asks a detector whose threshold is exactly the φ of this silence.
     IsSuspectedAtThreshold {
         silence_ms: u64,
     },
@@ -43,7 +43,8 @@ impl fmt::Debug for Call {
             Call::Heartbeats { count, interval_ms } => {
                 write!(
                     f,
-                    "{count} more heartbeat(s), at intervals that alternate between {interval_ms:?} ms"
+                    "{count} more heartbeat(s), at intervals that alternate between \
+                     {interval_ms:?} ms"
                 )
             }
             Call::Phi {
@@ -55,7 +56,8 @@ impl fmt::Debug for Call {
                 unrecorded_ms,
             } => write!(
                 f,
-                "phi {silence_ms} ms after a last_heartbeat that is {unrecorded_ms} ms later than the recorded one"
+                "phi {silence_ms} ms after a last_heartbeat that is {unrecorded_ms} ms later than \
+                 the recorded one"
             ),
             Call::IsSuspected { silence_ms } | Call::IsSuspectedAtThreshold { silence_ms } => {
                 write!(f, "is_suspected after {silence_ms} ms of silence")
@@ -79,13 +81,31 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
             1, 0, 400, 900, 1000, 1000, 1000, 1100, 1600, 5000, 3_600_000,
         ])
     };
+    let new = (
+        select(vec![0.0, 0.5, 1.0, 3.0, 8.0, 300.0]),
+        select(vec![1, 2, 3, 10, 100, 1500]),
+    )
+        .prop_map(|(threshold, max_samples)| Call::New {
+            threshold,
+            max_samples,
+        });
+    // The counts lie around the values of `max_samples`.
+    let few_heartbeats = (select(vec![1, 1, 2, 3, 9, 10, 11]), interval(), interval()).prop_map(
+        |(count, one, other)| Call::Heartbeats {
+            count,
+            interval_ms: [one, other],
+        },
+    );
+    let many_heartbeats =
+        (select(vec![100, 101, 1600]), interval()).prop_map(|(count, interval)| Call::Heartbeats {
+            count,
+            interval_ms: [interval; 2],
+        });
+
     let call = prop_oneof![
-        5 => (select(vec![0.0, 0.5, 1.0, 3.0, 8.0, 300.0]), select(vec![1, 2, 3, 10, 100, 1500]))
-            .prop_map(|(threshold, max_samples)| Call::New { threshold, max_samples }),
-        25 => (select(vec![1, 1, 2, 3, 9, 10, 11]), interval(), interval())
-            .prop_map(|(count, one, other)| Call::Heartbeats { count, interval_ms: [one, other] }),
-        1 => (select(vec![100, 101, 1600]), interval())
-            .prop_map(|(count, interval)| Call::Heartbeats { count, interval_ms: [interval; 2] }),
+        5 => new,
+        25 => few_heartbeats,
+        1 => many_heartbeats,
         25 => (silence(), select(vec![0, 0, 1000, 90_000]))
             .prop_map(|(silence_ms, unrecorded_ms)| Call::Phi { silence_ms, unrecorded_ms }),
         10 => silence().prop_map(|silence_ms| Call::IsSuspected { silence_ms }),
@@ -100,59 +120,86 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 
 #[test]
 fn detectors_agree_with_the_reference_and_phi_follows_silence_and_mean_interval() {
+    detectors_agree_with_the_reference();
+    phi_never_decreases();
+    a_large_window_keeps_its_oldest_intervals();
+    an_interval_may_exceed_32_bits_of_milliseconds();
+}
+
+fn detectors_agree_with_the_reference() {
     let start = Instant::now();
     testbed::compare("detectors", 240, calls, move |calls| {
         // The handout does not say whether the squares are divided by n or by n - 1.
-        let readings = [false, true].into_iter().map(|of_a_sample| {
-            let mut reference = reference_side::Detector::new(start, of_a_sample);
+        let readings = [false, true].into_iter().map(|uses_sample_deviation| {
+            let mut reference = reference_side::Detector::new(start, uses_sample_deviation);
             let mut submission = submission_side::Detector::new(start, false);
             testbed::lockstep(calls, &mut reference, &mut submission)
         });
         testbed::any_reading(readings)
     });
+}
 
+fn phi_never_decreases() {
+    let start = Instant::now();
     let at = |ms: u64| start + Duration::from_millis(ms);
     let mut detector = PhiAccrualDetector::new(8.0, 10);
-    (0..3).for_each(|beat| detector.heartbeat_at(at(beat * 1_000)));
-    let mut most = 0.0_f64;
-    // It begins before the last heartbeat: a thread may read the clock just before another one records a heartbeat.
+    for ms in [0, 1_000, 2_000] {
+        detector.heartbeat_at(at(ms));
+    }
+
+    let mut highest = 0.0_f64;
+    // `now` may precede the last heartbeat, since a thread can read the clock just before another
+    // one records a heartbeat.
     for now in 0..8_000 {
         let phi = detector.phi(at(now), at(2_000));
+        // The handout allows a dip of 0.1, and does not grade φ beyond two digits.
+        let allowed_dip = (0.05 * highest).max(0.1);
         check(
-            phi.is_finite() && phi >= most - (0.05 * most).max(0.1),
+            phi.is_finite() && phi >= highest - allowed_dip,
             &format!("phi at {now} ms, after heartbeats at 0, 1000 and 2000 ms"),
             &phi,
             &format!(
-                "a finite number of at least {most}, because φ never decreases while no heartbeat arrives (1.3)"
+                "a finite number of at least {highest}, because φ never decreases while no \
+                 heartbeat arrives (1.3)"
             ),
         );
-        most = most.max(phi);
+        highest = highest.max(phi);
+    }
+}
+
+fn a_large_window_keeps_its_oldest_intervals() {
+    // Without the first 100 intervals, the mean would be 1 s.
+    check_mean(&[(100, 44_000), (4_200, 1_000)], 2_000);
+}
+
+fn an_interval_may_exceed_32_bits_of_milliseconds() {
+    const FIFTY_DAYS: u64 = 50 * 86_400_000;
+    check_mean(&[(2, FIFTY_DAYS)], FIFTY_DAYS);
+}
+
+/// Fails unless a detector learns this `mean` from the `intervals`, which are given as `(count,
+/// length)`. All times are in milliseconds.
+fn check_mean(intervals: &[(usize, u64)], mean: u64) {
+    let mut detector = PhiAccrualDetector::new(8.0, 4_300);
+    let mut last = Instant::now();
+    detector.heartbeat_at(last);
+    for &(count, interval) in intervals {
+        for _ in 0..count {
+            last += Duration::from_millis(interval);
+            detector.heartbeat_at(last);
+        }
     }
 
-    const FIFTY_DAYS: u64 = 50 * 86_400_000;
-    for (intervals, mean) in [
-        ([(100, 44_000), (4_200, 1_000)], 2_000),
-        ([(1, FIFTY_DAYS), (1, FIFTY_DAYS)], FIFTY_DAYS),
-    ] {
-        let (mut detector, mut last) = (PhiAccrualDetector::new(8.0, 4_300), 0);
-        detector.heartbeat_at(start);
-        for (count, interval) in intervals {
-            for _ in 0..count {
-                last += interval;
-                detector.heartbeat_at(at(last));
-            }
-        }
-        let phi = detector.phi(at(last + mean), at(last));
-        check(
-            (phi - 0.3).abs() < 0.05,
-            &format!(
-                "phi after {mean} ms of silence, with `max_samples` 4,300 and these intervals, given as (count, \
-                 length in ms): {intervals:?}"
-            ),
-            &phi,
-            "0.30, because the silence is exactly as long as the mean interval (1.3)",
-        );
-    }
+    let phi = detector.phi(last + Duration::from_millis(mean), last);
+    check(
+        (phi - 0.3).abs() < 0.05,
+        &format!(
+            "phi after {mean} ms of silence, with `max_samples` 4,300 and these intervals, given \
+             as (count, length in ms): {intervals:?}"
+        ),
+        &phi,
+        "0.30, because the silence is exactly as long as the mean interval (1.3)",
+    );
 }
 
 #[test]
@@ -164,9 +211,11 @@ fn heartbeat_records_the_present_time() {
     let found = [30, 90].map(|silence| detector.phi(last + Duration::from_secs(silence), last));
     check(
         found[0] < 1.0 && found[1] > 8.0,
-        "phi after 30 s and after 90 s of silence, if `heartbeat` came 60 s after the first heartbeat",
+        "phi after 30 s and after 90 s of silence, if `heartbeat` came 60 s after the first \
+         heartbeat",
         &found,
-        "less than 1 and more than 8, because `heartbeat` records the current time, so the only interval is 60 s (1.3)",
+        "less than 1 and more than 8, because `heartbeat` records the current time, so the only \
+         interval is 60 s (1.3)",
     );
 }
 
@@ -181,12 +230,13 @@ fn the_same_silence_is_suspicious_only_after_short_intervals() {
         }
         testbed::check_eq(
             &format!(
-                "`is_suspected` with threshold 8, after 50 heartbeats {interval} s apart and then 3 s of silence"
+                "`is_suspected` with threshold 8, after 50 heartbeats {interval} s apart and then \
+                 3 s of silence"
             ),
             detector.is_suspected(last + Duration::from_secs(3), last),
             is_suspected,
-            "A detector must judge a silence by the intervals that it has seen from this node, and not by a \
-             fixed timeout. (1.3)",
+            "A detector must judge a silence by the intervals that it has seen from this node, \
+             and not by a fixed timeout. (1.3)",
         );
     }
 }

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// Included once for the submission and once for the reference. `api` names the crate under test.
 
 use super::{Answer, Input, Message, Node};
 use api::{ElectionMessage, LeaderElection, LeaderElectionAlgorithm, NodeId};
@@ -8,9 +8,10 @@ pub struct Elector(LeaderElection);
 
 impl Node for Elector {
     fn new(id: u64, is_ring: bool) -> Self {
-        let algorithm = match is_ring {
-            true => LeaderElectionAlgorithm::Ring,
-            false => LeaderElectionAlgorithm::Bully,
+        let algorithm = if is_ring {
+            LeaderElectionAlgorithm::Ring
+        } else {
+            LeaderElectionAlgorithm::Bully
         };
         Self(LeaderElection::new(NodeId(id), algorithm))
     }

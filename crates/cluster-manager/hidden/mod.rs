@@ -1,52 +1,44 @@
-//! The hidden tests.
+//! The hidden tests compare each type with the reference on random calls, and check the essential
+//! rules separately, in simulated elections and on real threads.
+//!
+//! The criteria are in `detectors`, `elections`, `shards` and `members`. Each has a file ending in
+//! `_side.rs`, which makes the calls on both implementations. The other modules are helpers:
+//!
+//! - `election_cluster` carries messages between nodes of the kind that `election_node` defines,
+//!   and `election_pair` is such a node that runs both implementations.
+//! - `member_calls` and `member_races` hold the random and the concurrent scenarios of `members`.
+//! - `threads` makes calls overlap.
 
 // generated: modules
 mod detectors;
+mod election_cluster;
+mod election_node;
+mod election_pair;
 mod elections;
+mod member_calls;
+mod member_races;
 mod members;
 mod shards;
+mod threads;
 // end generated
-
-use std::sync::Barrier;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
 
 use ::cluster_manager as reference;
 pub(crate) use testbed::check;
+pub(crate) use threads::{at_once, repeat_race};
 
-use crate::NodeId;
+use crate::{ClusterConfig, ClusterManager, NodeId};
+
+const EQUAL_SHARES: &str = "The healthy members must own all shards, in equal shares. (1.6)";
+const SERVING: &str = "`serving` must list exactly the healthy members whose latest probes say \
+                       that they are alive and ready. (1.6)";
 
 pub(crate) fn ids(numbers: impl IntoIterator<Item = u64>) -> Vec<NodeId> {
     numbers.into_iter().map(NodeId).collect()
 }
 
-/// Runs `act` on so many threads at the same time, each with its number. Returns whether two of the calls overlapped.
-pub(crate) fn at_once(threads: usize, act: impl Fn(usize) + Sync) -> bool {
-    let start = Barrier::new(threads);
-    let (running, has_overlapped) = (AtomicUsize::new(0), AtomicBool::new(false));
-    std::thread::scope(|scope| {
-        for thread in 0..threads {
-            let (start, act, running, has_overlapped) = (&start, &act, &running, &has_overlapped);
-            scope.spawn(move || {
-                start.wait();
-                has_overlapped
-                    .fetch_or(running.fetch_add(1, Ordering::SeqCst) > 0, Ordering::SeqCst);
-                act(thread);
-                running.fetch_sub(1, Ordering::SeqCst);
-            });
-        }
-    });
-    has_overlapped.into_inner()
-}
-
-/// Repeats a race, which gets its number, until its threads have overlapped `count` times: a busy machine often runs
-/// them one after the other. Calls may be too short to overlap, so the further attempts are limited.
-pub(crate) fn repeat_race(count: usize, mut race: impl FnMut(usize) -> bool) {
-    let (start, mut overlaps) = (Instant::now(), 0);
-    for round in 0..50 * count {
-        if overlaps == count || round >= count && start.elapsed() > Duration::from_secs(3) {
-            return;
-        }
-        overlaps += usize::from(race(round));
-    }
+fn manager_with_shards(num_shards: u32) -> ClusterManager {
+    ClusterManager::new(ClusterConfig {
+        num_shards,
+        ..ClusterConfig::default()
+    })
 }

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// Included once for the submission and once for the reference. `api` names the crate under test.
 
 use std::collections::BTreeMap;
 
@@ -6,6 +6,9 @@ use testbed::{Side, View};
 
 use super::Call;
 use api::{NodeId, ShardId, ShardManager, ShardMove};
+
+const ONE_OWNER: &str = "After `assign` or `rebalance`, every shard must have exactly one owner, \
+                         which is one of the given nodes. (1.5)";
 
 pub struct Shards {
     manager: ShardManager,
@@ -18,6 +21,39 @@ impl Shards {
         Self {
             manager: ShardManager::new(0),
             owners: Vec::new(),
+        }
+    }
+
+    /// Reports what `shards_of` and `get_owner` say after the shards have moved to `nodes`.
+    fn show_lookups(&self, before: &[Option<NodeId>], nodes: &[NodeId], view: &mut View) {
+        let gone = before.iter().flatten().find(|owner| !nodes.contains(owner));
+        view.at_most(
+            "shards_of().len() of a node that is no longer listed",
+            gone.map_or(0, |gone| self.manager.shards_of(*gone).len()) as f64,
+            ONE_OWNER,
+        );
+
+        let after = &self.owners;
+        let node = nodes[0];
+        let owned = (0..).zip(after).filter(|(_, owner)| **owner == Some(node));
+        let owned: Vec<ShardId> = owned.map(|(shard, _)| ShardId(shard)).collect();
+        let is_right = owned == self.manager.shards_of(node);
+        let rule = "`shards_of` must list exactly the shards that the node owns, in ascending \
+                    order. (1.2)";
+        view.equal(
+            "whether shards_of() agrees with get_owner()",
+            is_right,
+            rule,
+        );
+
+        for shard in [after.len() as u32, u32::MAX].map(ShardId) {
+            let rule = "The shards are numbered from 0 to `num_shards` - 1, so any other shard \
+                        has no owner. (1.2)";
+            view.equal(
+                format!("get_owner({shard:?})"),
+                self.manager.get_owner(shard),
+                rule,
+            );
         }
     }
 }
@@ -65,6 +101,7 @@ impl Side<Call> for Shards {
             }
             Call::Rebalance(nodes) => (ids(nodes), Some(self.manager.rebalance(&ids(nodes)))),
         };
+
         let shards = 0..self.owners.len() as u32;
         let after = shards
             .map(|shard| self.manager.get_owner(ShardId(shard)))
@@ -73,8 +110,8 @@ impl Side<Call> for Shards {
         let after = &self.owners;
 
         if nodes.is_empty() {
-            let rule = "Shards have no owner at first. If the list of nodes is empty, `assign` and `rebalance` \
-                        must change nothing. (1.2)";
+            let rule = "Shards have no owner at first. If the list of nodes is empty, `assign` \
+                        and `rebalance` must change nothing. (1.2)";
             view.holds(
                 "all shards have the same owner as before",
                 before == *after,
@@ -83,79 +120,77 @@ impl Side<Call> for Shards {
             view.equal("the list of moves", moves.unwrap_or_default(), rule);
             return;
         }
-        let counts = counts(after, &nodes);
-        let others = after.len() - counts.iter().sum::<usize>();
-        let name = "number of shards that none of these nodes owns";
-        view.at_most(name, others as f64, "After `assign` or `rebalance`, every shard must have exactly one owner, which is one of the given nodes. (1.5)");
-        let difference = counts[0] - counts[counts.len() - 1];
-        let name = "difference between the greatest and the smallest shard count";
-        view.at_most(
-            name,
-            difference as f64,
-            "After `assign` or `rebalance`, the shard counts of any two of the given nodes may differ by at most one. (1.5)",
-        );
 
-        if let Some(mut moves) = moves {
-            let owners = (0..).zip(before.iter().zip(after));
-            let changes = owners.filter_map(|(shard, (from, to))| {
-                let (shard, from, to) = (ShardId(shard), (*from)?, (*to)?);
-                (from != to).then_some(ShardMove { shard, from, to })
-            });
-            let changes: Vec<ShardMove> = changes.collect();
-            let unnecessary = changes.len().saturating_sub(fewest_moves(&before, &nodes));
-            let rule = "`rebalance` must move as few shards as possible. If the shards do not divide evenly, the \
-                        extra shards stay with the nodes that already have the most. (1.5)";
-            view.at_most(
-                "number of shards that move unnecessarily",
-                unnecessary as f64,
-                rule,
-            );
-
-            moves.sort_by_key(|moved| moved.shard);
-            view.at_most(
-                "number of returned moves beyond the minimum",
-                moves.len().saturating_sub(fewest_moves(&before, &nodes)) as f64,
-                rule,
-            );
-            // Which shards move is open, so only the difference is shown.
-            let missing: Vec<_> = changes
-                .iter()
-                .filter(|change| !has_move(&moves, change))
-                .collect();
-            let rule = "`rebalance` must return a `ShardMove` for each shard that changes its owner. (1.2)";
-            view.equal("moves that rebalance() does not return", missing, rule);
-            moves.retain(|moved| !has_move(&changes, moved));
-            let rule = "Each `ShardMove` must name the old and the new owner of a shard that really moved. A shard that \
-                 had no owner is assigned without a `ShardMove`. (1.5)";
-            view.equal(
-                "moves that rebalance() returns, but that did not happen",
-                moves,
-                rule,
-            );
+        show_balance(after, &nodes, view);
+        if let Some(moves) = moves {
+            let fewest = fewest_moves(&before, &nodes);
+            show_moves(moves, &changes(&before, after), fewest, view);
         }
-        let node = nodes[0];
-        let owned = (0..).zip(after).filter(|(_, owner)| **owner == Some(node));
-        let owned: Vec<ShardId> = owned.map(|(shard, _)| ShardId(shard)).collect();
-        let is_right = owned == self.manager.shards_of(node);
-        let gone = before.iter().flatten().find(|owner| !nodes.contains(owner));
-        view.at_most(
-            "shards_of().len() of a node that is no longer listed",
-            gone.map_or(0, |gone| self.manager.shards_of(*gone).len()) as f64,
-            "After `assign` or `rebalance`, every shard must have exactly one owner, which is one of the given nodes. (1.5)",
-        );
-        let rule = "`shards_of` must list exactly the shards that the node owns, in ascending order. (1.2)";
-        view.equal(
-            "whether shards_of() agrees with get_owner()",
-            is_right,
-            rule,
-        );
-        for shard in [after.len() as u32, u32::MAX].map(ShardId) {
-            let rule = "The shards are numbered from 0 to `num_shards` - 1, so any other shard has no owner. (1.2)";
-            view.equal(
-                format!("get_owner({shard:?})"),
-                self.manager.get_owner(shard),
-                rule,
-            );
+        self.show_lookups(&before, &nodes, view);
+    }
+}
+
+fn show_balance(owners: &[Option<NodeId>], nodes: &[NodeId], view: &mut View) {
+    let counts = counts(owners, nodes);
+    let others = owners.len() - counts.iter().sum::<usize>();
+    let name = "number of shards that none of these nodes owns";
+    view.at_most(name, others as f64, ONE_OWNER);
+
+    let difference = counts[0] - counts[counts.len() - 1];
+    let name = "difference between the greatest and the smallest shard count";
+    view.at_most(
+        name,
+        difference as f64,
+        "After `assign` or `rebalance`, the shard counts of any two of the given nodes may differ \
+         by at most one. (1.5)",
+    );
+}
+
+/// The moves that have really happened, sorted by shard.
+fn changes(before: &[Option<NodeId>], after: &[Option<NodeId>]) -> Vec<ShardMove> {
+    let mut changes = Vec::new();
+    for (shard, owners) in (0..).map(ShardId).zip(before.iter().zip(after)) {
+        if let (&Some(from), &Some(to)) = owners
+            && from != to
+        {
+            changes.push(ShardMove { shard, from, to });
         }
     }
+    changes
+}
+
+/// Compares the `moves` that `rebalance` has returned with the real `changes`, and both with the
+/// `fewest` possible.
+fn show_moves(mut moves: Vec<ShardMove>, changes: &[ShardMove], fewest: usize, view: &mut View) {
+    let unnecessary = changes.len().saturating_sub(fewest);
+    let rule = "`rebalance` must move as few shards as possible. If the shards do not divide \
+                evenly, the extra shards stay with the nodes that already have the most. (1.5)";
+    view.at_most(
+        "number of shards that move unnecessarily",
+        unnecessary as f64,
+        rule,
+    );
+    view.at_most(
+        "number of returned moves beyond the minimum",
+        moves.len().saturating_sub(fewest) as f64,
+        rule,
+    );
+
+    // Which shards move is open, so only the difference is shown.
+    moves.sort_by_key(|moved| moved.shard);
+    let missing: Vec<_> = changes
+        .iter()
+        .filter(|change| !has_move(&moves, change))
+        .collect();
+    let rule = "`rebalance` must return a `ShardMove` for each shard that changes its owner. (1.2)";
+    view.equal("moves that rebalance() does not return", missing, rule);
+
+    moves.retain(|moved| !has_move(changes, moved));
+    let rule = "Each `ShardMove` must name the old and the new owner of a shard that really \
+                moved. A shard that had no owner is assigned without a `ShardMove`. (1.5)";
+    view.equal(
+        "moves that rebalance() returns, but that did not happen",
+        moves,
+        rule,
+    );
 }

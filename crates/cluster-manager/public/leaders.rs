@@ -69,7 +69,8 @@ fn the_next_bully_replaces_a_crashed_leader() {
     assert_eq!(
         cluster.leaders(),
         [Some(3); 3],
-        "after the crash of node 4 and an `Election` from node 1, node 3 should ask node 4 and win at its timeout"
+        "after the crash of node 4 and an `Election` from node 1, node 3 should ask node 4 and \
+         win at its timeout"
     );
 }
 

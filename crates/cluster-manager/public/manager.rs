@@ -8,14 +8,13 @@ use crate::{ClusterConfig, ClusterManager, NodeId};
 
 const NODES: [NodeId; 4] = [NodeId(1), NodeId(2), NodeId(3), NodeId(4)];
 
-/// Runs a scenario on four nodes that have just joined. It gets a thread, so that a deadlock fails the test.
+/// Runs a scenario on four nodes that have just joined. It gets a thread, so that a deadlock fails
+/// the test.
 fn with_four_members(scenario: fn(&ClusterManager, Instant)) {
     let (done, finished) = mpsc::channel();
     thread::spawn(move || {
-        let (manager, start) = (
-            ClusterManager::new(ClusterConfig::default()),
-            Instant::now(),
-        );
+        let manager = ClusterManager::new(ClusterConfig::default());
+        let start = Instant::now();
         for node in NODES {
             manager.join(node, &format!("node-{}", node.0), start);
         }
@@ -33,7 +32,8 @@ fn with_four_members(scenario: fn(&ClusterManager, Instant)) {
     }
 }
 
-/// The number of shards of each node, with those of nodes 1 to 3 sorted: any of them may have the extra one.
+/// The number of shards of each node, with those of nodes 1 to 3 sorted: any of them may have the
+/// extra one.
 fn shares(manager: &ClusterManager) -> [usize; 4] {
     let mut shares = NODES.map(|node| manager.shards_of(node).len());
     shares[..3].sort_unstable();
@@ -60,7 +60,8 @@ fn a_silent_node_loses_its_share_and_gets_it_back() {
         assert_eq!(
             shares(manager),
             [21, 21, 22, 0],
-            "node 4 has been silent for the 10 s since it joined, so the others should own its shards"
+            "node 4 has been silent for the 10 s since it joined, so the others should own its \
+             shards"
         );
         assert!(
             !manager.serving().contains(&NodeId(4)),

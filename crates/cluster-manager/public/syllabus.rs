@@ -1,4 +1,5 @@
-//! The tests of the syllabus, except `test_node_states`: a submission may leave three of the states out.
+//! The tests of the syllabus, except `test_node_states`: a submission may leave three of the states
+//! out.
 
 use std::time::{Duration, Instant};
 

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::{HealthProbes, NodeInfo};
 
-/// How often a program asks a node for its probes, and where. The program sends the requests, and passes the answers to
-/// [`ClusterManager::on_probes`](crate::ClusterManager::on_probes).
+/// How often a program asks a node for its probes, and where. The program sends the requests, and
+/// passes the answers to [`ClusterManager::on_probes`](crate::ClusterManager::on_probes).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HealthChecker {
     /// The time between two requests.

@@ -1,19 +1,24 @@
-//! Elections in every order in which messages may arrive, as long as each link keeps its own. The hidden tests try
-//! only some of these orders.
+//! Tries every order in which election messages may arrive, given that each link delivers in order.
+//! The hidden tests try only some of these orders.
 
+use std::collections::{BTreeMap, VecDeque};
 use std::hash::{Hash, Hasher};
 
 use cluster_manager::{ElectionMessage, LeaderElection, LeaderElectionAlgorithm, NodeId};
 use testbed::{Covered, Steps};
 
-/// The nodes that live, and what is on its way: from whom, to whom, and what.
+const ALIVE: [u64; 3] = [0, 1, 2];
+const MAX_STATES: usize = 200_000;
+
 #[derive(Debug, Clone)]
 struct Cluster {
-    nodes: Vec<(NodeId, LeaderElection)>,
-    mail: Vec<(NodeId, NodeId, ElectionMessage)>,
+    nodes: BTreeMap<NodeId, LeaderElection>,
+    /// The messages in flight, by sender and receiver. No queue is empty, so that equal states look
+    /// equal.
+    links: BTreeMap<(NodeId, NodeId), VecDeque<ElectionMessage>>,
 }
 
-/// All that can be seen of it.
+/// `LeaderElection` does not implement `Hash`, but its `Debug` output shows its whole state.
 impl Hash for Cluster {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         format!("{self:?}").hash(hasher);
@@ -21,89 +26,87 @@ impl Hash for Cluster {
 }
 
 impl Cluster {
-    fn send(&mut self, from: NodeId, messages: Vec<(NodeId, ElectionMessage)>) {
-        let messages = messages.into_iter();
-        self.mail
-            .extend(messages.map(|(to, message)| (from, to, message)));
-        // Nobody hears what is said to the dead.
-        self.mail
-            .retain(|(_, to, _)| self.nodes.iter().any(|(id, _)| id == to));
-        // By link: the order among links does not matter, and that of a link stays.
-        self.mail.sort_by_key(|(from, to, _)| (*from, *to));
+    fn node(&mut self, id: NodeId) -> &mut LeaderElection {
+        self.nodes.get_mut(&id).expect("the node is alive")
     }
 
-    /// The first message of any link may arrive next. Only if there is none does anybody's patience end. Returns whether
-    /// nobody has anything to say any more.
-    fn next(&self, steps: &mut Steps<Self>) -> bool {
-        for at in 0..self.mail.len() {
-            let link = |at: usize| (self.mail[at].0, self.mail[at].1);
-            if at > 0 && link(at) == link(at - 1) {
-                continue;
+    /// Sends the messages, except those to dead nodes.
+    fn send(&mut self, from: NodeId, messages: Vec<(NodeId, ElectionMessage)>) {
+        for (to, message) in messages {
+            if self.nodes.contains_key(&to) {
+                self.links.entry((from, to)).or_default().push_back(message);
             }
+        }
+    }
+
+    /// Adds a step for the first message of each link.
+    fn add_deliveries(&self, steps: &mut Steps<Self>) {
+        for &(from, to) in self.links.keys() {
             let mut next = self.clone();
-            let (from, to, message) = next.mail.remove(at);
+            let queue = next.links.entry((from, to)).or_default();
+            let message = queue.pop_front().expect("no queue is empty");
+            next.links.retain(|_, queue| !queue.is_empty());
+
             let text = format!("{to:?} gets {message:?} from {from:?}");
-            let node = next.nodes.iter_mut().find(|(id, _)| *id == to);
-            let answer = node.and_then(|(_, node)| node.handle_message(from, message));
+            let answer = next.node(to).handle_message(from, message);
             next.send(to, answer.unwrap_or_default());
             steps.add(next, || text);
         }
-        let mut is_over = self.mail.is_empty();
-        for at in (0..self.nodes.len()).filter(|_| self.mail.is_empty()) {
+    }
+
+    /// Adds a step for each node's timeout. Returns whether any of them sends a message.
+    fn add_timeouts(&self, steps: &mut Steps<Self>) -> bool {
+        let mut has_sent = false;
+        for &id in self.nodes.keys() {
             let mut next = self.clone();
-            let id = next.nodes[at].0;
-            let messages = next.nodes[at].1.on_timeout();
-            is_over &= messages.is_empty();
+            let messages = next.node(id).on_timeout();
+            has_sent |= !messages.is_empty();
             next.send(id, messages);
-            steps.add(next, || format!("{id:?} has waited for long"));
+            steps.add(next, || format!("{id:?} times out"));
         }
-        is_over
+        has_sent
     }
 }
 
-fn elect(
-    algorithm: LeaderElectionAlgorithm,
-    alive: &[u64],
-    all: &[u64],
-    starters: &[u64],
-) -> Covered {
+/// Checks that the greatest live node wins, if each node knows `all` as its peers.
+fn elect(algorithm: LeaderElectionAlgorithm, all: &[u64], starters: &[u64]) -> Covered {
     let peers: Vec<NodeId> = all.iter().copied().map(NodeId).collect();
     let node = |&id: &u64| {
         let node = LeaderElection::new(NodeId(id), algorithm);
         (NodeId(id), node.with_peers(&peers))
     };
     let mut start = Cluster {
-        nodes: alive.iter().map(node).collect(),
-        mail: Vec::new(),
+        nodes: ALIVE.iter().map(node).collect(),
+        links: BTreeMap::new(),
     };
-    for (at, id) in alive.iter().enumerate() {
-        if starters.contains(id) {
-            let messages = start.nodes[at].1.start_election();
-            start.send(NodeId(*id), messages);
-        }
+    for &id in starters {
+        let messages = start.node(NodeId(id)).start_election();
+        start.send(NodeId(id), messages);
     }
-    let greatest = alive.iter().copied().max().map(NodeId);
-    testbed::every_state(start, 200_000, |cluster, steps| {
-        let is_over = cluster.next(steps);
-        let leaders: Vec<_> = cluster
-            .nodes
-            .iter()
-            .map(|(_, node)| node.leader())
-            .collect();
-        match is_over && leaders.iter().any(|leader| *leader != greatest) {
-            true => Err(format!(
-                "{leaders:?} lead in the end, after {starters:?} began"
-            )),
-            false => Ok(()),
+
+    let greatest = start.nodes.keys().copied().max();
+    testbed::every_state(start, MAX_STATES, |cluster, steps| {
+        // A timeout fires only once all messages have arrived.
+        if !cluster.links.is_empty() {
+            cluster.add_deliveries(steps);
+            return Ok(());
         }
+        let is_electing = cluster.add_timeouts(steps);
+        let leaders: Vec<_> = cluster.nodes.values().map(LeaderElection::leader).collect();
+        if is_electing || leaders.iter().all(|leader| *leader == greatest) {
+            return Ok(());
+        }
+        Err(format!(
+            "the nodes follow {leaders:?} after {starters:?} began; expected {greatest:?}"
+        ))
     })
 }
 
-/// Lets any of three nodes begin, and all at once.
+/// Lets each subset of the live nodes start an election at once.
 fn all_starters(algorithm: LeaderElectionAlgorithm, all: &[u64]) {
-    for starters in 1..8_usize {
-        let starters: Vec<u64> = (0..3).filter(|at| starters >> at & 1 == 1).collect();
-        let covered = elect(algorithm, &[0, 1, 2], all, &starters);
+    let subsets: [&[u64]; 7] = [&[0], &[1], &[0, 1], &[2], &[0, 2], &[1, 2], &ALIVE];
+    for starters in subsets {
+        let covered = elect(algorithm, all, starters);
         println!("{algorithm:?}, {starters:?} of {all:?} begin: {covered}");
         assert!(covered.complete);
     }

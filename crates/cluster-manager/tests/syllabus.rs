@@ -1,5 +1,5 @@
-//! What earns no points: further names of the syllabus, and the detector's precision. The syllabus's other tests are
-//! in `public/`.
+//! Tests of what is not graded: the syllabus's extra items, and the detector's precision. The
+//! syllabus's other tests are in `public/`.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -42,7 +42,7 @@ async fn a_health_checker_shows_what_a_member_has_reported() {
 
 #[test]
 fn a_member_is_joining_until_it_has_its_shards() {
-    // So many that other threads look at the members while shards move.
+    // With this many shards, the other thread sees the members in the middle of a rebalance.
     let cluster = ClusterManager::new(ClusterConfig {
         num_shards: 10_000,
         ..ClusterConfig::default()
@@ -63,6 +63,7 @@ fn a_member_is_joining_until_it_has_its_shards() {
             }
         }
     });
+
     cluster.leave(NodeId(20)).unwrap();
     let states = cluster.members().into_iter().map(|member| member.state);
     let healthy = states.filter(|state| *state == NodeState::Healthy).count();

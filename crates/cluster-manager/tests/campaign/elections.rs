@@ -1,4 +1,5 @@
-//! Elections in a synchronous network. Whenever the cluster is at rest, each node must follow the greatest one in its reach.
+//! Elections in a synchronous network. Whenever the cluster is at rest, each node must follow the
+//! greatest one in its reach.
 
 use std::collections::BTreeMap;
 
@@ -7,9 +8,10 @@ use testbed::campaign::{Fault, Injection, Injector};
 use testbed::{Random, ms};
 
 /// All times are in milliseconds.
-const LONGEST_DELAY: u64 = 8;
-/// Longer than a question and its answer take. The caller needs at least as long to notice a fault (1.1).
-const TIMEOUT: u64 = 2 * LONGEST_DELAY + 1;
+const MAX_DELAY: u64 = 8;
+/// Longer than a question and its answer take. The caller needs at least as long to notice a fault
+/// (1.1).
+const TIMEOUT: u64 = 2 * MAX_DELAY + 1;
 const FAULTS_END: u64 = 40;
 /// By then, the cluster must be at rest.
 const DEADLINE: u64 = 3_000;
@@ -41,7 +43,8 @@ struct Cluster<'a> {
 
 pub fn run(algorithm: LeaderElectionAlgorithm, faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
-    let ids = Vec::from_iter((1..=[2, 3, 3, 4, 5, 7][random.below(6)]).map(NodeId));
+    let size = [2, 3, 3, 4, 5, 7][random.below(6)];
+    let ids: Vec<_> = (1..=size).map(NodeId).collect();
     let new_node = |&id| (id, LeaderElection::new(id, algorithm).with_peers(&ids));
     let mut cluster = Cluster {
         algorithm,
@@ -55,6 +58,7 @@ pub fn run(algorithm: LeaderElectionAlgorithm, faults: &Injector) -> Result<(), 
         timers: BTreeMap::new(),
         last_arrivals: BTreeMap::new(),
     };
+
     while cluster.now < DEADLINE {
         cluster.step();
         if cluster.is_at_rest() {
@@ -63,14 +67,16 @@ pub fn run(algorithm: LeaderElectionAlgorithm, faults: &Injector) -> Result<(), 
                 return Ok(());
             }
         }
-        match cluster.now < FAULTS_END {
-            true => cluster.inject(),
-            false => faults.stop(),
+        if cluster.now < FAULTS_END {
+            cluster.inject();
+        } else {
+            faults.stop();
         }
         cluster.now += 1;
     }
     Err(format!(
-        "the faults began before {FAULTS_END} ms, and the nodes are still electing at {DEADLINE} ms; expected one leader (1.4)"
+        "the faults began before {FAULTS_END} ms, and the nodes are still electing at {DEADLINE} \
+         ms; expected one leader (1.4)"
     ))
 }
 
@@ -86,7 +92,9 @@ impl Cluster<'_> {
     /// The running nodes on the side of `id`, in ascending order.
     fn side_of(&self, id: NodeId) -> Vec<NodeId> {
         let running = self.running.keys().copied();
-        Vec::from_iter(running.filter(|&other| self.is_connected(id, other)))
+        running
+            .filter(|&other| self.is_connected(id, other))
+            .collect()
     }
 
     fn is_at_rest(&self) -> bool {
@@ -96,11 +104,12 @@ impl Cluster<'_> {
 
     fn check_leaders(&self) -> Result<(), String> {
         for (&id, node) in &self.running {
-            let (found, expected) = (node.leader(), self.side_of(id).pop());
+            let found = node.leader();
+            let expected = self.side_of(id).last().copied();
             if found != expected || node.is_leader() != (expected == Some(id)) {
                 return Err(format!(
-                    "at {} ms no message or timer is left, and {id:?} follows {found:?}; expected {expected:?}, the greatest \
-                     node in its reach (1.4)",
+                    "at {} ms no message or timer is left, and {id:?} follows {found:?}; expected \
+                     {expected:?}, the greatest node in its reach (1.4)",
                     self.now
                 ));
             }
@@ -112,43 +121,45 @@ impl Cluster<'_> {
         self.events.entry(at).or_default().push(event);
     }
 
-    /// The caller notices a change after a timeout, or somewhat later.
+    /// Schedules the caller's reaction to a change. Half the time, it comes after exactly one
+    /// timeout, the earliest that the handout allows.
     fn notice(&mut self) {
-        let delay = TIMEOUT
-            + self
-                .random
-                .below(2 * TIMEOUT as usize)
-                .saturating_sub(TIMEOUT as usize) as u64;
+        let delay = TIMEOUT.max(self.random.below(2 * TIMEOUT as usize) as u64);
         self.schedule(self.now + delay, Event::Elect);
     }
 
-    /// A fault that lasts until the end is undone only after the others have had time to elect a leader.
+    /// A fault that lasts until the end is undone only after the others have had time to elect a
+    /// leader.
     fn end_of(&self, injection: &mut Injection) -> u64 {
         let lasting = injection.lasting(ms(TIMEOUT / 2), ms(4 * TIMEOUT));
         self.now + lasting.map_or(3 * FAULTS_END, |time| time.as_millis() as u64)
     }
 
     fn inject(&mut self) {
-        for id in Vec::from_iter(self.running.keys().copied()) {
-            let possible = match self.cut_off.is_empty() {
-                true => &[Fault::Crash, Fault::Partition][..],
-                false => &[Fault::Crash],
+        let running: Vec<_> = self.running.keys().copied().collect();
+        for id in running {
+            let possible: &[Fault] = if self.cut_off.is_empty() {
+                &[Fault::Crash, Fault::Partition]
+            } else {
+                &[Fault::Crash]
             };
             let Some(mut injection) = self.faults.at(format_args!("node {}", id.0), possible)
             else {
                 continue;
             };
+
             let end = self.end_of(&mut injection);
             if injection.fault == Fault::Crash {
                 self.running.remove(&id);
                 self.timers.remove(&id);
                 self.schedule(end, Event::Restart(id));
             } else {
-                let side = self
-                    .ids
-                    .iter()
-                    .filter(|&&it| it == id || injection.below(3) == 0);
-                self.cut_off = side.copied().collect();
+                // About a third of the other nodes are cut off with this one.
+                for &other in &self.ids {
+                    if other == id || injection.below(3) == 0 {
+                        self.cut_off.push(other);
+                    }
+                }
                 self.faults.note(format_args!("  {:?}", self.cut_off));
                 self.schedule(end, Event::Heal);
             }
@@ -181,6 +192,7 @@ impl Cluster<'_> {
                 Event::Elect => self.elect_on_each_side(),
             }
         }
+
         for id in self.ids.clone() {
             if self.timers.get(&id) == Some(&self.now) {
                 self.timers.remove(&id);
@@ -202,7 +214,8 @@ impl Cluster<'_> {
         let running = self.running.keys().copied();
         let (one, other): (Vec<_>, Vec<_>) = running.partition(|id| self.cut_off.contains(id));
         for side in [one, other].iter().filter(|side| !side.is_empty()) {
-            for _ in 0..=self.random.below(2) {
+            let starters = 1 + self.random.below(2);
+            for _ in 0..starters {
                 let id = side[self.random.below(side.len())];
                 self.call(id, &"starts an election", LeaderElection::start_election);
             }
@@ -220,10 +233,13 @@ impl Cluster<'_> {
             return;
         };
         let messages = call(node);
-        let (now, leader) = (self.now, node.leader());
+        let now = self.now;
+        let leader = node.leader();
         self.faults
             .note(format_args!("{now} ms: {id:?} {what}; leader {leader:?}"));
-        // Each question gets the whole timeout. A token and its result go round twice.
+
+        // Each `Election` or token restarts the timer. In a ring, both the token and the result
+        // must have time to go round.
         let hops = if self.is_ring() { self.ids.len() } else { 1 };
         let timeout = now + TIMEOUT * hops as u64;
         for (to, message) in messages {
@@ -237,13 +253,15 @@ impl Cluster<'_> {
     fn send(&mut self, from: NodeId, to: NodeId, message: ElectionMessage) {
         let step = format!("node {} sends {message:?} to node {}", from.0, to.0);
         let delay = match self.faults.at(step, &[Fault::Delay]) {
-            Some(mut injection) => injection.duration(ms(2), ms(LONGEST_DELAY)).as_millis() as u64,
+            Some(mut injection) => injection.duration(ms(2), ms(MAX_DELAY)).as_millis() as u64,
             // A third of the links are slow.
             None => {
                 let mut link = Random::from_seed(self.faults.seed() ^ (from.0 << 8 | to.0));
-                [1, 2, LONGEST_DELAY][link.below(3)]
+                [1, 2, MAX_DELAY][link.below(3)]
             }
         };
+
+        // No message overtakes an earlier one on the same link.
         let last = self.last_arrivals.entry((from, to)).or_default();
         *last = (*last).max(self.now + delay);
         let arrival = *last;
