@@ -1,8 +1,8 @@
-//! Criterion "convergence": what has seen the same changes shows the same.
+//! Criterion "convergence": replicas that have seen the same changes show the same content.
 
 use testbed::{MANY, check_eq};
 
-use super::replicas::converge;
+use super::replicas::{CONVERGENCE, converge};
 use super::sides::submission_side::{
     Document, Growing, GrowingSet, MapOfCounters, MapOfMaps, MapOfRegisters, MapOfSets, Register,
     Set,
@@ -13,20 +13,27 @@ use crate::{GCounter, GSet, StateCrdt};
 fn counters_and_growing_sets_converge() {
     converge::<Growing>("growing_counters_converge");
     converge::<GrowingSet>("growing_sets_converge");
+    large_states_are_merged_whole();
+}
 
-    let (mut counter, mut set) = (GCounter::new(), GSet::new());
+fn large_states_are_merged_whole() {
+    let mut counter = GCounter::new();
+    let mut set = GSet::new();
     for number in 0..MANY as u64 {
         counter.inc(number.min(1_100));
         set.add(number);
     }
-    let (mut other_counter, mut other_set) = (GCounter::new(), GSet::new());
+
+    let mut other_counter = GCounter::new();
+    let mut other_set = GSet::new();
     other_counter.merge(&counter);
     other_set.merge(&set);
     check_eq(
-        "`read` and `len` of new replicas that merged 4,200 increments of 1,101 actors, and 4,200 elements",
+        "`read` and `len` of new replicas that merged 4,200 increments of 1,101 actors, and 4,200 \
+         elements",
         (other_counter.read(), other_set.len()),
         (counter.read(), set.len()),
-        "Replicas that have seen the same changes must show the same content, whatever the order and number of merges. (1.3)",
+        CONVERGENCE,
     );
 }
 

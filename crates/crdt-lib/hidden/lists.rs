@@ -6,12 +6,19 @@ use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, vec};
 use testbed::{Difference, check, check_eq, check_items};
 
 use super::replicas::actor_id;
-use super::texts::{Edit, Texts, merged};
+use super::texts::{Edit, LIST_RULE, Texts, items, merged};
 use super::{SIZE_MAX, size};
-use crate::{CrdtList, OpCrdt};
+use crate::{CrdtList, ListOp, OpCrdt};
 
 #[test]
 fn all_replicas_keep_one_order() {
+    random_edits_keep_one_order();
+    a_long_run_can_be_edited(Direction::Forwards);
+    a_long_run_can_be_edited(Direction::Backwards);
+    equal_values_are_separate_items();
+}
+
+fn random_edits_keep_one_order() {
     let calls = || {
         let place = || (0..3_usize, edge::or(0..8_usize, vec![0, 1, 1 << 32]));
         let call = prop_oneof![
@@ -34,31 +41,50 @@ fn all_replicas_keep_one_order() {
         }
         Ok(())
     });
+}
 
-    // Typed text makes long paths, forwards and backwards.
-    for is_forwards in [true, false] {
-        let (mut here, mut expected) = (CrdtList::new(), Vec::new());
-        for item in 0..300_usize {
-            let index = if is_forwards { item } else { 0 };
-            here.insert(index, item % 100, 1);
-            expected.insert(index, item % 100);
-        }
-        let mut there = merged(&CrdtList::new(), &here);
-        for index in [298, 270, 150, 20, 2] {
-            there.insert(index, 7, 2);
-            there.delete(index - 2);
-            expected.insert(index, 7);
-            expected.remove(index - 2);
-        }
-        for list in [merged(&here, &there), merged(&there, &here)] {
-            check_items(
-                "one actor types 300 items in a row, another one edits them at five places, and they merge",
-                &Vec::from_iter(list.iter().copied()),
-                &expected,
-                "A list must never lose an item. A deleted item must not come back. Two items must never swap places. (1.8)",
-            );
-        }
+/// Where an actor puts each new item of the run that it is typing.
+#[derive(Clone, Copy, PartialEq)]
+enum Direction {
+    Forwards,
+    Backwards,
+    Anywhere,
+}
+
+/// Typing in one direction gives the items long paths in the tree.
+fn a_long_run_can_be_edited(direction: Direction) {
+    let mut here = CrdtList::new();
+    let mut expected = Vec::new();
+    for item in 0..300_usize {
+        let index = if direction == Direction::Forwards {
+            item
+        } else {
+            0
+        };
+        here.insert(index, item % 100, 1);
+        expected.insert(index, item % 100);
     }
+
+    let mut there = merged(&CrdtList::new(), &here);
+    for index in [298, 270, 150, 20, 2] {
+        there.insert(index, 7, 2);
+        there.delete(index - 2);
+        expected.insert(index, 7);
+        expected.remove(index - 2);
+    }
+
+    for list in [merged(&here, &there), merged(&there, &here)] {
+        check_items(
+            "one actor types 300 items in a row, another one edits them at five places, and they \
+             merge",
+            &items(&list),
+            &expected,
+            LIST_RULE,
+        );
+    }
+}
+
+fn equal_values_are_separate_items() {
     let [one, other] = [1, 2].map(|actor| {
         let mut list = CrdtList::new();
         list.insert(0, 7_usize, actor);
@@ -68,7 +94,8 @@ fn all_replicas_keep_one_order() {
         "the number of items after two actors have each inserted a 7, and merged",
         merged(&one, &other).iter().count(),
         2,
-        "A merge must keep every item that was inserted and not deleted, even if two items have equal values. (1.8)",
+        "A merge must keep every item that was inserted and not deleted, even if two items have \
+         equal values. (1.8)",
     );
 }
 
@@ -87,30 +114,40 @@ impl fmt::Debug for Typed {
     }
 }
 
-/// Two actors type at the same place, each call at some place of its own run.
-fn two_runs(place: fn(usize, usize) -> usize) -> BoxedStrategy<Vec<Typed>> {
-    let random = (0..5_usize, vec((0..2_usize, 0..20_usize), 1..16));
-    random.prop_map(move |(start, calls)| {
+/// Generates the insertions of two actors, whose runs begin at the same index.
+fn two_runs(direction: Direction) -> BoxedStrategy<Vec<Typed>> {
+    let start = 0..5_usize;
+    let keystrokes = vec((0..2_usize, 0..20_usize), 1..16);
+    (start, keystrokes).prop_map(move |(start, keystrokes)| {
         let mut lengths = [0; 2];
-        let typed = (10..).zip(calls).map(|(item, (who, random))| {
-            let index = start + place(random, lengths[who]);
-            lengths[who] += 1;
-            let actor = who + 1;
-            Typed { actor, index, item }
-        });
-        typed.collect()
+        let mut typed = Vec::new();
+        for (item, (replica, random)) in (10..).zip(keystrokes) {
+            let offset = match direction {
+                Direction::Forwards => lengths[replica],
+                Direction::Backwards => 0,
+                Direction::Anywhere => random % (lengths[replica] + 1),
+            };
+            lengths[replica] += 1;
+            typed.push(Typed {
+                actor: replica + 1,
+                index: start + offset,
+                item,
+            });
+        }
+        typed
     })
 }
 
 /// Two actors type at the same place of a list, and merge.
 #[track_caller]
-fn runs_stay_together(test: &str, place: fn(usize, usize) -> usize) {
-    let typed = move || two_runs(place);
+fn runs_stay_together(test: &str, direction: Direction) {
+    let typed = move || two_runs(direction);
     testbed::compare(test, 150, typed, |typed| {
         let mut base = CrdtList::new();
-        // The text so far may be by one of the two.
+        // The existing text was typed by either of the two actors, or by a third.
         let author = actor_id(typed.len() as u64 % 3 + 1);
         (0..4).for_each(|item| base.insert(usize::from(item), item, author));
+
         // The first item of a run is at its start.
         let start = typed[0].index;
         let mut runs = [Vec::new(), Vec::new()];
@@ -119,16 +156,18 @@ fn runs_stay_together(test: &str, place: fn(usize, usize) -> usize) {
             replicas[actor - 1].insert(index, item, actor_id(actor as u64));
             runs[actor - 1].insert(index - start, item);
         }
-        let text: Vec<u8> = merged(&replicas[0], &replicas[1]).iter().copied().collect();
+
+        let text = items(&merged(&replicas[0], &replicas[1]));
         for run in &runs {
             let is_whole = run.is_empty() || text.windows(run.len()).any(|part| part == run);
             if !is_whole {
-                let rule = "The items that one actor types at one place must stay together after a merge. (1.8)";
+                let rule = "The items that one actor types at one place must stay together after a \
+                    merge. (1.8)";
                 return Err(Difference {
                     after: typed.len(),
                     message: format!(
-                        "both replicas started from [0, 1, 2, 3], and are now merged: got {text:?}, expected \
-                         {run:?} in one piece. {rule}"
+                        "both replicas started from [0, 1, 2, 3], and are now merged: got \
+                         {text:?}, expected {run:?} in one piece. {rule}"
                     ),
                 });
             }
@@ -139,18 +178,17 @@ fn runs_stay_together(test: &str, place: fn(usize, usize) -> usize) {
 
 #[test]
 fn runs_typed_forwards_do_not_mix() {
-    runs_stay_together("runs_typed_forwards_do_not_mix", |_, length| length);
+    runs_stay_together("runs_typed_forwards_do_not_mix", Direction::Forwards);
 }
 
 #[test]
 fn runs_typed_backwards_do_not_mix() {
-    runs_stay_together("runs_typed_backwards_do_not_mix", |_, _| 0);
+    runs_stay_together("runs_typed_backwards_do_not_mix", Direction::Backwards);
 }
 
 #[test]
 fn runs_typed_in_any_order_do_not_mix() {
-    let anywhere = |random, length| random % (length + 1);
-    runs_stay_together("runs_typed_in_any_order_do_not_mix", anywhere);
+    runs_stay_together("runs_typed_in_any_order_do_not_mix", Direction::Anywhere);
 }
 
 #[test]
@@ -164,8 +202,14 @@ fn a_list_keeps_nothing_of_deleted_items() {
         there.delete(1);
         here = merged(&here, &there);
     }
-    // The same by operations, which arrive backwards, twice, or before the state that has them too.
-    let mut writer = here.clone();
+    check_only_7_is_kept(&here, "merges");
+    check_only_7_is_kept(&there, "merges");
+
+    operations_leave_no_record(here, &there);
+}
+
+/// Both lists start with only the item 7.
+fn operations_leave_no_record(mut writer: CrdtList<u32>, reader: &CrdtList<u32>) {
     let mut operations = Vec::new();
     for number in 2_000..2_300 {
         let insertion = writer.prepare_insert(1, number, 1);
@@ -174,52 +218,56 @@ fn a_list_keeps_nothing_of_deleted_items() {
         operations.extend(writer.prepare_delete(1));
         writer.delete(1);
     }
-    let receive = |operations: &[_]| {
-        let mut list = there.clone();
-        operations
-            .iter()
-            .rev()
-            .cloned()
-            .for_each(|operation| list.apply(operation));
-        list
-    };
-    let (early, backwards) = (receive(&operations[2..]), receive(&operations));
-    let mut twice = writer.clone();
-    operations
-        .iter()
-        .for_each(|operation| twice.apply(operation.clone()));
-    let (overtaken, completed) = (
-        merged(&early, &writer),
-        merged(&early, &receive(&operations[..2])),
+    check_only_7_is_kept(&writer, "its own calls");
+
+    let backwards = applied(reader, operations.iter().rev());
+    check_only_7_is_kept(&backwards, "operations in reverse order");
+
+    let twice = applied(&writer, operations.iter());
+    check_only_7_is_kept(&twice, "repeated operations");
+
+    // Without the first item's insertion and deletion, all other operations are early.
+    let (first_item, rest) = operations.split_at(2);
+    let early = applied(reader, rest.iter().rev());
+    let overtaken = merged(&early, &writer);
+    check_only_7_is_kept(&overtaken, "early operations, then a state with all");
+
+    let completed = merged(&early, &applied(reader, first_item.iter().rev()));
+    check_only_7_is_kept(
+        &completed,
+        "early operations, then a state with the missing ones",
     );
-    for (list, way) in [
-        (&here, "merges"),
-        (&there, "merges"),
-        (&writer, "its own calls"),
-        (&backwards, "operations in reverse order"),
-        (&twice, "repeated operations"),
-        (&overtaken, "early operations, then a state with all"),
-        (
-            &completed,
-            "early operations, then a state with the missing ones",
-        ),
-    ] {
-        let items: Vec<&u32> = list.iter().take(5).collect();
-        check_eq(
-            &format!(
-                "the first five items and `len`, after 300 were inserted and deleted by {way}"
-            ),
-            (items, list.len()),
-            (vec![&7], 1),
-            "A deleted item must stay deleted, however the changes reach the list. Here every item except 7 was deleted. (1.8)",
-        );
-        check(
-            size(list) <= SIZE_MAX,
-            &format!(
-                "the number of characters in the debug text of a list with one item, after 300 deletions by {way}"
-            ),
-            &size(list),
-            "at most 1,000, because a list may keep only its items and one number for each actor (1.3)",
-        );
+}
+
+/// Returns a copy of `list` that has received these operations.
+fn applied<'a>(
+    list: &CrdtList<u32>,
+    operations: impl Iterator<Item = &'a ListOp<u32>>,
+) -> CrdtList<u32> {
+    let mut list = list.clone();
+    for operation in operations {
+        list.apply(operation.clone());
     }
+    list
+}
+
+#[track_caller]
+fn check_only_7_is_kept(list: &CrdtList<u32>, way: &str) {
+    let items: Vec<&u32> = list.iter().take(5).collect();
+    check_eq(
+        &format!("the first five items and `len`, after 300 were inserted and deleted by {way}"),
+        (items, list.len()),
+        (vec![&7], 1),
+        "A deleted item must stay deleted, however the changes reach the list. Here every item \
+         except 7 was deleted. (1.8)",
+    );
+    check(
+        size(list) <= SIZE_MAX,
+        &format!(
+            "the number of characters in the debug text of a list with one item, after 300 \
+             deletions by {way}"
+        ),
+        &size(list),
+        "at most 1,000, because a list may keep only its items and one number for each actor (1.3)",
+    );
 }

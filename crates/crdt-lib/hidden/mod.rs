@@ -1,4 +1,12 @@
-//! The hidden tests, one file per criterion, and what they share.
+//! The hidden tests. Each criterion has a file of its own name. The other files are helpers:
+//!
+//! - `replicas` makes random changes and merges at three replicas of any `Subject`. `agree`
+//!   compares the submission with the reference, and `converge` checks the laws of merging.
+//! - `sides` implements `Subject` for the types of both, in `side.rs`, `maps_side.rs` and
+//!   `documents_side.rs`.
+//! - `explore` visits every state of a small set.
+//! - `texts` checks lists. They cannot be compared with the reference, because the handout leaves
+//!   the order of concurrent insertions open.
 
 // generated: modules
 mod basics;
@@ -19,10 +27,10 @@ use std::fmt::Debug;
 
 use ::crdt_lib as reference;
 
-/// The most characters of the debug text of a state from which all but one item was removed.
+/// The handout's limit on the [`size`] of a state with one item (1.3).
 const SIZE_MAX: usize = 1_000;
 
-/// All that a state keeps shows in its debug text.
+/// Measures what a state keeps by the length of its `Debug` text.
 fn size(state: &impl Debug) -> usize {
     format!("{state:?}").len()
 }

@@ -1,4 +1,4 @@
-//! Criterion "operations": they may arrive twice and in any order.
+//! Criterion "operations": a list's operations may arrive twice and in any order.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -7,7 +7,7 @@ use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, vec};
 use testbed::{Difference, Random, check_eq, check_items};
 
 use super::replicas::actor_id;
-use super::texts::{Edit, merged};
+use super::texts::{Edit, LIST_RULE, items, merged};
 use crate::{CrdtList, ListOp, OpCrdt};
 
 #[derive(Clone, Copy)]
@@ -31,7 +31,7 @@ impl fmt::Debug for Call {
     }
 }
 
-/// Changes at three replicas, whose operations arrive meanwhile and later.
+/// Generates edits at three replicas, with deliveries both between and after them.
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let place = || (0..3_usize, prop_oneof![0..3_usize, 0..8_usize]);
     let deliver =
@@ -53,21 +53,23 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     let arrival = prop_oneof![2 => deliver(), 1 => merge()];
     (vec(change, 1..22), vec(arrival, 0..15)).prop_map(|(mut calls, arrivals)| {
         calls.extend(arrivals);
-        let mut changes = Vec::new();
-        for (number, call) in (1..).zip(&mut calls) {
-            match call {
-                Call::Edit(Edit::Merge { .. }) => {}
-                Call::Edit(_) => changes.push(number),
-                Call::Deliver { made_by, .. } => {
-                    *made_by = changes
-                        .get(*made_by % changes.len().max(1))
-                        .copied()
-                        .unwrap_or(0);
-                }
-            }
-        }
+        resolve_deliveries(&mut calls);
         calls
     })
+}
+
+/// Turns the random `made_by` of each delivery into the number of an earlier insertion or deletion.
+fn resolve_deliveries(calls: &mut [Call]) {
+    let mut changes = Vec::new();
+    for (number, call) in (1..).zip(calls) {
+        match call {
+            Call::Edit(Edit::Merge { .. }) => {}
+            Call::Edit(_) => changes.push(number),
+            // Calls are numbered from 1, so this delivers nothing.
+            Call::Deliver { made_by, .. } if changes.is_empty() => *made_by = 0,
+            Call::Deliver { made_by, .. } => *made_by = changes[*made_by % changes.len()],
+        }
+    }
 }
 
 #[derive(Clone, Default)]
@@ -80,36 +82,38 @@ struct Replica {
 #[derive(Clone, Default)]
 struct Replicas {
     replicas: [Replica; 3],
+    /// All operations, by the number of the call that prepared them.
     operations: BTreeMap<usize, ListOp<usize>>,
     /// The items that no call has deleted.
     left: BTreeSet<usize>,
-    /// What a replica shows at which all operations have arrived.
+    /// The list of the first replica that had all operations so far. The others must agree with it.
     text: Option<Vec<usize>>,
 }
 
 impl Replicas {
-    fn make(&mut self, number: usize, call: Call) -> Result<(), String> {
+    fn perform(&mut self, number: usize, call: Call) -> Result<(), String> {
         match call {
             Call::Edit(Edit::Insert { replica, index }) => {
                 let list = &self.replicas[replica].list;
                 let operation = list.prepare_insert(index, number, actor_id(replica as u64 + 1));
                 self.left.insert(number);
-                self.send(replica, number, operation)
+                self.originate(replica, number, operation)
             }
             Call::Edit(Edit::Delete { replica, index }) => {
                 let list = &self.replicas[replica].list;
-                let (item, operation) = (list.iter().nth(index), list.prepare_delete(index));
+                let item = list.iter().nth(index);
+                let operation = list.prepare_delete(index);
                 if item.is_none() && operation.is_some() {
                     return Err(format!(
-                        "`prepare_delete({index})` at replica {replica}: got an operation, expected `None`, \
-                         because there is no item at that index (1.11)"
+                        "`prepare_delete({index})` at replica {replica}: got an operation, \
+                         expected `None`, because there is no item at that index (1.11)"
                     ));
                 }
                 let (Some(item), Some(operation)) = (item, operation) else {
                     return Ok(());
                 };
                 self.left.remove(item);
-                self.send(replica, number, operation)
+                self.originate(replica, number, operation)
             }
             Call::Deliver { to, made_by } => self.deliver(to, made_by),
             Call::Edit(Edit::Merge { into, from }) => {
@@ -122,7 +126,13 @@ impl Replicas {
         }
     }
 
-    fn send(&mut self, from: usize, number: usize, operation: ListOp<usize>) -> Result<(), String> {
+    /// Records a new operation, and applies it at the replica that prepared it.
+    fn originate(
+        &mut self,
+        from: usize,
+        number: usize,
+        operation: ListOp<usize>,
+    ) -> Result<(), String> {
         self.operations.insert(number, operation);
         self.text = None;
         self.deliver(from, number)
@@ -137,29 +147,32 @@ impl Replicas {
         self.check(to)
     }
 
-    /// What a replica shows before all operations have arrived is open (1.9).
+    /// Checks a replica that has all operations. Until then, it may show anything (1.9).
     fn check(&mut self, at: usize) -> Result<(), String> {
         let Replica { list, arrived } = &self.replicas[at];
         if arrived.len() < self.operations.len() {
             return Ok(());
         }
-        let found: Vec<usize> = list.iter().copied().collect();
+
+        let found = items(list);
         let mut sorted = found.clone();
         sorted.sort_unstable();
         if !sorted.iter().eq(&self.left) {
             return Err(format!(
-                "replica {at}, after all operations have arrived: got {found:?}, expected the items {:?} in some \
-                 order (each item is the number of the call that inserted it). Each operation must take effect \
-                 exactly once, even if operations arrive twice, out of order or through a merge. (1.9)",
+                "replica {at}, after all operations have arrived: got {found:?}, expected the \
+                 items {:?} in some order (each item is the number of the call that inserted it). \
+                 Each operation must take effect exactly once, even if operations arrive twice, \
+                 out of order or through a merge. (1.9)",
                 self.left
             ));
         }
+
         let text = self.text.get_or_insert_with(|| found.clone());
         if *text != found {
             return Err(format!(
-                "replica {at}, after all operations have arrived: got {found:?}, expected {text:?}, which \
-                 another replica with all operations shows. The order in which operations arrive must not affect \
-                 the list. (1.9)"
+                "replica {at}, after all operations have arrived: got {found:?}, expected \
+                 {text:?}, which another replica with all operations shows. The order in which \
+                 operations arrive must not affect the list. (1.9)"
             ));
         }
         Ok(())
@@ -167,31 +180,30 @@ impl Replicas {
 
     /// Delivers to every replica the operations that it lacks.
     fn deliver_missing(&mut self) -> Result<(), String> {
-        for to in 0..3 {
-            let missing = self.operations.keys().copied();
-            let missing: Vec<usize> = missing
-                .filter(|number| !self.replicas[to].arrived.contains(number))
-                .collect();
-            missing
-                .into_iter()
-                .try_for_each(|number| self.deliver(to, number))?;
+        let sent: Vec<usize> = self.operations.keys().copied().collect();
+        for to in 0..self.replicas.len() {
+            for &number in &sent {
+                if !self.replicas[to].arrived.contains(&number) {
+                    self.deliver(to, number)?;
+                }
+            }
         }
         Ok(())
     }
 
     /// Delivers every operation to every replica, in three orders.
     fn deliver_all(&mut self) -> Result<(), String> {
-        let sent: Vec<usize> = self.operations.keys().copied().collect();
-        let (even, odd): (Vec<usize>, Vec<usize>) =
-            sent.iter().partition(|number| *number % 2 == 0);
-        sent.iter()
-            .try_for_each(|number| self.deliver(0, *number))?;
-        sent.iter()
-            .rev()
-            .try_for_each(|number| self.deliver(1, *number))?;
-        odd.iter()
-            .chain(&even)
-            .try_for_each(|number| self.deliver(2, *number))
+        let forwards: Vec<usize> = self.operations.keys().copied().collect();
+        let backwards = forwards.iter().rev().copied().collect();
+        let mut odd_first = forwards.clone();
+        odd_first.sort_by_key(|number| number % 2 == 0);
+
+        for (to, order) in [forwards, backwards, odd_first].into_iter().enumerate() {
+            for number in order {
+                self.deliver(to, number)?;
+            }
+        }
+        Ok(())
     }
 }
 
@@ -201,23 +213,29 @@ fn operations_may_arrive_twice_and_in_any_order() {
     testbed::compare(test, 225, calls, |calls| {
         let mut replicas = Replicas::default();
         for (number, call) in (1..).zip(calls) {
-            let done = replicas.make(number, *call);
+            let done = replicas.perform(number, *call);
             done.map_err(|message| Difference {
                 after: number,
                 message,
             })?;
         }
-        let rest = replicas.clone().deliver_missing();
-        rest.and_then(|()| replicas.deliver_all())
-            .map_err(|message| Difference {
-                after: calls.len(),
-                message: format!("then every replica gets the other operations; {message}"),
-            })
+
+        // Try two endings, because a repeated operation could hide that an earlier copy was
+        // dropped.
+        let at_the_end = |message: String| Difference {
+            after: calls.len(),
+            message: format!("then every replica gets the other operations; {message}"),
+        };
+        replicas.clone().deliver_missing().map_err(at_the_end)?;
+        replicas.deliver_all().map_err(at_the_end)
     });
 }
 
 #[test]
 fn a_merge_takes_over_operations_that_arrived_early() {
+    let rule = "The other replica may hold operations that arrived early and are still waiting for \
+        earlier ones. A merge must copy those waiting operations too. (1.9)";
+
     let mut writer = CrdtList::new();
     let first = writer.prepare_insert(0, 'a', 1);
     writer.apply(first.clone());
@@ -227,6 +245,7 @@ fn a_merge_takes_over_operations_that_arrived_early() {
         .prepare_delete(1)
         .expect("`prepare_delete(1)` should return an operation that deletes b");
     writer.apply(deletion.clone());
+
     let text = |list: &CrdtList<char>| list.iter().collect::<String>();
     let early = |operation| {
         let mut list = CrdtList::new();
@@ -237,58 +256,73 @@ fn a_merge_takes_over_operations_that_arrived_early() {
     let mut reader = merged(&CrdtList::new(), &early(second.clone()));
     reader.apply(first.clone());
     check_eq(
-        "an actor inserts a, then b; a replica merges another one that has only the insertion of b, then gets that of a",
+        "an actor inserts a, then b; a replica merges another one that has only the insertion of \
+         b, then gets that of a",
         text(&reader),
         "ab".to_owned(),
-        "The other replica may hold operations that arrived early and are still waiting for earlier ones. A \
-         merge must copy those waiting operations too. (1.9)",
+        rule,
     );
+
     let mut reader = merged(&CrdtList::new(), &early(deletion));
     reader.apply(first);
     reader.apply(second.clone());
     check_eq(
-        "b is deleted; a replica merges another one that has only the deletion, then gets the insertions of a and b",
+        "b is deleted; a replica merges another one that has only the deletion, then gets the \
+         insertions of a and b",
         text(&reader),
         "a".to_owned(),
-        "The other replica may hold operations that arrived early and are still waiting for earlier ones. A \
-         merge must copy those waiting operations too. (1.9)",
+        rule,
     );
+
     check_eq(
-        "b is deleted; a replica that has only the insertion of b merges the state of the one that deleted it",
+        "b is deleted; a replica that has only the insertion of b merges the state of the one that \
+         deleted it",
         text(&merged(&early(second), &writer)),
         "a".to_owned(),
-        "A deleted item must not come back. The state that was merged had seen both the insertion and the deletion of b. (1.8)",
+        "A deleted item must not come back. The state that was merged had seen both the insertion \
+         and the deletion of b. (1.8)",
     );
 }
 
 #[test]
 fn a_long_text_is_in_order() {
+    const INSERTIONS: u32 = 1_500;
+    const DELETIONS: usize = 700;
+    /// The index of the operation that arrives late.
+    const LATE: usize = 400;
+    /// It is overtaken by all later insertions, and by 300 deletions.
+    const OVERTAKEN_BY: usize = 1_399;
+
     let mut random = Random::of("a_long_text_is_in_order");
     let (mut here, mut there) = (CrdtList::new(), CrdtList::new());
     let mut operations = Vec::new();
     let mut expected = Vec::new();
-    for item in 0..1_500_u32 {
+    for item in 0..INSERTIONS {
         let index = random.below(expected.len() + 1);
         let op = here.prepare_insert(index, item, 1);
         here.apply(op.clone());
         operations.push(op);
         expected.insert(index, item);
     }
+
     let stale = here.clone();
-    for _ in 0..700 {
-        let deletion = here
-            .prepare_delete(100)
-            .expect("`prepare_delete(100)` should return an operation, because there is an item at that index");
+    for _ in 0..DELETIONS {
+        let deletion = here.prepare_delete(100).expect(
+            "`prepare_delete(100)` should return an operation, because there is an item at that \
+             index",
+        );
         here.delete(100);
         operations.push(deletion);
         expected.remove(100);
     }
-    operations[400..1_500].rotate_left(1);
-    operations[1_499..1_800].rotate_left(1);
+
+    let late = operations.remove(LATE);
+    operations.insert(LATE + OVERTAKEN_BY, late);
     for operation in operations {
         there.apply(operation);
     }
     let merged = merged(&merged(&CrdtList::new(), &stale), &here);
+
     for (list, name) in [
         (here, "the list"),
         (
@@ -297,16 +331,10 @@ fn a_long_text_is_in_order() {
         ),
         (merged, "a list that merged it"),
     ] {
-        let items: Vec<u32> = list.iter().copied().collect();
         let action = format!(
             "{name}, after 1,500 insertions at random places and 700 deletions at index 100"
         );
-        check_items(
-            &action,
-            &items,
-            &expected,
-            "A list must never lose an item. A deleted item must not come back. Two items must never swap places. (1.8)",
-        );
+        check_items(&action, &items(&list), &expected, LIST_RULE);
     }
 }
 
@@ -317,9 +345,11 @@ fn the_greatest_index_is_past_the_end() {
     list.apply(list.prepare_insert(usize::MAX, 2, 1));
     list.delete(usize::MAX);
     check_eq(
-        "the items after insert(usize::MAX, 1, 1), prepare_insert(usize::MAX, 2, 1) with its `apply`, and delete(usize::MAX)",
-        Vec::from_iter(list.iter().copied()),
+        "the items after insert(usize::MAX, 1, 1), prepare_insert(usize::MAX, 2, 1) with its \
+         `apply`, and delete(usize::MAX)",
+        items(&list),
         vec![1, 2],
-        "If there is no item at the index, an insertion appends to the list, and `delete` does nothing. (1.8)",
+        "If there is no item at the index, an insertion appends to the list, and `delete` does \
+         nothing. (1.8)",
     );
 }

@@ -1,10 +1,14 @@
-//! Three replicas of a list, and what each of them must show. The order of concurrent insertions is open.
+//! Three replicas of a list, and what each of them must show. The order of concurrent insertions is
+//! open.
 
 use std::collections::BTreeSet;
 use std::fmt;
 
 use super::replicas::actor_id;
 use crate::{CrdtList, StateCrdt};
+
+pub(super) const LIST_RULE: &str = "A list must never lose an item. A deleted item must not come \
+    back. Two items must never swap places. (1.8)";
 
 /// A call at one of three replicas.
 #[derive(Clone, Copy)]
@@ -38,12 +42,17 @@ impl fmt::Debug for Edit {
     }
 }
 
+pub(super) fn items<T: Clone>(list: &CrdtList<T>) -> Vec<T> {
+    list.iter().cloned().collect()
+}
+
 pub(super) fn merged<T: Clone>(one: &CrdtList<T>, other: &CrdtList<T>) -> CrdtList<T> {
     let mut one = one.clone();
     one.merge(other);
     one
 }
 
+/// A list, and the insertions and deletions that it has seen.
 #[derive(Clone, Default)]
 struct Replica {
     list: CrdtList<usize>,
@@ -51,6 +60,7 @@ struct Replica {
     deleted: BTreeSet<usize>,
 }
 
+/// The three replicas. Each method edits one of them, and then checks its items and their order.
 #[derive(Default)]
 pub(super) struct Texts {
     replicas: [Replica; 3],
@@ -61,16 +71,18 @@ pub(super) struct Texts {
 impl Texts {
     pub(super) fn insert(&mut self, at: usize, index: usize, item: usize) -> Result<(), String> {
         let replica = &mut self.replicas[at];
-        let mut expected: Vec<usize> = replica.list.iter().copied().collect();
+        let mut expected = items(&replica.list);
         expected.insert(index.min(expected.len()), item);
+
         replica.list.insert(index, item, actor_id(at as u64 + 1));
         replica.inserted.insert(item);
-        let found: Vec<usize> = replica.list.iter().copied().collect();
+
+        let found = items(&replica.list);
         if found != expected {
             return Err(format!(
-                "replica {at}: got {found:?}, expected {expected:?} (each item is the number of the call that \
-                 inserted it). `insert` must put the new item at the given index, or at the end if there is no \
-                 such index. (1.8)"
+                "replica {at}: got {found:?}, expected {expected:?} (each item is the number of \
+                 the call that inserted it). `insert` must put the new item at the given index, or \
+                 at the end if there is no such index. (1.8)"
             ));
         }
         self.check(at)
@@ -95,7 +107,7 @@ impl Texts {
 
     fn check(&mut self, at: usize) -> Result<(), String> {
         let replica = &self.replicas[at];
-        let found: Vec<usize> = replica.list.iter().copied().collect();
+        let found = items(&replica.list);
         let mut sorted = found.clone();
         sorted.sort_unstable();
         let expected: Vec<usize> = replica
@@ -104,20 +116,22 @@ impl Texts {
             .copied()
             .collect();
         if sorted != expected {
-            let rule = "An item must stay in the list until the replica has seen its deletion, and must not \
-                come back afterwards. (1.8)";
+            let rule = "An item must stay in the list until the replica has seen its deletion, and \
+                must not come back afterwards. (1.8)";
             return Err(format!(
-                "replica {at}: got {found:?}, expected the items {expected:?} in some order (each item is the \
-                 number of the call that inserted it). {rule}"
+                "replica {at}: got {found:?}, expected the items {expected:?} in some order (each \
+                 item is the number of the call that inserted it). {rule}"
             ));
         }
+
         for (index, &one) in found.iter().enumerate() {
             for &other in &found[index + 1..] {
                 if self.order.contains(&(other, one)) {
-                    let rule = "Two items must appear in the same order at all replicas, at all times. (1.8)";
+                    let rule = "Two items must appear in the same order at all replicas, at all \
+                        times. (1.8)";
                     return Err(format!(
-                        "replica {at}: got {found:?}, expected item {other} before item {one}, the order in \
-                         which they appeared earlier. {rule}"
+                        "replica {at}: got {found:?}, expected item {other} before item {one}, the \
+                         order in which they appeared earlier. {rule}"
                     ));
                 }
                 self.order.insert((one, other));

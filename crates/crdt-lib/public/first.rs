@@ -62,7 +62,8 @@ fn an_element_learned_by_merging_can_be_removed() {
     laptop.merge(&phone);
     assert!(
         !laptop.contains(&"milk"),
-        "the milk should stay removed: the laptop saw its addition in the first merge; got {laptop:?}"
+        "the milk should stay removed: the laptop saw its addition in the first merge; got \
+         {laptop:?}"
     );
 }
 

@@ -10,11 +10,14 @@ fn text(list: &CrdtList<char>) -> String {
 #[test]
 fn words_typed_into_the_same_list_stay_whole() {
     let (mut here, mut there) = (CrdtList::new(), CrdtList::new());
-    "cat"
-        .chars()
-        .enumerate()
-        .for_each(|(index, letter)| here.insert(index, letter, 1));
-    "god".chars().for_each(|letter| there.insert(0, letter, 2));
+    for (index, letter) in "cat".chars().enumerate() {
+        here.insert(index, letter, 1);
+    }
+    // This types "dog" backwards.
+    for letter in "god".chars() {
+        there.insert(0, letter, 2);
+    }
+
     let before = here.clone();
     here.merge(&there);
     there.merge(&before);
@@ -66,7 +69,8 @@ fn an_insertion_and_a_deletion_both_survive_a_merge() {
     assert_eq!(
         [text(&phone), text(&laptop)],
         ["art", "art"],
-        "one replica made \"cat\" into \"cart\" while the other deleted the c: both edits should show"
+        "one replica made \"cat\" into \"cart\" while the other deleted the c: both edits should \
+         show"
     );
 }
 

@@ -16,6 +16,7 @@ fn a_removed_counter_starts_again() {
         removed.is_none(),
         "`get` should skip a key that was removed; got {removed:?}"
     );
+
     here.get_mut(&"visits")
         .expect("this replica should still have the key: it has not merged the removal")
         .inc(1);
@@ -77,13 +78,15 @@ fn changes_under_different_keys_get_different_dots() {
     assert_eq!(
         items(&laptop, "cart"),
         ["eggs"],
-        "the removal has seen the milk, but not the eggs: does `get_mut` let the cart see the map's clock?"
+        "the removal has seen the milk, but not the eggs: does `get_mut` let the cart see the \
+         map's clock?"
     );
 
     phone.remove(&"cart");
     phone.merge(&laptop);
     assert!(
         items(&phone, "cart").is_empty(),
-        "the phone has removed the cart with the eggs: does the map learn of changes made through `get_mut`? Got {phone:?}"
+        "the phone has removed the cart with the eggs: does the map learn of changes made through \
+         `get_mut`? Got {phone:?}"
     );
 }

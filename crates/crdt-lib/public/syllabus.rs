@@ -146,10 +146,9 @@ fn test_crdt_map() {
 #[test]
 fn test_crdt_list() {
     let mut list = CrdtList::new();
-    ["a", "b", "c"]
-        .into_iter()
-        .enumerate()
-        .for_each(|(index, item)| list.insert(index, item, 1));
+    for (index, item) in ["a", "b", "c"].into_iter().enumerate() {
+        list.insert(index, item, 1);
+    }
     assert_eq!(list.len(), 3, "three insertions should give three items");
     list.delete(1);
     assert_eq!(list.len(), 2, "`len` should not count the deleted item");

@@ -19,7 +19,8 @@ fn both_documents_pick_the_same_winner() {
         assert_eq!(
             document.get("guests"),
             Some(&Value::Int(4)),
-            "at the {name}, the phone's put should win: the counters are equal, and its actor has the greater name"
+            "at the {name}, the phone's put should win: the counters are equal, and its actor has \
+             the greater name"
         );
         assert_eq!(
             document.get_all("guests"),

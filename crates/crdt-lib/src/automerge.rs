@@ -1,5 +1,5 @@
-//! Documents that are merged as in the crate `automerge`: each key has one winner at all replicas, and the values that
-//! lost can still be read.
+//! Documents that are merged as in the crate `automerge`: each key has one winner at all replicas,
+//! and the values that lost can still be read.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
@@ -12,7 +12,7 @@ pub struct AutoCommit {
     /// For each key the puts that no other put has seen, the winner first.
     data: HashMap<String, Vec<Put>>,
     actor: String,
-    /// The greatest counter that was seen of each actor.
+    /// For each actor, the greatest counter that this document has seen.
     seen: HashMap<String, u64>,
     // end solution
 }
@@ -74,7 +74,8 @@ impl AutoCommit {
         Ok(())
     }
 
-    /// The value that wins: the one with the greatest counter, then the one whose actor has the greatest name.
+    /// The value that wins: the one with the greatest counter, then the one whose actor has the
+    /// greatest name.
     pub fn get(&self, key: &str) -> Option<&Value> {
         self.data.get(key)?.first().map(|put| &put.value)
     }

@@ -1,3 +1,5 @@
+//! Vector clocks, and the dots that they cover.
+
 use std::collections::BTreeMap;
 
 use crate::ActorId;
@@ -55,7 +57,7 @@ impl VectorClock {
         (actor, self.get(&actor))
     }
 
-    /// Adds the counts of `earlier`: the same changes, made after those.
+    /// Adds the counts of `earlier`, as if this clock's changes had been made after those.
     pub(crate) fn renumber(&mut self, earlier: &Self) {
         for (&actor, &count) in &earlier.0 {
             *self.0.entry(actor).or_insert(0) += count;

@@ -1,3 +1,5 @@
+//! Counters whose increments a map can remove.
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{ActorId, Causal, StateCrdt, VectorClock};
@@ -7,10 +9,12 @@ use crate::{ActorId, Causal, StateCrdt, VectorClock};
 pub struct GCounter {
     // solution
     // starter: // What must a counter know, so that a map can take away a part of it?
-    /// The numbers of the increments that count, by actor: runs without gaps, from the first to the last.
+    /// For each actor, the numbers of the increments that have not been removed, as sorted `(first,
+    /// last)` ranges.
     ///
-    /// A single total would do for a counter of its own. In a map, another replica may remove the oldest increments, and
-    /// does not remember how many they were (Baquero, Almeida, Lerche, "The problem with embedded CRDT counters and a
+    /// A single total would do for a counter of its own. In a map, another replica may remove the
+    /// oldest increments, and does not remember how many they were (Baquero, Almeida, Lerche, "The
+    /// problem with embedded CRDT counters and a
     /// solution", 2016).
     counted: BTreeMap<ActorId, Vec<(u64, u64)>>,
     clock: VectorClock,
@@ -49,8 +53,9 @@ impl StateCrdt for GCounter {
             } else {
                 (other, &*self)
             };
-            // A removal takes all increments that it has seen, so the removed ones are always the oldest. The side that
-            // is behind has removed those before its first run, and the side that is ahead knows all the later ones.
+            // A removal takes all increments that it has seen, so the removed ones are always the
+            // oldest. The side that is behind has removed those before its first run, and the side
+            // that is ahead knows all the later ones.
             let removed = match behind.counted.get(&actor).and_then(|runs| runs.first()) {
                 Some((first, _)) => first - 1,
                 None => behind.clock.get(&actor),

@@ -1,4 +1,4 @@
-//! More states than a grading run has time for.
+//! Explores more states of a set than a grading run has time for.
 
 use crdt_lib::{Orswot, StateCrdt};
 
@@ -7,9 +7,11 @@ mod explore;
 
 use explore::Sets;
 
-/// How many states there are by the definition of the set if each replica may add the element so many times.
+/// Checks every state in which each replica has added the element at most `adds` times, and returns
+/// their number.
 fn states(adds: u32) -> usize {
-    let (mut sets, start) = Sets::new(adds, false);
+    let looks_inside = false;
+    let (mut sets, start) = Sets::new(adds, looks_inside);
     let covered = testbed::every_state(start, 1_000_000, |state, steps| {
         sets.check(state)?;
         sets.next(state, steps);

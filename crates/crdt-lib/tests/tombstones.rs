@@ -1,4 +1,5 @@
-//! Maps beside their definition, which keeps every change that was ever made, and every removal.
+//! Compares the reference's types with a model that keeps every change, and a tombstone for every
+//! removal.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
@@ -11,33 +12,54 @@ mod sides {
     pub(crate) mod maps {
         use crdt_lib as api;
         include!("../hidden/side.rs");
+        include!("../hidden/maps_side.rs");
+        include!("../hidden/documents_side.rs");
     }
 }
 
 use replicas::{Change, Subject, agree, converge};
 use sides::maps::{
     Content, Document, Growing, GrowingSet, MapOfCounters, MapOfMaps, MapOfRegisters, MapOfSets,
-    Register, Set, braces,
+    Register, SET_ELEMENTS, Set, braces, key_and_rest,
 };
 
 /// Which part of the map a change belongs to: the keys, and for sets and registers the item.
 type Place = Vec<u8>;
 
-/// A type without tombstones, and what its changes mean.
-trait Meaning: Clone {
-    /// Which of the living changes it removes, and the one that it makes.
-    fn meaning(living: &BTreeSet<Place>, at: Place, change: Change) -> (Vec<Place>, Option<Place>);
+/// A change's actor, and its number among that actor's changes.
+type Dot = (u64, usize);
 
-    /// As [`Subject::show`]. There are as many places as living changes.
-    fn show(living: &[Place]) -> String;
+/// What a change does to the model.
+#[derive(Default)]
+struct Effect {
+    /// It removes all changes that it has seen at or below this place.
+    removes: Option<Place>,
+    adds: Option<Place>,
 }
 
-fn below(living: &BTreeSet<Place>, at: &Place) -> Vec<Place> {
-    living
-        .iter()
-        .filter(|place| place.starts_with(at))
-        .cloned()
-        .collect()
+impl Effect {
+    fn add(place: Place) -> Self {
+        Self {
+            removes: None,
+            adds: Some(place),
+        }
+    }
+
+    fn remove(place: Place) -> Self {
+        Self {
+            removes: Some(place),
+            adds: None,
+        }
+    }
+}
+
+/// Defines the changes of a type in terms of the model.
+trait Meaning: Clone {
+    /// The effect of a change to the value at the place `at`.
+    fn effect(at: Place, change: Change) -> Effect;
+
+    /// Like [`Subject::show`], given the place of each change that has not been removed.
+    fn show(living: &[Place]) -> String;
 }
 
 fn with(at: &Place, item: u8) -> Place {
@@ -45,8 +67,11 @@ fn with(at: &Place, item: u8) -> Place {
 }
 
 impl Meaning for Growing {
-    fn meaning(_: &BTreeSet<Place>, at: Place, change: Change) -> (Vec<Place>, Option<Place>) {
-        (Vec::new(), matches!(change, Change::Add(_)).then_some(at))
+    fn effect(at: Place, change: Change) -> Effect {
+        match change {
+            Change::Add(_) => Effect::add(at),
+            _ => Effect::default(),
+        }
     }
 
     fn show(living: &[Place]) -> String {
@@ -55,10 +80,13 @@ impl Meaning for Growing {
 }
 
 impl Meaning for Register {
-    fn meaning(living: &BTreeSet<Place>, at: Place, change: Change) -> (Vec<Place>, Option<Place>) {
+    fn effect(at: Place, change: Change) -> Effect {
         match change {
-            Change::Add(value) => (below(living, &at), Some(with(&at, value))),
-            _ => (Vec::new(), None),
+            Change::Add(value) => Effect {
+                adds: Some(with(&at, value)),
+                removes: Some(at),
+            },
+            _ => Effect::default(),
         }
     }
 
@@ -68,12 +96,12 @@ impl Meaning for Register {
 }
 
 impl Meaning for Set {
-    fn meaning(living: &BTreeSet<Place>, at: Place, change: Change) -> (Vec<Place>, Option<Place>) {
+    fn effect(at: Place, change: Change) -> Effect {
         match change {
-            Change::Add(item) => (Vec::new(), Some(with(&at, item % 4))),
-            Change::Remove(item) => (below(living, &with(&at, item % 4)), None),
-            Change::AddAndClear(_) => (below(living, &at), None),
-            _ => (Vec::new(), None),
+            Change::Add(item) => Effect::add(with(&at, item % SET_ELEMENTS)),
+            Change::Remove(item) => Effect::remove(with(&at, item % SET_ELEMENTS)),
+            Change::AddAndClear(_) => Effect::remove(at),
+            _ => Effect::default(),
         }
     }
 
@@ -84,26 +112,19 @@ impl Meaning for Set {
 }
 
 impl<V: Meaning + crdt_lib::Causal> Meaning for crdt_lib::CrdtMap<u8, V> {
-    fn meaning(living: &BTreeSet<Place>, at: Place, change: Change) -> (Vec<Place>, Option<Place>) {
-        let (Change::Add(number)
-        | Change::Remove(number)
-        | Change::AddAndClear(number)
-        | Change::Insert(number)
-        | Change::InsertEmpty(number)
-        | Change::InsertUsed(number)
-        | Change::RemoveInnerKey(number)
-        | Change::RemoveKey(number)) = change;
-        let (at, rest) = (with(&at, number % 3), number / 3);
-        let old = below(living, &at);
+    fn effect(at: Place, change: Change) -> Effect {
+        let (key, rest) = key_and_rest(change);
+        let at = with(&at, key);
         match change {
-            Change::Add(_) if !old.is_empty() => V::meaning(living, at, Change::Add(rest)),
-            Change::Add(_) | Change::Insert(_) => {
-                (old, V::meaning(&BTreeSet::new(), at, Change::Add(rest)).1)
-            }
-            Change::Remove(_) => V::meaning(living, at, Change::Remove(rest)),
-            Change::AddAndClear(_) => V::meaning(living, at, Change::AddAndClear(rest)),
-            Change::InsertEmpty(_) | Change::RemoveKey(_) => (old, None),
-            Change::RemoveInnerKey(_) => V::meaning(living, at, Change::RemoveKey(rest)),
+            Change::Add(_) => V::effect(at, Change::Add(rest)),
+            Change::Remove(_) => V::effect(at, Change::Remove(rest)),
+            Change::AddAndClear(_) => V::effect(at, Change::AddAndClear(rest)),
+            Change::RemoveInnerKey(_) => V::effect(at, Change::RemoveKey(rest)),
+            Change::Insert(_) => Effect {
+                removes: Some(at.clone()),
+                adds: V::effect(at, Change::Add(rest)).adds,
+            },
+            Change::InsertEmpty(_) | Change::RemoveKey(_) => Effect::remove(at),
             Change::InsertUsed(_) => unreachable!("only `Content` draws it"),
         }
     }
@@ -123,20 +144,12 @@ impl<V: Meaning + crdt_lib::Causal> Meaning for crdt_lib::CrdtMap<u8, V> {
     }
 }
 
-/// What a replica has seen, with nothing forgotten. A change is the n-th of its actor.
+/// The model of a replica of the type `S`.
 #[derive(Clone)]
 struct Tombstones<S> {
-    made: BTreeMap<(u64, usize), Place>,
-    removed: BTreeSet<(u64, usize)>,
+    made: BTreeMap<Dot, Place>,
+    removed: BTreeSet<Dot>,
     of: PhantomData<S>,
-}
-
-impl<S> Tombstones<S> {
-    fn living(&self) -> impl Iterator<Item = (&(u64, usize), &Place)> {
-        self.made
-            .iter()
-            .filter(|(name, _)| !self.removed.contains(name))
-    }
 }
 
 impl<S: Meaning + Subject> Subject for Tombstones<S> {
@@ -156,12 +169,15 @@ impl<S: Meaning + Subject> Subject for Tombstones<S> {
     }
 
     fn change(&mut self, change: Change, actor: u64) {
-        let living: BTreeSet<Place> = self.living().map(|(_, place)| place.clone()).collect();
-        let (removed, made) = S::meaning(&living, Vec::new(), change);
-        let removed = self.living().filter(|(_, place)| removed.contains(place));
-        let removed: Vec<_> = removed.map(|(name, _)| *name).collect();
-        self.removed.extend(removed);
-        if let Some(place) = made {
+        let Effect { removes, adds } = S::effect(Vec::new(), change);
+        if let Some(prefix) = removes {
+            for (&dot, place) in &self.made {
+                if place.starts_with(&prefix) {
+                    self.removed.insert(dot);
+                }
+            }
+        }
+        if let Some(place) = adds {
             let number = self.made.keys().filter(|(of, _)| *of == actor).count();
             self.made.insert((actor, number), place);
         }
@@ -173,7 +189,12 @@ impl<S: Meaning + Subject> Subject for Tombstones<S> {
     }
 
     fn show(&self) -> String {
-        let living: Vec<Place> = self.living().map(|(_, place)| place.clone()).collect();
+        let living: Vec<Place> = self
+            .made
+            .iter()
+            .filter(|(dot, _)| !self.removed.contains(dot))
+            .map(|(_, place)| place.clone())
+            .collect();
         <S as Meaning>::show(&living)
     }
 }

@@ -1,13 +1,17 @@
+//! The causal context of a list.
+
 use std::collections::BTreeSet;
 
 use crate::clock::Dot;
 use crate::{ActorId, VectorClock};
 
-/// The insertions that a list has seen. A clock alone is not enough, because operations may arrive out of order.
+/// The insertions that a list has seen. A clock alone is not enough, because operations may arrive
+/// out of order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CausalContext {
     clock: VectorClock,
-    /// The dot cloud: dots that the clock cannot cover yet, because an earlier dot of their actor is missing.
+    /// The dot cloud: dots that the clock cannot cover yet, because an earlier dot of their actor
+    /// is missing.
     cloud: BTreeSet<Dot>,
 }
 
@@ -29,7 +33,8 @@ impl CausalContext {
         true
     }
 
-    /// The first dot of `actor` that is missing. At the actor's own replica, this is the dot of its next insertion.
+    /// The first dot of `actor` that is missing. At the actor's own replica, this is the dot of its
+    /// next insertion.
     pub(super) fn next_dot(&self, actor: ActorId) -> Dot {
         (actor, self.clock.get(&actor) + 1)
     }
