@@ -55,6 +55,7 @@ where
 }
 
 fn heartbeats() -> BoxedStrategy<Call> {
+    // Most of these times are at or next to a multiple of the initial interval of 100 ms.
     let ms = select(vec![
         1,
         99,
@@ -88,17 +89,7 @@ fn three_missed_heartbeats_are_a_suspicion_and_the_next_one_ends_it() {
 
 #[test]
 fn the_threshold_counts() {
-    let mut detector = FailureDetector::new(300);
-    detector.heartbeat_interval = Duration::from_micros(500);
-    detector.heartbeat(Duration::from_micros(900));
-    let alive = [2_399, 2_400].map(|micros| detector.is_node_alive(Duration::from_micros(micros)));
-    check_eq(
-        "is_node_alive() at 2,399 µs and at 2,400 µs, with an interval of 500 µs and a heartbeat at 900 µs",
-        alive,
-        [true, false],
-        "A node is suspected as soon as `suspicion_threshold` intervals (here three) have passed since its \
-         latest heartbeat. (1.6)",
-    );
+    an_interval_may_be_below_a_millisecond();
     agree("thresholds", || {
         let ms = select(vec![1, 50, 100, 300, 86_400_000]);
         let threshold = select(vec![1, 2, 7, 8, 1_000, u32::MAX]);
@@ -108,4 +99,19 @@ fn the_threshold_counts() {
             2 => threshold.prop_map(Call::SetThreshold),
         ]
     });
+}
+
+fn an_interval_may_be_below_a_millisecond() {
+    let mut detector = FailureDetector::new(300);
+    detector.heartbeat_interval = Duration::from_micros(500);
+    detector.heartbeat(Duration::from_micros(900));
+    let alive = [2_399, 2_400].map(|micros| detector.is_node_alive(Duration::from_micros(micros)));
+    check_eq(
+        "is_node_alive() at 2,399 µs and at 2,400 µs, with an interval of 500 µs and a heartbeat \
+         at 900 µs",
+        alive,
+        [true, false],
+        "A node is suspected as soon as `suspicion_threshold` intervals (here three) have passed \
+         since its latest heartbeat. (1.6)",
+    );
 }

@@ -7,6 +7,13 @@ use testbed::{Side, View};
 use super::Call;
 use api::FailureDetector;
 
+const INITIAL_TIMEOUT_MS: u64 = 300;
+
+const SUSPICION: &str = "A node counts as alive until `suspicion_threshold` intervals have passed \
+    since its latest heartbeat. An older heartbeat that arrives late changes nothing. (1.6)";
+const EARLIER_NOW: &str = "A node counts as alive until `suspicion_threshold` intervals after its \
+    latest heartbeat. It is also alive if that heartbeat is later than `now`. (1.6)";
+
 /// A node's detector and its clock.
 pub struct Node {
     detector: FailureDetector,
@@ -16,24 +23,30 @@ pub struct Node {
 
 impl Default for Node {
     fn default() -> Self {
+        Self::new(INITIAL_TIMEOUT_MS)
+    }
+}
+
+impl Node {
+    fn new(timeout_ms: u64) -> Self {
         Self {
-            detector: FailureDetector::new(300),
-            timeout_ms: 300,
+            detector: FailureDetector::new(timeout_ms),
+            timeout_ms,
             now: Duration::ZERO,
         }
+    }
+
+    fn show_alive(&self, now: Duration, rule: &'static str, view: &mut View) {
+        let timeout_ms = self.timeout_ms;
+        let name = format!("is_node_alive({now:?}) of the detector from new({timeout_ms})");
+        view.equal(name, self.detector.is_node_alive(now), rule);
     }
 }
 
 impl Side<Call> for Node {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let mut asked_at = None;
-        let mut rule = "A node counts as alive until `suspicion_threshold` intervals have passed since its latest \
-             heartbeat. An older heartbeat that arrives late changes nothing. (1.6)";
         match *call {
-            Call::New { timeout_ms } => {
-                self.detector = FailureDetector::new(timeout_ms);
-                (self.timeout_ms, self.now) = (timeout_ms, Duration::ZERO);
-            }
+            Call::New { timeout_ms } => *self = Self::new(timeout_ms),
             Call::SetInterval { ms } => {
                 self.detector.heartbeat_interval = Duration::from_millis(ms);
             }
@@ -44,13 +57,11 @@ impl Side<Call> for Node {
                 self.detector.heartbeat(received);
             }
             Call::AskLate => {
-                asked_at = Some(self.now.saturating_sub(Duration::from_millis(50)));
-                rule = "A node counts as alive until `suspicion_threshold` intervals after its latest heartbeat. It \
-                        is also alive if that heartbeat is later than `now`. (1.6)";
+                let earlier = self.now.saturating_sub(Duration::from_millis(50));
+                self.show_alive(earlier, EARLIER_NOW, view);
+                return;
             }
         }
-        let (now, timeout_ms) = (asked_at.unwrap_or(self.now), self.timeout_ms);
-        let name = format!("is_node_alive({now:?}) of the detector from new({timeout_ms})");
-        view.equal(name, self.detector.is_node_alive(now), rule);
+        self.show_alive(self.now, SUSPICION, view);
     }
 }

@@ -36,6 +36,12 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn the_mildest_explanation_counts() {
     testbed::compare_sides!("failures", 500, calls, Machine::default());
+    no_observations_mean_no_failure();
+    a_contradiction_is_found_in_a_long_history();
+    an_omission_is_found_in_a_long_history();
+}
+
+fn no_observations_mean_no_failure() {
     let rule =
         "If nothing has been observed, there is no sign of a failure, so the mode is `None`. (1.7)";
     check_eq(
@@ -44,37 +50,42 @@ fn the_mildest_explanation_counts() {
         FailureMode::None,
         rule,
     );
-    let answer = |question, answer| Observation::Answered { question, answer };
-    for (first, count, last, mode) in [
-        (answer(0, 0), 4_200, answer(0, 1), FailureMode::Byzantine),
-        (
-            answer(0, 0),
-            1_100,
-            answer(1_100, 1),
-            FailureMode::Byzantine,
-        ),
-        (
-            Observation::Announced,
-            1_100,
-            answer(0, 0),
-            FailureMode::Omission,
-        ),
-    ] {
-        let done = format!(
-            "failure_mode() of {first:?}, then the answer 0 to each of the questions 1 to {count}, then {last:?}"
-        );
-        let mut seen = vec![first];
-        seen.extend((1..=count).map(|question| answer(question, 0)));
-        seen.push(last);
-        let rule = match mode {
-            FailureMode::Byzantine => {
-                "Two different answers to the same question mean `Byzantine`, however many observations lie between \
-                 them. (1.7)"
-            }
-            _ => {
-                "An answer after an `Announced` means `Omission`, however many observations follow. (1.7)"
-            }
-        };
-        check_eq(&done, failure_mode(&seen), mode, rule);
-    }
+}
+
+fn a_contradiction_is_found_in_a_long_history() {
+    let rule = "Two different answers to the same question mean `Byzantine`, however many \
+                observations lie between them. (1.7)";
+    let mode = FailureMode::Byzantine;
+    // These defeat a solution that remembers only the latest 4,096 answers, or the first 1,024.
+    check_long_history(answer(0, 0), 4_200, answer(0, 1), mode, rule);
+    check_long_history(answer(0, 0), 1_100, answer(1_100, 1), mode, rule);
+}
+
+fn an_omission_is_found_in_a_long_history() {
+    let rule =
+        "An answer after an `Announced` means `Omission`, however many observations follow. (1.7)";
+    let mode = FailureMode::Omission;
+    check_long_history(Observation::Announced, 1_100, answer(0, 0), mode, rule);
+}
+
+fn answer(question: u32, answer: u32) -> Observation {
+    Observation::Answered { question, answer }
+}
+
+/// Checks the mode of a machine that answers `count` questions between `first` and `last`.
+fn check_long_history(
+    first: Observation,
+    count: u32,
+    last: Observation,
+    expected: FailureMode,
+    rule: &str,
+) {
+    let action = format!(
+        "failure_mode() of {first:?}, then the answer 0 to each of the questions 1 to {count}, \
+         then {last:?}"
+    );
+    let mut seen = vec![first];
+    seen.extend((1..=count).map(|question| answer(question, 0)));
+    seen.push(last);
+    check_eq(&action, failure_mode(&seen), expected, rule);
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use testbed::{Side, View};
 
 use super::{Call, Change};
-use api::{Link, common_version};
+use api::{Link, Sealed, common_version};
 
 /// Two links, so that we can check that rebinding a node on one does not affect the other.
 pub struct Links([Link; 2]);
@@ -34,14 +34,7 @@ impl Side<Call> for Links {
                 address,
             } => {
                 self.0[*link].rebind(node, address);
-                for (link, nodes) in self.0.iter().enumerate() {
-                    for node in ["shop", "sho", "bank", "", "unknown"] {
-                        let name = format!("link {link}: resolve({node:?})");
-                        let rule = "`resolve(name)` returns the address that the latest `rebind` on the same link \
-                                    gave to that name. A name that this link has never bound gives `None`. (1.3)";
-                        view.equal(name, nodes.resolve(node), rule);
-                    }
-                }
+                self.show_addresses(view);
             }
             Call::Open {
                 payload,
@@ -51,51 +44,55 @@ impl Side<Call> for Links {
             } => {
                 let sender = Link::new(sealed_with.as_bytes());
                 let mut sealed = sender.seal(payload.as_bytes());
-                match *change {
-                    Change::None => {}
-                    Change::PayloadBitFlipped(bit) => flip(&mut sealed.payload, bit),
-                    Change::PayloadByteAppended => sealed.payload.push(b'0'),
-                    Change::PayloadCut => {
-                        sealed.payload.pop();
-                    }
-                    Change::SealBitFlipped(bit) => flip(&mut sealed.seal, bit),
-                    Change::SealByteAppended => sealed.seal.push(0),
-                    Change::SealCutTo(length) => {
-                        let length = length % sealed.seal.len().max(1);
-                        sealed.seal.truncate(length);
-                    }
-                    Change::SealOfAnother => sealed.seal = sender.seal(b"pay 99 to Eve").seal,
-                }
-                let opened = Link::new(opened_with.as_bytes()).open(&sealed);
-                let opened = opened.map(|payload| String::from_utf8_lossy(&payload).into_owned());
-                let rule = match opened {
-                    Some(_) => {
-                        "`open` must return the message if it is unchanged, and was sealed with the same key. (1.3)"
-                    }
-                    None => {
-                        "`open` must return `None` if the payload or the seal was changed, or if the message was \
-                         sealed with another key. (1.3)"
-                    }
-                };
-                view.equal("open()", opened, rule);
+                tamper(&mut sealed, *change, &sender);
+                show_opened(&Link::new(opened_with.as_bytes()), &sealed, view);
             }
             Call::CommonVersion { ours, theirs } => {
-                let found = common_version(ours.0..=ours.1, theirs.0..=theirs.1);
                 view.equal(
                     "common_version()",
-                    found,
-                    "`common_version` returns the highest version that is in both ranges, or `None` if the \
-                     ranges do not overlap. (1.3)",
+                    common_version(ours.clone(), theirs.clone()),
+                    "`common_version` returns the highest version that is in both ranges, or \
+                     `None` if the ranges do not overlap. (1.3)",
                 );
             }
         }
     }
 }
 
+impl Links {
+    fn show_addresses(&self, view: &mut View) {
+        let rule = "`resolve(name)` returns the address that the latest `rebind` on the same link \
+                    gave to that name. A name that this link has never bound gives `None`. (1.3)";
+        for (index, link) in self.0.iter().enumerate() {
+            for node in ["shop", "sho", "bank", "", "unknown"] {
+                let name = format!("link {index}: resolve({node:?})");
+                view.equal(name, link.resolve(node), rule);
+            }
+        }
+    }
+}
+
+fn show_opened(link: &Link, sealed: &Sealed, view: &mut View) {
+    let opened = link.open(sealed);
+    let opened = opened.map(|payload| String::from_utf8_lossy(&payload).into_owned());
+    let rule = match opened {
+        Some(_) => {
+            "`open` must return the message if it is unchanged, and was sealed with the same key. \
+             (1.3)"
+        }
+        None => {
+            "`open` must return `None` if the payload or the seal was changed, or if the message \
+             was sealed with another key. (1.3)"
+        }
+    };
+    view.equal("open()", opened, rule);
+}
+
 fn show_costs(link: &Link, message: u64, view: &mut View) {
-    let rule = "A message is split into packets of at most `mtu` bytes, and each packet adds `header` bytes. An empty \
-         message still takes one packet. (1.3)";
+    let rule = "A message is split into packets of at most `mtu` bytes, and each packet adds \
+                `header` bytes. An empty message still takes one packet. (1.3)";
     view.equal("wire_bytes()", link.wire_bytes(message), rule);
+
     let seconds = link.transfer_time(message).as_secs_f64();
     let rule = "The transfer time is `latency` + (bytes on the wire / `bandwidth`). (1.3)";
     view.near(
@@ -104,6 +101,24 @@ fn show_costs(link: &Link, message: u64, view: &mut View) {
         1e-6 * (1.0 + seconds),
         rule,
     );
+}
+
+fn tamper(sealed: &mut Sealed, change: Change, sender: &Link) {
+    match change {
+        Change::None => {}
+        Change::PayloadBitFlipped(bit) => flip(&mut sealed.payload, bit),
+        Change::PayloadByteAppended => sealed.payload.push(b'0'),
+        Change::PayloadCut => {
+            sealed.payload.pop();
+        }
+        Change::SealBitFlipped(bit) => flip(&mut sealed.seal, bit),
+        Change::SealByteAppended => sealed.seal.push(0),
+        Change::SealCutTo(length) => {
+            let length = length % sealed.seal.len().max(1);
+            sealed.seal.truncate(length);
+        }
+        Change::SealOfAnother => sealed.seal = sender.seal(b"pay 99 to Eve").seal,
+    }
 }
 
 /// Flips one bit. If `bytes` is empty, a byte is appended first.

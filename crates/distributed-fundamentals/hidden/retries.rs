@@ -9,7 +9,7 @@ use testbed::check_eq;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use tokio::time::Instant;
 
-use super::calls::{agree_on_long_calls, agree_on_the_last_keys};
+use super::calls::{OVERFLOWING_TRIES, agree_on_long_calls, agree_on_the_last_keys};
 use super::check;
 use crate::{
     CallError, Caller, NetworkError, PartialFailureHandler, Reply, Request, RetryBudget, Transport,
@@ -68,7 +68,8 @@ impl fmt::Debug for Action {
                 try_takes_ms,
             } => write!(
                 f,
-                "with_retry() with retry_count {retry_count}, {pauses:?}; each try takes {try_takes_ms} ms and returns its number, the first {failures} as Err"
+                "with_retry() with retry_count {retry_count}, {pauses:?}; each try takes \
+                 {try_takes_ms} ms and returns its number, the first {failures} as Err"
             ),
             Self::NewBudget { burst } => write!(f, "RetryBudget::new({burst})"),
             Self::OnCall { times } => write!(f, "{times} x on_call()"),
@@ -101,8 +102,8 @@ const BASES_MS: [u64; 5] = [0, 1, 100, 250, 60_000];
 
 fn pauses(bases_ms: &[u64]) -> BoxedStrategy<Pauses> {
     let base = select(bases_ms.to_vec());
-    let most = select(vec![0, 150, 60_000, 86_400_000]);
-    (base, most).prop_map(|(backoff_base_ms, max_backoff_ms)| Pauses {
+    let limit = select(vec![0, 150, 60_000, 86_400_000]);
+    (base, limit).prop_map(|(backoff_base_ms, max_backoff_ms)| Pauses {
         backoff_base_ms,
         max_backoff_ms,
     })
@@ -110,8 +111,17 @@ fn pauses(bases_ms: &[u64]) -> BoxedStrategy<Pauses> {
 
 #[test]
 fn each_pause_is_twice_as_long_up_to_a_limit() {
-    let mut retries = PartialFailureHandler::default();
-    let found = (
+    the_defaults_match_the_prototype();
+    doubling_continues_under_a_high_limit();
+    agree("backoff", 200, || {
+        (pauses(&BASES_MS), 0..16_u32)
+            .prop_map(|(pauses, attempt)| Action::Backoff { pauses, attempt })
+    });
+}
+
+fn the_defaults_match_the_prototype() {
+    let retries = PartialFailureHandler::default();
+    let actual = (
         retries.retry_count,
         retries.backoff_base_ms,
         retries.max_backoff,
@@ -119,21 +129,25 @@ fn each_pause_is_twice_as_long_up_to_a_limit() {
     );
     check_eq(
         "the default (retry_count, backoff_base_ms, max_backoff, try_timeout)",
-        found,
+        actual,
         (3, 100, Duration::from_secs(60), Duration::from_secs(1)),
-        "By default there are 3 tries, the backoff grows from 100 ms up to 60 s, and each try may take 1 s. (1.2)",
+        "By default there are 3 tries, the backoff grows from 100 ms up to 60 s, and each try may \
+         take 1 s. (1.2)",
     );
-    retries.max_backoff = Duration::from_secs(1 << 32);
+}
+
+fn doubling_continues_under_a_high_limit() {
+    let retries = PartialFailureHandler {
+        max_backoff: Duration::from_secs(1 << 32),
+        ..PartialFailureHandler::default()
+    };
     check_eq(
         "backoff(30) in seconds, with max_backoff 2^32 s",
         retries.backoff(30).as_secs(),
         (100 << 30) / 1_000,
-        "`backoff` starts at `backoff_base_ms` (here 100 ms) and doubles with each try until it reaches `max_backoff`. (1.4)",
+        "`backoff` starts at `backoff_base_ms` (here 100 ms) and doubles with each try until it \
+         reaches `max_backoff`. (1.4)",
     );
-    agree("backoff", 200, || {
-        (pauses(&BASES_MS), 0..16_u32)
-            .prop_map(|(pauses, attempt)| Action::Backoff { pauses, attempt })
-    });
 }
 
 #[test]
@@ -141,20 +155,15 @@ fn there_are_pauses_between_tries_and_nowhere_else() {
     agree("with_retry", 60, || {
         let retry_count = select(vec![0, 1, 2, 3, 5, 15]);
         let failures = select(vec![0, 1, 2, 4, 20]);
-        (
-            retry_count,
-            pauses(&BASES_MS),
-            failures,
-            select(vec![0, 5, 7_200_000]),
+        let try_takes_ms = select(vec![0, 5, 7_200_000]);
+        (retry_count, pauses(&BASES_MS), failures, try_takes_ms).prop_map(
+            |(retry_count, pauses, failures, try_takes_ms)| Action::WithRetry {
+                retry_count,
+                pauses,
+                failures,
+                try_takes_ms,
+            },
         )
-            .prop_map(
-                |(retry_count, pauses, failures, try_takes_ms)| Action::WithRetry {
-                    retry_count,
-                    pauses,
-                    failures,
-                    try_takes_ms,
-                },
-            )
     });
 }
 
@@ -169,18 +178,24 @@ fn a_budget_saves_up_no_more_than_its_burst() {
             4 => times().prop_map(|times| Action::MayRetry { times }),
         ]
     });
+    a_full_budget_saves_nothing();
+}
 
+fn a_full_budget_saves_nothing() {
     let mut budget = RetryBudget::new(1);
-    let allowed = [100, 9, 1].map(|calls| {
-        (0..calls).for_each(|_| budget.on_call());
-        budget.may_retry()
-    });
+    let mut allowed = Vec::new();
+    for calls in [100, 9, 1] {
+        for _ in 0..calls {
+            budget.on_call();
+        }
+        allowed.push(budget.may_retry());
+    }
     check_eq(
         "may_retry() with a burst of 1, after 100 calls, 9 more and 1 more",
         allowed,
-        [true, false, true],
-        "A budget never holds more than `burst` retries, so calls that are made while it is full add nothing. \
-         Ten calls pay for one retry. (1.4)",
+        vec![true, false, true],
+        "A budget never holds more than `burst` retries, so calls that are made while it is full \
+         add nothing. Ten calls pay for one retry. (1.4)",
     );
 }
 
@@ -191,9 +206,9 @@ fn nothing_overflows_after_many_tries_or_at_the_greatest_values() {
         let attempt = prop_oneof![0..70_u32, select(vec![32, 64, 128, 1_000, u32::MAX])];
         let backoff = (pauses(&[100, 0, 1, 60_000, u64::MAX]), attempt);
         let with_retry = pauses(&[100, u64::MAX]).prop_map(|pauses| Action::WithRetry {
-            retry_count: 300,
+            retry_count: OVERFLOWING_TRIES as u32,
             pauses,
-            failures: 300,
+            failures: OVERFLOWING_TRIES as u32,
             try_takes_ms: 0,
         });
         prop_oneof![
@@ -204,77 +219,111 @@ fn nothing_overflows_after_many_tries_or_at_the_greatest_values() {
             6 => Just(Action::MayRetry { times: 100 }),
         ]
     });
-    agree_on_long_calls(300);
+    agree_on_long_calls(OVERFLOWING_TRIES);
     agree_on_the_last_keys();
 }
 
 /// A service that refuses every connection.
-struct Refuses;
+struct RefusingService;
 
-impl Transport for Refuses {
+impl Transport for RefusingService {
     fn send(&self, _: Request) -> Reply {
         Box::pin(ready(Err(NetworkError::ConnectionRefused)))
     }
 }
 
+async fn time_failing_operation(retries: &PartialFailureHandler) -> u128 {
+    let start = Instant::now();
+    let result: Result<(), ()> = retries.with_retry(|| async { Err(()) }).await;
+    check(
+        result.is_err(),
+        "with_retry of an operation that always fails",
+        &result,
+        "the error of the last try (1.4)",
+    );
+    start.elapsed().as_millis()
+}
+
+async fn time_refused_call(retries: PartialFailureHandler, key: u64) -> u128 {
+    let start = Instant::now();
+    let mut caller = Caller::new(
+        Arc::new(RefusingService),
+        retries,
+        RetryBudget::new(10),
+        key,
+    );
+    let result = caller.call(b"tea", Duration::from_secs(60)).await;
+    check(
+        result == Err(CallError::NotDone),
+        "a call that is refused",
+        &result,
+        "Err(NotDone), because every try was certainly not done (1.5)",
+    );
+    start.elapsed().as_millis()
+}
+
+/// The largest number of pauses that are within 20 ms of each other.
+fn largest_cluster(pauses_ms: &[u128]) -> usize {
+    let cluster_from = |&first: &u128| {
+        let window = first..first + 20;
+        pauses_ms.iter().filter(|ms| window.contains(ms)).count()
+    };
+    pauses_ms.iter().map(cluster_from).max().unwrap_or(0)
+}
+
+enum FirstKey {
+    Zero,
+    /// Each caller uses its id as both the seed and the first key.
+    Seed,
+}
+
+/// Lets 100 callers with different seeds retry once. How their pauses are drawn is not graded, as
+/// long as they differ.
+async fn pauses_are_spread_out(backoff_base_ms: u64, first_key: FirstKey) {
+    let mut operations = Vec::new();
+    let mut calls = Vec::new();
+    for seed in 0..100 {
+        let retries = PartialFailureHandler {
+            seed,
+            backoff_base_ms,
+            max_backoff: Duration::from_secs(1),
+            retry_count: 2,
+            ..PartialFailureHandler::default()
+        };
+        let key = match first_key {
+            FirstKey::Zero => 0,
+            FirstKey::Seed => seed,
+        };
+        operations.push(time_failing_operation(&retries).await);
+        calls.push(time_refused_call(retries, key).await);
+    }
+
+    let first_key = match first_key {
+        FirstKey::Zero => "0",
+        FirstKey::Seed => "the seed",
+    };
+    for (function, pauses) in [("with_retry", operations), ("Caller::call", calls)] {
+        let together = largest_cluster(&pauses);
+        check(
+            together <= 75,
+            &format!(
+                "the largest number of pauses of {function} that are within 20 ms of each other, \
+                 for the seeds 0 to 99, `backoff_base_ms` {backoff_base_ms}, `max_backoff` 1 s, \
+                 and {first_key} as `first_key`"
+            ),
+            &together,
+            "at most 75, because each pause must be drawn at random, using `seed`, between \
+             `backoff` / 2 and `backoff`, even when `backoff` has reached `max_backoff` (1.4)",
+        );
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn who_fails_together_does_not_return_together() {
-    // In the second case, the base exceeds `max_backoff`. The third covers a caller that uses its
-    // id as both the seed and the first key.
-    for (backoff_base_ms, is_seed_the_key) in [(1_000, false), (8_000, false), (1_000, true)] {
-        let first_key = if is_seed_the_key { "the seed" } else { "0" };
-        let (mut returns, mut calls) = (Vec::new(), Vec::new());
-        for seed in 0..100 {
-            let retries = PartialFailureHandler {
-                seed,
-                backoff_base_ms,
-                max_backoff: Duration::from_secs(1),
-                retry_count: 2,
-                ..PartialFailureHandler::default()
-            };
-            let start = Instant::now();
-            let result: Result<(), ()> = retries.with_retry(|| async { Err(()) }).await;
-            check(
-                result.is_err(),
-                "with_retry of an operation that always fails",
-                &result,
-                "the error of the last try (1.4)",
-            );
-            returns.push(start.elapsed().as_millis());
-            let start = Instant::now();
-            let key = if is_seed_the_key { seed } else { 0 };
-            let mut caller = Caller::new(Arc::new(Refuses), retries, RetryBudget::new(10), key);
-            let result = caller.call(b"tea", Duration::from_secs(60)).await;
-            check(
-                result == Err(CallError::NotDone),
-                "a call that is refused",
-                &result,
-                "Err(NotDone), because every try was certainly not done (1.5)",
-            );
-            calls.push(start.elapsed().as_millis());
-        }
-        // How pauses are drawn is not graded, as long as they differ.
-        for (what, pauses) in [("with_retry", returns), ("Caller::call", calls)] {
-            let close_to = |first: &u128| {
-                pauses
-                    .iter()
-                    .filter(|pause| (*first..first + 20).contains(pause))
-                    .count()
-            };
-            let equal = pauses.iter().map(close_to).max().unwrap_or(0);
-            check(
-                equal <= 75,
-                &format!(
-                    "the largest number of pauses of {what} that are within 20 ms of each other, \
-                     for the seeds 0 to 99, `backoff_base_ms` {backoff_base_ms}, `max_backoff` 1 \
-                     s, and {first_key} as `first_key`"
-                ),
-                &equal,
-                "at most 75, because each pause must be drawn at random, using `seed`, between \
-                 `backoff` / 2 and `backoff`, even when `backoff` has reached `max_backoff` (1.4)",
-            );
-        }
-    }
+    pauses_are_spread_out(1_000, FirstKey::Zero).await;
+    // This base exceeds `max_backoff`, so jitter that is added before the cap would be lost.
+    pauses_are_spread_out(8_000, FirstKey::Zero).await;
+    pauses_are_spread_out(1_000, FirstKey::Seed).await;
 }
 
 #[test]
@@ -293,17 +342,19 @@ fn a_budget_keeps_layers_from_multiplying() {
             }
         }
     }
+
     let mut layers = vec![RetryBudget::new(0); 5];
     let mut reached = 0;
-    (0..10_000).for_each(|_| call(&mut layers, &mut reached));
-    let done = "the number of calls that reach a failing service through five layers with retry budgets, when the top \
-         layer gets 10,000 calls";
-    let right = (15_500..=16_200).contains(&reached);
+    for _ in 0..10_000 {
+        call(&mut layers, &mut reached);
+    }
+
     check(
-        right,
-        done,
+        (15_500..=16_200).contains(&reached),
+        "the number of calls that reach a failing service through five layers with retry budgets, \
+         when the top layer gets 10,000 calls",
         &reached,
-        "15,500 to 16,200, because each layer may add only one retry for every ten calls. Five layers then \
-         multiply the number of calls by 1.1^5, instead of 3^5 = 243. (1.4)",
+        "15,500 to 16,200, because each layer may add only one retry for every ten calls. Five \
+         layers then multiply the number of calls by 1.1^5, instead of 3^5 = 243. (1.4)",
     );
 }

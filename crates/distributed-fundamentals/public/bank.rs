@@ -49,6 +49,7 @@ fn a_lost_response_does_not_charge_twice() {
         repeated, receipt,
         "the repeated request should get the first response again"
     );
+
     bank.handle(&Request {
         body: b"charge 10.00".to_vec(),
         ..charge(7)
@@ -74,7 +75,8 @@ fn an_old_key_is_still_remembered() {
             });
             assert_eq!(
                 runs, expected,
-                "`act` should run once for each of many keys; this is the {round} request with key {key}"
+                "`act` should run once for each of many keys; this is the {round} request with key \
+                 {key}"
             );
         }
     }

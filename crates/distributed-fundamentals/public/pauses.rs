@@ -28,11 +28,13 @@ async fn callers_that_fail_together_spread_out() {
         let _: Result<(), ()> = retries.with_retry(|| async { Err(()) }).await;
         pauses.push(start.elapsed().as_millis());
     }
+
     pauses.sort_unstable();
     let (shortest, longest) = (pauses[0], pauses[99]);
     assert!(
         longest - shortest >= 20,
-        "with the seeds 0 to 99, the pauses should spread from 500 to 1000 ms; got {shortest} to {longest} ms"
+        "with the seeds 0 to 99, the pauses should spread from 500 to 1000 ms; got {shortest} to \
+         {longest} ms"
     );
 }
 

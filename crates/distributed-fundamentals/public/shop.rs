@@ -77,7 +77,8 @@ impl Transport for Network {
             );
         };
         seen.tries.push(request.clone());
-        Box::pin(std::future::ready(match *next {
+
+        let result = match *next {
             Answered => Ok(seen.bank.handle(&request)),
             ResponseLost => {
                 seen.bank.handle(&request);
@@ -90,7 +91,8 @@ impl Transport for Network {
             TimedOut => Err(NetworkError::Timeout),
             Refused => Err(NetworkError::ConnectionRefused),
             Silence => return Box::pin(std::future::pending()),
-        }))
+        };
+        Box::pin(std::future::ready(result))
     }
 }
 
@@ -153,6 +155,7 @@ async fn a_dropped_or_failed_call_uses_up_its_key() {
     ];
     let network = Network::new(&script);
     let mut caller = network.caller(7, 10);
+
     for _ in 0..2 {
         let dropped = timeout(Duration::from_millis(10), pay(&mut caller, MINUTE)).await;
         assert!(
@@ -160,6 +163,7 @@ async fn a_dropped_or_failed_call_uses_up_its_key() {
             "the call should still be waiting after 10 ms; got {dropped:?}"
         );
     }
+
     let earlier_tries = network.keys().len();
     let _ = pay(&mut caller, MINUTE).await;
     assert_eq!(
@@ -168,11 +172,13 @@ async fn a_dropped_or_failed_call_uses_up_its_key() {
         "a call whose tries get `Timeout`, another call's response and `ConnectionRefused` should \
          make exactly these three: the default `retry_count` of 3 includes the first try"
     );
+
     let _ = pay(&mut caller, MINUTE).await;
     assert_eq!(
         network.keys(),
         [7, 8, 9, 9, 9, 10],
-        "two calls were dropped and the third failed three times; each call should still get a new key"
+        "two calls were dropped and the third failed three times; each call should still get a new \
+         key"
     );
 }
 
@@ -188,7 +194,7 @@ async fn a_refusal_does_not_remove_the_doubt() {
     ] {
         // The call runs out of tries, of budget, or of time.
         let moment = Duration::from_millis(20);
-        for (place, burst, time) in [
+        for (position, burst, time) in [
             (0, 10, MINUTE),
             (1, 10, MINUTE),
             (2, 10, MINUTE),
@@ -196,12 +202,13 @@ async fn a_refusal_does_not_remove_the_doubt() {
             (0, 10, moment),
         ] {
             let mut script = [Refused; 3];
-            script[place] = doubtful;
+            script[position] = doubtful;
             assert_eq!(
                 pay(&mut Network::new(&script).caller(7, burst), time).await,
                 Err(expected),
-                "a call should return `NotDone` only if no try can have reached the bank, and `Unknown` \
-                 otherwise; this call had {time:?}, a budget of {burst}, and the script {script:?}"
+                "a call should return `NotDone` only if no try can have reached the bank, and \
+                 `Unknown` otherwise; this call had {time:?}, a budget of {burst}, and the script \
+                 {script:?}"
             );
         }
     }
@@ -226,7 +233,8 @@ async fn a_call_ends_by_its_deadline() {
     let time_left = network.seen().tries[1].time_left;
     assert!(
         (400..=450).contains(&time_left.as_millis()),
-        "after 1,000 ms and a pause of 50 to 100 ms, `time_left` should be 400 to 450 ms; got {time_left:?}"
+        "after 1,000 ms and a pause of 50 to 100 ms, `time_left` should be 400 to 450 ms; got \
+         {time_left:?}"
     );
 }
 

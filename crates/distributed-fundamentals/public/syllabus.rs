@@ -17,7 +17,8 @@ fn partial_byzantine_and_fail_stop_failures_are_told_apart() {
         assert_eq!(
             failure_mode(&seen),
             expected,
-            "the failure mode should come from the first row of the handout's table that fits {seen:?}"
+            "the failure mode should come from the first row of the handout's table that fits \
+             {seen:?}"
         );
     }
 }

@@ -20,10 +20,12 @@ pub(crate) enum Node {
     Bank(Bank),
 }
 
+/// The timer that ends the shop's current try.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Try;
 
 impl Node {
+    /// Applies an event to the shop, sends the resulting requests, and updates the timer.
     fn step_shop(&mut self, fx: &mut Effects<Self>, event: impl FnOnce(&mut Shop)) {
         let Self::Shop(shop) = self else { return };
         event(shop);
@@ -66,11 +68,13 @@ impl Process for Node {
 
 impl Playable for Node {
     const NODES: &str = "shop bank";
-    const INTRODUCTION: &str = "The bank has your `Receiver`, and the shop your `Caller`, with three tries for each \
-        call. `timeout shop` ends a try. Begin with `do shop send 7` and `settle`, which need only the `Receiver`.";
-    const LEGEND: &str = "The bank has a `Receiver`. `pay 10` starts a call of the shop's `Caller`, with three tries and ample time \
-        and budget; the timer ends a try. `send 7` sends a request with key 7 without the `Caller`. After \
-        `disconnect`, tries are refused until `connect`. `responses` counts all responses that arrive.";
+    const INTRODUCTION: &str = "The bank has your `Receiver`, and the shop your `Caller`, with \
+        three tries for each call. `timeout shop` ends a try. Begin with `do shop send 7` and \
+        `settle`, which need only the `Receiver`.";
+    const LEGEND: &str = "The bank has a `Receiver`. `pay 10` starts a call of the shop's \
+        `Caller`, with three tries and ample time and budget; the timer ends a try. `send 7` sends \
+        a request with key 7 without the `Caller`. After `disconnect`, tries are refused until \
+        `connect`. `responses` counts all responses that arrive.";
     const KINDS: &[&str] = &["charge"];
     const TIMERS: &[&str] = &["try"];
     const INPUTS: &[(&str, &str)] = &[
@@ -114,9 +118,10 @@ impl Playable for Node {
             let Some(Self::Bank(bank)) = world.get(BANK) else {
                 return Ok(());
             };
-            bank.double_charge().map_or(Ok(()), |euros| {
-                Err(format!("one payment of {euros} euros was charged twice"))
-            })
+            match bank.double_charge() {
+                Some(euros) => Err(format!("one payment of {euros} euros was charged twice")),
+                None => Ok(()),
+            }
         });
         world.invariant(caption::TRUTH, |world| {
             let (Some(Self::Shop(shop)), Some(Self::Bank(bank))) =

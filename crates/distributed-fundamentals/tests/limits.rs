@@ -10,7 +10,7 @@ use distributed_fundamentals::{
 };
 use tokio::time::Instant;
 
-/// A service that answers each second try with the key of the request, and records all requests.
+/// A service that records all requests, and echoes every second one.
 #[derive(Default)]
 struct AnswersSecondTries(Mutex<Vec<Request>>);
 
@@ -49,6 +49,7 @@ async fn calls_without_any_limit_retry_and_return() {
             "the response to the second try"
         );
     }
+
     let requests = service.0.lock().unwrap();
     let keys: Vec<u64> = requests.iter().map(|request| request.key).collect();
     assert_eq!(

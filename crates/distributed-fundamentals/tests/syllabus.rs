@@ -1,4 +1,4 @@
-//! The names of the syllabus that earn no points, in the tests of the syllabus. The others are in `public/`.
+//! Tests of the given items that the syllabus names. Its graded scenarios are in `public/`.
 
 use distributed_fundamentals::{Fallacies, NetworkSimulator, PartialFailureHandler};
 
@@ -31,7 +31,8 @@ async fn an_unreliable_network_loses_some_messages_and_delays_the_others() {
     for _ in 0..1_000 {
         arrived += u32::from(network.send_message(()).await.is_ok());
     }
-    // 855 on average, with a deviation of 11.
+
+    // On average 855 messages arrive, with a standard deviation of 11.
     assert!(
         (700..1_000).contains(&arrived),
         "{arrived} of 1,000 arrived"

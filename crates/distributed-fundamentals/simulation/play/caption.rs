@@ -33,6 +33,7 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
         )),
         None => {}
     }
+
     for (_, message) in step.sent {
         if let Message::Charge { request, .. } = message {
             step.say(format!(
@@ -42,6 +43,7 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
             ));
         }
     }
+
     if let Node::Shop(shop) = node
         && step.changed("calls").is_some()
         && let Some(order) = shop.orders.last()

@@ -8,7 +8,8 @@ use testbed::NodeId;
 pub(crate) const SHOP: NodeId = 1;
 pub(crate) const BANK: NodeId = 2;
 
-/// Which payment a request really belongs to, whatever its key says. Only the guarantees look at it.
+/// Which payment a request really belongs to, whatever its key says. Only the guarantees look at
+/// it.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Payment {
     ByHand { key: u64 },

@@ -8,8 +8,8 @@ use super::bank::Bank;
 use super::message::{Message, Payment, short_key};
 use super::shop::{Order, Shop};
 
-/// All that belongs to one payment has one colour.
-fn about(payment: Payment, text: String) -> Item {
+/// An item in the colour of its payment.
+fn payment_item(payment: Payment, text: String) -> Item {
     Item::new(text).colour(match payment {
         Payment::ByHand { key } => key,
         Payment::Order(number) => number as u64 + 1,
@@ -23,7 +23,7 @@ fn order(order: &Order) -> Item {
         Some(Err(CallError::NotDone)) => ("not done", Mark::Refused),
         Some(Err(_)) => ("unknown", Mark::Tentative),
     };
-    about(order.payment, format!("€{} {word}", order.euros)).mark(mark)
+    payment_item(order.payment, format!("€{} {word}", order.euros)).mark(mark)
 }
 
 fn shop(shop: &Shop) -> Picture {
@@ -31,10 +31,12 @@ fn shop(shop: &Shop) -> Picture {
     let mut previous = None;
     for message in &shop.sent {
         if let Message::Charge { payment, request } = message {
-            let is_retry = previous.replace(payment) == Some(payment);
+            let is_retry = previous == Some(payment);
+            previous = Some(payment);
             let verb = if is_retry { "retry" } else { "pay" };
             let text = format!("{verb} €{}", request.body.escape_ascii());
-            requests.push(about(*payment, text).note(format!("key {}", short_key(request.key))));
+            requests
+                .push(payment_item(*payment, text).note(format!("key {}", short_key(request.key))));
         }
     }
     Picture::new(Shape::Client, "caller")
@@ -49,7 +51,7 @@ fn shop(shop: &Shop) -> Picture {
 
 fn bank(bank: &Bank) -> Picture {
     let charges = bank.charges.iter().enumerate().map(|(index, charge)| {
-        let item = about(charge.0, format!("−€{}", charge.1));
+        let item = payment_item(charge.payment, format!("−€{}", charge.euros));
         if bank.charges[..index].contains(charge) {
             return item.mark(Mark::Wrong).note("again");
         }

@@ -55,12 +55,12 @@ impl Transport for Connection {
 pub(crate) struct Shop {
     tasks: Tasks,
     connection: Arc<Connection>,
-    /// Created for the first order. During a call, its task has it.
+    /// Created for the first order. During a call, the call's task owns it.
     caller: Option<Caller>,
     finished_call: Rc<Cell<Option<(Caller, Outcome)>>>,
     waiting_try: Option<CallId>,
     outbox: Vec<Message>,
-    /// For the picture.
+    /// Every request sent so far, which the picture shows.
     pub(super) sent: Vec<Message>,
     responses: usize,
     pub(crate) orders: Vec<Order>,
