@@ -22,6 +22,9 @@ pub(crate) const MISTAKES: [Mistake; 5] = [
     Mistake::OffsetCommittedOneTooHigh,
 ];
 
+/// The number of messages that `publish_two` must store, all or none.
+const BATCH_SIZE: u64 = 2;
+
 #[derive(Debug, Clone, Default)]
 struct Consumer {
     /// The offset of the next message to deliver to this consumer.
@@ -53,14 +56,56 @@ impl Broker {
     fn has(&self, mistake: Mistake) -> bool {
         self.mistake == Some(mistake)
     }
+
+    /// Publishes a batch. If fewer messages are `written`, a fault has interrupted it.
+    fn publish(&mut self, written: u64) {
+        if written == BATCH_SIZE || self.has(Mistake::BatchStoredPartially) {
+            self.messages += written;
+        }
+    }
+
+    fn poll(&mut self) {
+        let owner = &mut self.consumers[self.owner];
+        owner.position += 1;
+        if self.mistake == Some(Mistake::CommittedAtDelivery) {
+            self.committed = owner.position;
+        }
+    }
+
+    fn process(&mut self, consumer: usize) {
+        let consumer = &mut self.consumers[consumer];
+        self.processed.insert(consumer.processed);
+        consumer.processed += 1;
+    }
+
+    fn commit(&mut self, consumer: usize) {
+        if consumer == self.owner || self.has(Mistake::FormerOwnerNotFenced) {
+            self.committed = self.consumers[consumer].processed;
+            if self.has(Mistake::OffsetCommittedOneTooHigh) {
+                self.committed += 1;
+            }
+        }
+    }
+
+    /// Hands the partition to the other consumer.
+    fn rebalance(&mut self) {
+        self.owner = 1 - self.owner;
+        let position = if self.has(Mistake::NewOwnerContinuesAtItsPosition) {
+            self.consumers[self.owner].position
+        } else {
+            self.committed
+        };
+        self.consumers[self.owner] = Consumer {
+            position,
+            processed: position,
+        };
+    }
 }
 
 impl System for Broker {
     fn actions(&self) -> Vec<Action> {
         vec![
-            // The argument places a fault before the first message (0), between the two (1) or
-            // nowhere (2).
-            Action::new("publish_two", &[2]),
+            Action::new("publish_two", &[BATCH_SIZE]),
             Action::new("poll", &[]),
             Action::new("process", &[1]),
             Action::new("commit", &[1]),
@@ -72,11 +117,8 @@ impl System for Broker {
         match (step.name, &step.args[..]) {
             ("poll", _) => self.consumers[self.owner].position < self.messages,
             ("process", &[consumer]) => {
-                let Consumer {
-                    position,
-                    processed,
-                } = &self.consumers[consumer as usize];
-                processed < position
+                let consumer = &self.consumers[consumer as usize];
+                consumer.processed < consumer.position
             }
             _ => true,
         }
@@ -84,66 +126,25 @@ impl System for Broker {
 
     fn apply(&mut self, step: &Step) {
         match (step.name, &step.args[..]) {
-            ("publish_two", &[fault]) => {
-                if fault == 2 {
-                    self.messages += 2;
-                } else if self.has(Mistake::BatchStoredPartially) {
-                    self.messages += fault;
-                }
-            }
-            ("poll", _) => {
-                let owner = &mut self.consumers[self.owner];
-                owner.position += 1;
-                if self.mistake == Some(Mistake::CommittedAtDelivery) {
-                    self.committed = owner.position;
-                }
-            }
-            ("process", &[consumer]) => {
-                let consumer = &mut self.consumers[consumer as usize];
-                self.processed.insert(consumer.processed);
-                consumer.processed += 1;
-            }
-            ("commit", &[consumer]) => {
-                let consumer = consumer as usize;
-                if consumer == self.owner || self.has(Mistake::FormerOwnerNotFenced) {
-                    let one = u64::from(self.has(Mistake::OffsetCommittedOneTooHigh));
-                    self.committed = self.consumers[consumer].processed + one;
-                }
-            }
-            _ => {
-                self.owner = 1 - self.owner;
-                let keeps = self.has(Mistake::NewOwnerContinuesAtItsPosition);
-                let owner = &mut self.consumers[self.owner];
-                let position = if keeps {
-                    owner.position
-                } else {
-                    self.committed
-                };
-                *owner = Consumer {
-                    position,
-                    processed: position,
-                };
-            }
+            ("publish_two", &[written]) => self.publish(written),
+            ("poll", _) => self.poll(),
+            ("process", &[consumer]) => self.process(consumer as usize),
+            ("commit", &[consumer]) => self.commit(consumer as usize),
+            _ => self.rebalance(),
         }
         self.greatest = self.greatest.max(self.committed);
     }
 
     fn check(&self) -> Result<(), String> {
-        let rules = [
-            (
-                self.messages.is_multiple_of(2),
-                "a batch is stored partially",
-            ),
-            (
-                self.committed == self.greatest,
-                "the committed offset has fallen",
-            ),
-            (
-                (0..self.committed).all(|message| self.processed.contains(&message)),
-                "a message was committed that no consumer has processed",
-            ),
-        ];
-        let broken = rules.iter().find(|(holds, _)| !holds);
-        broken.map_or(Ok(()), |(_, rule)| Err((*rule).to_owned()))
+        if !self.messages.is_multiple_of(BATCH_SIZE) {
+            return Err("a batch is stored partially".to_owned());
+        }
+        if self.committed != self.greatest {
+            return Err("the committed offset has fallen".to_owned());
+        }
+        if !(0..self.committed).all(|message| self.processed.contains(&message)) {
+            return Err("a message was committed that no consumer has processed".to_owned());
+        }
+        Ok(())
     }
 }

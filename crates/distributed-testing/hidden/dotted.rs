@@ -8,13 +8,31 @@ use testbed::Random;
 
 use crate::{DataType, Replicas, Replicated, Step, System, Update};
 
+/// A value that no update adds or writes.
+const INVENTED: u64 = 7;
+
+/// An addition or a write, identified by its dot: its node, and its number among that node's
+/// updates.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Entry {
+    value: u64,
+    node: usize,
+    number: u64,
+}
+
+impl Entry {
+    fn is_new_to(&self, seen: &[u64; 3]) -> bool {
+        self.number > seen[self.node]
+    }
+}
+
 #[derive(Debug, Clone)]
 pub(crate) struct Dotted {
     data_type: DataType,
     /// How many updates of each node were seen.
     seen: [u64; 3],
-    /// The additions and writes that are not cancelled, as sorted (value, node, sequence number).
-    live: Vec<(u64, usize, u64)>,
+    /// The additions and writes that are not cancelled, sorted by value.
+    live: Vec<Entry>,
     /// A wrong value for `read` to return, which a node adopts at its next update or merge.
     next_lie: Rc<RefCell<Option<Vec<u64>>>>,
     lie: Option<Vec<u64>>,
@@ -24,21 +42,33 @@ impl Replicated for Dotted {
     fn update(&mut self, node: u64, update: Update) {
         let node = node as usize;
         self.seen[node] += 1;
-        self.live.retain(
-            |it| matches!(update, Update::Add(value) | Update::Remove(value) if value != it.0),
-        );
+        match update {
+            Update::Add(value) | Update::Remove(value) => {
+                self.live.retain(|entry| entry.value != value)
+            }
+            _ => self.live.clear(),
+        }
         if let Update::Add(value) | Update::Write(value) = update {
-            self.live.push((value, node, self.seen[node]));
+            let number = self.seen[node];
+            self.live.push(Entry {
+                value,
+                node,
+                number,
+            });
         }
         self.live.sort_unstable();
         self.lie = self.next_lie.borrow().clone();
     }
 
     fn merge(&mut self, other: &Self) {
+        // If one side has seen an entry and no longer has it, the entry was cancelled.
         self.live
-            .retain(|it| it.2 > other.seen[it.1] || other.live.contains(it));
-        self.live
-            .extend(other.live.iter().filter(|it| it.2 > self.seen[it.1]));
+            .retain(|entry| entry.is_new_to(&other.seen) || other.live.contains(entry));
+        let new = other
+            .live
+            .iter()
+            .filter(|entry| entry.is_new_to(&self.seen));
+        self.live.extend(new);
         self.live.sort_unstable();
         self.seen = [0, 1, 2].map(|node| self.seen[node].max(other.seen[node]));
         self.lie = self.next_lie.borrow().clone();
@@ -47,13 +77,15 @@ impl Replicated for Dotted {
     /// A register picks the median of its concurrent values, to catch a `check` that expects the
     /// latest.
     fn read(&self) -> Vec<u64> {
-        let mut values: Vec<u64> = self.live.iter().map(|it| it.0).collect();
+        if let Some(lie) = &self.lie {
+            return lie.clone();
+        }
+        let mut values: Vec<u64> = self.live.iter().map(|entry| entry.value).collect();
         values.dedup();
-        match (&self.lie, self.data_type) {
-            (Some(lie), _) => lie.clone(),
-            (_, DataType::Counter) => vec![self.seen.iter().sum()],
-            (_, DataType::Set) => values,
-            (_, DataType::Register) => Vec::from_iter(values.get(values.len() / 2).copied()),
+        match self.data_type {
+            DataType::Counter => vec![self.seen.iter().sum()],
+            DataType::Set => values,
+            DataType::Register => values.get(values.len() / 2).copied().into_iter().collect(),
         }
     }
 }
@@ -76,7 +108,7 @@ impl History {
         };
         Self {
             steps: Vec::new(),
-            nodes: [0; 3].map(|_| empty.clone()),
+            nodes: std::array::from_fn(|_| empty.clone()),
             empty,
         }
     }
@@ -90,17 +122,19 @@ impl History {
 
     /// Applies a random update to `node`, with an element or value below `values`.
     pub(crate) fn update(&mut self, node: usize, values: usize, random: &mut Random) {
-        let (at, value) = (node as u64, random.below(values) as u64);
-        let (update, step) = match (self.empty.data_type, random.below(2)) {
-            (DataType::Counter, _) => (Update::Increment, Step::new("increment", &[at])),
-            (DataType::Set, 0) => (Update::Add(value % 2), Step::new("add", &[at, value % 2])),
-            (DataType::Set, _) => (
-                Update::Remove(value % 2),
-                Step::new("remove", &[at, value % 2]),
-            ),
-            (DataType::Register, _) => (Update::Write(value), Step::new("write", &[at, value])),
+        let id = node as u64;
+        let value = random.below(values) as u64;
+        let element = value % 2;
+        let is_addition = random.below(2) == 0;
+        let (update, step) = match self.empty.data_type {
+            DataType::Counter => (Update::Increment, Step::new("increment", &[id])),
+            DataType::Set if is_addition => {
+                (Update::Add(element), Step::new("add", &[id, element]))
+            }
+            DataType::Set => (Update::Remove(element), Step::new("remove", &[id, element])),
+            DataType::Register => (Update::Write(value), Step::new("write", &[id, value])),
         };
-        self.nodes[node].update(at, update);
+        self.nodes[node].update(id, update);
         self.steps.push(step);
     }
 
@@ -110,23 +144,20 @@ impl History {
         let last = &self.steps[self.steps.len() - 1];
         let node = &self.nodes[last.args[0] as usize];
         let truth = node.read();
+        let with_invented = [&truth[..], &[INVENTED]].concat();
         let mut lies = match node.data_type {
             DataType::Counter => vec![vec![truth[0].saturating_sub(1)], vec![truth[0] + 1]],
-            DataType::Set => vec![
-                vec![],
-                vec![0],
-                vec![1],
-                vec![0, 1],
-                [&truth[..], &[7]].concat(),
-            ],
+            DataType::Set => vec![vec![], vec![0], vec![1], vec![0, 1], with_invented],
             DataType::Register => {
-                let stale = (0..4).filter(|value| node.live.iter().all(|it| it.0 != *value));
+                let stale =
+                    (0..4).filter(|&value| node.live.iter().all(|entry| entry.value != value));
                 stale
                     .map(|value| vec![value])
-                    .chain([vec![], [&truth[..], &[7]].concat()])
+                    .chain([vec![], with_invented])
                     .collect()
             }
         };
+
         // Histories that end in a merge test the essential rule, which does not cover malformed
         // values.
         if last.name != "merge" {
@@ -151,6 +182,7 @@ impl History {
             }
             replicas.apply(step);
         }
+
         // Leave the lie set during `check`, so that merely merging copies of the nodes cannot
         // expose it.
         let verdict = replicas.check();

@@ -5,6 +5,9 @@ use std::cell::{Cell, RefCell};
 
 use crate::{Action, Failure, Step, System};
 
+/// After this many systems, new ones pass every check, so that an endless shrinker stops.
+const MAX_FAILING_SYSTEMS: usize = 200_000;
+
 type Allows<'a> = dyn Fn(&[Step], &Step) -> bool + 'a;
 type Check<'a> = dyn Fn(&[Step]) -> Result<(), String> + 'a;
 
@@ -20,8 +23,6 @@ pub(crate) struct Lab<'a> {
     impossible: RefCell<Option<String>>,
     /// The history of each system, or `None` unless `record` is running.
     histories: RefCell<Option<Vec<Vec<Step>>>>,
-    /// After this many systems, new ones pass every check, so that an endless shrinker stops.
-    passes_from: usize,
 }
 
 impl<'a> Lab<'a> {
@@ -39,10 +40,10 @@ impl<'a> Lab<'a> {
             made: Cell::new(0),
             impossible: RefCell::default(),
             histories: RefCell::default(),
-            passes_from: 200_000,
         }
     }
 
+    /// Restricts the steps that may follow a history. By default, all steps are allowed.
     pub(crate) fn allowing(self, allows: impl Fn(&[Step], &Step) -> bool + 'a) -> Self {
         Self {
             allows: Box::new(allows),
@@ -65,8 +66,8 @@ impl<'a> Lab<'a> {
     pub(crate) fn count<T>(&self, search: impl FnOnce() -> T) -> (usize, T) {
         self.made.set(0);
         let result = search();
-        if let Some(story) = self.impossible.take() {
-            panic!("{}", testbed::in_setup(story));
+        if let Some(message) = self.impossible.take() {
+            panic!("{}", testbed::in_setup(message));
         }
         (self.made.get(), result)
     }
@@ -128,23 +129,25 @@ impl System for InLab<'_, '_> {
                 && step.args.len() == limits.len()
                 && args.all(|(arg, limit)| arg <= limit)
         });
+
         if !is_known || !self.allows(step) {
             let what = if is_known {
                 "does not allow"
             } else {
                 "does not have"
             };
-            let (steps, step) = (show(&self.steps), show(std::slice::from_ref(step)));
-            let story = format!(
+            let steps = show(&self.steps);
+            let step = show(std::slice::from_ref(step));
+            let message = format!(
                 "after {steps}, `apply` was called with {step}, a step that the system {what} (1.4)"
             );
-            self.lab.impossible.borrow_mut().get_or_insert(story);
+            self.lab.impossible.borrow_mut().get_or_insert(message);
         }
         self.steps.push(step.clone());
     }
 
     fn check(&self) -> Result<(), String> {
-        if self.number >= self.lab.passes_from {
+        if self.number >= MAX_FAILING_SYSTEMS {
             return Ok(());
         }
         (self.lab.check)(&self.steps)
@@ -157,6 +160,20 @@ impl Drop for InLab<'_, '_> {
             histories.push(std::mem::take(&mut self.steps));
         }
     }
+}
+
+/// The result of a `check` that fails with `message` if the system is broken.
+pub(crate) fn fail_if(is_broken: bool, message: &str) -> Result<(), String> {
+    if is_broken {
+        Err(message.to_owned())
+    } else {
+        Ok(())
+    }
+}
+
+/// The number of steps of the action `name`.
+pub(crate) fn count_steps(steps: &[Step], name: &str) -> usize {
+    steps.iter().filter(|step| step.name == name).count()
 }
 
 /// Formats a history on one line, abbreviating it if it is long.

@@ -4,8 +4,17 @@
 use super::Mistake;
 use api::{DataType, Replicated, Update};
 
-/// A bit set of additions, in which each of the three nodes owns 42 bits.
+/// A bit set of additions, in which each of the three nodes owns `BITS_PER_NODE` bits.
 type Additions = u128;
+const BITS_PER_NODE: u64 = Additions::BITS as u64 / 3;
+
+/// A write to a last-writer-wins register.
+#[derive(Debug, Clone, Copy)]
+struct Write {
+    time: u64,
+    node: u64,
+    value: u64,
+}
 
 /// A counter, a set or a register, with or without a mistake.
 #[derive(Debug, Clone)]
@@ -17,8 +26,8 @@ pub struct Planted {
     /// For a set, the additions that keep each element in it. `seen` also includes removed ones.
     elements: [Additions; 2],
     seen: Additions,
-    /// A register's time, node and value.
-    written: Option<(u64, u64, u64)>,
+    /// For a register, the winning write.
+    written: Option<Write>,
 }
 
 impl Planted {
@@ -68,20 +77,20 @@ impl Planted {
     }
 
     fn merge_written(&mut self, other: &Self) {
-        let (Some((own_time, own_node, _)), Some((time, node, value))) =
-            (self.written, other.written)
-        else {
+        let (Some(own), Some(mut theirs)) = (self.written, other.written) else {
             self.written = self.written.or(other.written);
             return;
         };
         let other_wins = match self.mistake {
-            Some(Mistake::OwnValueWinsTie) => time > own_time,
-            Some(Mistake::OtherValueWinsTie) => time >= own_time,
-            _ => (time, node) > (own_time, own_node),
+            Some(Mistake::OwnValueWinsTie) => theirs.time > own.time,
+            Some(Mistake::OtherValueWinsTie) => theirs.time >= own.time,
+            _ => (theirs.time, theirs.node) > (own.time, own.node),
         };
         if other_wins {
-            let keeps_time = self.mistake == Some(Mistake::ValueMergedWithoutTime);
-            self.written = Some((if keeps_time { own_time } else { time }, node, value));
+            if self.mistake == Some(Mistake::ValueMergedWithoutTime) {
+                theirs.time = own.time;
+            }
+            self.written = Some(theirs);
         }
     }
 }
@@ -91,15 +100,17 @@ impl Replicated for Planted {
         match update {
             Update::Increment => self.counts[node as usize] += 1,
             Update::Add(element) => {
-                let own: Additions = ((1 << 42) - 1) << (42 * node);
-                let addition = 1 << (42 * node + u64::from((self.seen & own).count_ones()));
+                // Take the lowest of the node's bits that is still unused.
+                let first_bit = BITS_PER_NODE * node;
+                let own: Additions = ((1 << BITS_PER_NODE) - 1) << first_bit;
+                let addition = 1 << (first_bit + u64::from((self.seen & own).count_ones()));
                 self.seen |= addition;
                 self.elements[element as usize] = addition;
             }
             Update::Remove(element) => self.elements[element as usize] = 0,
             Update::Write(value) => {
-                let time = self.written.map_or(0, |(time, ..)| time);
-                self.written = Some((time + 1, node, value));
+                let time = self.written.map_or(0, |write| write.time) + 1;
+                self.written = Some(Write { time, node, value });
             }
         }
     }
@@ -118,7 +129,7 @@ impl Replicated for Planted {
             DataType::Set => (0..2)
                 .filter(|&element| self.elements[element as usize] != 0)
                 .collect(),
-            DataType::Register => self.written.iter().map(|written| written.2).collect(),
+            DataType::Register => self.written.iter().map(|write| write.value).collect(),
         }
     }
 }

@@ -36,14 +36,20 @@ struct Member {
     confirmed: [usize; 3],
 }
 
+#[derive(Debug, Clone)]
+struct Election {
+    term: u64,
+    winner: usize,
+}
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Raft {
     mistake: Option<Mistake>,
     members: [Member; 3],
-    /// The leader of each term, in the order of their elections.
-    leaders: Vec<(u64, usize)>,
+    elections: Vec<Election>,
     /// All entries that were ever committed.
     committed: Vec<u64>,
+    /// The latest violation of a safety property.
     broken: Option<&'static str>,
 }
 
@@ -82,16 +88,25 @@ impl Raft {
         }
     }
 
+    /// Starts an election in which one other member is asked. Its vote makes a majority.
     fn campaign(&mut self, candidate: usize, voter: usize) {
         let term = self.members[candidate].term + 1;
         self.observe(candidate, term);
         self.members[candidate].vote = Some(candidate);
+
         self.observe(voter, term);
         if self.members[voter].term > term {
             self.observe(candidate, self.members[voter].term);
             return;
         }
-        let newest = |member: usize| {
+        if self.would_vote(voter, candidate) {
+            self.members[voter].vote = Some(candidate);
+            self.elect(candidate, term);
+        }
+    }
+
+    fn would_vote(&self, voter: usize, candidate: usize) -> bool {
+        let log_rank = |member: usize| {
             let log = &self.members[member].log;
             let last_term = log.last().copied().unwrap_or_default();
             if self.has(Mistake::LogLengthComparedBeforeTerm) {
@@ -100,31 +115,31 @@ impl Raft {
                 (last_term, log.len() as u64)
             }
         };
-        let is_current = self.has(Mistake::VoteIgnoresLog) || newest(candidate) >= newest(voter);
+        let is_up_to_date =
+            self.has(Mistake::VoteIgnoresLog) || log_rank(candidate) >= log_rank(voter);
         let is_free = self.has(Mistake::SeveralVotesInTerm)
             || self.members[voter]
                 .vote
                 .is_none_or(|vote| vote == candidate);
-        if !is_current || !is_free {
-            return;
-        }
-        self.members[voter].vote = Some(candidate);
-        let leader = &mut self.members[candidate];
+        is_up_to_date && is_free
+    }
+
+    fn elect(&mut self, winner: usize, term: u64) {
+        let leader = &mut self.members[winner];
         leader.is_leader = true;
         leader.confirmed = [0; 3];
-        if self
-            .leaders
-            .iter()
-            .any(|&(of, who)| of == term && who != candidate)
-        {
+
+        let is_rival = |earlier: &Election| earlier.term == term && earlier.winner != winner;
+        if self.elections.iter().any(is_rival) {
             self.broken = Some("two members were elected in one term");
         }
         if !leader.log.starts_with(&self.committed) {
             self.broken = Some("a leader lacks a committed entry");
         }
-        self.leaders.push((term, candidate));
+        self.elections.push(Election { term, winner });
     }
 
+    /// Sends the leader's whole log to a follower, and commits what it confirms.
     fn replicate(&mut self, leader: usize, follower: usize) {
         let sent = self.members[leader].clone();
         if self.members[follower].term > sent.term && !self.has(Mistake::OlderLeaderAccepted) {
@@ -132,7 +147,8 @@ impl Raft {
             return;
         }
         self.observe(follower, sent.term);
-        let keeps = self.has(Mistake::ConflictingEntriesKept);
+
+        let keeps_conflicts = self.has(Mistake::ConflictingEntriesKept);
         let log = &mut self.members[follower].log;
         let common = log
             .iter()
@@ -140,7 +156,7 @@ impl Raft {
             .take_while(|(own, new)| own == new)
             .count();
         if common < sent.log.len() {
-            let from = if keeps {
+            let from = if keeps_conflicts {
                 log.len().min(sent.log.len())
             } else {
                 common
@@ -148,6 +164,7 @@ impl Raft {
             log.truncate(from);
             log.extend(&sent.log[from..]);
         }
+
         self.members[leader].confirmed[follower] = sent.log.len();
         self.commit(leader);
     }
@@ -161,25 +178,33 @@ impl Raft {
         } = &self.members[leader];
         // With `OlderLeaderAccepted`, a leader's log can become shorter than what was confirmed.
         let count = log.len().min(*confirmed.iter().max().unwrap_or(&0));
-        let is_own = log[..count].last() == Some(term);
-        if count <= self.committed.len()
-            || !is_own && !self.has(Mistake::OlderTermsCommittedByCount)
-        {
+        let is_from_own_term = log[..count].last() == Some(term);
+        let may_commit = is_from_own_term || self.has(Mistake::OlderTermsCommittedByCount);
+        if count <= self.committed.len() || !may_commit {
             return;
         }
+
         if !log.starts_with(&self.committed) {
             self.broken = Some("a committed entry was replaced");
         }
         self.committed = log[..count].to_vec();
-        let has = |member: &&Member| member.log.starts_with(&self.committed);
-        if self.members.iter().filter(has).count() < 2 {
+        let has_entries = |member: &&Member| member.log.starts_with(&self.committed);
+        if self.members.iter().filter(has_entries).count() < 2 {
             self.broken = Some("an entry was committed without a majority");
+        }
+    }
+
+    fn restart(&mut self, member: usize) {
+        self.members[member].is_leader = false;
+        if self.has(Mistake::VoteLostInRestart) {
+            self.members[member].vote = None;
         }
     }
 }
 
 impl System for Raft {
     fn actions(&self) -> Vec<Action> {
+        // The first argument is the member that acts, and the second selects one of the other two.
         vec![
             Action::new("campaign", &[2, 1]),
             Action::new("append", &[2]),
@@ -203,12 +228,7 @@ impl System for Raft {
                 leader.log.push(leader.term);
             }
             ("replicate", &[distance]) => self.replicate(member, other(distance)),
-            _ => {
-                self.members[member].is_leader = false;
-                if self.has(Mistake::VoteLostInRestart) {
-                    self.members[member].vote = None;
-                }
-            }
+            _ => self.restart(member),
         }
     }
 

@@ -1,6 +1,6 @@
 // This file is compiled twice: once with `api` as the reference, and once as the submission.
 
-use super::Mistake;
+use super::{Kind, Mistake};
 
 mod planted {
     use super::api;
@@ -8,11 +8,11 @@ mod planted {
 }
 pub use planted::Planted;
 
-pub fn replicas(kind: &str, mistake: Option<Mistake>) -> api::Replicas<Planted> {
+pub fn replicas(kind: Kind, mistake: Option<Mistake>) -> api::Replicas<Planted> {
     let data_type = match kind {
-        "counter" => api::DataType::Counter,
-        "set" => api::DataType::Set,
-        _ => api::DataType::Register,
+        Kind::Counter => api::DataType::Counter,
+        Kind::Set => api::DataType::Set,
+        Kind::Register => api::DataType::Register,
     };
     api::Replicas::new(data_type, Planted::new(data_type, mistake))
 }

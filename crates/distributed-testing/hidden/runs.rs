@@ -6,7 +6,7 @@ use std::panic::resume_unwind;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, vec};
 use testbed::{MANY, check_eq};
 
-use super::lab::Lab;
+use super::lab::{Lab, count_steps, fail_if};
 use crate::{Failure, Outcome, Step, run};
 
 #[derive(Clone)]
@@ -49,6 +49,11 @@ fn runs_agree_with_the_reference() {
 
 #[test]
 fn a_panic_is_a_failure() {
+    a_panic_may_carry_a_str_or_a_string();
+    the_text_of_a_panic_is_kept_whole();
+}
+
+fn a_panic_may_carry_a_str_or_a_string() {
     // `resume_unwind` panics without the message that a failed test would print.
     let lab = Lab::new(&[("lose", &[9])], |steps| match steps {
         [] => Ok(()),
@@ -63,8 +68,8 @@ fn a_panic_is_a_failure() {
             message: message.to_owned(),
             flaky: false,
         };
-        let rule = "`run` must report a panic in `apply` or `check` as a failure. Its message is `panic: ` \
-                    followed by the text of the panic. (1.4)";
+        let rule = "`run` must report a panic in `apply` or `check` as a failure. Its message is \
+                    `panic: ` followed by the text of the panic. (1.4)";
         check_eq(
             "`run` of a step that panics",
             outcome,
@@ -72,6 +77,9 @@ fn a_panic_is_a_failure() {
             rule,
         );
     }
+}
+
+fn the_text_of_a_panic_is_kept_whole() {
     let text = format!(" é\n{}\n", "left and right differ. ".repeat(60));
     let lab = Lab::new(&[], |_| resume_unwind(Box::new(text.clone())));
     let failure = Failure {
@@ -83,20 +91,22 @@ fn a_panic_is_a_failure() {
         "`run` of a system whose first `check` panics",
         run(|| lab.system(), &[]),
         Outcome::Failed(failure),
-        "When `check` panics, the failure's message must be `panic: ` followed by the whole text of the panic, unchanged. (1.4)",
+        "When `check` panics, the failure's message must be `panic: ` followed by the whole text \
+         of the panic, unchanged. (1.4)",
     );
 }
 
 #[test]
 fn a_rule_that_is_broken_for_a_moment_is_seen() {
+    a_run_stops_before_the_state_is_repaired();
+    every_step_of_a_long_run_is_checked();
+}
+
+fn a_run_stops_before_the_state_is_repaired() {
     let lab = Lab::new(&[("up", &[]), ("down", &[])], |steps| {
-        let ups = steps.iter().filter(|step| step.name == "up").count();
+        let ups = count_steps(steps, "up");
         let downs = steps.len() - ups;
-        if ups >= downs + 2 {
-            Err("two ups".to_owned())
-        } else {
-            Ok(())
-        }
+        fail_if(ups >= downs + 2, "two ups")
     });
     let steps = ["up", "up", "down", "down"].map(|name| Step::new(name, &[]));
     let (made, outcome) = lab.count(|| run(|| lab.system(), &steps));
@@ -104,7 +114,8 @@ fn a_rule_that_is_broken_for_a_moment_is_seen() {
         "`run` of up, up, down, down, on a system whose `check` fails after two ups",
         outcome,
         Outcome::Failed(lab.failure(&steps[..2])),
-        "`run` must call `check` after every step and stop at the first error, even if later steps would repair the state. (1.4)",
+        "`run` must call `check` after every step and stop at the first error, even if later steps \
+         would repair the state. (1.4)",
     );
     check_eq(
         "the number of systems that one `run` creates",
@@ -112,22 +123,20 @@ fn a_rule_that_is_broken_for_a_moment_is_seen() {
         1,
         "`run` creates exactly one system, and applies all the steps to it. (1.4)",
     );
-    let lab = Lab::new(&[("up", &[])], |steps| {
-        if steps.len() == MANY + 1 {
-            Err(String::new())
-        } else {
-            Ok(())
-        }
-    });
+}
+
+fn every_step_of_a_long_run_is_checked() {
+    let lab = Lab::new(&[("up", &[])], |steps| fail_if(steps.len() == MANY + 1, ""));
     let end = match run(|| lab.system(), &vec![Step::new("up", &[]); MANY + 2]) {
         Outcome::Failed(failure) => Some((failure.steps.len(), failure.message)),
         _ => None,
     };
     check_eq(
-        "the length and the message of the failure of a long `run`, in which `check` fails once, with an empty message",
+        "the length and the message of the failure of a long `run`, in which `check` fails once, \
+         with an empty message",
         end,
         Some((MANY + 1, String::new())),
-        "`run` must call `check` after every step, however long the history is. An error with an empty message \
-         is still a failure. (1.4)",
+        "`run` must call `check` after every step, however long the history is. An error with an \
+         empty message is still a failure. (1.4)",
     );
 }

@@ -19,7 +19,10 @@ impl System for Tank {
     }
 
     fn allows(&self, step: &Step) -> bool {
-        self.is_open != (step.name == "open")
+        match step.name {
+            "open" => !self.is_open,
+            _ => self.is_open,
+        }
     }
 
     fn apply(&mut self, step: &Step) {
@@ -59,26 +62,32 @@ impl Side<Call> for History {
             }
             Call::Step(name, args) => self.steps.push(Step::new(name, args)),
         }
+
         let tank = Tank {
             litres: self.start,
             is_open: false,
         };
         let outcome = run(|| tank.clone(), &self.steps);
+
         let rule = match outcome {
             Outcome::Passed => {
                 "`run` returns `Passed` if every step is allowed and no check fails. (1.4)"
             }
             Outcome::Failed(_) => {
-                "`run` calls `check` before the first step and after each step. At the first error or panic it \
-                 returns `Failed`, with the steps up to that point. (1.4)"
+                "`run` calls `check` before the first step and after each step. At the first error \
+                 or panic it returns `Failed`, with the steps up to that point. (1.4)"
             }
             _ => {
-                "`run` asks `allows` before each step. At the first step that is not allowed, it returns \
-                 `NotAllowed` with that step's index, counted from 0. (1.4)"
+                "`run` asks `allows` before each step. At the first step that is not allowed, it \
+                 returns `NotAllowed` with that step's index, counted from 0. (1.4)"
             }
         };
-        view.equal("run() of these steps, on a tank that starts closed (`open` is allowed only while closed, and \
-                    other steps only while open; `check` fails at 6, 13, 20 and 27 litres; `apply` panics above \
-                    30 litres)", outcome, rule);
+        view.equal(
+            "run() of these steps, on a tank that starts closed (`open` is allowed only while \
+             closed, and other steps only while open; `check` fails at 6, 13, 20 and 27 litres; \
+             `apply` panics above 30 litres)",
+            outcome,
+            rule,
+        );
     }
 }

@@ -1,5 +1,4 @@
-//! A replicated set with three nodes and one possible element. Each `u64` is a bit set of
-//! additions.
+//! A replicated set with three nodes and one possible element.
 
 use crate::{Action, Step, System};
 
@@ -17,14 +16,17 @@ pub(crate) const MISTAKES: [Mistake; 3] = [
     Mistake::SetsUnited,
 ];
 
+/// A set of additions, with one bit for each.
+type Additions = u64;
+
 #[derive(Debug, Clone, Copy, Default)]
 struct Node {
     /// The additions that keep the element in the set.
-    element: u64,
-    seen: u64,
+    element: Additions,
+    seen: Additions,
     /// What a correct node would know: the additions that it has seen, and those that were removed.
-    added: u64,
-    removed: u64,
+    added: Additions,
+    removed: Additions,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -42,9 +44,26 @@ impl Set {
         }
     }
 
+    fn add(&mut self, node: usize) {
+        let addition = 1 << self.additions;
+        self.additions += 1;
+
+        let node = &mut self.nodes[node];
+        node.element = addition;
+        node.seen |= addition;
+        node.added |= addition;
+    }
+
+    fn remove(&mut self, node: usize) {
+        let node = &mut self.nodes[node];
+        node.element = 0;
+        node.removed |= node.added;
+    }
+
     fn merge(&mut self, to: usize, from: usize) {
         let other = self.nodes[from];
         let node = &mut self.nodes[to];
+        // An addition survives if both nodes have it, or if one of them has not seen it yet.
         let common = node.element & other.element;
         let new = (node.element & !other.seen) | (other.element & !node.seen);
         node.element = match self.mistake {
@@ -55,6 +74,7 @@ impl Set {
         if self.mistake != Some(Mistake::SeenAdditionsNotMerged) {
             node.seen |= other.seen;
         }
+
         node.added |= other.added;
         node.removed |= other.removed;
     }
@@ -71,25 +91,15 @@ impl System for Set {
     }
 
     fn allows(&self, step: &Step) -> bool {
-        step.name != "add" || self.additions < u64::BITS
+        step.name != "add" || self.additions < Additions::BITS
     }
 
     fn apply(&mut self, step: &Step) {
         let index = step.args[0] as usize;
-        let node = &mut self.nodes[index];
         match (step.name, step.args.get(1)) {
             ("merge", Some(&distance)) => self.merge(index, (index + 1 + distance as usize) % 3),
-            ("add", _) => {
-                let addition = 1 << self.additions;
-                self.additions += 1;
-                node.element = addition;
-                node.seen |= addition;
-                node.added |= addition;
-            }
-            _ => {
-                node.element = 0;
-                node.removed |= node.added;
-            }
+            ("add", _) => self.add(index),
+            _ => self.remove(index),
         }
     }
 

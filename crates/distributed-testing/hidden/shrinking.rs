@@ -2,14 +2,29 @@
 
 use std::cell::{Cell, RefCell};
 
-use testbed::{Random, check, check_eq};
+use testbed::{check, check_eq};
 
-use super::lab::{Lab, show};
+use super::lab::{Lab, fail_if, show};
+use super::random_failures::{LETTERS, failing, failing_with_numbers};
 use crate::{Action, Failure, Step, System, shrink};
 
-/// Removes the digits from a message, so that messages of the same failure compare equal.
-fn kind(message: &str) -> String {
-    message.replace(|letter: char| letter.is_ascii_digit(), "")
+const LOWERS_FULLY: &str = "`shrink` must lower each number to the smallest value with which the \
+    history still fails in the same way. (1.6)";
+
+/// Whether the steps fail with the message of `failure`, ignoring digits.
+fn fails_like(lab: &Lab<'_>, steps: &[Step], failure: &Failure) -> bool {
+    let without_digits = |text: &str| text.replace(|letter: char| letter.is_ascii_digit(), "");
+    lab.fails(steps)
+        .is_some_and(|message| without_digits(&message) == without_digits(&failure.message))
+}
+
+/// Whether the step has two numbers, and the first is about twice the second. Such numbers can only
+/// be lowered a little at a time.
+fn is_about_twice(step: &Step) -> bool {
+    match step.args[..] {
+        [first, second] => matches!((first / 2).checked_sub(second), Some(0 | 1)),
+        _ => false,
+    }
 }
 
 /// Shrinks a history, and checks that the result fails in the same way and is 1-minimal. Returns
@@ -23,24 +38,22 @@ pub(super) fn shrunk(lab: &Lab<'_>, steps: &[Step]) -> (Failure, usize) {
         show(steps),
         failure.message
     );
-    let again = lab.fails(&small.steps);
-    let is_same = again.as_deref().map(kind) == Some(kind(&failure.message));
-    let expected = "a history that fails in the same way (1.6)";
-    let ends = again.map_or("does not fail".to_owned(), |message| {
-        format!("fails with: {message}")
-    });
+
+    let ends = match lab.fails(&small.steps) {
+        Some(message) => format!("fails with: {message}"),
+        None => "does not fail".to_owned(),
+    };
     check(
-        is_same,
+        fails_like(lab, &small.steps, &failure),
         &action,
         &format_args!("{}, which {ends}", show(&small.steps)),
-        expected,
+        "a history that fails in the same way (1.6)",
     );
+
     for index in 0..small.steps.len() {
         let mut shorter = small.steps.clone();
         let left_out = shorter.remove(index);
-        let fails = lab
-            .fails(&shorter)
-            .is_some_and(|message| kind(&message) == kind(&failure.message));
+        let fails = fails_like(lab, &shorter, &failure);
         let left_out = show(&[left_out]);
         let expected = format!(
             "a history without {left_out}, because it fails in the same way without that step (1.6)"
@@ -48,81 +61,6 @@ pub(super) fn shrunk(lab: &Lab<'_>, steps: &[Step]) -> (Failure, usize) {
         check(!fails, &action, &show(&small.steps), &expected);
     }
     (small, made)
-}
-
-const LETTERS: [(&str, &[u64]); 3] = [("a", &[]), ("b", &[]), ("c", &[])];
-
-/// Returns a property that fails pseudo-randomly, depending only on how often each letter occurs.
-fn by_counts(salt: u64) -> impl Fn(&[Step]) -> Result<(), String> {
-    move |steps| {
-        let count = |name| steps.iter().filter(|step| step.name == name).count() as u64;
-        let number = count("a") * 31 + count("b") * 37 + count("c") * 41 + salt;
-        let mixed = number.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 60;
-        let many = steps.len() as u64 > salt % 4 + 1;
-        if many && mixed < 5 {
-            Err("unlucky".to_owned())
-        } else {
-            Ok(())
-        }
-    }
-}
-
-/// Generates systems, each with a history that first fails at its last step, like those from
-/// `find`.
-fn failing(name: &str, count: usize) -> Vec<(Lab<'static>, Vec<Step>)> {
-    let mut random = Random::of(name);
-    let mut found = Vec::new();
-    while found.len() < count {
-        let salt = random.next() % 1_000;
-        let lab = Lab::new(&LETTERS, by_counts(salt));
-        let check = by_counts(salt);
-        let length = 1 + random.below(24);
-        let mut steps = Vec::new();
-        for _ in 0..100 {
-            steps.push(Step::new(LETTERS[random.below(3)].0, &[]));
-            match check(&steps) {
-                Ok(()) => {}
-                Err(_) if steps.len() < length => drop(steps.pop()),
-                Err(_) => {
-                    found.push((lab, steps));
-                    break;
-                }
-            }
-        }
-    }
-    found
-}
-
-/// Like `failing`, but the steps have arguments. A hash of the history decides whether it fails,
-/// fails in another way, or is not allowed.
-fn failing_with_numbers(name: &str) -> Vec<(Lab<'static>, Vec<Step>)> {
-    let mut random = Random::of(name);
-    let mut found = Vec::new();
-    while found.len() < 300 {
-        let (salt, least) = (random.next(), 1 + random.below(4));
-        let hash = move |steps: &[Step]| {
-            let args = steps.iter().flat_map(|step| &step.args);
-            args.fold(salt, |hash, arg| Random::from_seed(hash ^ arg).next())
-        };
-        let lab = Lab::new(&[("a", &[9, 9]), ("b", &[9])], move |steps| {
-            match hash(steps) % 8 {
-                0 if steps.len() >= least => Err(format!("hash {} is unlucky", hash(steps) % 999)),
-                1 if steps.len() >= least => Err("another failure".to_owned()),
-                _ => Ok(()),
-            }
-        })
-        .allowing(move |steps, step| (hash(steps) ^ step.args[0]) % 13 != 0);
-        let mut steps = Vec::new();
-        while steps.len() < 8 && lab.fails(&steps).is_none() {
-            let args = [0; 2].map(|_| [3, 3, 4, 9][random.below(4)]);
-            let action = random.below(2);
-            steps.push(Step::new(["a", "b"][action], &args[action..]));
-        }
-        if lab.fails(&steps).is_some() {
-            found.push((lab, steps));
-        }
-    }
-    found
 }
 
 #[test]
@@ -134,37 +72,55 @@ fn no_number_of_a_shrunk_history_can_be_lowered() {
             &action,
             &small,
             &lab.failure(&small.steps),
-            "`shrink` must return the message with which the shrunk history fails, and not the message of the \
-             original history. (1.6)",
+            "`shrink` must return the message with which the shrunk history fails, and not the \
+             message of the original history. (1.6)",
         );
-        let numbers: Vec<u64> = small
-            .steps
-            .iter()
-            .flat_map(|step| step.args.clone())
-            .collect();
-        let try_lowering = |amount: &dyn Fn(usize) -> u64| {
-            let mut lower = small.steps.clone();
-            for (place, arg) in lower.iter_mut().flat_map(|step| &mut step.args).enumerate() {
-                *arg -= amount(place);
-            }
-            if lab.fails(&lower).as_deref().map(kind) == Some(kind(&small.message)) {
-                panic!(
-                    "{action}: got {}, expected smaller numbers: {} fails in the same way (1.6)",
-                    show(&small.steps),
-                    show(&lower)
-                );
-            }
-        };
-        let places = (0..numbers.len()).filter(|place| numbers[*place] > 0);
-        for one in places.clone() {
-            try_lowering(&|place| u64::from(place == one) * numbers[one]);
-            try_lowering(&|place| u64::from(numbers[place] == numbers[one]));
-            for other in places.clone() {
-                try_lowering(&|place| u64::from(place == one || place == other));
-            }
+        for lower in lowered_histories(&small.steps) {
+            assert!(
+                !fails_like(&lab, &lower, &small),
+                "{action}: got {}, expected smaller numbers: {} fails in the same way (1.6)",
+                show(&small.steps),
+                show(&lower)
+            );
         }
     }
-    // Many numbers, of which only the first and the last can be lowered, and only together.
+    two_distant_numbers_are_lowered_together();
+}
+
+/// Every history that results from lowering numbers in one of the ways that the handout lists.
+fn lowered_histories(steps: &[Step]) -> Vec<Vec<Step>> {
+    let numbers: Vec<u64> = steps.iter().flat_map(|step| step.args.clone()).collect();
+    let positive: Vec<usize> = (0..numbers.len())
+        .filter(|&index| numbers[index] > 0)
+        .collect();
+    let lower = |indices: &[usize], amount: u64| {
+        let mut steps = steps.to_vec();
+        for (index, arg) in steps.iter_mut().flat_map(|step| &mut step.args).enumerate() {
+            if indices.contains(&index) {
+                *arg -= amount;
+            }
+        }
+        steps
+    };
+
+    let mut histories = Vec::new();
+    for &one in &positive {
+        histories.push(lower(&[one], numbers[one]));
+
+        let mut equal = positive.clone();
+        equal.retain(|&other| numbers[other] == numbers[one]);
+        histories.push(lower(&equal, 1));
+
+        // Pairing a number with itself lowers it alone.
+        for &other in &positive {
+            histories.push(lower(&[one, other], 1));
+        }
+    }
+    histories
+}
+
+/// Of 70 numbers, only the first and the last can be lowered, and only together.
+fn two_distant_numbers_are_lowered_together() {
     let lab = Lab::new(&[("at", &[99])], |steps| match steps {
         [first, between @ .., last]
             if between.len() == 68
@@ -177,12 +133,15 @@ fn no_number_of_a_shrunk_history_can_be_lowered() {
     });
     let mut steps = vec![Step::new("at", &[1]); 70];
     steps[69].args[0] = 6;
+
     let (small, _) = shrunk(&lab, &steps);
     check_eq(
-        "the last number after shrinking 70 steps, which fail only if the last number is 5 more than the first",
+        "the last number after shrinking 70 steps, which fail only if the last number is 5 more \
+         than the first",
         small.steps[69].args[0],
         5,
-        "`shrink` must also try to lower each pair of numbers at the same time, however far apart they are in the history. (1.6)",
+        "`shrink` must also try to lower each pair of numbers at the same time, however far apart \
+         they are in the history. (1.6)",
     );
 }
 
@@ -201,14 +160,14 @@ fn there_are_few_tries() {
     for (lab, steps) in failing("tries", 200) {
         let (_, made) = shrunk(&lab, &steps);
         let n = steps.len();
-        let most = n * n + 3 * n;
+        let limit = n * n + 3 * n;
         let action =
             format!("the number of systems that `shrink` creates for {n} steps without arguments");
         check(
-            made <= most,
+            made <= limit,
             &action,
             &made,
-            &format!("at most {most}, which is n² + 3n for n steps (1.6)"),
+            &format!("at most {limit}, which is n² + 3n for n steps (1.6)"),
         );
     }
 }
@@ -216,13 +175,11 @@ fn there_are_few_tries() {
 #[test]
 fn long_histories_are_cut_in_large_parts() {
     let lab = Lab::new(&LETTERS, |steps| {
-        match steps.iter().any(|step| step.name == "c") {
-            true => Err("a c".to_owned()),
-            false => Ok(()),
-        }
+        fail_if(steps.iter().any(|step| step.name == "c"), "a c")
     });
     let mut steps = vec![Step::new("a", &[]); 1_000];
     steps[999] = Step::new("c", &[]);
+
     let (small, made) = shrunk(&lab, &steps);
     check_eq(
         "the length of the shrunk history, when only one of 1000 steps matters",
@@ -240,8 +197,14 @@ fn long_histories_are_cut_in_large_parts() {
 
 #[test]
 fn shrinking_does_not_slip_into_another_failure() {
+    similar_messages_are_told_apart();
+    a_history_that_now_fails_differently_is_not_shrunk();
+}
+
+fn similar_messages_are_told_apart() {
     let long = "the logs differ, ".repeat(70);
-    let (early, late) = (long.clone() + "early", long + "late");
+    let early = format!("{long}early");
+    let late = format!("{long}late");
     for (with_a, alone) in [
         ("an a before a c", "a c alone"),
         ("node 1: lost", "node 1: stale"),
@@ -255,6 +218,7 @@ fn shrinking_does_not_slip_into_another_failure() {
         ("1 2", "12"),
         ("off by -1", "off by 1"),
         ("", "lost"),
+        // Only this pair counts as the same failure.
         ("node", "node7"),
         (&early, &late),
     ] {
@@ -272,6 +236,9 @@ fn shrinking_does_not_slip_into_another_failure() {
             shrunk(&lab, &steps);
         }
     }
+}
+
+fn a_history_that_now_fails_differently_is_not_shrunk() {
     let lab = Lab::new(&LETTERS, |steps| match steps.last() {
         Some(step) if step.name == "c" => Err("stale".to_owned()),
         _ => Ok(()),
@@ -282,13 +249,18 @@ fn shrinking_does_not_slip_into_another_failure() {
         "`shrink` of a history that failed with \"lost\", and now fails with \"stale\"",
         show(&shrink(|| lab.system(), &failure).steps),
         show(&failure.steps),
-        "A shorter history that fails with a different message does not count as the same failure. If no shorter \
-         history has the same failure, `shrink` returns the history unchanged. (1.6)",
+        "A shorter history that fails with a different message does not count as the same failure. \
+         If no shorter history has the same failure, `shrink` returns the history unchanged. (1.6)",
     );
 }
 
 #[test]
 fn a_step_goes_with_the_number_that_needed_it() {
+    steps_are_removed_after_a_number_is_lowered();
+    steps_are_tried_again_after_the_budget_is_spent();
+}
+
+fn steps_are_removed_after_a_number_is_lowered() {
     // Each `grow` makes room for five more units, so lowering `fill` makes the `grow` steps
     // unnecessary.
     let lab = Lab::new(&[("grow", &[]), ("fill", &[1_000])], |steps| {
@@ -299,28 +271,32 @@ fn a_step_goes_with_the_number_that_needed_it() {
         }
     });
     let grow = Step::new("grow", &[]);
-    shrunk(&lab, &[grow.clone(), grow.clone(), Step::new("fill", &[8])]);
-    // One number must stay about twice the other, so lowering them exhausts the budget. Even then,
-    // `shrink` must try once more to remove `grow`.
+    shrunk(&lab, &[grow.clone(), grow, Step::new("fill", &[8])]);
+}
+
+/// One number must stay about twice the other, so lowering them exhausts the budget. Even then,
+/// `shrink` must try once more to remove `grow`.
+fn steps_are_tried_again_after_the_budget_is_spent() {
     let tried_alone = RefCell::new(Vec::new());
     let lab = Lab::new(
         &[("grow", &[]), ("pair", &[u64::MAX; 2])],
         |steps| match steps {
-            [_, Step { args, .. }]
-                if args.len() == 2 && (args[0] / 2).wrapping_sub(args[1]) <= 1 =>
-            {
-                Err("about twice".to_owned())
-            }
+            [_, pair] => fail_if(is_about_twice(pair), "about twice"),
             _ => Ok(()),
         },
     )
     .allowing(|before, step| {
+        // Allow every step, but record the pairs that are tried without `grow`.
         if before.is_empty() && step.name == "pair" {
             tried_alone.borrow_mut().push(step.clone());
         }
         true
     });
-    let steps = [grow, Step::new("pair", &[1 << 61, 1 << 60])];
+
+    let steps = [
+        Step::new("grow", &[]),
+        Step::new("pair", &[1 << 61, 1 << 60]),
+    ];
     let small = shrink(|| lab.system(), &lab.failure(&steps));
     check(
         small
@@ -332,8 +308,8 @@ fn a_step_goes_with_the_number_that_needed_it() {
             show(&steps)
         ),
         &show(&small.steps),
-        "a history that was also tried without grow(). Lowering a number may make a step unnecessary, so \
-         `shrink` must then try again to leave out each step. (1.6)",
+        "a history that was also tried without grow(). Lowering a number may make a step \
+         unnecessary, so `shrink` must then try again to leave out each step. (1.6)",
     );
 }
 
@@ -373,12 +349,15 @@ fn long_histories_may_need_most_of_their_steps() {
         flaky: false,
         steps,
     };
+
     let small = shrink(|| Disk { free: NEEDED }, &failure);
     let action = format!(
-        "the length of the shrunk history, when it starts with {} steps of which {NEEDED} are needed",
+        "the length of the shrunk history, when it starts with {} steps of which {NEEDED} are \
+         needed",
         failure.steps.len()
     );
-    let rule = "`shrink` must keep the steps that the failure needs and leave out all others, however long the history is. (1.6)";
+    let rule = "`shrink` must keep the steps that the failure needs and leave out all others, \
+                however long the history is. (1.6)";
     check_eq(&action, small.steps.len(), NEEDED, rule);
 }
 
@@ -386,22 +365,15 @@ fn long_histories_may_need_most_of_their_steps() {
 fn shrinking_ends_where_numbers_could_be_lowered_for_ever() {
     // Count only systems that get a step, since attempts to remove the step are not limited.
     let made = Cell::new(0);
-    // One number is about twice the other: neither can be lowered much alone.
     let lab = Lab::new(&[("pair", &[u64::MAX, u64::MAX])], |steps| {
         made.set(made.get() + steps.len());
-        let is_bad = |step: &Step| {
-            let half = step.args[1];
-            half <= step.args[0] / 2 && step.args[0] / 2 <= half.saturating_add(1)
-        };
-        if steps.iter().any(is_bad) {
-            Err("about twice".to_owned())
-        } else {
-            Ok(())
-        }
+        fail_if(steps.iter().any(is_about_twice), "about twice")
     });
     let steps = [Step::new("pair", &[1 << 61, 1 << 60])];
     let (_, small) = lab.count(|| shrink(|| lab.system(), &lab.failure(&steps)));
-    let action = "the number of systems that `shrink` creates for two 60-bit numbers, one of which must be about twice the other";
+
+    let action = "the number of systems that `shrink` creates for two 60-bit numbers, one of which \
+        must be about twice the other";
     let expected = "at most 100000, plus a few to run the history again (1.6)";
     check(made.get() <= 100_010, action, &made.get(), expected);
     check(
@@ -429,8 +401,8 @@ fn messages_may_differ_in_their_digits() {
         "`shrink` of add(7), add(3), add(3), remove(7), which fails with \"element 7 returns\"",
         (show(&small.steps), small.message.as_str()),
         ("[add(0), remove(0)]".to_owned(), "element 0 returns"),
-        "Messages that differ only in their digits count as the same failure. `shrink` must return the message \
-         with which the shrunk history fails, and not the original message. (1.6)",
+        "Messages that differ only in their digits count as the same failure. `shrink` must return \
+         the message with which the shrunk history fails, and not the original message. (1.6)",
     );
 }
 
@@ -442,9 +414,7 @@ fn what_does_not_fail_again_stays_as_it_is() {
         Some(step) if step.name == "a" => Err("always".to_owned()),
         _ => Ok(()),
     });
-    let steps = ["b", "a", "a", "a", "a"]
-        .map(|name| Step::new(name, &[]))
-        .to_vec();
+
     let at_start = always.failure(&[]);
     check_eq(
         "`shrink` of a failure without steps",
@@ -452,6 +422,10 @@ fn what_does_not_fail_again_stays_as_it_is() {
         &at_start,
         "A failure without steps cannot get any shorter, so `shrink` returns it unchanged. (1.6)",
     );
+
+    let steps = ["b", "a", "a", "a", "a"]
+        .map(|name| Step::new(name, &[]))
+        .to_vec();
     for (name, lab, flaky) in [
         ("is flaky", always, true),
         ("passes", never, false),
@@ -468,28 +442,29 @@ fn what_does_not_fail_again_stays_as_it_is() {
             &action,
             small,
             failure,
-            "`shrink` must return a history unchanged if it is marked as flaky or does not fail again. (1.6)",
+            "`shrink` must return a history unchanged if it is marked as flaky or does not fail \
+             again. (1.6)",
         );
     }
 }
 
 #[test]
 fn great_numbers_are_lowered_in_few_tries() {
+    one_large_number_is_lowered_quickly();
+    ten_numbers_above_63_bits_are_lowered();
+}
+
+fn one_large_number_is_lowered_quickly() {
     let lab = Lab::new(&[("wait", &[u64::MAX])], |steps| {
         let late = steps.iter().any(|step| step.args[0] >= 123_456_789);
-        if late {
-            Err("the lease has expired".to_owned())
-        } else {
-            Ok(())
-        }
+        fail_if(late, "the lease has expired")
     });
     let (small, made) = shrunk(&lab, &[Step::new("wait", &[u64::MAX - 5])]);
-    let rule = "`shrink` must lower each number to the smallest value with which the history still fails in the same way. (1.6)";
     check_eq(
         "`shrink` of wait(u64::MAX - 5), when every wait of 123456789 or more fails",
         show(&small.steps),
         "[wait(123456789)]".to_owned(),
-        rule,
+        LOWERS_FULLY,
     );
     check(
         made <= 1_010,
@@ -497,6 +472,9 @@ fn great_numbers_are_lowered_in_few_tries() {
         &made,
         "at most 1000, plus a few to leave the step out or run it again (1.6)",
     );
+}
+
+fn ten_numbers_above_63_bits_are_lowered() {
     let least = (1 << 63) + 12_345;
     let lab = Lab::new(&[("wait", &[u64::MAX; 10])], |steps| match steps {
         [step] if step.args.iter().all(|arg| *arg >= least) => Err("too late".to_owned()),
@@ -507,6 +485,6 @@ fn great_numbers_are_lowered_in_few_tries() {
         &format!("`shrink` of ten numbers that must be at least {least}"),
         &small.steps[0].args[..],
         &[least; 10],
-        rule,
+        LOWERS_FULLY,
     );
 }

@@ -34,6 +34,7 @@ fn a_write_that_fails_stores_nothing() {
     assert_eq!(
         result,
         Ok(3),
-        "expected three hits (two for the write and one for the read), and a write that fails should store nothing"
+        "expected three hits (two for the write and one for the read), and a write that fails \
+         should store nothing"
     );
 }

@@ -6,14 +6,14 @@ use std::collections::HashSet;
 use super::watched::watched;
 use crate::{Action, Outcome, Step, System, find, run};
 
-const THREE: [(&str, &[u64]); 3] = [("write", &[]), ("crash", &[]), ("read", &[])];
+const THREE_ACTIONS: [(&str, &[u64]); 3] = [("write", &[]), ("crash", &[]), ("read", &[])];
 
 /// Section 1.5, hint 1.
 #[test]
 fn all_81_histories_of_four_steps_are_tried() {
     // Three ways to have three possible steps.
     for actions in [
-        &THREE[..],
+        &THREE_ACTIONS[..],
         &[("write", &[2])],
         &[("write", &[0, 1]), ("read", &[])],
     ] {
@@ -29,8 +29,8 @@ fn all_81_histories_of_four_steps_are_tried() {
         assert_eq!(
             tried.borrow().len(),
             81,
-            "the search should try all 81 four-step histories of the actions {actions:?}, because all 121 \
-             histories of up to four steps fit in half of the 242 runs"
+            "the search should try all 81 four-step histories of the actions {actions:?}, because \
+             all 121 histories of up to four steps fit in half of the 242 runs"
         );
     }
 }
@@ -39,7 +39,7 @@ fn all_81_histories_of_four_steps_are_tried() {
 #[test]
 fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
     let make = || {
-        watched(&THREE, |steps| {
+        watched(&THREE_ACTIONS, |steps| {
             (steps.len() >= 12).then(|| "the log overflows".into())
         })
     };
@@ -57,12 +57,17 @@ fn a_failure_that_does_not_repeat_is_flaky() {
     for length in [0, 2, 12] {
         let has_failed = Cell::new(false);
         let once = |steps: &[Step]| {
-            (steps.len() == length && !has_failed.replace(true)).then(|| "a timeout".into())
+            if steps.len() != length || has_failed.get() {
+                return None;
+            }
+            has_failed.set(true);
+            Some("a timeout".into())
         };
         assert_eq!(
-            find(|| watched(&THREE, once), 1, 250).map(|found| found.flaky),
+            find(|| watched(&THREE_ACTIONS, once), 1, 250).map(|found| found.flaky),
             Some(true),
-            "the failure should be marked as flaky, because a history of {length} steps fails only the first time"
+            "the failure should be marked as flaky, because a history of {length} steps fails only \
+             the first time"
         );
     }
 }
@@ -76,14 +81,17 @@ fn random_steps_stay_within_their_limits() {
         &[("write", &[16, 18])],
     ] {
         let above_limit = |steps: &[Step]| {
-            let mut args = steps.last()?.args.iter().zip(actions[0].1);
+            let step = steps.last()?;
+            let (_, limits) = actions[0];
+            let mut args = step.args.iter().zip(limits);
             args.any(|(arg, limit)| arg > limit)
                 .then(|| "above its limit".into())
         };
         assert_eq!(
             find(|| watched(actions, above_limit), 1, 250),
             None,
-            "a system with the actions {actions:?} is correct, as long as no argument is above its limit"
+            "a system with the actions {actions:?} is correct, as long as no argument is above its \
+             limit"
         );
     }
 }
@@ -108,8 +116,12 @@ impl System for Broker {
     }
 
     fn apply(&mut self, step: &Step) {
-        self.undelivered -= i32::from(step.name == "deliver");
-        self.unacknowledged += if step.name == "deliver" { 1 } else { -1 };
+        if step.name == "deliver" {
+            self.undelivered -= 1;
+            self.unacknowledged += 1;
+        } else {
+            self.unacknowledged -= 1;
+        }
     }
 
     fn check(&self) -> Result<(), String> {

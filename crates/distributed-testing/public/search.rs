@@ -14,6 +14,7 @@ fn a_run_ends_at_the_first_failure() {
         "the run should end at the fourth send, which loses a message, and report the steps up to \
          there"
     );
+
     let outcome = run(Queue::default, &[Step::new("receive", &[])]);
     assert_eq!(
         outcome,

@@ -29,7 +29,10 @@ impl System for Store {
         match step.name {
             "connect" => self.connected = true,
             "disconnect" => self.connected = false,
-            "write" => (self.written, self.stored) = (true, true),
+            "write" => {
+                self.written = true;
+                self.stored = true;
+            }
             "crash" => self.stored = false,
             _ => {}
         }

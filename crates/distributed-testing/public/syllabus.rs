@@ -21,13 +21,14 @@ fn merged(mut one: CRDTCounter, other: &CRDTCounter) -> CRDTCounter {
     one
 }
 
-/// Counters after fewer than `entries` bursts, each of fewer than `count` increments at one of `nodes`.
+/// Counters after fewer than `entries` bursts, each of fewer than `count` increments at one of
+/// `nodes`.
 fn counters(nodes: u64, count: u64, entries: usize) -> impl Strategy<Value = CRDTCounter> {
     vec((0..nodes, 1..count), 0..entries).prop_map(|increments| counted(&increments))
 }
 
-/// Section 1.8, hint 5.
-/// The first of three laws, checked with the crate `proptest`. A counter that forgets updates may obey them all.
+/// Section 1.8, hint 5. The first of three laws, checked with the crate `proptest`. A counter that
+/// forgets updates may obey them all.
 #[test]
 fn merging_is_commutative() {
     let pairs = (counters(10, 100, 20), counters(10, 100, 20));

@@ -1,11 +1,14 @@
-//! Three tasks of the shrinking challenge (github.com/jlink/shrinking-challenge) for the reference alone: the rules of the
-//! handout do not lead to their known minima from every failure. The other tasks are in `hidden/challenge.rs`.
+//! Three tasks of the shrinking challenge (github.com/jlink/shrinking-challenge) for the reference
+//! alone: the rules of the handout do not lead to their known minima from every failure. The other
+//! tasks are in `hidden/challenge.rs`.
+
+use std::ops::RangeInclusive;
 
 use distributed_testing::{Action, Step, System, find, shrink};
 
 const SEEDS: u64 = 100;
 
-/// The systems after the shrunk failure of each seed.
+/// For each seed, finds and shrinks a failure, and returns the system after its steps.
 fn shrunk<S: System + Default>() -> Vec<S> {
     let after = |seed| {
         let failure = find(S::default, seed, 1_000);
@@ -20,14 +23,20 @@ fn shrunk<S: System + Default>() -> Vec<S> {
     (0..SEEDS).map(after).collect()
 }
 
-/// Fails unless at least `least` of the sizes are the known minimum, and none is greater than `greatest`.
+/// Checks that all sizes are `allowed`, and that at least `min_seeds` of them are the minimum.
 #[track_caller]
-fn check_sizes(sizes: &[usize], minimum: usize, least: usize, greatest: usize) {
+fn check_sizes(sizes: &[usize], allowed: RangeInclusive<usize>, min_seeds: usize) {
+    let minimum = *allowed.start();
     let minimal = sizes.iter().filter(|&&size| size == minimum).count();
     println!("{minimal} of {SEEDS} seeds reach the size {minimum}: {sizes:?}");
-    assert!(minimal >= least, "expected at least {least} such seeds");
-    let is_small = |size: &usize| (minimum..=greatest).contains(size);
-    assert!(sizes.iter().all(is_small), "expected {greatest} at most");
+    assert!(
+        minimal >= min_seeds,
+        "expected at least {min_seeds} such seeds"
+    );
+    assert!(
+        sizes.iter().all(|size| allowed.contains(size)),
+        "expected sizes in {allowed:?}"
+    );
 }
 
 /// A list of indices into itself. The false claim: no two elements point to each other.
@@ -66,13 +75,14 @@ fn coupling_becomes_one_and_zero() {
     }
 }
 
-/// Five lists of 16-bit numbers. The false claim: if each sum is below 256, the sum of all is below 5 · 256.
+/// Five lists of 16-bit numbers. The false claim: if each sum is below 256, the sum of all is below
+/// 5 · 256.
 #[derive(Default)]
 struct Bound5([Vec<i16>; 5]);
 
 impl System for Bound5 {
     fn actions(&self) -> Vec<Action> {
-        let push = |name, most| Action::new(name, &[4, most]);
+        let push = |name, limit| Action::new(name, &[4, limit]);
         vec![push("push", 32_767), push("push_negative", 32_768)]
     }
 
@@ -96,21 +106,34 @@ impl System for Bound5 {
 fn bound5_mostly_becomes_two_numbers() {
     let size = |Bound5(lists): &Bound5| lists.iter().map(Vec::len).sum();
     let sizes: Vec<usize> = shrunk().iter().map(size).collect();
-    check_sizes(&sizes, 2, 70, 4);
+    check_sizes(&sizes, 2..=4, 70);
 }
 
 /// A binary heap. The false claim: its root, then the merged subtrees in pre-order, are sorted.
 #[derive(Clone, Default)]
-struct Heap(Option<Box<(u64, [Heap; 2])>>);
+struct Heap(Option<Box<Node>>);
+
+#[derive(Clone, Default)]
+struct Node {
+    value: u64,
+    left: Heap,
+    right: Heap,
+}
 
 impl Heap {
     /// Follows the bits of `path` to a free place. The new value is its parent's plus `increase`.
     fn insert(&mut self, path: u64, parent: u64, increase: u64) {
         match self.0.as_deref_mut() {
-            Some((value, children)) => {
-                children[path as usize % 2].insert(path / 2, *value, increase);
+            Some(node) if path.is_multiple_of(2) => {
+                node.left.insert(path / 2, node.value, increase)
             }
-            None => self.0 = Some(Box::new((parent + increase, Default::default()))),
+            Some(node) => node.right.insert(path / 2, node.value, increase),
+            None => {
+                self.0 = Some(Box::new(Node {
+                    value: parent + increase,
+                    ..Node::default()
+                }))
+            }
         }
     }
 
@@ -118,23 +141,23 @@ impl Heap {
     fn merge(self, other: Self) -> Self {
         match (self.0, other.0) {
             (Some(one), Some(other)) => {
-                let (low, high) = if one.0 <= other.0 {
+                let (low, high) = if one.value <= other.value {
                     (one, other)
                 } else {
                     (other, one)
                 };
-                let (value, [left, right]) = *low;
-                Self(Some(Box::new((
-                    value,
-                    [right.merge(Self(Some(high))), left],
-                ))))
+                Self(Some(Box::new(Node {
+                    value: low.value,
+                    left: low.right.merge(Self(Some(high))),
+                    right: low.left,
+                })))
             }
             (one, other) => Self(one.or(other)),
         }
     }
 
     fn pre_order(&self) -> Vec<u64> {
-        let Some((value, [left, right])) = self.0.as_deref() else {
+        let Some(Node { value, left, right }) = self.0.as_deref() else {
             return Vec::new();
         };
         [vec![*value], left.pre_order(), right.pre_order()].concat()
@@ -151,7 +174,7 @@ impl System for Heap {
     }
 
     fn check(&self) -> Result<(), String> {
-        let Some((_, [left, right])) = self.0.as_deref().cloned() else {
+        let Some(Node { left, right, .. }) = self.0.as_deref().cloned() else {
             return Ok(());
         };
         if left.merge(right).pre_order().is_sorted() {
@@ -165,5 +188,5 @@ impl System for Heap {
 fn binheap_mostly_becomes_four_values() {
     let size = |heap: &Heap| heap.pre_order().len();
     let sizes: Vec<usize> = shrunk().iter().map(size).collect();
-    check_sizes(&sizes, 4, 95, 5);
+    check_sizes(&sizes, 4..=5, 95);
 }
