@@ -1,4 +1,4 @@
-//! Servers of tonic alone, for the submission's client.
+//! Plain tonic servers with in-memory connections, for testing the submission's client.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -11,8 +11,7 @@ use tokio::task::AbortHandle;
 use tokio_stream::wrappers::UnboundedReceiverStream;
 use tonic::transport::{Channel, Endpoint, Server};
 
-use super::service::TestService;
-use crate::proto::taskservice::GetTaskRequest;
+use super::service::{TestService, get_request};
 use crate::proto::taskservice::task_service_client::TaskServiceClient;
 use crate::proto::taskservice::task_service_server::TaskServiceServer;
 use crate::{GrpcClient, GrpcClientConfig, LoadBalancingStrategy, PooledChannel, RetryPolicy};
@@ -22,6 +21,7 @@ use crate::{GrpcClient, GrpcClientConfig, LoadBalancingStrategy, PooledChannel, 
 pub(super) struct Fleet {
     servers: Arc<BTreeMap<String, mpsc::UnboundedSender<io::Result<DuplexStream>>>>,
     down: Arc<Mutex<BTreeSet<String>>>,
+    /// For each connection ever opened, the task that carries its bytes.
     opened: Arc<Mutex<Vec<AbortHandle>>>,
 }
 
@@ -39,7 +39,7 @@ impl Fleet {
         }
     }
 
-    /// From now on the server refuses new connections, or takes them again.
+    /// Makes a server refuse new connections, or accept them again.
     pub(super) fn set_down(&self, name: &str, is_down: bool) {
         let mut down = self.down.lock().unwrap();
         if is_down {
@@ -61,7 +61,7 @@ impl Fleet {
         }
     }
 
-    /// A connection that is opened when it is first used.
+    /// Creates a channel that connects on first use.
     pub(super) fn open(&self, endpoint: &Endpoint) -> Channel {
         let fleet = self.clone();
         endpoint.connect_with_connector_lazy(tower::service_fn(move |uri: http::Uri| {
@@ -75,6 +75,8 @@ impl Fleet {
         if self.down.lock().unwrap().contains(name) {
             return Err(refused());
         }
+
+        // A task relays the bytes between two pipes, so that `cut` can break the connection.
         let (client, mut from_client) = tokio::io::duplex(64 * 1024);
         let (mut to_server, server) = tokio::io::duplex(64 * 1024);
         let connections = self.servers.get(name).ok_or_else(refused)?;
@@ -86,7 +88,7 @@ impl Fleet {
         Ok(client)
     }
 
-    /// A client of all these servers.
+    /// Creates a client for all servers of the fleet.
     pub(super) fn client(&self, load_balancing: LoadBalancingStrategy) -> GrpcClient<()> {
         let settings = GrpcClientConfig {
             load_balancing,
@@ -101,6 +103,7 @@ impl Fleet {
     }
 }
 
+/// Returns a client's settings for these servers, without relying on the submission's defaults.
 pub(super) fn settings<'a>(names: impl Iterator<Item = &'a str>) -> GrpcClientConfig {
     GrpcClientConfig {
         endpoints: names.map(|name| format!("http://{name}")).collect(),
@@ -120,7 +123,7 @@ pub(super) fn settings<'a>(names: impl Iterator<Item = &'a str>) -> GrpcClientCo
 
 /// Calls `GetTask` once.
 pub(super) async fn call(channel: PooledChannel, id: &str) -> Result<(), tonic::Status> {
-    let request = GetTaskRequest { id: id.to_string() };
+    let request = get_request(id);
     let answer = TaskServiceClient::new(channel).get_task(request).await;
     answer.map(drop)
 }

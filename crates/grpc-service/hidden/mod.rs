@@ -1,4 +1,9 @@
-//! The hidden tests, one file for each criterion, and what they share.
+//! The hidden tests try the submission's server, client and store separately, so that a bug in one
+//! costs no points for the others. Most use in-memory connections and a paused clock.
+//!
+//! This file runs the submission's server, `fleet` runs plain tonic servers for its client, and
+//! `service` has the handlers behind both. The other modules test the criteria of the same names,
+//! except that `tokens` belongs to "interceptors", and `limits` also covers "overload".
 
 // generated: modules
 mod balancing;
@@ -34,9 +39,11 @@ use crate::proto::taskservice::task_service_client::TaskServiceClient;
 use crate::{GrpcServerBuilder, GrpcServerConfig, HealthCheckService, ServerError};
 use service::TestService;
 
-/// A bare HTTP/2 connection: unlike a tonic channel it has no deadlines of its own and never reconnects, so that a test
-/// sees what the server does.
+/// A bare HTTP/2 connection: unlike a tonic channel it has no deadlines of its own and never
+/// reconnects, so that a test sees what the server does.
 type Connection = BoxCloneService<http::Request<Body>, http::Response<Body>, hyper::Error>;
+
+type TaskClient = TaskServiceClient<Connection>;
 
 /// A server of the submission that gets its connections from the test.
 struct TestServer {
@@ -81,18 +88,22 @@ impl TestServer {
         Self::handshake(ours).await
     }
 
+    /// Starts HTTP/2 on the client's end of a connection.
     async fn handshake(ours: DuplexStream) -> Connection {
         let mut builder = hyper::client::conn::http2::Builder::new(TokioExecutor::new());
+        // The protocol's default window fills much sooner than hyper's if a stream is not read.
         builder.initial_stream_window_size(65_535);
         let (sender, connection) = builder
             .handshake::<_, Body>(TokioIo::new(ours))
             .await
             .unwrap_or_else(|error| {
                 panic!(
-                    "a new connection: got \"{error}\", expected the server to take connections until its last call has ended (1.8)"
+                    "a new connection: got \"{error}\", expected the server to take connections \
+                     until its last call has ended (1.8)"
                 )
             });
         tokio::spawn(connection);
+
         let calls = tower::service_fn(move |request| {
             let mut sender = sender.clone();
             async move {
@@ -104,21 +115,22 @@ impl TestServer {
         calls.boxed_clone()
     }
 
-    /// A client with a connection of its own.
-    async fn client(&self) -> TaskServiceClient<Connection> {
+    /// Creates a client with a connection of its own.
+    async fn client(&self) -> TaskClient {
         client(self.connect().await)
     }
 
+    /// Begins the shutdown. Await `stopped` for its end.
     fn stop(&mut self) {
         let _ = self.stop.take().expect("stopped once").send(());
     }
 }
 
-fn client(connection: Connection) -> TaskServiceClient<Connection> {
+fn client(connection: Connection) -> TaskClient {
     TaskServiceClient::with_origin(connection, http::Uri::from_static("http://server"))
 }
 
-/// Any free port of this machine. The limits do not depend on the defaults of the submission.
+/// Returns a server's settings for any free port, without relying on the submission's defaults.
 fn config() -> GrpcServerConfig {
     GrpcServerConfig {
         listen_addr: "127.0.0.1:0".to_string(),
@@ -134,7 +146,7 @@ fn code<T>(result: &Result<T, Status>) -> Code {
     result.as_ref().err().map_or(Code::Ok, Status::code)
 }
 
-/// A result that the test has waited for, without the headers.
+/// Describes the result of a call under `timeout`, for a failure message.
 fn outcome<T>(result: &Result<Result<T, Status>, Elapsed>) -> impl Debug + use<T> {
     Text(match result {
         Ok(Ok(_)) => "Ok".to_string(),
@@ -143,7 +155,7 @@ fn outcome<T>(result: &Result<Result<T, Status>, Elapsed>) -> impl Debug + use<T
     })
 }
 
-/// Shown without quotation marks.
+/// A string that `Debug` prints without quotation marks.
 struct Text(String);
 
 impl Debug for Text {
@@ -152,14 +164,16 @@ impl Debug for Text {
     }
 }
 
-/// The first message of a stream. A server may send an error in place of the response, or in place of this message.
+/// Reads the first message of a stream. A server may send an error in place of either the response
+/// or this message.
 async fn first_message<T>(
     response: Result<Response<Streaming<T>>, Status>,
 ) -> Result<Option<T>, Status> {
     response?.into_inner().message().await
 }
 
-/// As `check_eq`, for a value that may take up to ten seconds of the test's clock to become the expected one.
+/// As `check_eq`, for a value that may take up to ten seconds of the test's clock to become the
+/// expected one.
 async fn check_soon<T: Debug + PartialEq>(
     action: &str,
     actual: impl Fn() -> T,
@@ -175,11 +189,12 @@ async fn check_soon<T: Debug + PartialEq>(
     check_eq(action, actual(), expected, rule);
 }
 
-/// `StreamUpdates` with one update each second, `count` times. Returns the events that came, and the final code.
+/// Calls `StreamUpdates`, and sends `count` updates, one each second. Returns the number of events
+/// received and the final code.
 async fn update_each_second(
-    mut client: TaskServiceClient<Connection>,
+    mut client: TaskClient,
     count: usize,
-    deadline: Option<u64>,
+    deadline_ms: Option<u64>,
 ) -> (usize, Code) {
     let (updates, requests) = mpsc::unbounded_channel();
     tokio::spawn(async move {
@@ -189,9 +204,10 @@ async fn update_each_second(
         }
     });
     let mut request = tonic::Request::new(UnboundedReceiverStream::new(requests));
-    if let Some(deadline) = deadline {
-        request.set_timeout(ms(deadline));
+    if let Some(deadline_ms) = deadline_ms {
+        request.set_timeout(ms(deadline_ms));
     }
+
     let mut received = 0;
     let result = async {
         let mut events = client.stream_updates(request).await?.into_inner();

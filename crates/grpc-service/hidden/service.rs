@@ -19,22 +19,34 @@ use crate::{Claims, MethodPath, ResponseStream};
 /// The size of each message of `ListTasks`.
 pub(super) const MESSAGE_SIZE: usize = 16 * 1024;
 
+/// Builds a `GetTask` request, whose `id` tells `TestService` how to answer:
+///
+/// - "hang" never answers;
+/// - "missing", "busy", "relayed", "broken" and "unavailable" each fail with a different code;
+/// - a number succeeds after that many milliseconds.
+pub(super) fn get_request(id: &str) -> GetTaskRequest {
+    GetTaskRequest { id: id.to_string() }
+}
+
+/// A `TaskService` that stores nothing, and counts what its handlers do. Clones share the counts.
 #[derive(Clone, Default)]
-pub(super) struct TestService(Arc<Observed>);
+pub(super) struct TestService(Arc<Counts>);
 
 #[derive(Default)]
-struct Observed {
+struct Counts {
     called: AtomicUsize,
     running: AtomicUsize,
     produced: AtomicUsize,
 }
 
-/// A handler, or its stream, until it is dropped.
-struct Running(TestService);
+/// Counts a handler or its stream as running, until it is dropped.
+struct Running {
+    counts: Arc<Counts>,
+}
 
 impl Drop for Running {
     fn drop(&mut self) {
-        self.0.0.running.fetch_sub(1, SeqCst);
+        self.counts.running.fetch_sub(1, SeqCst);
     }
 }
 
@@ -57,13 +69,15 @@ impl TestService {
     fn enter(&self) -> Running {
         self.0.called.fetch_add(1, SeqCst);
         self.0.running.fetch_add(1, SeqCst);
-        Running(self.clone())
+        Running {
+            counts: Arc::clone(&self.0),
+        }
     }
 }
 
 #[tonic::async_trait]
 impl TaskService for TestService {
-    /// Returns what the handler knows of its caller.
+    /// Echoes the request's claims, path and test headers in the task's metadata.
     async fn create_task(
         &self,
         request: Request<CreateTaskRequest>,
@@ -92,8 +106,6 @@ impl TaskService for TestService {
         }))
     }
 
-    /// "hang" never returns, a number after so many milliseconds; "missing", "busy", "relayed", "broken" and
-    /// "unavailable" are errors.
     async fn get_task(&self, request: Request<GetTaskRequest>) -> Result<Response<Task>, Status> {
         let _running = self.enter();
         let id = request.into_inner().id;
@@ -117,7 +129,7 @@ impl TaskService for TestService {
 
     type ListTasksStream = ResponseStream<Task>;
 
-    /// Produces large messages, as many as the reader takes up to 2,000, and does not end.
+    /// Produces up to 2,000 large messages on demand, and then stays open.
     async fn list_tasks(
         &self,
         _request: Request<ListTasksRequest>,
@@ -125,7 +137,7 @@ impl TaskService for TestService {
         let running = self.enter();
         let numbers = tokio_stream::iter(0..2_000).chain(tokio_stream::pending());
         let tasks = numbers.map(move |_: u32| {
-            running.0.0.produced.fetch_add(1, SeqCst);
+            running.counts.produced.fetch_add(1, SeqCst);
             Ok(Task {
                 description: "x".repeat(MESSAGE_SIZE),
                 ..Task::default()
@@ -156,6 +168,7 @@ impl TaskService for TestService {
     ) -> Result<Response<Self::StreamUpdatesStream>, Status> {
         let running = self.enter();
         let events = request.into_inner().map(move |update| {
+            // Move the guard into the stream.
             let _running = &running;
             let id = update?.id;
             if id == "missing" {
@@ -168,7 +181,7 @@ impl TaskService for TestService {
 
     type WatchTaskStream = ResponseStream<TaskEvent>;
 
-    /// One event, and no end. A number delays the response by so many milliseconds.
+    /// Sends one event, and stays open. A numeric id delays the response by that many milliseconds.
     async fn watch_task(
         &self,
         request: Request<WatchTaskRequest>,

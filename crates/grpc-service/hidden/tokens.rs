@@ -15,9 +15,10 @@ use crate::{
     AuthError, AuthInterceptor, Claims, GrpcServerBuilder, Interceptor, MethodPath, TokenValidator,
 };
 
-/// Knows a few tokens, and does not look at the time.
+/// A validator that knows a few tokens, and leaves it to the interceptor to check their expiry.
 #[derive(Default)]
 struct Tokens {
+    /// Whether the token "valid-once" has been presented, which revokes it.
     is_used: AtomicBool,
 }
 
@@ -38,7 +39,13 @@ impl TokenValidator for Tokens {
             "For.Ever==" => Ok(claims(i64::MAX)),
             "expired-at-0" => Ok(claims(0)),
             "expired-before-1970" => Ok(claims(-1)),
-            "valid-once" if !self.is_used.swap(true, SeqCst) => Ok(claims(now + 3_600)),
+            "valid-once" => {
+                let was_used = self.is_used.swap(true, SeqCst);
+                if was_used {
+                    return Err(AuthError::InvalidToken("no such token".to_string()));
+                }
+                Ok(claims(now + 3_600))
+            }
             "expires-now" => Ok(claims(now)),
             "validator-says-TokenExpired" => Err(AuthError::TokenExpired),
             "validator-says-InsufficientPermissions" => Err(AuthError::InsufficientPermissions),
@@ -47,6 +54,7 @@ impl TokenValidator for Tokens {
     }
 }
 
+/// Values of the header `authorization` that must be refused, each with the expected code.
 const REFUSED: [(Option<&str>, Code); 14] = [
     (Some(""), Code::Unauthenticated),
     (Some("Bearer GOOD"), Code::Unauthenticated),
@@ -70,19 +78,24 @@ const REFUSED: [(Option<&str>, Code); 14] = [
     ),
 ];
 
-async fn guarded(service: &TestService) -> TestServer {
+async fn start_with_auth(service: &TestService) -> TestServer {
     let builder = GrpcServerBuilder::new(config())
         .with_interceptor(AuthInterceptor::new(Arc::<Tokens>::default()))
         .add_service(service.clone());
     TestServer::run(builder).await
 }
 
-async fn call_with(server: &TestServer, authorization: Option<&str>) -> Result<Task, Status> {
-    let mut request = Request::new(create("x"));
+fn authorized<T>(message: T, authorization: Option<&str>) -> Request<T> {
+    let mut request = Request::new(message);
     if let Some(value) = authorization {
         let value = value.parse().expect("a header");
         request.metadata_mut().insert("authorization", value);
     }
+    request
+}
+
+async fn call_with(server: &TestServer, authorization: Option<&str>) -> Result<Task, Status> {
+    let request = authorized(create("x"), authorization);
     let answer = server.client().await.create_task(request).await;
     answer.map(Response::into_inner)
 }
@@ -90,18 +103,21 @@ async fn call_with(server: &TestServer, authorization: Option<&str>) -> Result<T
 #[tokio::test(start_paused = true)]
 async fn callers_without_a_valid_token_reach_no_handler() {
     let service = TestService::default();
-    let server = guarded(&service).await;
+    let server = start_with_auth(&service).await;
     for (authorization, _) in REFUSED {
         let answer = call_with(&server, authorization).await;
         check(
             answer.is_err() && service.called() == 0,
             &format!(
-                "the code of a call with the authorization {authorization:?}, and the number of calls of its handler"
+                "the code of a call with the authorization {authorization:?}, and the number of \
+                 calls of its handler"
             ),
             &(code(&answer), service.called()),
-            "an error and 0 calls. A call without a valid token must never reach its handler. (1.4, essential)",
+            "an error and 0 calls. A call without a valid token must never reach its \
+             handler. (1.4, essential)",
         );
     }
+
     let answer = call_with(&server, Some("Bearer good")).await;
     check(
         answer.is_ok() && service.called() == 1,
@@ -109,40 +125,42 @@ async fn callers_without_a_valid_token_reach_no_handler() {
         &answer,
         "the answer of the handler (1.4)",
     );
+
+    each_call_on_a_connection_is_validated(&server, &service).await;
+}
+
+async fn each_call_on_a_connection_is_validated(server: &TestServer, service: &TestService) {
+    let called_before = service.called();
     let mut client = server.client().await;
     for token in [Some("Bearer valid-once"), Some("Bearer valid-once"), None] {
-        let mut request = Request::new(create("x"));
-        if let Some(token) = token {
-            request
-                .metadata_mut()
-                .insert("authorization", token.parse().expect("a header"));
-        }
-        let _ = client.create_task(request).await;
+        let _ = client.create_task(authorized(create("x"), token)).await;
     }
     check_eq(
-        "how many of three calls on one connection reach the handler: one with a valid token, one with that \
-         token after it was revoked, and one without a token",
-        service.called() - 1,
+        "how many of three calls on one connection reach the handler: one with a valid token, one \
+         with that token after it was revoked, and one without a token",
+        service.called() - called_before,
         1,
-        "`AuthInterceptor` must validate the token of every call, even on a connection that has already \
-         presented a valid one. (1.4, essential)",
+        "`AuthInterceptor` must validate the token of every call, even on a connection that has \
+         already presented a valid one. (1.4, essential)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_code_tells_an_unknown_caller_from_a_weak_one() {
-    let server = guarded(&TestService::default()).await;
-    for (authorization, wanted) in REFUSED {
+    let server = start_with_auth(&TestService::default()).await;
+    for (authorization, expected) in REFUSED {
         check_eq(
             &format!("a call with the authorization {authorization:?}"),
             code(&call_with(&server, authorization).await),
-            wanted,
-            match wanted {
+            expected,
+            match expected {
                 Code::PermissionDenied => {
-                    "The validator's error `InsufficientPermissions` becomes `PermissionDenied`. (1.4)"
+                    "The validator's error `InsufficientPermissions` becomes \
+                     `PermissionDenied`. (1.4)"
                 }
                 _ => {
-                    "A call with a missing, malformed, invalid or expired token must fail with `Unauthenticated`. (1.4)"
+                    "A call with a missing, malformed, invalid or expired token must fail with \
+                     `Unauthenticated`. (1.4)"
                 }
             },
         );
@@ -151,7 +169,7 @@ async fn the_code_tells_an_unknown_caller_from_a_weak_one() {
 
 #[tokio::test(start_paused = true)]
 async fn the_handler_knows_its_caller_and_its_path() {
-    let server = guarded(&TestService::default()).await;
+    let server = start_with_auth(&TestService::default()).await;
     for authorization in ["Bearer good", "bearer good", "BEARER For.Ever=="] {
         let task = call_with(&server, Some(authorization)).await;
         let metadata = task.map(|task| task.metadata).unwrap_or_default();
@@ -165,13 +183,13 @@ async fn the_handler_knows_its_caller_and_its_path() {
                 Some("alice: admin,user"),
                 Some("/taskservice.TaskService/CreateTask"),
             ),
-            "The request that reaches the handler must have the `Claims` and the `MethodPath` in its extensions. \
-             The word `Bearer` is case-insensitive. (1.4)",
+            "The request that reaches the handler must have the `Claims` and the `MethodPath` in \
+             its extensions. The word `Bearer` is case-insensitive. (1.4)",
         );
     }
 }
 
-/// Refuses one method to callers without a role that their token may have.
+/// Refuses `CreateTask` unless the caller's claims include the role "root".
 struct OnlyRoots;
 
 impl Interceptor for OnlyRoots {
@@ -205,16 +223,15 @@ async fn an_interceptor_can_judge_by_path_and_claims() {
         .with_interceptor(OnlyRoots)
         .add_service(service);
     let server = TestServer::run(builder).await;
+
     let refused = call_with(&server, Some("Bearer good")).await;
-    let mut other = Request::new(GetTaskRequest::default());
-    let token = "Bearer good".parse().expect("a header");
-    other.metadata_mut().insert("authorization", token);
+    let other = authorized(GetTaskRequest::default(), Some("Bearer good"));
     let passed = server.client().await.get_task(other).await;
     check_eq(
         "CreateTask and GetTask, where only CreateTask needs a role that the caller lacks",
         (code(&refused), code(&passed)),
         (Code::PermissionDenied, Code::Ok),
-        "The request that reaches an interceptor must have the `MethodPath` in its extensions, along with any \
-         `Claims` that an earlier interceptor added. (1.4)",
+        "The request that reaches an interceptor must have the `MethodPath` in its extensions, \
+         along with any `Claims` that an earlier interceptor added. (1.4)",
     );
 }

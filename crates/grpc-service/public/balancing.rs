@@ -1,4 +1,4 @@
-//! Clients without a server: which endpoint is next, and what is repeated.
+//! Load balancing and retries, tested on clients without a server.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
@@ -64,6 +64,7 @@ async fn a_call_is_repeated_until_it_succeeds() {
         "done",
         "the result should be the response of the attempt that succeeded"
     );
+
     let refuse = |()| async { Err::<Response<()>, _>(Status::not_found("nothing")) };
     let refused = client.call_with_retry((), refuse).await;
     assert!(
@@ -72,7 +73,8 @@ async fn a_call_is_repeated_until_it_succeeds() {
     );
 }
 
-/// Makes a call whose attempts each fail with `code` after `seconds`. Returns its error and the number of attempts.
+/// Makes a call whose attempts each fail with `code` after `seconds`. Returns its error and the
+/// number of attempts.
 async fn failing_call(code: Code, seconds: u64) -> (ClientError, u32) {
     let client = client(LoadBalancingStrategy::RoundRobin).await;
     let attempts = AtomicU32::new(0);

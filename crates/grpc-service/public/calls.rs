@@ -19,7 +19,8 @@ use crate::{
     MetricsInterceptor, TaskStore, TokenValidator,
 };
 
-pub(super) fn local() -> GrpcServerConfig {
+/// Returns the settings for a server on any free port.
+pub(super) fn local_config() -> GrpcServerConfig {
     GrpcServerConfig {
         listen_addr: "127.0.0.1:0".to_string(),
         request_timeout_ms: 2_000,
@@ -58,13 +59,14 @@ fn sweep() -> CreateTaskRequest {
 /// Section 1.3, no hint.
 #[tokio::test]
 async fn calls_reach_the_service() {
-    let builder = GrpcServerBuilder::new(local()).add_service(TaskStore::new());
+    let builder = GrpcServerBuilder::new(local_config()).add_service(TaskStore::new());
     let (mut client, _stop) = start(builder).await;
     let task = client
         .create_task(sweep())
         .await
         .expect("`CreateTask` should succeed for a task with a title")
         .into_inner();
+
     let request = WatchTaskRequest {
         id: task.id.clone(),
     };
@@ -85,9 +87,10 @@ async fn calls_reach_the_service() {
     );
 }
 
-struct OneToken;
+/// Accepts the token "secret", and also "old", whose claims have expired.
+struct KnownTokens;
 
-impl TokenValidator for OneToken {
+impl TokenValidator for KnownTokens {
     fn validate(&self, token: &str) -> Result<Claims, AuthError> {
         match token {
             "secret" | "old" => Ok(Claims {
@@ -103,8 +106,8 @@ impl TokenValidator for OneToken {
 /// Section 1.4.
 #[tokio::test]
 async fn only_a_valid_token_opens_the_door() {
-    let builder = GrpcServerBuilder::new(local())
-        .with_interceptor(AuthInterceptor::new(Arc::new(OneToken)))
+    let builder = GrpcServerBuilder::new(local_config())
+        .with_interceptor(AuthInterceptor::new(Arc::new(KnownTokens)))
         .add_service(TaskStore::new());
     let (mut client, _stop) = start(builder).await;
     let refused = client
@@ -116,6 +119,7 @@ async fn only_a_valid_token_opens_the_door() {
         Code::Unauthenticated,
         "a call without a token should be refused as `Unauthenticated`"
     );
+
     let mut request = Request::new(sweep());
     let token = "Bearer secret".parse().unwrap();
     request.metadata_mut().insert("authorization", token);
@@ -130,10 +134,11 @@ async fn only_a_valid_token_opens_the_door() {
 #[tokio::test]
 async fn an_expired_token_creates_no_task() {
     let store = TaskStore::new();
-    let builder = GrpcServerBuilder::new(local())
-        .with_interceptor(AuthInterceptor::new(Arc::new(OneToken)))
+    let builder = GrpcServerBuilder::new(local_config())
+        .with_interceptor(AuthInterceptor::new(Arc::new(KnownTokens)))
         .add_service(store.clone());
     let (mut client, _stop) = start(builder).await;
+
     let mut request = Request::new(sweep());
     let token = "Bearer old".parse().unwrap();
     request.metadata_mut().insert("authorization", token);
@@ -143,6 +148,7 @@ async fn an_expired_token_creates_no_task() {
         Some(Code::Unauthenticated),
         "claims that have expired should be refused"
     );
+
     let tasks = store.list_tasks(Request::new(ListTasksRequest {})).await;
     let mut tasks = tasks.expect("`ListTasks` should succeed").into_inner();
     let first = soon("the list should end", tasks.next()).await;
@@ -186,10 +192,11 @@ impl MetricsCollector for Count {
 async fn a_call_is_counted() {
     let count = Arc::new(Count::default());
     let collector: Arc<dyn MetricsCollector> = count.clone();
-    let builder = GrpcServerBuilder::new(local())
+    let builder = GrpcServerBuilder::new(local_config())
         .with_interceptor(MetricsInterceptor::new(collector))
         .add_service(TaskStore::new());
     let (mut client, _stop) = start(builder).await;
+
     let answer = client.get_task(GetTaskRequest::default()).await;
     assert!(
         answer.is_err(),

@@ -5,19 +5,19 @@ use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 
-use super::calls::local;
+use super::calls::local_config;
 use crate::{GrpcServerBuilder, GrpcServerConfig, ServerError, TaskStore};
 
 /// Section 1.6, no hint.
 #[tokio::test]
 async fn a_server_says_that_its_port_is_taken() {
-    let first = GrpcServerBuilder::new(local())
+    let first = GrpcServerBuilder::new(local_config())
         .build()
         .await
         .expect("`build` should take a free port");
     let taken = GrpcServerConfig {
         listen_addr: first.local_addr().to_string(),
-        ..local()
+        ..local_config()
     };
     let second = GrpcServerBuilder::new(taken).build().await;
     let error = second.err();
@@ -30,13 +30,14 @@ async fn a_server_says_that_its_port_is_taken() {
 /// Section 1.7.
 #[tokio::test]
 async fn a_server_reports_its_health() {
-    let builder = GrpcServerBuilder::new(local()).add_service(TaskStore::new());
+    let builder = GrpcServerBuilder::new(local_config()).add_service(TaskStore::new());
     let server = builder
         .build()
         .await
         .expect("`build` should take a free port");
     let address = format!("http://{}", server.local_addr());
     tokio::spawn(server.serve());
+
     let channel = Endpoint::from_shared(address).unwrap().connect_lazy();
     let request = HealthCheckRequest {
         service: "taskservice.TaskService".to_string(),
@@ -55,7 +56,7 @@ async fn a_server_reports_its_health() {
 /// Section 1.8.
 #[tokio::test]
 async fn a_server_stops_when_it_is_told_to() {
-    let builder = GrpcServerBuilder::new(local()).add_service(TaskStore::new());
+    let builder = GrpcServerBuilder::new(local_config()).add_service(TaskStore::new());
     let server = builder
         .build()
         .await

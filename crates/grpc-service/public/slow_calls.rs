@@ -8,7 +8,7 @@ use tokio::task::JoinHandle;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Response, Status, Streaming};
 
-use super::calls::{local, soon};
+use super::calls::{local_config, soon};
 use crate::proto::taskservice::task_service_client::TaskServiceClient;
 use crate::proto::taskservice::task_service_server::TaskService;
 use crate::proto::taskservice::{
@@ -19,7 +19,8 @@ use crate::{GrpcServerBuilder, GrpcServerConfig, ResponseStream, ServerError};
 
 type Answer<T> = Result<Response<T>, Status>;
 
-/// A running handler. It finishes when the test drops this sender, which is closed if the server drops the handler first.
+/// A running handler. It finishes when the test drops this sender, which is closed if the server
+/// drops the handler first.
 type Handler = oneshot::Sender<()>;
 
 /// Section 1.6, hint 1. The client would wait for an hour, but the server allows 10 s.
@@ -63,18 +64,21 @@ async fn a_draining_server_finishes_old_calls_and_refuses_new_ones() {
     let mut server = Running::start().await;
     let old = server.get_task();
     let handler = server.handler().await;
+
     server.stop();
     skip_seconds(2).await;
     assert!(
         !server.served.is_finished(),
         "the server should wait for the call in flight"
     );
+
     let new = soon("a new call should be refused", server.get_task()).await;
     assert_eq!(
         new.unwrap(),
         Code::Unavailable,
         "a server that is stopping should refuse new calls with `Unavailable`"
     );
+
     drop(handler);
     let old = soon("the call in flight should get its answer", old).await;
     assert_eq!(old.unwrap(), Code::Ok, "the call in flight should succeed");
@@ -94,7 +98,8 @@ async fn one_endless_stream_does_not_keep_a_server_alive() {
         .await;
 }
 
-/// Moves tokio's clock ahead without waiting. Otherwise the clock has to run, because the sockets are real.
+/// Moves tokio's clock ahead without waiting. Otherwise the clock has to run, because the sockets
+/// are real.
 async fn skip_seconds(seconds: u64) {
     tokio::time::pause();
     let end = tokio::time::Instant::now() + Duration::from_secs(seconds);
@@ -117,7 +122,7 @@ impl Running {
     async fn start() -> Self {
         let config = GrpcServerConfig {
             request_timeout_ms: 10_000,
-            ..local()
+            ..local_config()
         };
         let (started, handlers) = mpsc::unbounded_channel();
         let builder = GrpcServerBuilder::new(config).add_service(Slow(started));
@@ -159,6 +164,7 @@ impl Running {
         handler.expect("the server should keep the service that was added")
     }
 
+    /// Begins the shutdown, by dropping the sender that the server waits for.
     fn stop(&mut self) {
         self.stop = None;
     }

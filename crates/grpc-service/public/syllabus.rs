@@ -25,6 +25,7 @@ fn settings_have_their_defaults() {
         config.enable_reflection && config.enable_health_check,
         "reflection and health checks should both be on by default; got {config:?}"
     );
+
     let policy = RetryPolicy::default();
     assert_eq!(
         policy.max_retries, 3,
@@ -58,6 +59,7 @@ fn errors_say_what_happened() {
             "{error:?} should have the text that the prototype gives it"
         );
     }
+
     let error = ServerError::BindError("address in use".to_string());
     assert!(
         error.to_string().contains("address in use"),
@@ -96,6 +98,7 @@ async fn a_health_status_can_be_set_and_watched() {
         HealthStatus::Serving,
         "`get_status` should return the status that was set last"
     );
+
     let mut changes = health.watch("myservice");
     // A watcher may get the current status first.
     let _ = changes.try_recv();
@@ -136,7 +139,8 @@ impl Interceptor for RequestIds {
 /// Section 1.4, hint 1.
 #[test]
 fn an_interceptor_needs_three_methods_and_reads_metadata() {
-    let (interceptor, mut request) = (RequestIds::default(), Request::new(()));
+    let interceptor = RequestIds::default();
+    let mut request = Request::new(());
     let id = "12345".parse().unwrap();
     request.metadata_mut().insert("x-request-id", id);
     let passed = interceptor.intercept_request(&mut request);

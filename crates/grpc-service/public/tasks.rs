@@ -30,6 +30,7 @@ async fn a_task_can_be_created_and_read() {
         TaskStatus::Pending,
         "a new task should be pending"
     );
+
     let request = GetTaskRequest {
         id: task.id.clone(),
     };
@@ -42,6 +43,7 @@ async fn a_task_can_be_created_and_read() {
         task,
         "`GetTask` should return the task as it was created"
     );
+
     let missing = store.get_task(Request::new(GetTaskRequest::default()));
     assert_eq!(
         missing
@@ -62,6 +64,7 @@ async fn tasks_can_be_listed_and_watched() {
         .await
         .expect("`CreateTask` should succeed for a task with a title")
         .into_inner();
+
     let tasks = store.list_tasks(Request::new(ListTasksRequest {})).await;
     let mut tasks = tasks.expect("`ListTasks` should succeed").into_inner();
     assert_eq!(
@@ -78,6 +81,7 @@ async fn tasks_can_be_listed_and_watched() {
         next.is_none(),
         "the list should end after its only task; got {next:?}"
     );
+
     let request = WatchTaskRequest {
         id: task.id.clone(),
     };

@@ -1,4 +1,4 @@
-//! Who is calling.
+//! Authenticates callers by their bearer tokens.
 
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -54,7 +54,7 @@ pub struct AuthInterceptor {
 // end solution
 
 impl AuthInterceptor {
-    /// An interceptor that trusts this validator.
+    /// Creates an interceptor that checks tokens with `validator`.
     pub fn new(validator: Arc<dyn TokenValidator>) -> Self {
         Self { validator }
     }

@@ -1,4 +1,4 @@
-//! Which endpoint gets the next call.
+//! Chooses the endpoint for each call, and skips endpoints that have just failed.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -16,10 +16,11 @@ const EJECTION_TIME: Duration = Duration::from_secs(1);
 pub(crate) struct Endpoint {
     pub(crate) uri: String,
     pub(crate) weight: usize,
-    /// Its connections, which take turns.
+    /// The pool of connections, which take turns.
     pub(crate) connections: Vec<Channel>,
+    /// How many times a connection has been handed out.
     pub(crate) turns: AtomicUsize,
-    /// How many [`InFlight`] guards exist for it.
+    /// The number of [`InFlight`] guards for this endpoint.
     in_flight: AtomicUsize,
     pub(crate) failed_at: Mutex<Option<Instant>>,
 }
@@ -81,13 +82,14 @@ impl Drop for InFlight {
 
 pub(crate) struct Balancer {
     pub(crate) strategy: LoadBalancingStrategy,
-    /// Those with a weight of 0 get no calls and are left out.
+    /// The endpoints with a weight above 0. There is at least one.
     pub(crate) endpoints: Vec<Arc<Endpoint>>,
+    /// How many times an endpoint has been picked.
     pub(crate) turns: AtomicUsize,
 }
 
 impl Balancer {
-    /// The endpoint for the next call. Those that have failed are picked only if all have.
+    /// Picks the endpoint for the next call. A failed endpoint is picked only if all have failed.
     pub(crate) fn pick(&self) -> Arc<Endpoint> {
         let all = self.endpoints.iter();
         let mut choice: Vec<&Arc<Endpoint>> = all
@@ -108,6 +110,8 @@ impl Balancer {
                 choice.into_iter().min_by_key(busy).expect("not empty")
             }
             LoadBalancingStrategy::RoundRobin | LoadBalancingStrategy::WeightedRoundRobin(_) => {
+                // A cycle has `total` places, of which each endpoint owns `weight` in a row. Under
+                // plain round robin, all weights are 1.
                 let total: usize = choice.iter().map(|endpoint| endpoint.weight).sum();
                 let mut place = turn % total;
                 let mut choice = choice.into_iter();

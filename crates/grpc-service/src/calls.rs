@@ -1,4 +1,4 @@
-//! What happens to every call around its handler: interceptors, deadlines, and the end of the server.
+//! The middleware around each handler, which applies interceptors, deadlines and the shutdown.
 
 use std::future;
 use std::sync::Arc;
@@ -21,7 +21,8 @@ use crate::MethodPath;
 use crate::deadline::grpc_timeout;
 use crate::interceptor::AnyInterceptor;
 
-/// The services whose calls pass no interceptors: load balancers have no token, and ask during a shutdown too.
+/// The services that bypass the interceptors and stay available during a shutdown. Load balancers
+/// need them, and have no token.
 const OPEN_SERVICES: [&str; 3] = [
     "/grpc.health.v1.Health/",
     "/grpc.reflection.v1.ServerReflection/",
@@ -34,11 +35,11 @@ pub(crate) struct Calls {
     pub(crate) request_timeout: Duration,
     /// Only moves forward: `Serving`, `Draining`, `Closed`.
     pub(crate) phase: watch::Sender<Phase>,
-    /// Each call in flight has a receiver.
+    /// Each call in flight holds a receiver, so `closed` completes when the last one has ended.
     pub(crate) in_flight: watch::Sender<()>,
 }
 
-/// How far the shutdown of a server is.
+/// The progress of a server's shutdown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Phase {
     Serving,
@@ -52,14 +53,16 @@ pub(crate) enum Phase {
 #[derive(Clone, Copy)]
 struct Arrival(Instant);
 
-/// Runs just before tonic starts its own timer for the client's deadline, which answers `Cancelled`. `handle` runs
-/// a moment later, so a timer that counted from there could fall into the next millisecond, and come second.
+/// Stamps a request with its arrival time, just before tonic starts its own timer for the client's
+/// deadline. That timer answers `Cancelled`, so ours must fire first. If ours counted from
+/// `handle`, which runs a moment later, it could fall into the next millisecond.
 pub(crate) fn note_arrival(mut request: Request<tonic::body::Body>) -> Request<tonic::body::Body> {
     request.extensions_mut().insert(Arrival(Instant::now()));
     request
 }
 
-/// Messages that HTTP/2 has yet to send. It drops them, and so the receiver, when it has sent their last byte.
+/// Bytes that HTTP/2 has yet to send. Once it has, it drops them together with the receiver, which
+/// lets the sender wait for that moment.
 struct Unsent {
     bytes: Bytes,
     _receiver: watch::Receiver<()>,
@@ -101,7 +104,7 @@ struct Call {
     started: Instant,
     /// The deadline that the client has set.
     deadline: Option<Instant>,
-    /// How many interceptors have let it pass.
+    /// How many interceptors have let the request pass.
     passed: usize,
     /// The final status. A call that is dropped before it has one was cancelled by its client.
     status: Code,
@@ -136,14 +139,16 @@ impl Call {
         }
     }
 
+    /// Runs the call until its response begins.
     async fn respond(&mut self, request: Request, next: Next) -> Result<Response, Status> {
         let is_open = |service: &&str| self.method.starts_with(service);
-        let is_ours = !OPEN_SERVICES.iter().any(is_open);
-        let request = if is_ours {
+        let is_intercepted = !OPEN_SERVICES.iter().any(is_open);
+        let request = if is_intercepted {
             self.enter(request)?
         } else {
             request
         };
+
         let latest = self.started + self.calls.request_timeout;
         let deadline = self.deadline.map_or(latest, |own| own.min(latest));
         let mut response = tokio::select! {
@@ -151,7 +156,7 @@ impl Call {
             response = next.run(request) => response,
             status = self.cut_off(Some(deadline)) => return Err(status),
         };
-        if is_ours && !response.headers().contains_key(Status::GRPC_STATUS) {
+        if is_intercepted && !response.headers().contains_key(Status::GRPC_STATUS) {
             self.leave(&mut response)?;
         }
         Ok(response)
@@ -172,6 +177,7 @@ impl Call {
         parts.headers = metadata.into_headers();
         parts.extensions = extensions;
 
+        // Register before reading the phase, so that a shutdown cannot miss a call that it admits.
         self.in_flight = Some(self.calls.in_flight.subscribe());
         if *self.phase.borrow() != Phase::Serving {
             self.in_flight = None;
@@ -195,7 +201,7 @@ impl Call {
         Ok(())
     }
 
-    /// Follows the response until its last message.
+    /// Keeps this call alive until the response's last message.
     fn follow(mut self, response: Response) -> Response {
         if let Some(status) = Status::from_header_map(response.headers()) {
             // An error without messages.
@@ -203,13 +209,16 @@ impl Call {
             return response;
         }
         response.map(|body| {
-            // HTTP/2 asks for a message only when its client reads. This task also sees the end of an unread stream.
+            // HTTP/2 polls the body only while the client reads, so it takes a separate task to end
+            // an unread stream.
             let (sender, frames) = mpsc::channel(1);
             tokio::spawn(self.forward(body, sender));
             Body::new(StreamBody::new(ReceiverStream::new(frames)))
         })
     }
 
+    /// Copies the handler's `body` to `frames` until it ends, the client leaves, or the call is cut
+    /// off.
     async fn forward(mut self, mut body: Body, frames: mpsc::Sender<Result<Frame<Bytes>, Error>>) {
         let forwarded = async {
             let unsent = watch::Sender::new(());
@@ -218,8 +227,8 @@ impl Call {
                 if let Some(trailers) = frame.as_ref().ok().and_then(Frame::trailers_ref) {
                     let status = Status::from_header_map(trailers);
                     last = status.map_or(Code::Unknown, |status| status.code());
-                    // HTTP/2 takes a whole message at once, but sends it only as fast as the client reads. The call
-                    // stays in flight until then, or a shutdown would cut it off.
+                    // HTTP/2 takes a whole message at once, but sends it only as fast as the client
+                    // reads. The call stays in flight until then, or a shutdown would cut it off.
                     unsent.closed().await;
                 }
                 let frame = frame.map(|it| it.map_data(|bytes| Unsent::track(bytes, &unsent)));
@@ -229,6 +238,7 @@ impl Call {
             }
             last
         };
+
         let deadline = self.deadline;
         let status = tokio::select! {
             biased;
@@ -240,6 +250,8 @@ impl Call {
             () = frames.closed() => return,
             status = self.cut_off(deadline) => status,
         };
+
+        // End the call and its handler first, because the client may never read the trailers.
         self.status = status.code();
         drop((self, body));
         let trailers = status.into_http::<()>().into_parts().0.headers;

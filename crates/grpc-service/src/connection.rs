@@ -1,4 +1,4 @@
-//! Connections that are counted.
+//! Ties a guard to the lifetime of a connection, so that a server can limit its connections.
 
 use std::io;
 use std::pin::Pin;
@@ -7,7 +7,7 @@ use std::task::{Context, Poll};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tonic::transport::server::Connected;
 
-/// A connection that drops its guard when it is closed, such as a permit of a semaphore.
+/// A connection that holds a guard, such as a semaphore's permit, until it is dropped.
 // given
 pub(crate) struct Guarded<IO, G> {
     pub(crate) io: IO,

@@ -1,10 +1,11 @@
-//! How clients write their deadlines.
+//! Parses the header in which a client sends its deadline.
 
 use std::time::Duration;
 
 use http::HeaderMap;
 
-/// The time that the client gives a call: up to 8 digits and a unit, such as `250m`.
+/// Reads `grpc-timeout`, which has up to 8 digits and a unit, as in `250m`. Returns `None` if the
+/// header is missing or malformed.
 // given
 pub(crate) fn grpc_timeout(headers: &HeaderMap) -> Option<Duration> {
     let value = headers.get("grpc-timeout")?.to_str().ok()?;

@@ -1,4 +1,4 @@
-//! What can fail in a server and in a client.
+//! The errors of servers and clients.
 
 use tonic::Status;
 
@@ -12,7 +12,7 @@ pub enum ServerError {
     /// The server had to stop.
     #[error("Transport error: {0}")]
     TransportError(String),
-    /// A setting makes no sense.
+    /// A setting is invalid.
     #[error("Configuration error: {0}")]
     ConfigError(String),
 }
@@ -24,7 +24,7 @@ pub enum ClientError {
     /// The settings of the client name no server that it could connect to.
     #[error("Connection failed: {0}")]
     ConnectionFailed(String),
-    /// The last repetition has failed too.
+    /// The last retry has failed too.
     #[error("All retries exhausted")]
     RetriesExhausted,
     /// The call was not finished within `request_timeout_ms`.

@@ -1,4 +1,4 @@
-//! Whether services can take calls, for load balancers and orchestrators.
+//! The gRPC health service, which tells load balancers whether services can take calls.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -42,9 +42,9 @@ struct Service {
 pub enum HealthStatus {
     /// No such service.
     Unknown,
-    /// It takes calls.
+    /// The service takes calls.
     Serving,
-    /// It takes no calls now.
+    /// The service takes no calls at the moment.
     NotServing,
 }
 
@@ -59,7 +59,7 @@ impl HealthCheckService {
         self.set(service, status);
     }
 
-    /// The status of a service.
+    /// Returns the status of a service, which is `Unknown` if none was ever set.
     pub async fn get_status(&self, service: &str) -> HealthStatus {
         let services = self.services();
         services
@@ -86,9 +86,11 @@ impl HealthCheckService {
         }
     }
 
+    /// Returns the current status and a receiver for later ones. One lock covers both, so that no
+    /// change falls between them.
     fn subscribe(&self, service: &str) -> (HealthStatus, broadcast::Receiver<HealthStatus>) {
         let mut services = self.services();
-        // Clients choose the names that they watch: what only they know is forgotten with them.
+        // Clients can watch any name, so forget unknown services that no longer have a watcher.
         services.retain(|_, known| {
             known.status != HealthStatus::Unknown || known.changes.receiver_count() > 0
         });

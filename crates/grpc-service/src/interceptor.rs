@@ -1,4 +1,4 @@
-//! What looks at every call before and after its handler.
+//! Interceptors, which look at every call before and after its handler.
 
 use tonic::{Code, Request, Response, Status};
 
@@ -20,7 +20,8 @@ pub trait Interceptor: Send + Sync {
     fn name(&self) -> &str;
 }
 
-/// An extension of every request: the path of its method, such as `/taskservice.TaskService/GetTask`.
+/// An extension of every request: the path of its method, such as
+/// `/taskservice.TaskService/GetTask`.
 // given
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MethodPath(pub String);

@@ -8,11 +8,11 @@ use crate::Interceptor;
 
 /// Where metrics go, such as a Prometheus registry.
 pub trait MetricsCollector: Send + Sync {
-    /// A call is over.
+    /// Records a call that has ended.
     fn record_request(&self, method: &str, status: Code, duration_ms: u64);
-    /// A call has begun.
+    /// Counts one more call as active.
     fn increment_active_requests(&self);
-    /// A call that had begun is over.
+    /// Counts one call fewer as active.
     fn decrement_active_requests(&self);
 }
 
@@ -27,7 +27,7 @@ pub struct MetricsInterceptor {
 // end solution
 
 impl MetricsInterceptor {
-    /// An interceptor that reports to `metrics`.
+    /// Creates an interceptor that reports to `metrics`.
     pub fn new(metrics: Arc<dyn MetricsCollector>) -> Self {
         Self { metrics }
     }

@@ -14,8 +14,9 @@ use tower::{Service, ServiceExt};
 // given
 pub(crate) type Answer = Result<http::Response<Body>, transport::Error>;
 
-/// Whether one stream was reset on a connection that lives on, as when a handler panics. The call may have had its
-/// effect. A stream that the server refused before it began (`REFUSED_STREAM`) does not count: it is `Unavailable`.
+/// Whether one stream was reset on a connection that lives on, as when a handler panics. The call
+/// may have had its effect. A stream that the server refused before it began (`REFUSED_STREAM`)
+/// does not count: it is `Unavailable`.
 // given
 pub(crate) fn is_reset(error: &(dyn Error + 'static)) -> bool {
     // tonic does not export the error type of its HTTP/2 library, so this reads the text.
@@ -24,12 +25,14 @@ pub(crate) fn is_reset(error: &(dyn Error + 'static)) -> bool {
         .any(|text| text.starts_with("stream error") && !text.contains("refused stream"))
 }
 
-/// A connection for one call, to the server whose turn it is. Generated clients take it as they take a `Channel`.
+/// A connection for one call, to the server whose turn it is. Generated clients take it as they
+/// take a `Channel`.
 // given
 pub struct PooledChannel {
     pub(crate) connection: Channel,
     pub(crate) endpoint: String,
-    /// Sees the start of each answer, not how a stream ends. It is dropped when neither this channel nor an answer is left.
+    /// Sees the start of each answer, not how a stream ends. It is dropped when neither this
+    /// channel nor an answer is left.
     pub(crate) observer: Arc<dyn Fn(&Answer) + Send + Sync>,
 }
 
@@ -48,7 +51,8 @@ impl Service<http::Request<Body>> for PooledChannel {
     type Future = BoxFuture<'static, Answer>;
 
     fn poll_ready(&mut self, _context: &mut Context<'_>) -> Poll<Result<(), Self::Error>> {
-        // `call` waits for the connection: generated clients would turn an error here into `Unknown`.
+        // `call` waits for the connection: generated clients would turn an error here into
+        // `Unknown`.
         Poll::Ready(Ok(()))
     }
 

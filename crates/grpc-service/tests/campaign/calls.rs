@@ -15,13 +15,18 @@ use tokio::time::{Instant, sleep, timeout};
 use tokio_stream::StreamExt;
 use tonic::{Code, Request, Response, Status};
 
-use crate::fleet::{Fleet, REFUSED, WINDOW};
+use crate::fleet::{Fleet, Log, REFUSED, WINDOW, pick};
+
+/// Tokio rounds each timer up to a whole millisecond.
+const TIMER_SLACK: Duration = ms(2);
+/// How long tonic's server waits for the answer to a ping.
+const PING_TIMEOUT: Duration = ms(20_000);
 
 #[derive(Clone, Copy, Debug)]
 pub enum Kind {
-    /// With a description of so many bytes.
+    /// Creates a task with a description of this many bytes.
     Create(usize),
-    /// Two tasks, with a pause before each.
+    /// Imports two tasks, with a pause before each.
     Import,
     /// Creates a task, and watches it for a while.
     Watch,
@@ -30,10 +35,14 @@ pub enum Kind {
 impl Kind {
     pub fn draw(random: &mut Random) -> Self {
         let large = Self::Create(3 * WINDOW as usize);
-        [Self::Create(0), large, large, Self::Import, Self::Watch][random.below(5)]
+        pick(
+            random,
+            [Self::Create(0), large, large, Self::Import, Self::Watch],
+        )
     }
 }
 
+/// A client with random settings, which checks the result of each call.
 pub struct Caller {
     fleet: Arc<Fleet>,
     client: GrpcClient<()>,
@@ -48,11 +57,10 @@ impl Caller {
     pub fn new(fleet: &Arc<Fleet>, random: &mut Random) -> Self {
         let hosts = 0..fleet.hosts.len() as u32;
         let config = GrpcClientConfig {
-            endpoints: Vec::from_iter(
-                hosts
-                    .clone()
-                    .map(|host| format!("http://fleet.test:{host}")),
-            ),
+            endpoints: hosts
+                .clone()
+                .map(|host| format!("http://fleet.test:{host}"))
+                .collect(),
             // `Random` would make a run depend on more than its seed.
             load_balancing: match random.below(3) {
                 0 => LoadBalancingStrategy::RoundRobin,
@@ -61,11 +69,11 @@ impl Caller {
             },
             connection_pool_size: 1 + random.below(2),
             connect_timeout_ms: 1_000,
-            request_timeout_ms: [30_000, 30_000, 1_000, 2_345][random.below(4)],
+            request_timeout_ms: pick(random, [30_000, 30_000, 1_000, 2_345]),
             retry_policy: RetryPolicy {
-                max_retries: [3, 3, 0, 8][random.below(4)],
-                initial_backoff_ms: [100, 100, 0, 777][random.below(4)],
-                backoff_multiplier: [2.0, 1.0, 1.5][random.below(3)],
+                max_retries: pick(random, [3, 3, 0, 8]),
+                initial_backoff_ms: pick(random, [100, 100, 0, 777]),
+                backoff_multiplier: pick(random, [2.0, 1.0, 1.5]),
                 ..RetryPolicy::default()
             },
         };
@@ -74,60 +82,67 @@ impl Caller {
             fleet: Arc::clone(fleet),
             client: client.unwrap(),
             config,
-            deadline: [None, None, Some(ms(37)), Some(ms(800)), Some(ms(6_000))][random.below(5)],
+            deadline: pick(random, [None, None, Some(37), Some(800), Some(6_000)]).map(ms),
             confirmed: RefCell::default(),
         }
     }
 
     /// Makes a call with retries, and returns whether it succeeded.
     pub async fn call(&self, name: &str, kind: Kind) -> Result<bool, String> {
-        let (started, attempts) = (Instant::now(), &RefCell::new(Vec::new()));
+        let started = Instant::now();
+        let attempts = &RefCell::new(Vec::new());
         let attempt = |()| async move {
             let name = format!("{name}.{}", attempts.borrow().len());
             attempts.borrow_mut().push(name.clone());
             let began = Instant::now();
-            let deadline = self.deadline.map(|time| began + time);
             let result = self.attempt(&name, kind).await;
             let note = format!(
                 "{name}, {kind:?}, after {:?}: {result:?}",
                 started.elapsed()
             );
             self.fleet.faults.note(note);
-            if let Err(status) = &result
-                && deadline.is_none_or(|time| Instant::now() < time)
-            {
-                self.check_drain(&name, status);
-                if status.code() == Code::DeadlineExceeded
-                    && began.elapsed() < self.fleet.request_timeout
-                {
-                    lock(&self.fleet.log).violation = Some(format!(
-                        "{name} got `DeadlineExceeded` after {:?}, expected it only at a deadline (1.6)",
-                        began.elapsed()
-                    ));
-                }
+            if let Err(status) = &result {
+                self.check_failure(&name, status, began);
             }
             result.map(Response::new)
         };
-        let limit = ms(self.config.request_timeout_ms + 2);
+
+        let limit = ms(self.config.request_timeout_ms) + TIMER_SLACK;
         let Ok(result) = timeout(limit, self.client.call_with_retry((), attempt)).await else {
             return Err(format!(
                 "call {name} still runs after {limit:?}, expected an end at its deadline (1.10)"
             ));
         };
-        let (attempts, log) = (attempts.borrow(), lock(&self.fleet.log));
-        let most = self.config.retry_policy.max_retries as usize + 1;
+
+        let attempts = attempts.borrow();
+        let max_attempts = self.config.retry_policy.max_retries as usize + 1;
+        if attempts.len() > max_attempts {
+            return Err(format!(
+                "the attempts are {attempts:?}, expected at most {max_attempts} (1.10)"
+            ));
+        }
+        let log = lock(&self.fleet.log);
+        let was_refused = attempts.iter().any(|attempt| log.refused.contains(attempt));
         match &result {
-            _ if attempts.len() > most => Err(format!(
-                "the attempts are {attempts:?}, expected at most {most} (1.10)"
+            Err(ClientError::GrpcError(status)) if !was_refused => Err(format!(
+                "call {name} failed with {status:?}, expected a retry: no server has refused it \
+                 for good (1.10)"
             )),
-            Err(ClientError::GrpcError(status))
-                if !attempts.iter().any(|it| log.refused.contains(it)) =>
-            {
-                Err(format!(
-                    "call {name} failed with {status:?}, expected a retry: no server has refused it for good (1.10)"
-                ))
-            }
             _ => Ok(result.is_ok()),
+        }
+    }
+
+    /// Logs a violation if an attempt has failed early without a good reason.
+    fn check_failure(&self, name: &str, status: &Status, began: Instant) {
+        if self.deadline.is_some_and(|limit| began.elapsed() >= limit) {
+            return;
+        }
+        self.check_drain(name, status);
+        if status.code() == Code::DeadlineExceeded && began.elapsed() < self.fleet.request_timeout {
+            lock(&self.fleet.log).violation = Some(format!(
+                "{name} got `DeadlineExceeded` after {:?}, expected it only at a deadline (1.6)",
+                began.elapsed()
+            ));
         }
     }
 
@@ -138,26 +153,30 @@ impl Caller {
             description: "x".repeat(size),
             ..CreateTaskRequest::default()
         };
-        let size = match kind {
-            Kind::Create(size) => size,
-            Kind::Watch => 0,
+        match kind {
+            Kind::Create(size) => {
+                let request = self.request(name, task(name.to_string(), size));
+                client.create_task(request).await?;
+                self.confirmed.borrow_mut().push(name.to_string());
+            }
             Kind::Import => {
                 let titles = [1, 2].map(|number| format!("{name}/{number}"));
                 let tasks = tokio_stream::iter(titles.clone().map(|title| task(title, 0)));
                 let tasks = tasks.then(|task| sleep(ms(200)).map(|()| task));
                 client.import_tasks(self.request(name, tasks)).await?;
                 self.confirmed.borrow_mut().extend(titles);
-                return Ok(());
             }
-        };
-        let request = self.request(name, task(name.to_string(), size));
-        let id = client.create_task(request).await?.into_inner().id;
-        self.confirmed.borrow_mut().push(name.to_string());
-        if let Kind::Watch = kind {
-            // The stream is not read, and its end does not count for the call.
-            let request = self.request(&format!("the watch of {name}"), WatchTaskRequest { id });
-            let _unread = client.watch_task(request).await;
-            sleep(ms(900)).await;
+            Kind::Watch => {
+                let request = self.request(name, task(name.to_string(), 0));
+                let id = client.create_task(request).await?.into_inner().id;
+                self.confirmed.borrow_mut().push(name.to_string());
+
+                // The stream is not read, and its end does not count for the call.
+                let request =
+                    self.request(&format!("the watch of {name}"), WatchTaskRequest { id });
+                let _unread = client.watch_task(request).await;
+                sleep(ms(900)).await;
+            }
         }
         Ok(())
     }
@@ -172,41 +191,47 @@ impl Caller {
         request
     }
 
-    /// An attempt has failed before its deadline. That must not be because a server stopped while there was still time for it.
+    /// Logs a violation if a shutdown has cut off an attempt before the time for draining was up.
     fn check_drain(&self, attempt: &str, status: &Status) {
         let mut log = lock(&self.fleet.log);
         let is_answer = [Code::DeadlineExceeded, REFUSED].contains(&status.code());
         // A server may close a connection on which its pings get no answer.
-        let is_excused = is_answer || log.has_broken || log.stalled >= ms(20_000);
+        let is_excused = is_answer || log.has_broken || log.stalled >= PING_TIMEOUT;
         if let Some(drained) = log.admitted.get(attempt)
             && drained.is_none_or(|time| Instant::now() < time)
             && !is_excused
         {
             log.violation = Some(format!(
-                "{attempt} reached a serving server and failed with {status:?}, expected its answer: \
-                 calls in flight go on for up to `request_timeout_ms` (1.8)"
+                "{attempt} reached a serving server and failed with {status:?}, expected its \
+                 answer: calls in flight go on for up to `request_timeout_ms` (1.8)"
             ));
         }
     }
 
-    /// Each call has ended, by its deadline if it had one, and has one record.
+    /// Checks that each call has ended, by its deadline if it had one, and has one record.
     pub fn check_metrics(&self) -> Result<(), String> {
-        let log = lock(&self.fleet.log);
-        let (active, unrecorded, longest) = (log.active, log.unrecorded, log.longest_call);
-        if (active, unrecorded) != (0, 0) {
+        let Log {
+            active,
+            unrecorded,
+            longest_call: longest,
+            ..
+        } = *lock(&self.fleet.log);
+        if active != 0 || unrecorded != 0 {
             return Err(format!(
                 "{active} calls stay active and {unrecorded} have no record, expected none (1.5)"
             ));
         }
         match self.deadline {
-            Some(deadline) if longest > deadline + ms(2) => Err(format!(
-                "a call ran for {longest:?} on its server, expected an end at its deadline of {deadline:?} (1.6)"
+            Some(deadline) if longest > deadline + TIMER_SLACK => Err(format!(
+                "a call ran for {longest:?} on its server, expected an end at its deadline of \
+                 {deadline:?} (1.6)"
             )),
             _ => Ok(()),
         }
     }
 
-    /// Each confirmed task is in one store, no refused one is in any, and no id names two tasks.
+    /// Checks that each confirmed task is in exactly one store, that no refused task is in any, and
+    /// that ids are unique.
     pub async fn check_stores(&self) -> Result<(), String> {
         let stores = lock(&self.fleet.log).stores.clone();
         let mut titles = BTreeMap::new();
@@ -215,13 +240,14 @@ impl Caller {
             let mut tasks = Box::pin(tasks.unwrap().into_inner());
             while let Some(task) = tasks.try_next().await.unwrap() {
                 if let Some(other) = titles.insert(task.id.clone(), task.title.clone()) {
-                    let (id, title) = (task.id, task.title);
                     return Err(format!(
-                        "the id {id} names {other} and {title}, expected a unique id (1.3)"
+                        "the id {} names {other} and {}, expected a unique id (1.3)",
+                        task.id, task.title
                     ));
                 }
             }
         }
+
         for title in self.confirmed.borrow().iter() {
             let copies = titles.values().filter(|it| *it == title).count();
             if copies != 1 {
@@ -230,6 +256,7 @@ impl Caller {
                 ));
             }
         }
+
         let log = lock(&self.fleet.log);
         let is_refused = |title: &&String| log.refused.iter().any(|it| title.starts_with(it));
         match titles.values().find(is_refused) {

@@ -26,6 +26,8 @@ pub const REFUSED: Code = Code::PermissionDenied;
 /// How many bytes a server may send ahead of the client. A socket's buffer holds more.
 pub const WINDOW: u32 = 16 << 10;
 const SOCKET_BUFFER: usize = 1 << 20;
+/// The second that a server gives its clients to close their connections, with some slack.
+const MAX_CLOSING_TIME: Duration = ms(1_010);
 
 type Listener = mpsc::UnboundedSender<io::Result<DuplexStream>>;
 
@@ -46,9 +48,10 @@ pub struct Host {
 
 #[derive(Default)]
 pub struct Log {
-    /// One for each start of a server.
+    /// The stores of all servers that have ever run.
     pub stores: Vec<TaskStore>,
-    /// The attempts that a server let pass before it was told to stop, and when that server's drain has to end.
+    /// The attempts that a server let pass before it was told to stop, and when that server's drain
+    /// has to end.
     pub admitted: BTreeMap<String, Option<Instant>>,
     pub refused: Vec<String>,
     pub active: i64,
@@ -63,11 +66,17 @@ pub struct Log {
     pub violation: Option<String>,
 }
 
+/// Draws one of `choices`. Listing a value twice makes it twice as likely.
+pub fn pick<T: Copy, const N: usize>(random: &mut Random, choices: [T; N]) -> T {
+    choices[random.below(N)]
+}
+
 pub fn listen() -> (Listener, UnboundedReceiverStream<io::Result<DuplexStream>>) {
     let (listener, incoming) = mpsc::unbounded_channel();
     (listener, UnboundedReceiverStream::new(incoming))
 }
 
+/// Waits until `time`, or forever if it is `None`.
 pub async fn after(time: Option<Instant>) {
     match time {
         Some(time) => sleep_until(time).await,
@@ -76,12 +85,13 @@ pub async fn after(time: Option<Instant>) {
 }
 
 impl Fleet {
+    /// Starts up to three servers. Each is told to stop once, and restarts whenever it exits.
     pub fn start(faults: &Injector, random: &mut Random) -> Arc<Self> {
         let fleet = Arc::new(Self {
             faults: faults.clone(),
-            request_timeout: ms([30_000, 30_000, 5_000, 500, 333][random.below(5)]),
-            // A client's pool has at most two connections, so a place that is not freed blocks it.
-            max_connections: [1_000, 2][random.below(2)],
+            request_timeout: ms(pick(random, [30_000, 30_000, 5_000, 500, 333])),
+            // A client's pool has at most two connections, so a leaked permit blocks it.
+            max_connections: pick(random, [1_000, 2]),
             hosts: (0..=random.below(3)).map(|_| Host::default()).collect(),
             log: Mutex::default(),
         });
@@ -90,7 +100,7 @@ impl Fleet {
             let fleet = Arc::clone(&fleet);
             tokio::spawn(async move {
                 loop {
-                    let stop = Some(release).filter(|time| *time > Instant::now());
+                    let stop = (release > Instant::now()).then_some(release);
                     fleet.run_server(host, stop).await;
                     sleep(ms(200)).await;
                 }
@@ -115,20 +125,25 @@ impl Fleet {
             .with_interceptor(MetricsInterceptor::new(fleet.clone()))
             .with_interceptor(Gate { fleet, stop });
         let server = builder.add_service(store).build().await.unwrap();
+
         let (listener, incoming) = listen();
         let Host { process, crash } = &self.hosts[host];
         *lock(process) = Some((listener, JoinSet::new()));
+        let serving = server.serve_with_incoming(incoming, after(stop));
+        let overdue = stop.map(|stop| stop + self.request_timeout + MAX_CLOSING_TIME);
         let result = tokio::select! {
             biased;
-            result = server.serve_with_incoming(incoming, after(stop)) => result.map_err(|error| error.to_string()),
+            result = serving => result.map_err(|error| error.to_string()),
             () = crash.notified() => Ok(()),
-            () = after(stop.map(|stop| stop + self.request_timeout + ms(1_010))) => Err("it still runs".into()),
+            () = after(overdue) => Err("it still runs".into()),
         };
         if let Err(problem) = result {
             lock(&self.log).violation = Some(format!(
-                "server {host} was told to stop: {problem}, expected Ok a second after `request_timeout_ms` at the latest (1.8)"
+                "server {host} was told to stop: {problem}, expected Ok a second after \
+                 `request_timeout_ms` at the latest (1.8)"
             ));
         }
+
         // What the server has written to a socket still arrives.
         sleep(ms(1)).await;
         self.faults.note(format_args!("server {host} exits"));
@@ -137,32 +152,42 @@ impl Fleet {
 
     /// A channel to the host whose number is the endpoint's port.
     pub fn open(self: &Arc<Self>, endpoint: &Endpoint) -> Channel {
-        let (fleet, host) = (Arc::clone(self), endpoint.uri().port_u16().unwrap());
+        let fleet = Arc::clone(self);
+        let host = endpoint.uri().port_u16().unwrap();
         let endpoint = endpoint.clone().initial_stream_window_size(WINDOW);
         endpoint.connect_with_connector_lazy(tower::service_fn(move |_| {
             std::future::ready(fleet.connect(host.into()).map(TokioIo::new))
         }))
     }
 
+    /// Opens a connection of three pipes: client to network, network to socket, and socket to
+    /// server. The network injects faults, and the socket closes when the server's process exits.
     fn connect(self: &Arc<Self>, host: usize) -> io::Result<DuplexStream> {
         let refused = || io::Error::from(io::ErrorKind::ConnectionRefused);
         let mut process = lock(&self.hosts[host].process);
         let (listener, sockets) = process.as_mut().ok_or_else(refused)?;
-        let [(client, near), (far, outer), (inner, server)] = [SOCKET_BUFFER; 3].map(duplex);
+        let (client, network_to_client) = duplex(SOCKET_BUFFER);
+        let (network_to_socket, socket_to_network) = duplex(SOCKET_BUFFER);
+        let (socket_to_server, server) = duplex(SOCKET_BUFFER);
         listener.send(Ok(server)).map_err(|_| refused())?;
-        let [near, far, outer, inner] = [near, far, outer, inner].map(split);
+
+        let (from_network, to_network) = split(socket_to_network);
+        let (from_server, to_server) = split(socket_to_server);
         sockets.spawn(async move {
             let copy = async |mut from: ReadHalf<_>, mut to: WriteHalf<_>| {
                 let _ = tokio::io::copy(&mut from, &mut to).await;
                 let _ = to.shutdown().await;
             };
-            tokio::join!(copy(outer.0, inner.1), copy(inner.0, outer.1));
+            tokio::join!(copy(from_network, to_server), copy(from_server, to_network));
         });
+
+        let (from_client, to_client) = split(network_to_client);
+        let (from_socket, to_socket) = split(network_to_socket);
         let fleet = Arc::clone(self);
         tokio::spawn(async move {
             tokio::try_join!(
-                fleet.relay("to", host, near.0, far.1),
-                fleet.relay("from", host, far.0, near.1)
+                fleet.relay("to", host, from_client, to_socket),
+                fleet.relay("from", host, from_socket, to_client)
             )
         });
         Ok(client)
@@ -221,7 +246,8 @@ impl MetricsCollector for Fleet {
     }
 }
 
-/// The last interceptor of a server that is told to stop at `stop`.
+/// The last interceptor of a server that is told to stop at `stop`. It injects refusals, and logs
+/// which attempts were admitted before the shutdown.
 struct Gate {
     fleet: Arc<Fleet>,
     stop: Option<Instant>,

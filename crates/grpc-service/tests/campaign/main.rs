@@ -1,4 +1,5 @@
-//! The fault campaign: clients call servers that are released, that crash, and whose connections stall and break.
+//! The fault campaign: clients call servers that restart or crash, over connections that stall and
+//! break.
 
 mod calls;
 mod fleet;
@@ -56,9 +57,11 @@ async fn release(faults: &Injector) -> Result<(), String> {
         }
         Ok::<(), String>(())
     };
-    let [a, b] = [(); 2].map(|()| Random::from_seed(random.next()));
-    tokio::try_join!(work("a", a), work("b", b))?;
+    let random_a = Random::from_seed(random.next());
+    let random_b = Random::from_seed(random.next());
+    tokio::try_join!(work("a", random_a), work("b", random_b))?;
 
+    // Once all stalls and restarts are over, a call must succeed.
     faults.stop();
     sleep(Duration::from_secs(120)).await;
     if !caller.call("last", Kind::Create(0)).await? {
@@ -66,12 +69,14 @@ async fn release(faults: &Injector) -> Result<(), String> {
     }
     sleep(ms(1_000)).await;
     caller.check_metrics()?;
-    lock(&fleet.log).violation.take().map_or(Ok(()), Err)?;
+    if let Some(violation) = lock(&fleet.log).violation.take() {
+        return Err(violation);
+    }
     caller.check_stores().await
 }
 
-/// Many calls hang until their deadline. A paused clock would hide that two timers start at different moments. The
-/// connection is bare HTTP/2, which has no timer of its own.
+/// Many calls hang until their deadline. A paused clock would hide that two timers start at
+/// different moments. The connection is bare HTTP/2, which has no timer of its own.
 async fn burst(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let config = GrpcServerConfig {
@@ -80,6 +85,7 @@ async fn burst(faults: &Injector) -> Result<(), String> {
     };
     let server = GrpcServerBuilder::new(config).add_service(TaskStore::new());
     let server = server.build().await.unwrap();
+
     let (ours, theirs) = tokio::io::duplex(1 << 16);
     let (listener, incoming) = fleet::listen();
     listener.send(Ok(theirs)).unwrap();
@@ -93,7 +99,8 @@ async fn burst(faults: &Injector) -> Result<(), String> {
 
     let mut calls = JoinSet::new();
     for number in 0..=random.below(40) {
-        let (mut client, deadline) = (client.clone(), ms(1 + random.below(20) as u64));
+        let mut client = client.clone();
+        let deadline = ms(1 + random.below(20) as u64);
         let fault = faults.at(format_args!("call {number}"), &[Fault::Delay]);
         let delay = fault.map_or(ms(0), |mut fault| fault.duration(ms(1), ms(10)));
         calls.spawn(async move {
@@ -103,7 +110,8 @@ async fn burst(faults: &Injector) -> Result<(), String> {
             match timeout(Duration::from_secs(60), client.import_tasks(request)).await {
                 Ok(Err(status)) if status.code() == Code::DeadlineExceeded => Ok(()),
                 other => Err(format!(
-                    "an endless import with a deadline of {deadline:?}: got {other:?}, expected DeadlineExceeded (1.6)"
+                    "an endless import with a deadline of {deadline:?}: got {other:?}, expected \
+                     DeadlineExceeded (1.6)"
                 )),
             }
         });
