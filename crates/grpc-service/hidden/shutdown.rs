@@ -4,6 +4,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use testbed::{check, check_eq, ms};
+use tokio::io::{copy, duplex, split};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::Code;
@@ -12,7 +13,7 @@ use tonic_health::pb::health_check_response::ServingStatus;
 
 use super::health::{health_client, next_change};
 use super::service::{TestService, get_request};
-use super::{TestServer, await_handler, code, config, outcome, update_each_second};
+use super::{TaskClient, TestServer, await_handler, code, config, outcome, update_each_second};
 use crate::proto::taskservice::{ListTasksRequest, WatchTaskRequest};
 use crate::{GrpcServerBuilder, GrpcServerConfig, HealthStatus};
 
@@ -133,7 +134,7 @@ async fn a_server_stops_although_streams_are_endless() {
     // Three connections never send a byte, and the last of them is over the limit.
     let mut silent = Vec::new();
     for _ in 0..3 {
-        let (ours, theirs) = tokio::io::duplex(1_024);
+        let (ours, theirs) = duplex(1_024);
         let _ = server.connections.send(Ok(theirs));
         silent.push(ours);
     }
@@ -170,7 +171,8 @@ async fn a_stream_lives_on_for_the_time_of_a_call() {
         .expect("WatchTask should return the handler's stream (1.8)")
         .into_inner();
     let _ = events.message().await;
-    let _unread = server.client().await.list_tasks(ListTasksRequest {}).await;
+    let (mut lazy, relay) = relayed_client(&server).await;
+    let _unread = lazy.list_tasks(ListTasksRequest {}).await;
     sleep(ms(60_000)).await;
 
     let started = Instant::now();
@@ -201,6 +203,36 @@ async fn a_stream_lives_on_for_the_time_of_a_call() {
         &(took, running),
         "at most 11 s and no handlers. A shutdown waits up to `request_timeout_ms` for running \
          calls, and must then end them within one second. (1.8)",
+    );
+    check_closing_time(took - lived, relay).await;
+}
+
+/// Creates a client whose bytes pass through a task, which ends when the connection closes.
+async fn relayed_client(server: &TestServer) -> (TaskClient, JoinHandle<()>) {
+    let (ours, client_side) = duplex(64 * 1024);
+    let (server_side, theirs) = duplex(64 * 1024);
+    let _ = server.connections.send(Ok(theirs));
+    let relay = tokio::spawn(async move {
+        let (mut from_client, mut to_client) = split(client_side);
+        let (mut from_server, mut to_server) = split(server_side);
+        tokio::select! {
+            _ = copy(&mut from_client, &mut to_server) => {}
+            _ = copy(&mut from_server, &mut to_client) => {}
+        }
+    });
+    (super::client(TestServer::handshake(ours).await), relay)
+}
+
+/// Checks that a server which has just returned either closed the connection of `relay`, or waited
+/// a second for it. The process may exit now, and lose whatever it has not sent yet.
+async fn check_closing_time(waited: Duration, relay: JoinHandle<()>) {
+    let is_closed = timeout(ms(100), relay).await.is_ok();
+    check(
+        is_closed || waited >= ms(900),
+        "how long after ending its last call the server returned, with a connection still open",
+        &waited,
+        "1 s. The server must close its connections, and may give up on one only if it is still \
+         open a second later. (1.8)",
     );
 }
 
@@ -328,7 +360,7 @@ async fn a_server_on_its_port_finishes_its_call_and_stops() {
     let mut stream = stream
         .await
         .expect("the server listens on `local_addr` (1.6)");
-    let (ours, mut theirs) = tokio::io::duplex(1_024);
+    let (ours, mut theirs) = duplex(1_024);
     tokio::spawn(async move { tokio::io::copy_bidirectional(&mut theirs, &mut stream).await });
     let mut client = super::client(TestServer::handshake(ours).await);
     let call = tokio::spawn(async move { client.get_task(get_request("200")).await });
