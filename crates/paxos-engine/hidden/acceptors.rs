@@ -3,8 +3,9 @@
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, vec};
 
 use super::calls::{AcceptorCall as Call, Number};
-use super::numbers;
-use super::sides::{reference_side, submission_side};
+use super::{numbers, numbers_from};
+
+testbed::sides!(pub(crate) "acceptor_side.rs");
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     calls_with(numbers)
@@ -27,4 +28,11 @@ fn acceptors_agree_with_the_reference() {
 #[test]
 fn an_acceptor_keeps_its_promise() {
     testbed::compare_bounds!("promise", 300, calls, OneAcceptor::default());
+}
+
+/// Compares acceptors on numbers that contain `u64::MAX`. A test of "instances" calls this, because
+/// an overflow should not cost this criterion, which is all or nothing.
+pub(super) fn compare_with_greatest_numbers() {
+    let calls = || calls_with(|| numbers_from(vec![1, u64::MAX], vec![0, u64::MAX]));
+    testbed::compare_sides!("greatest numbers", 40, calls, OneAcceptor::default());
 }

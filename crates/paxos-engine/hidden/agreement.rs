@@ -7,17 +7,21 @@ use testbed::{Cluster, never_reached};
 use super::diagram::{self, KEY};
 use super::explore::{Paxos, text};
 use super::node::{FIRST_ACCEPTOR, Node};
-use super::storm::Storm;
+use super::random_runs::RandomRun;
 use super::{check, value};
+
+/// Bounds the time of the exhaustive search.
+const MAX_STATES: usize = 20_000;
 
 #[test]
 fn no_state_has_two_chosen_values() {
     // The third proposer can find the values of the two others, either of which may be chosen.
     let [x, y] = ["x", "y"].map(value);
-    let wishes = [vec![x.clone()], vec![y.clone()], vec![y.clone()]];
-    let (mut paxos, start) = Paxos::new(wishes, true);
+    let own_values = [vec![x.clone()], vec![y.clone()], vec![y.clone()]];
+    let (mut paxos, start) = Paxos::new(own_values, true);
+
     let mut decided = 0;
-    let covered = testbed::try_every_state_with_labels(start, 20_000, |state, steps| {
+    let covered = testbed::try_every_state_with_labels(start, MAX_STATES, |state, steps| {
         let chosen = paxos.chosen(state);
         if chosen.len() > 1 || chosen.iter().any(|value| ![&x, &y].contains(value)) {
             let chosen: Vec<String> = chosen.into_iter().map(text).collect();
@@ -32,19 +36,21 @@ fn no_state_has_two_chosen_values() {
     });
     let covered = match covered {
         Ok(covered) => covered,
-        Err(way) => panic!(
-            "{}. This is a shortest run that breaks the rule. Each acceptor restarts from its disk before every \
-             message. {KEY}\n{}",
-            way.message,
-            diagram::of_moves(&way.steps)
+        Err(path) => panic!(
+            "{}. This is a shortest run that breaks the rule. Each acceptor restarts from its disk \
+             before every message. {KEY}\n{}",
+            path.message,
+            diagram::of_moves(&path.steps)
         ),
     };
+
     println!("{covered}; {decided} of them with a chosen value");
     check(
         decided > 0,
         &never_reached("the number of states with a chosen value"),
         &decided,
-        "more than 0, because a proposal that reaches a majority without competition must get its value chosen (1.3, 1.4)",
+        "more than 0, because a proposal that reaches a majority without competition must get its \
+         value chosen (1.3, 1.4)",
     );
 }
 
@@ -56,19 +62,21 @@ fn no_storm_chooses_two_values() {
     for (acceptors, runs) in [(3, 4_000), (4, 300)] {
         let cluster = Cluster::new(FIRST_ACCEPTOR + acceptors - 1, Node::boot);
         let explored = cluster.try_explore("no_storm_chooses_two_values", runs, |world| {
-            decided.set(decided.get() + usize::from(Storm::run(world)?));
+            let is_chosen = RandomRun::run(world)?;
+            decided.set(decided.get() + usize::from(is_chosen));
             Ok(())
         });
         if let Err(mut failure) = explored {
             failure.rule = "at most one value is chosen".to_owned();
-            // `Storm` injects its own faults, so the simulator's claim that none is needed would
-            // mislead.
+            // `RandomRun` injects its own faults, so the simulator's claim that none is needed
+            // would mislead.
             if failure.repeatable && failure.faults.is_empty() {
                 panic!("{}", failure.without_faults());
             }
             panic!("{failure}");
         }
     }
+
     check(
         decided.get() > 0,
         &never_reached("the number of runs in which a value is chosen"),

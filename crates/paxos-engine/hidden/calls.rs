@@ -7,6 +7,24 @@ use std::fmt::{self, Debug, Formatter};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Number(pub(crate) u64, pub(crate) u64);
 
+impl Number {
+    /// Returns the bytes of the value that is proposed under this number. The values of proposer 0
+    /// are empty, and those of proposer 2 are not UTF-8.
+    pub(crate) fn value(self) -> Vec<u8> {
+        let text = format!("the value of {self:?}");
+        match self {
+            Self(_, 0) => Vec::new(),
+            Self(_, 2) => [text.as_bytes(), b"\xff\0"].concat(),
+            _ => text.into_bytes(),
+        }
+    }
+}
+
+/// Formats the bytes of a value, so that the values of both sides can be compared.
+pub(crate) fn escaped(bytes: &[u8]) -> String {
+    bytes.escape_ascii().to_string()
+}
+
 #[derive(Clone)]
 pub(crate) enum AcceptorCall {
     Prepare(Number),
@@ -99,12 +117,13 @@ impl Debug for ProposerCall {
                     "a Promise of acceptor {from} for the {} proposal",
                     proposal(to)
                 )?;
-                reports.map_or(Ok(()), |number| {
+                if let Some(number) = reports {
                     write!(
                         f,
                         ", with the value of {number:?} if that number is smaller"
-                    )
-                })
+                    )?;
+                }
+                Ok(())
             }
             Self::Nack { to, from, above } => write!(
                 f,

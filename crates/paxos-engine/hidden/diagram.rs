@@ -76,7 +76,8 @@ fn send_prepare(run: &mut Recording, proposer: u64, proposal: ProposalNumber) {
 
 fn answer_prepare(
     run: &mut Recording,
-    (proposer, id): (u64, u64),
+    proposer: u64,
+    id: u64,
     proposal: ProposalNumber,
     answer: &Phase1Message,
 ) {
@@ -89,31 +90,6 @@ fn answer_prepare(
         _ => run.set_state(lane, "refuses"),
     }
     run.send(lane, answer_text(answer));
-}
-
-fn receive_answer(run: &mut Recording, (proposer, id): (u64, u64), answer: &Phase1Message) {
-    run.receive(proposer, acceptor(id), answer_text(answer));
-}
-
-/// Draws an `Accept` as sent by the proposer's latest step, which is usually receiving a promise.
-fn send_accept(run: &mut Recording, proposer: u64, proposal: ProposalNumber, value: &Value) {
-    run.set_state(proposer, format!("proposes {}", text(value)));
-    run.send(proposer, accept_text(proposal, value));
-}
-
-fn answer_accept(
-    run: &mut Recording,
-    (proposer, id): (u64, u64),
-    (proposal, value): (ProposalNumber, &Value),
-    is_majority: bool,
-) {
-    run.receive(acceptor(id), proposer, accept_text(proposal, value));
-    let state = if is_majority {
-        format!("{} is chosen", text(value))
-    } else {
-        format!("accepts {}", text(value))
-    };
-    run.set_state(acceptor(id), state);
 }
 
 /// Returns each chosen value, with the proposal under which it was first chosen.
@@ -138,13 +114,31 @@ fn first_choices(moves: &[Move]) -> Vec<(ProposalNumber, &Value)> {
 /// Draws a path that the search found. The search treats acceptors in the same state as
 /// interchangeable, so each move is drawn in the first lane whose acceptor has the right state.
 pub(super) fn of_moves(moves: &[Move]) -> Recording {
-    let mut run = recording();
-    let mut members = [FRESH; ACCEPTORS];
-    // The acceptances of these proposals are highlighted, up to the one that completes a majority.
-    let mut undecided = first_choices(moves);
+    let mut drawing = Drawing {
+        run: recording(),
+        members: [FRESH; ACCEPTORS],
+        undecided: first_choices(moves),
+    };
     for next in moves {
+        drawing.add(next);
+    }
+    drawing.run
+}
+
+struct Drawing<'a> {
+    run: Recording,
+    /// The state of the acceptor in each lane, as the search numbers them.
+    members: [usize; ACCEPTORS],
+    /// The acceptances of these proposals are highlighted, up to the one that completes a majority.
+    undecided: Vec<(ProposalNumber, &'a Value)>,
+}
+
+impl Drawing<'_> {
+    fn add(&mut self, next: &Move) {
         match next {
-            Move::Prepare { proposer, proposal } => send_prepare(&mut run, *proposer, *proposal),
+            Move::Prepare { proposer, proposal } => {
+                send_prepare(&mut self.run, *proposer, *proposal)
+            }
             Move::Accept {
                 proposer,
                 promises,
@@ -152,16 +146,14 @@ pub(super) fn of_moves(moves: &[Move]) -> Recording {
                 proposal,
                 value,
             } => {
-                let mut unheard = members.map(Some);
-                for (member, promise) in promises {
-                    let id = place_of(&unheard, &Some(*member));
-                    unheard[id] = None;
-                    receive_answer(&mut run, (*proposer, id as u64), promise);
-                }
+                self.receive_promises(*proposer, promises);
                 if let Some(refusal) = refusal {
-                    run.step(*proposer, format!("a late {}", answer_text(refusal)));
+                    self.run
+                        .step(*proposer, format!("a late {}", answer_text(refusal)));
                 }
-                send_accept(&mut run, *proposer, *proposal, value);
+                self.run
+                    .set_state(*proposer, format!("proposes {}", text(value)));
+                self.run.send(*proposer, accept_text(*proposal, value));
             }
             Move::Deliver {
                 proposer,
@@ -170,53 +162,69 @@ pub(super) fn of_moves(moves: &[Move]) -> Recording {
                 after,
                 reaction,
             } => {
-                let id = place_of(&members, before);
-                members[id] = *after;
-                let link = (*proposer, id as u64);
-                let lane = acceptor(id as u64);
-                match reaction {
-                    Reaction::Promises(promise) => {
-                        answer_prepare(&mut run, link, *proposal, promise)
-                    }
-                    Reaction::Accepts { value, is_majority } => {
-                        let accept = (*proposal, value);
-                        answer_accept(&mut run, link, accept, *is_majority);
-                        if undecided.contains(&accept) {
-                            run.mark(lane);
-                        }
-                        if *is_majority {
-                            undecided.retain(|other| *other != accept);
-                        }
-                    }
-                    Reaction::ChangesDisk {
-                        value,
-                        promised,
-                        accepted,
-                    } => {
-                        let message = value.as_ref().map_or_else(
-                            || prepare_text(*proposal),
-                            |value| accept_text(*proposal, value),
-                        );
-                        run.receive(lane, *proposer, message);
-                        let promised = promised.map_or("none".to_owned(), number);
-                        let accepted = accepted
-                            .as_ref()
-                            .map_or("none".to_owned(), |(of, value)| proposal_text(*of, value));
-                        run.set_state(lane, format!("promise {promised}, value {accepted}"));
-                        if let Some(value) = value
-                            && undecided.contains(&(*proposal, value))
-                        {
-                            run.mark(lane);
-                        }
-                    }
+                let id = index_of(&self.members, before);
+                self.members[id] = *after;
+                self.react(*proposer, id as u64, *proposal, reaction);
+            }
+        }
+    }
+
+    fn receive_promises(&mut self, proposer: u64, promises: &[(usize, Phase1Message)]) {
+        // Two acceptors in the same state must still get different lanes.
+        let mut unheard = self.members.map(Some);
+        for (member, promise) in promises {
+            let id = index_of(&unheard, &Some(*member));
+            unheard[id] = None;
+            self.run
+                .receive(proposer, acceptor(id as u64), answer_text(promise));
+        }
+    }
+
+    /// Draws how the acceptor `id` reacts to a message from `proposer`.
+    fn react(&mut self, proposer: u64, id: u64, proposal: ProposalNumber, reaction: &Reaction) {
+        let run = &mut self.run;
+        let lane = acceptor(id);
+        match reaction {
+            Reaction::Promises(promise) => answer_prepare(run, proposer, id, proposal, promise),
+            Reaction::Accepts { value, is_majority } => {
+                run.receive(lane, proposer, accept_text(proposal, value));
+                if self.undecided.contains(&(proposal, value)) {
+                    run.mark(lane);
+                }
+                if *is_majority {
+                    run.set_state(lane, format!("{} is chosen", text(value)));
+                    self.undecided.retain(|other| *other != (proposal, value));
+                } else {
+                    run.set_state(lane, format!("accepts {}", text(value)));
+                }
+            }
+            Reaction::ChangesDisk {
+                value,
+                promised,
+                accepted,
+            } => {
+                let message = match value {
+                    Some(value) => accept_text(proposal, value),
+                    None => prepare_text(proposal),
+                };
+                run.receive(lane, proposer, message);
+                let promised = promised.map_or("none".to_owned(), number);
+                let accepted = match accepted {
+                    Some((of, value)) => proposal_text(*of, value),
+                    None => "none".to_owned(),
+                };
+                run.set_state(lane, format!("promise {promised}, value {accepted}"));
+                if let Some(value) = value
+                    && self.undecided.contains(&(proposal, value))
+                {
+                    run.mark(lane);
                 }
             }
         }
     }
-    run
 }
 
-fn place_of<T: PartialEq>(members: &[T], member: &T) -> usize {
-    let place = members.iter().position(|other| other == member);
-    place.expect("a move names the state of one of the acceptors")
+fn index_of<T: PartialEq>(members: &[T], member: &T) -> usize {
+    let index = members.iter().position(|other| other == member);
+    index.expect("a move names the state of one of the acceptors")
 }

@@ -3,6 +3,10 @@
 //!
 //! A message that was sent once may arrive at any time, so the state of the network is the set of
 //! all sent messages: how far each proposal is, and what each acceptor has answered.
+//!
+//! Each proposer makes one proposal, and `index` always means the position of both, from 0 to `N`.
+//! Messages and the states of acceptors are interned, which keeps a `State` small and cheap to
+//! hash.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -11,18 +15,40 @@ use testbed::{Interner, Steps};
 use crate::{Acceptor, Phase1Message, Phase2Message, ProposalNumber, Proposer, Value};
 
 pub(super) const ACCEPTORS: usize = 3;
+const QUORUM: usize = ACCEPTORS / 2 + 1;
 /// The id of the initial `Member`, which has received no messages.
 pub(super) const FRESH: usize = 0;
 
 /// A value with the number under which it was accepted.
 type Accepted = Option<(ProposalNumber, Value)>;
 
-/// What a proposer may have heard: the index of its proposal, each acceptor's promise, and the
-/// greatest number that a `Nack` could name.
-type Heard = (usize, [Option<usize>; ACCEPTORS], Option<ProposalNumber>);
+/// The answers that the proposer at `index` may have received.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct Heard {
+    index: usize,
+    /// For each acceptor that has promised, the id of its report in `Paxos::reports`.
+    reports: [Option<usize>; ACCEPTORS],
+    /// The greatest number that a `Nack` could name.
+    refusal: Option<ProposalNumber>,
+}
 
+/// A proposer that has sent its `Prepare`, and has received no answer yet.
+struct Prepared {
+    number: ProposalNumber,
+    proposer: Proposer,
+}
+
+/// A proposer's message to an acceptor.
+#[derive(Clone, Copy)]
+enum Request {
+    Prepare,
+    /// The `Accept` with this id in `Paxos::sent`.
+    Accept(usize),
+}
+
+/// How far a proposal has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-enum Proposal {
+enum Phase {
     Planned,
     Prepared,
     /// The proposer has sent the `Accept` with this id in `Paxos::sent`.
@@ -41,7 +67,7 @@ struct Member<const N: usize> {
 
 #[derive(Clone, Copy, Hash)]
 pub(super) struct State<const N: usize> {
-    proposals: [Proposal; N],
+    proposals: [Phase; N],
     /// The state of each acceptor, as an id in `Paxos::members`.
     acceptors: [usize; ACCEPTORS],
 }
@@ -95,37 +121,42 @@ struct Choice {
 /// The search over `N` proposals. It caches how acceptors and proposers react, so that the
 /// submission runs only once for each situation.
 pub(super) struct Paxos<const N: usize> {
-    proposers: [(ProposalNumber, Proposer); N],
+    proposers: [Prepared; N],
     /// The values that each proposer may propose.
-    wishes: [Vec<Value>; N],
+    own_values: [Vec<Value>; N],
     is_symmetric: bool,
     /// The sent `Accept` messages: numbers and values.
     sent: Interner<(ProposalNumber, Value)>,
     reports: Interner<Accepted>,
     members: Interner<Member<N>>,
-    /// The next state of each member for each message.
-    answers: Vec<Vec<Option<usize>>>,
+    /// A cache of `run_acceptor`, with a row for each message and a column for each member.
+    transitions: Vec<Vec<Option<usize>>>,
     /// A cache of the `Accept` messages that a proposer may send, given what it may have heard.
     choices: HashMap<Heard, BTreeSet<usize>>,
 }
 
 impl<const N: usize> Paxos<N> {
-    /// Returns the search and its initial state. `wishes` lists the values that each proposer may
-    /// propose. With `is_symmetric`, states that differ only in the order of the acceptors are
+    /// Returns the search and its initial state. `own_values` lists the values that each proposer
+    /// may propose. With `is_symmetric`, states that differ only in the order of the acceptors are
     /// merged.
-    pub(super) fn new(wishes: [Vec<Value>; N], is_symmetric: bool) -> (Self, State<N>) {
+    pub(super) fn new(own_values: [Vec<Value>; N], is_symmetric: bool) -> (Self, State<N>) {
         // This gives the numbers (1,N-1), (2,0), (2,1) and so on, so that some differ in the round
         // and others only in the proposer.
-        let proposers = std::array::from_fn(|at| {
-            let mut proposer = Proposer::restore(Self::id(at), at.min(1) as u64);
+        let proposers = std::array::from_fn(|index| {
+            let last_round = if index == 0 { 0 } else { 1 };
+            let mut proposer = Proposer::restore(Self::proposer_id(index), last_round);
             match proposer.prepare() {
-                Phase1Message::Prepare { proposal } => (proposal, proposer),
+                Phase1Message::Prepare { proposal } => Prepared {
+                    number: proposal,
+                    proposer,
+                },
                 other => panic!(
                     "{}: got {other:?}, expected a `Prepare`",
                     testbed::in_setup("prepare")
                 ),
             }
         });
+
         let mut members = Interner::default();
         let fresh = members.id(Member {
             promised: None,
@@ -134,137 +165,147 @@ impl<const N: usize> Paxos<N> {
             has_accepted: [false; N],
         });
         let start = State {
-            proposals: [Proposal::Planned; N],
+            proposals: [Phase::Planned; N],
             acceptors: [fresh; ACCEPTORS],
         };
         let paxos = Self {
             proposers,
-            wishes,
+            own_values,
             is_symmetric,
             sent: Interner::default(),
             reports: Interner::default(),
             members,
-            answers: Vec::new(),
+            transitions: Vec::new(),
             choices: HashMap::new(),
         };
         (paxos, start)
     }
 
-    fn id(at: usize) -> u64 {
-        ((at + N - 1) % N) as u64
+    fn proposer_id(index: usize) -> u64 {
+        ((index + N - 1) % N) as u64
     }
 
     /// Adds all possible next steps.
     pub(super) fn next(&mut self, state: &State<N>, steps: &mut Steps<State<N>, Move>) {
-        for at in 0..N {
-            let send = |proposal| {
+        for index in 0..N {
+            let advance = |phase| {
                 let mut next = *state;
-                next.proposals[at] = proposal;
+                next.proposals[index] = phase;
                 next
             };
-            let proposal = state.proposals[at];
-            match proposal {
-                Proposal::Planned => {
-                    steps.add(send(Proposal::Prepared), || Move::Prepare {
-                        proposer: Self::id(at),
-                        proposal: self.proposers[at].0,
+            match state.proposals[index] {
+                Phase::Planned => {
+                    steps.add(advance(Phase::Prepared), || Move::Prepare {
+                        proposer: Self::proposer_id(index),
+                        proposal: self.proposers[index].number,
                     });
                     continue;
                 }
-                Proposal::Prepared => {
-                    for message in self.choices(at, state) {
-                        let sent = Proposal::Sent(message);
-                        steps.add(send(sent), || self.accept_move(at, state, message));
+                Phase::Prepared => {
+                    for message in self.choices(index, state) {
+                        let sent = Phase::Sent(message);
+                        steps.add(advance(sent), || self.accept_move(index, state, message));
                     }
                 }
-                Proposal::Sent(_) => self.deliver(at, proposal, state, steps),
+                Phase::Sent(message) => self.deliver(index, Request::Accept(message), state, steps),
             }
-            self.deliver(at, Proposal::Prepared, state, steps);
+            // The `Prepare` may still arrive after the `Accept` has been sent.
+            self.deliver(index, Request::Prepare, state, steps);
         }
     }
 
     /// Adds a step for each acceptor whose state would change on receiving the message.
     fn deliver(
         &mut self,
-        at: usize,
-        question: Proposal,
+        index: usize,
+        request: Request,
         state: &State<N>,
         steps: &mut Steps<State<N>, Move>,
     ) {
-        for place in 0..ACCEPTORS {
-            let before = state.acceptors[place];
-            let after = self.answer(before, at, question);
+        for acceptor in 0..ACCEPTORS {
+            let before = state.acceptors[acceptor];
+            let after = self.transition(before, index, request);
             if after != before {
                 let mut next = *state;
-                next.acceptors[place] = after;
+                next.acceptors[acceptor] = after;
                 if self.is_symmetric {
                     next.acceptors.sort_unstable();
                 }
                 steps.add(next, || {
-                    self.delivery_move(state, (before, after), at, question)
+                    self.delivery_move(state, before, after, index, request)
                 });
             }
         }
     }
 
-    fn answer(&mut self, member: usize, at: usize, question: Proposal) -> usize {
-        let place = match question {
-            Proposal::Sent(message) => N * (message + 1) + at,
-            _ => at,
+    /// Returns the state of an acceptor after a request, from the cache if possible.
+    fn transition(&mut self, member: usize, index: usize, request: Request) -> usize {
+        // The first `N` rows are for the `Prepare`s, and each `Accept` has `N` more.
+        let row = match request {
+            Request::Prepare => index,
+            Request::Accept(message) => N * (message + 1) + index,
         };
-        if self.answers.len() <= place {
-            self.answers.resize_with(place + 1, Vec::new);
+        if self.transitions.len() <= row {
+            self.transitions.resize_with(row + 1, Vec::new);
         }
-        if self.answers[place].len() <= member {
-            self.answers[place].resize(member + 1, None);
+        if self.transitions[row].len() <= member {
+            self.transitions[row].resize(member + 1, None);
         }
-        if let Some(known) = self.answers[place][member] {
+
+        if let Some(known) = self.transitions[row][member] {
             return known;
         }
-        let after = self.ask(member, at, question);
-        self.answers[place][member] = Some(after);
+        let after = self.run_acceptor(member, index, request);
+        self.transitions[row][member] = Some(after);
         after
     }
 
-    fn ask(&mut self, member: usize, at: usize, question: Proposal) -> usize {
+    fn run_acceptor(&mut self, member: usize, index: usize, request: Request) -> usize {
         let mut after = self.members.get(member).clone();
-        let number = self.proposers[at].0;
+        let number = self.proposers[index].number;
         // Restart the acceptor before every message, so that it can rely only on its disk.
         let mut acceptor = Acceptor::restore(0, after.promised, after.accepted.clone());
+
         // Two kinds of message can be skipped. A repeat gets the same answer, as another test
         // checks, and a promise has no effect once the proposal's `Accept` has been sent.
-        match question {
-            Proposal::Sent(message) if !after.has_accepted[at] => {
+        match request {
+            Request::Accept(message) if !after.has_accepted[index] => {
                 let (number, value) = self.sent.get(message).clone();
                 let answer = acceptor.receive_accept(number, value);
-                after.has_accepted[at] = matches!(answer, Phase2Message::Accepted { .. });
+                after.has_accepted[index] = matches!(answer, Phase2Message::Accepted { .. });
             }
-            Proposal::Prepared if after.promises[at].is_none() && !after.has_accepted[at] => {
+            Request::Prepare if after.promises[index].is_none() && !after.has_accepted[index] => {
                 let answer = acceptor.receive_prepare(number);
                 if let Phase1Message::Promise { accepted, .. } = answer {
-                    after.promises[at] = Some(self.reports.id(accepted));
+                    after.promises[index] = Some(self.reports.id(accepted));
                 }
             }
             _ => {}
         }
-        (after.promised, after.accepted) = (acceptor.promised(), acceptor.accepted());
+
+        after.promised = acceptor.promised();
+        after.accepted = acceptor.accepted();
         self.members.id(after)
     }
 
-    fn heard(&self, at: usize, state: &State<N>) -> Heard {
+    fn heard(&self, index: usize, state: &State<N>) -> Heard {
         let members = state.acceptors.map(|member| self.members.get(member));
-        let promises = members.map(|member| member.promises[at]);
+        let reports = members.map(|member| member.promises[index]);
         // The `Prepare` may arrive late, or again, at an acceptor that has since promised a greater
         // number.
         let promised = members.iter().filter_map(|member| member.promised).max();
-        let refusal = promised.filter(|promised| *promised > self.proposers[at].0);
-        (at, promises, refusal)
+        let refusal = promised.filter(|promised| *promised > self.proposers[index].number);
+        Heard {
+            index,
+            reports,
+            refusal,
+        }
     }
 
     /// The `Accept` messages that a proposer may send, depending on the received promises and on
     /// its own value.
-    fn choices(&mut self, at: usize, state: &State<N>) -> BTreeSet<usize> {
-        let heard = self.heard(at, state);
+    fn choices(&mut self, index: usize, state: &State<N>) -> BTreeSet<usize> {
+        let heard = self.heard(index, state);
         if let Some(known) = self.choices.get(&heard) {
             return known.clone();
         }
@@ -275,30 +316,39 @@ impl<const N: usize> Paxos<N> {
     }
 
     /// Gives the proposer each subset of the promises, without and with the refusal.
-    fn run_proposer(&self, (at, reports, refusal): Heard) -> Vec<Choice> {
-        let (proposal, fresh) = (self.proposers[at].0, &self.proposers[at].1);
+    fn run_proposer(&self, heard: Heard) -> Vec<Choice> {
+        let Heard {
+            index,
+            reports,
+            refusal,
+        } = heard;
+        let proposal = self.proposers[index].number;
         let refusal = refusal.map(|highest_seen| Phase1Message::Nack {
             proposal,
             highest_seen,
         });
+
         let mut choices = Vec::new();
-        for arrived in 1..1 << ACCEPTORS {
-            let mut proposer = fresh.clone();
+        // Each bit of `subset` says whether the promise of one acceptor arrives.
+        for subset in 1..(1 << ACCEPTORS) {
+            let mut proposer = self.proposers[index].proposer.clone();
             let mut promises = Vec::new();
             for (id, report) in reports.iter().enumerate() {
-                if let Some(report) = report.filter(|_| arrived >> id & 1 == 1) {
-                    let promise = self.promise(at, report);
+                let arrives = subset & (1 << id) != 0;
+                if arrives && let Some(report) = *report {
+                    let promise = self.promise(index, report);
                     proposer.receive_promise(id as u64, promise.clone());
                     promises.push((id, promise));
                 }
             }
+
             let mut refused = proposer.clone();
             if let Some(refusal) = refusal.clone() {
                 refused.receive_promise(ACCEPTORS as u64 - 1, refusal);
             }
             for (proposer, refusal) in [(&proposer, &None), (&refused, &refusal)] {
-                for wish in &self.wishes[at] {
-                    let message = proposer.accept(wish.clone(), ACCEPTORS);
+                for own in &self.own_values[index] {
+                    let message = proposer.accept(own.clone(), ACCEPTORS);
                     if let Some(Phase2Message::Accept { proposal, value }) = message {
                         choices.push(Choice {
                             promises: promises.clone(),
@@ -312,9 +362,9 @@ impl<const N: usize> Paxos<N> {
         choices
     }
 
-    fn promise(&self, at: usize, report: usize) -> Phase1Message {
+    fn promise(&self, index: usize, report: usize) -> Phase1Message {
         Phase1Message::Promise {
-            proposal: self.proposers[at].0,
+            proposal: self.proposers[index].number,
             accepted: self.reports.get(report).clone(),
         }
     }
@@ -322,24 +372,30 @@ impl<const N: usize> Paxos<N> {
     /// The values that a majority has accepted under one number.
     pub(super) fn chosen(&self, state: &State<N>) -> BTreeSet<&Value> {
         let mut chosen = BTreeSet::new();
-        for (at, proposal) in state.proposals.iter().enumerate() {
-            if let Proposal::Sent(message) = proposal {
-                let members = state
-                    .acceptors
-                    .iter()
-                    .map(|&member| self.members.get(member));
-                let accepted = members.filter(|member| member.has_accepted[at]).count();
-                if 2 * accepted > ACCEPTORS {
-                    chosen.insert(&self.sent.get(*message).1);
+        for (index, proposal) in state.proposals.iter().enumerate() {
+            if let Phase::Sent(message) = proposal {
+                let (_, value) = self.sent.get(*message);
+                if self.acceptances(index, state) >= QUORUM {
+                    chosen.insert(value);
                 }
             }
         }
         chosen
     }
 
-    fn accept_move(&self, at: usize, state: &State<N>, message: usize) -> Move {
+    /// Counts the acceptors that have ever accepted a proposal.
+    fn acceptances(&self, index: usize, state: &State<N>) -> usize {
+        state
+            .acceptors
+            .iter()
+            .filter(|&&member| self.members.get(member).has_accepted[index])
+            .count()
+    }
+
+    /// Describes the sending of an `Accept`, with answers that lead to it.
+    fn accept_move(&self, index: usize, state: &State<N>, message: usize) -> Move {
         let accept = self.sent.get(message);
-        let mut choices = self.run_proposer(self.heard(at, state)).into_iter();
+        let mut choices = self.run_proposer(self.heard(index, state)).into_iter();
         // This may find nothing if the proposer depends on the iteration order of a `HashMap`.
         let choice = choices.find(|choice| choice.accept == *accept);
         let (mut promises, refusal) = choice
@@ -348,40 +404,43 @@ impl<const N: usize> Paxos<N> {
         for (acceptor, _) in &mut promises {
             *acceptor = state.acceptors[*acceptor];
         }
+        let (proposal, value) = accept.clone();
         Move::Accept {
-            proposer: Self::id(at),
+            proposer: Self::proposer_id(index),
             promises,
             refusal,
-            proposal: accept.0,
-            value: accept.1.clone(),
+            proposal,
+            value,
         }
     }
 
+    /// Describes a request that takes an acceptor from the state `before` to the state `after`.
     fn delivery_move(
         &self,
         state: &State<N>,
-        (before, after): (usize, usize),
-        at: usize,
-        question: Proposal,
+        before: usize,
+        after: usize,
+        index: usize,
+        request: Request,
     ) -> Move {
-        let (old, new) = (self.members.get(before), self.members.get(after));
-        let (proposal, value) = match question {
-            Proposal::Sent(message) => (
-                self.sent.get(message).0,
-                Some(self.sent.get(message).1.clone()),
-            ),
-            _ => (self.proposers[at].0, None),
-        };
-        let has_accepted = |member: &&usize| self.members.get(**member).has_accepted[at];
-        let reaction = match (value, new.promises[at]) {
-            (None, Some(report)) if old.promises[at].is_none() => {
-                Reaction::Promises(self.promise(at, report))
+        let old = self.members.get(before);
+        let new = self.members.get(after);
+        let (proposal, value) = match request {
+            Request::Prepare => (self.proposers[index].number, None),
+            Request::Accept(message) => {
+                let (number, value) = self.sent.get(message).clone();
+                (number, Some(value))
             }
-            (Some(value), _) if new.has_accepted[at] && !old.has_accepted[at] => {
+        };
+
+        let reaction = match (value, new.promises[index]) {
+            (None, Some(report)) if old.promises[index].is_none() => {
+                Reaction::Promises(self.promise(index, report))
+            }
+            (Some(value), _) if new.has_accepted[index] && !old.has_accepted[index] => {
                 Reaction::Accepts {
                     value,
-                    is_majority: state.acceptors.iter().filter(has_accepted).count()
-                        == ACCEPTORS / 2,
+                    is_majority: self.acceptances(index, state) + 1 == QUORUM,
                 }
             }
             (value, _) => Reaction::ChangesDisk {
@@ -391,7 +450,7 @@ impl<const N: usize> Paxos<N> {
             },
         };
         Move::Deliver {
-            proposer: Self::id(at),
+            proposer: Self::proposer_id(index),
             proposal,
             before,
             after,

@@ -7,6 +7,9 @@ use super::diagram;
 use super::explore::text;
 use crate::Value;
 
+/// The usual size of a search: 200 histories of each length up to 10.
+pub(super) const SHORT_HISTORIES: (usize, usize) = (10, 200);
+
 /// The source of random choices, and a record of the steps.
 pub(super) struct History {
     pub(super) random: Random,
@@ -15,6 +18,7 @@ pub(super) struct History {
 }
 
 impl History {
+    /// Adds steps to the diagram, if one is being recorded.
     pub(super) fn record(&mut self, steps: impl FnOnce(&mut Recording)) {
         if let Some(run) = &mut self.recording {
             steps(run);
@@ -26,9 +30,9 @@ impl History {
         self.record(|run| run.fault(format!("of {total} acceptors, {up:?} are up")));
     }
 
-    /// Highlights the steps whose resulting state satisfies `is_meant`.
-    pub(super) fn mark_states(&mut self, is_meant: impl Fn(&str) -> bool) {
-        self.record(|run| run.mark_where(|row| row.state.as_deref().is_some_and(&is_meant)));
+    /// Highlights the steps whose resulting state satisfies `is_relevant`.
+    pub(super) fn mark_states(&mut self, is_relevant: impl Fn(&str) -> bool) {
+        self.record(|run| run.mark_where(|row| row.state.as_deref().is_some_and(&is_relevant)));
     }
 
     /// Picks a random subset of the `total` acceptors.
@@ -54,46 +58,54 @@ pub(super) fn all_keep_the_rule(
                 random: random.clone(),
                 recording: None,
             };
-            let broken = match play(&mut history, length) {
-                Ok(is_chosen) => {
-                    decided += usize::from(is_chosen);
-                    random = history.random;
-                    continue;
+            match play(&mut history, length) {
+                Ok(is_chosen) => decided += usize::from(is_chosen),
+                Err(violation) => {
+                    replay_and_fail(random, &violation, |history| play(history, length))
                 }
-                Err(broken) => broken,
-            };
-            // Replay the run, this time recording its steps.
-            history = History {
-                random,
-                recording: Some(diagram::recording()),
-            };
-            let Err(broken) = play(&mut history, length) else {
-                panic!(
-                    "{broken}. The same steps gave another result when repeated: the code must \
-                        not depend on chance"
-                );
-            };
-            panic!("{broken}\n{}", history.recording.unwrap_or_default());
+            }
+            random = history.random;
         }
     }
-    let done = format!(
+
+    let action = format!(
         "the number of runs, of {}, in which a value is chosen",
         longest * runs
     );
     check(
         decided > 0,
-        &testbed::never_reached(done),
+        &testbed::never_reached(action),
         &decided,
         "more than 0, because a majority of the acceptors is up in most runs",
     );
 }
 
-/// Records that `value` was chosen, and fails if a different one was chosen before. `says` names
-/// the value's source in the error message.
-pub(super) fn note(known: &mut Option<Value>, value: Value, says: &str) -> Result<(), String> {
+/// Repeats a failed run from its first random choice, and fails the test with its diagram.
+#[track_caller]
+fn replay_and_fail(
+    random: Random,
+    violation: &str,
+    play: impl Fn(&mut History) -> Result<bool, String>,
+) -> ! {
+    let mut history = History {
+        random,
+        recording: Some(diagram::recording()),
+    };
+    match play(&mut history) {
+        Err(violation) => panic!("{violation}\n{}", history.recording.unwrap_or_default()),
+        Ok(_) => panic!(
+            "{violation}. The same steps gave another result when repeated: the code must not \
+             depend on chance"
+        ),
+    }
+}
+
+/// Records that `value` was chosen, and fails if a different one was chosen before. `source` says
+/// in the error message where the value came from.
+pub(super) fn note(known: &mut Option<Value>, value: Value, source: &str) -> Result<(), String> {
     match known {
         Some(before) if *before != value => Err(format!(
-            "{says}: got {}, expected {}, which was chosen before",
+            "{source}: got {}, expected {}, which was chosen before",
             text(&value),
             text(before)
         )),

@@ -6,10 +6,11 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, selec
 use super::calls::InstanceCall as Call;
 use super::diagram::{self, READER};
 use super::explore::text;
-use super::histories::{History, all_keep_the_rule, note};
-use super::sides::{reference_side, submission_side};
-use super::{acceptors, check, logs, numbers_from, value};
-use crate::{ConsensusResult, Learner, PaxosInstance, PaxosLog, ProposalNumber};
+use super::histories::{History, SHORT_HISTORIES, all_keep_the_rule, note};
+use super::{acceptors, check, logs, value};
+use crate::{ConsensusResult, Learner, PaxosInstance, PaxosLog, ProposalNumber, Value};
+
+testbed::sides!(pub(crate) "instance_side.rs");
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
@@ -48,11 +49,9 @@ fn an_instance_of_300_acceptors_needs_151() {
     (150..300).for_each(|id| instance.fail_acceptor(id));
     let half = block_on(instance.propose(value("x")));
     instance.recover_acceptor(299);
-    let found = (
-        half,
-        block_on(instance.propose(value("x"))),
-        instance.learned(69),
-    );
+    let majority = block_on(instance.propose(value("x")));
+
+    let found = (half, majority, instance.learned(69));
     let expected = (
         ConsensusResult::NoQuorum,
         ConsensusResult::Chosen(value("x")),
@@ -69,8 +68,8 @@ fn an_instance_of_300_acceptors_needs_151() {
 #[test]
 fn the_greatest_u64_is_a_number_like_any_other() {
     const MAX: u64 = u64::MAX;
-    let calls = || acceptors::calls_with(|| numbers_from(vec![1, MAX], vec![0, MAX]));
-    testbed::compare_sides!("greatest numbers", 40, calls, OneAcceptor::default());
+    acceptors::compare_with_greatest_numbers();
+
     let mut learner = Learner::new(0);
     for from in [0, MAX] {
         learner.learn(
@@ -89,12 +88,16 @@ fn the_greatest_u64_is_a_number_like_any_other() {
     );
     check(
         found == (Some(value("x")), ConsensusResult::Chosen(value("x")), None),
-        "learned_value(3) after the acceptors 0 and u64::MAX have accepted x, propose(x) of proposer u64::MAX, and \
-         chosen(u64::MAX) of a new log",
+        "learned_value(3) after the acceptors 0 and u64::MAX have accepted x, propose(x) of \
+         proposer u64::MAX, and chosen(u64::MAX) of a new log",
         &found,
         "Some(x), Chosen(x) and None, because every u64 is a valid id or slot (1.2)",
     );
-    logs::finish_the_later_value((MAX, 0), 2, (0, 1));
+
+    let leaders = (MAX, 0);
+    let elections = 2;
+    let holders = (0, 1);
+    logs::finish_the_later_value(leaders, elections, holders);
 }
 
 /// Checks that three healthy acceptors choose a value, so that a test cannot pass vacuously.
@@ -127,10 +130,13 @@ async fn propose_late(
         instance.propose_as(early, value("x")).await;
     }
     (up..4).for_each(|id| instance.recover_acceptor(id));
-    for id in (0..up).filter(|_| restarts) {
-        instance.fail_acceptor(id);
-        instance.recover_acceptor(id);
+    if restarts {
+        for id in 0..up {
+            instance.fail_acceptor(id);
+            instance.recover_acceptor(id);
+        }
     }
+
     let result = instance.propose(value("y")).await;
     (instance, result)
 }
@@ -151,9 +157,9 @@ async fn an_acceptor_that_was_away_keeps_its_promise() {
             }
             assert!(
                 !is_lost,
-                "{up} of 4 acceptors promised a number to proposer {early}, failed and recovered. Proposer \
-                 {late} then proposed with a smaller number: got `Chosen`, expected `Conflict`. A recovered \
-                 acceptor must keep its promise. (1.3, 1.7)"
+                "{up} of 4 acceptors promised a number to proposer {early}, failed and recovered. \
+                 Proposer {late} then proposed with a smaller number: got `Chosen`, expected \
+                 `Conflict`. A recovered acceptor must keep its promise. (1.3, 1.7)"
             );
         }
     }
@@ -163,26 +169,31 @@ async fn an_acceptor_that_was_away_keeps_its_promise() {
 async fn whoever_comes_late_is_told_the_greater_number() {
     let x = ConsensusResult::Chosen(value("x"));
     for (early, late) in EARLY_AND_LATE {
-        let (mut instance, told) = propose_late((early, late), 4, false).await;
-        let done =
+        let (mut instance, first) = propose_late((early, late), 4, false).await;
+        let action =
             format!("propose(y) of proposer {late} after five proposals of x by proposer {early}");
+        let is_right = match &first {
+            ConsensusResult::Conflict(highest) => highest.proposer_id == early,
+            other => *other == x,
+        };
         check(
-            told == x
-                || matches!(told, ConsensusResult::Conflict(highest) if highest.proposer_id == early),
-            &done,
-            &told,
+            is_right,
+            &action,
+            &first,
             &format!(
-                "either `Conflict` with a number of proposer {early}, or Chosen(x) if the new proposal has the \
-                 greater number. All acceptors answer, and x is already chosen. (1.7)"
+                "either `Conflict` with a number of proposer {early}, or Chosen(x) if the new \
+                 proposal has the greater number. All acceptors answer, and x is already chosen. \
+                 (1.7)"
             ),
         );
+
         let result = instance.propose(value("y")).await;
         check(
             result == x,
-            &format!("the second {done}"),
+            &format!("the second {action}"),
             &result,
-            "Chosen(x). After a conflict, the next attempt must use a greater number, and then it finds that x \
-             was accepted. (1.7)",
+            "Chosen(x). After a conflict, the next attempt must use a greater number, and then it \
+             finds that x was accepted. (1.7)",
         );
     }
 }
@@ -191,35 +202,33 @@ async fn whoever_comes_late_is_told_the_greater_number() {
 async fn each_proposal_has_a_number_of_its_own() {
     check_that_three_choose().await;
     let mut instance = PaxosInstance::new(2, 3, 0);
-    let mut told = Vec::new();
+    let mut numbers = Vec::new();
     for late in 0..2 {
         instance.propose(value("x")).await;
         // A new proposer's `Conflict` reveals the number that proposer 2 just used.
         if let ConsensusResult::Conflict(highest) = instance.propose_as(late, value("y")).await {
-            told.push(highest);
+            numbers.push(highest);
         }
     }
-    let is_new = told.len() < 2 || told[0] != told[1];
+
+    let is_new = numbers.len() < 2 || numbers[0] != numbers[1];
     check(
         is_new,
         "the numbers of two proposals of proposer 2",
-        &told,
-        "two different numbers. A proposer must never use a number twice, because two values under one number \
-         cannot be told apart. (1.4)",
+        &numbers,
+        "two different numbers. A proposer must never use a number twice, because two values under \
+         one number cannot be told apart. (1.4)",
     );
 }
 
-/// Records the `n`-th call of `propose_as`, and marks it if it reports a chosen value.
-fn record_result(history: &mut History, id: u64, n: usize, result: &ConsensusResult) {
+/// Records a call of `propose_as`, and marks it if it reports a chosen value.
+fn record_result(history: &mut History, id: u64, own: &Value, result: &ConsensusResult) {
     history.record(|run| {
-        run.step(
-            id,
-            if n == 1 {
-                "propose_as, empty".to_owned()
-            } else {
-                format!("propose_as v{n}")
-            },
-        );
+        if own.0.is_empty() {
+            run.step(id, "propose_as, empty");
+        } else {
+            run.step(id, format!("propose_as {}", text(own)));
+        }
         match result {
             ConsensusResult::Chosen(value) => {
                 run.set_state(id, format!("{} is chosen", text(value)));
@@ -235,6 +244,12 @@ fn record_result(history: &mut History, id: u64, n: usize, result: &ConsensusRes
 
 #[test]
 fn an_instance_never_says_two_values() {
+    half_of_300_acceptors_choose_nothing();
+    let test = "an_instance_never_says_two_values";
+    all_keep_the_rule(test, SHORT_HISTORIES, propose_at_random);
+}
+
+fn half_of_300_acceptors_choose_nothing() {
     let mut large = PaxosInstance::new(1, 300, 0);
     (150..300).for_each(|id| large.fail_acceptor(id));
     let result = block_on(large.propose(value("x")));
@@ -242,46 +257,50 @@ fn an_instance_never_says_two_values() {
         !matches!(result, ConsensusResult::Chosen(_)),
         "propose(x) with 150 of 300 acceptors",
         &result,
-        "any result but `Chosen`. Half of the acceptors are not a majority, since the other half could choose a \
-         different value. (1.5, 1.7)",
+        "any result but `Chosen`. Half of the acceptors are not a majority, since the other half \
+         could choose a different value. (1.5, 1.7)",
     );
-    let test = "an_instance_never_says_two_values";
-    all_keep_the_rule(test, (10, 200), |history, length| {
-        let total = 3 + history.random.below(3) as u64;
-        let mut instance = PaxosInstance::new(0, total as usize, 1);
-        let mut known = None;
-        for n in 0..length {
-            let up = history.some_of(total);
-            (0..total).for_each(|id| instance.fail_acceptor(id));
-            up.iter().for_each(|&id| instance.recover_acceptor(id));
-            let id = history.random.below(3) as u64;
-            let own = if n == 1 {
-                value("")
-            } else {
-                value(&format!("v{n}"))
-            };
-            let result = block_on(instance.propose_as(id, own));
-            history.record_up(&up, total);
-            record_result(history, id, n, &result);
-            if let ConsensusResult::Chosen(value) = result {
-                note(&mut known, value, "the value chosen by propose_as")?;
-            }
-            if let Some(value) = instance.learned(0) {
-                if known.as_ref() != Some(&value) {
-                    history.record(|run| {
-                        run.name(READER, "learner");
-                        run.step(READER, "learned");
-                        run.set_state(READER, format!("{} is chosen", text(&value)));
-                        run.mark(READER);
-                    });
-                }
-                note(
-                    &mut known,
-                    value,
-                    "the value that the learner reports as chosen",
-                )?;
-            }
+}
+
+/// Makes `length` proposals, each with other acceptors up, and checks that all results agree.
+fn propose_at_random(history: &mut History, length: usize) -> Result<bool, String> {
+    let total = 3 + history.random.below(3) as u64;
+    let mut instance = PaxosInstance::new(0, total as usize, 1);
+    let mut known = None;
+    for n in 0..length {
+        let up = history.some_of(total);
+        (0..total).for_each(|id| instance.fail_acceptor(id));
+        up.iter().for_each(|&id| instance.recover_acceptor(id));
+
+        let id = history.random.below(3) as u64;
+        // The empty value is a value like any other.
+        let own = if n == 1 {
+            value("")
+        } else {
+            value(&format!("v{n}"))
+        };
+        let result = block_on(instance.propose_as(id, own.clone()));
+        history.record_up(&up, total);
+        record_result(history, id, &own, &result);
+
+        if let ConsensusResult::Chosen(value) = result {
+            note(&mut known, value, "the value chosen by propose_as")?;
         }
-        Ok(known.is_some())
-    });
+        if let Some(value) = instance.learned(0) {
+            if known.as_ref() != Some(&value) {
+                history.record(|run| {
+                    run.name(READER, "learner");
+                    run.step(READER, "learned");
+                    run.set_state(READER, format!("{} is chosen", text(&value)));
+                    run.mark(READER);
+                });
+            }
+            note(
+                &mut known,
+                value,
+                "the value that the learner reports as chosen",
+            )?;
+        }
+    }
+    Ok(known.is_some())
 }

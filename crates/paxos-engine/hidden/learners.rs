@@ -3,11 +3,13 @@
 use testbed::strategy::{BoxedStrategy, Strategy, select, vec};
 
 use super::calls::{Accepted, Number};
-use super::sides::{reference_side, submission_side};
 use super::{check, value};
 use crate::{Learner, ProposalNumber};
 
+testbed::sides!(pub(crate) "learner_side.rs");
+
 fn calls() -> BoxedStrategy<Vec<Accepted>> {
+    // The last two numbers equal the first if they are truncated to 32 bits.
     let of = select(vec![
         Number(1, 1),
         Number(1, 2),
@@ -34,19 +36,21 @@ fn a_late_majority_counts_after_thousands_of_other_proposals() {
         proposer_id: 1,
     };
     (1..=testbed::MANY as u64).for_each(|round| learner.learn(number(round), value("x"), 0));
+
     for round in [1, testbed::MANY as u64] {
         let mut learner = learner.clone();
         (1..300).for_each(|from| learner.learn(number(round), value("x"), from));
-        let done = format!(
-            "learned_value(599) after acceptor 0 has accepted thousands of proposals, and 299 other acceptors \
-             have accepted the proposal of round {round}"
+        let action = format!(
+            "learned_value(599) after acceptor 0 has accepted thousands of proposals, and 299 \
+             other acceptors have accepted the proposal of round {round}"
         );
         let learned = learner.learned_value(599);
         check(
             learned == Some(value("x")),
-            &done,
+            &action,
             &learned,
-            "Some(x). A learner must count an acceptance however late it arrives, and 300 of 599 acceptors are a majority. (1.5)",
+            "Some(x). A learner must count an acceptance however late it arrives, and 300 of 599 \
+             acceptors are a majority. (1.5)",
         );
     }
 }

@@ -1,4 +1,13 @@
-//! The hidden tests.
+//! The hidden tests compare each role, an instance and a log with the reference on random calls,
+//! and search for runs in which two values are chosen.
+//!
+//! `acceptors`, `proposers`, `learners`, `agreement`, `instances` and `logs` each test one
+//! criterion. The other files are helpers:
+//!
+//! - `calls` defines the calls of the comparisons, and each `*_side.rs` makes them on one type.
+//! - `explore` visits every state of a few proposals, and `diagram` draws a path to a bad one.
+//! - `random_runs` simulates longer runs, with each role in a `node`.
+//! - `histories` checks a rule on random calls of an instance, or of a log in a `log_run`.
 
 // generated: modules
 mod acceptors;
@@ -9,11 +18,11 @@ mod explore;
 mod histories;
 mod instances;
 mod learners;
+mod log_run;
 mod logs;
 mod node;
 mod proposers;
-mod sides;
-mod storm;
+mod random_runs;
 // end generated
 
 use std::fmt::Debug;
@@ -24,16 +33,21 @@ use testbed::strategy::{BoxedStrategy, Strategy, select};
 use self::calls::Number;
 use crate::{Phase1Message, ProposalNumber, Value};
 
-/// Fails the test unless `right` is true. For the message, `done` describes the call, `got` is its
-/// result, and `expected` gives the correct result and the reason.
+/// Fails the test unless `holds` is true. For the message, `action` describes the call, `actual` is
+/// its result, and `expected` gives the correct result and the reason.
 #[track_caller]
-pub(crate) fn check(right: bool, done: &str, got: &impl Debug, expected: &str) {
-    assert!(right, "{done}: got {}, expected {expected}", shown(got));
+pub(crate) fn check(holds: bool, action: &str, actual: &impl Debug, expected: &str) {
+    assert!(
+        holds,
+        "{action}: got {}, expected {expected}",
+        shown(actual)
+    );
 }
 
-/// The debug form of `got`, with values as text instead of bytes: `Value("x")`, not `Value([120])`.
-pub(crate) fn shown(got: &impl Debug) -> String {
-    let debug = format!("{got:?}");
+/// The debug form of `actual`, with values as text instead of bytes: `Value("x")`, not
+/// `Value([120])`.
+pub(crate) fn shown(actual: &impl Debug) -> String {
+    let debug = format!("{actual:?}");
     let mut parts = debug.split("Value([");
     let mut shown = parts.next().unwrap_or_default().to_owned();
     for part in parts {

@@ -31,9 +31,11 @@ impl fmt::Debug for Message {
 #[derive(Debug, Clone)]
 pub(super) enum Request {
     Prepare,
+    /// Starts phase 2. With the number 3, the proposer's own value is `v3`.
     Propose(usize),
 }
 
+/// A node has both roles, but its id decides which of them is used.
 pub(super) struct Node {
     acceptor: Acceptor,
     proposer: Proposer,
@@ -50,16 +52,15 @@ pub(super) struct Disk {
 }
 
 impl Node {
-    pub(super) fn boot(
-        Boot {
-            id, durable: disk, ..
-        }: Boot<Disk>,
-    ) -> Self {
+    pub(super) fn boot(boot: Boot<Disk>) -> Self {
+        let disk = boot.durable;
+        let acceptor_id = boot.id.saturating_sub(FIRST_ACCEPTOR);
         Self {
-            acceptor: Acceptor::restore(id - FIRST_ACCEPTOR.min(id), disk.promised, disk.accepted),
-            proposer: disk
-                .last_round
-                .map_or_else(|| Proposer::new(id), |round| Proposer::restore(id, round)),
+            acceptor: Acceptor::restore(acceptor_id, disk.promised, disk.accepted),
+            proposer: match disk.last_round {
+                Some(round) => Proposer::restore(boot.id, round),
+                None => Proposer::new(boot.id),
+            },
             last_round: disk.last_round,
             has_accepted: false,
         }
@@ -98,10 +99,10 @@ impl Process for Node {
 
     fn on_message(&mut self, from: u64, message: Message, fx: &mut Effects<Self>) {
         match message {
-            Message::Prepare(proposal) => fx.send(
-                from,
-                Message::Answer(self.acceptor.receive_prepare(proposal)),
-            ),
+            Message::Prepare(proposal) => {
+                let answer = self.acceptor.receive_prepare(proposal);
+                fx.send(from, Message::Answer(answer));
+            }
             Message::Answer(answer) => self.proposer.receive_promise(from - FIRST_ACCEPTOR, answer),
             Message::Accept(proposal, value) => {
                 let answer = self.acceptor.receive_accept(proposal, value.clone());

@@ -38,7 +38,8 @@ fn a_slow_accept_is_rejected() {
     assert_eq!(
         acceptor.receive_accept(proposal, value("x")),
         Phase2Message::Rejected { proposal },
-        "an `Accept` for (1,2) counts as a promise even without a `Prepare`, so (1,1) should be rejected"
+        "an `Accept` for (1,2) counts as a promise even without a `Prepare`, so (1,1) should be \
+         rejected"
     );
 }
 
@@ -52,7 +53,8 @@ fn every_promise_reports_the_accepted_value() {
         assert_eq!(
             acceptor.receive_prepare(number(round, 2)),
             promise(number(round, 2), Some((number(1, 1), value("x")))),
-            "the promise for ({round},2) should report x with the number under which it was accepted"
+            "the promise for ({round},2) should report x with the number under which it was \
+             accepted"
         );
     }
 }
@@ -62,10 +64,12 @@ fn every_promise_reports_the_accepted_value() {
 fn the_report_with_the_greatest_number_wins() {
     for first in 0..3 {
         let mut proposer = Proposer::new(9);
+        // Raise its number above those that will be reported.
         for _ in 0..3 {
             proposer.prepare();
         }
         let proposal = start_proposal(&mut proposer);
+
         let mut reports = [
             (number(1, 3), value("x")),
             (number(2, 2), value("y")),
@@ -99,13 +103,16 @@ fn only_fresh_promises_make_a_quorum() {
     proposer.receive_promise(0, promise(current, None));
     assert!(
         !proposer.has_promise_quorum(3),
-        "one acceptor of three is no quorum, even if its promise arrives twice; acceptor 2 promised before the last `prepare`"
+        "one acceptor of three is no quorum, even if its promise arrives twice; acceptor 2 \
+         promised before the last `prepare`"
     );
+
     proposer.receive_promise(1, promise(old, None));
     assert!(
         !proposer.has_promise_quorum(3),
         "a promise for an earlier proposal should not count"
     );
+
     proposer.receive_promise(1, promise(current, None));
     assert!(
         proposer.has_promise_quorum(3),
@@ -125,12 +132,14 @@ fn a_promise_survives_a_restart() {
     before.receive_accept(number(1, 1), value("x"));
     before.receive_prepare(number(2, 2));
     before.receive_prepare(number(1, 2));
+
     let mut after = Acceptor::restore(0, before.promised(), before.accepted());
     let proposal = number(2, 1);
     assert_eq!(
         after.receive_accept(proposal, value("y")),
         Phase2Message::Rejected { proposal },
-        "the acceptor promised (2,2) and refused (1,2) before its restart, so it should reject (2,1)"
+        "the acceptor promised (2,2) and refused (1,2) before its restart, so it should reject \
+         (2,1)"
     );
     assert_eq!(
         after.receive_prepare(number(3, 1)),
@@ -149,8 +158,10 @@ fn a_restarted_proposer_takes_a_new_round() {
     assert_eq!(
         proposer.accept(value("y"), 3),
         None,
-        "late promises for (70,1) should not count after the restart: another value may have been sent under that number"
+        "late promises for (70,1) should not count after the restart: another value may have been \
+         sent under that number"
     );
+
     let round = start_proposal(&mut proposer).round;
     assert!(
         round > 70,
@@ -175,7 +186,8 @@ fn a_proposer_jumps_past_every_nack() {
     let next = start_proposal(&mut proposer);
     assert!(
         next > number(5_000, 2),
-        "after refusals that name (5000,2) and (3000,2), the next number should be above both; got {next:?}"
+        "after refusals that name (5000,2) and (3000,2), the next number should be above both; got \
+         {next:?}"
     );
 }
 
@@ -195,6 +207,7 @@ fn a_nack_does_not_renumber_the_current_proposal() {
             highest_seen,
         },
     );
+
     let sent = proposer.accept(value("x"), 3);
     assert!(
         sent.is_none()
@@ -203,7 +216,8 @@ fn a_nack_does_not_renumber_the_current_proposal() {
                     proposal,
                     value: value("x")
                 }),
-        "an `Accept` should have the number that a quorum has promised, {proposal:?}, whatever a `Nack` names; got {sent:?}"
+        "an `Accept` should have the number that a quorum has promised, {proposal:?}, whatever a \
+         `Nack` names; got {sent:?}"
     );
 }
 

@@ -25,11 +25,13 @@ fn count_proposers(names: &[String]) -> usize {
 
 impl Playable for Node {
     const NODES: &str = "p q a b c";
-    const INTRODUCTION: &str = "p and q each have a `Proposer` and a `Learner`, and the other nodes an `Acceptor`. x(3,1) is the \
-        value x under the number with round 3 and proposer 1, which is p. Try `do p propose x`, and then `settle`.";
-    const LEGEND: &str = "p and q each have a `Proposer` and a `Learner`, and a, b and c an `Acceptor`. x(3,1) is the value x under \
-        the number with round 3 and proposer 1, which is p. `sends` is the value in a proposer's Accept. A \
-        restarted node has what the handout tells it to store.";
+    const INTRODUCTION: &str = "p and q each have a `Proposer` and a `Learner`, and the other \
+        nodes an `Acceptor`. x(3,1) is the value x under the number with round 3 and proposer 1, \
+        which is p. Try `do p propose x`, and then `settle`.";
+    const LEGEND: &str = "p and q each have a `Proposer` and a `Learner`, and a, b and c an \
+        `Acceptor`. x(3,1) is the value x under the number with round 3 and proposer 1, which is \
+        p. `sends` is the value in a proposer's Accept. A restarted node has what the handout \
+        tells it to store.";
     const KINDS: &[&str] = &["prepare", "accept"];
     const INPUTS: &[(&str, &str)] = &[("propose VALUE", "a proposer starts a new proposal")];
     const SHORTHANDS: &[(&str, &str, &str)] = &[(

@@ -6,9 +6,10 @@ use stories::Step;
 use super::node::Node;
 use super::wire::{Wire, number_text, value_text};
 
-pub(super) const BACKGROUND: &str = "Paxos chooses one value. A proposer picks a number, such as (3,1), and asks the \
-    acceptors to promise that they will refuse all lower numbers. With promises from a majority, it asks them to accept a \
-    value. A value is chosen once a majority has accepted it under one number, and that choice must never change.";
+pub(super) const BACKGROUND: &str = "Paxos chooses one value. A proposer picks a number, such as \
+    (3,1), and asks the acceptors to promise that they will refuse all lower numbers. With \
+    promises from a majority, it asks them to accept a value. A value is chosen once a majority \
+    has accepted it under one number, and that choice must never change.";
 
 pub(super) const HARMS: &[(&str, &str)] = &[
     (

@@ -11,7 +11,7 @@ use super::wire::{number_text, value_text};
 /// Every proposal that an acceptor has ever held.
 #[derive(Default)]
 struct History {
-    held: BTreeSet<((ProposalNumber, Value), NodeId)>,
+    holders: BTreeMap<(ProposalNumber, Value), BTreeSet<NodeId>>,
     chosen: Vec<Value>,
 }
 
@@ -19,18 +19,20 @@ impl History {
     fn observe(&mut self, world: &World<Node>, acceptors: usize) {
         for (id, node) in world.nodes() {
             if let Node::Acceptor(acceptor, _) = node
-                && let Some(proposal) = acceptor.accepted()
-                && self.held.insert((proposal.clone(), id))
-                && self.held.iter().filter(|it| it.0 == proposal).count() > acceptors / 2
-                && !self.chosen.contains(&proposal.1)
+                && let Some((number, value)) = acceptor.accepted()
             {
-                self.chosen.push(proposal.1);
+                let holders = self.holders.entry((number, value.clone())).or_default();
+                holders.insert(id);
+                if holders.len() > acceptors / 2 && !self.chosen.contains(&value) {
+                    self.chosen.push(value);
+                }
             }
         }
     }
 }
 
-/// Records what the proposer `name` uses a number for, and fails if that number has stood for another value.
+/// Records what the proposer `name` uses a number for, and fails if that number has stood for
+/// another value.
 fn record_use(
     used: &mut BTreeMap<ProposalNumber, Value>,
     name: &str,
@@ -49,8 +51,10 @@ fn record_use(
 }
 
 pub(super) fn add(world: &mut World<Node>, names: Vec<String>, acceptors: usize) {
-    // The phases are kept apart, because a proposer that prepares for one value may have to send another.
-    let (mut prepared, mut sent) = (BTreeMap::new(), BTreeMap::new());
+    // The phases are kept apart, because a proposer that prepares for one value may have to send
+    // another.
+    let mut prepared = BTreeMap::new();
+    let mut sent = BTreeMap::new();
     let proposers = names.clone();
     world.invariant("no number is used for two values", move |world| {
         for (id, node) in world.nodes() {

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use paxos_engine::{Acceptor, ProposalNumber, Value};
 
-/// Each number that an acceptor has ever promised, with the value that it has accepted under it. The game remembers
-/// this across a crash; the acceptor does not.
+/// Each number that an acceptor has ever promised, with the value that it has accepted under it.
+/// The game remembers this across a crash; the acceptor does not.
 #[derive(Default)]
 pub(crate) struct Past(pub(super) BTreeMap<ProposalNumber, Option<Value>>);
 

@@ -7,7 +7,8 @@ use paxos_engine::{Phase1Message, Phase2Message, ProposalNumber, Value};
 #[derive(Clone)]
 pub(crate) enum Wire {
     Phase1(Phase1Message),
-    /// With the proposal's value, which a learner needs and `Accepted` lacks.
+    /// A message of phase 2 also carries the proposal's value, which a learner needs and `Accepted`
+    /// lacks.
     Phase2(Phase2Message, Value),
 }
 

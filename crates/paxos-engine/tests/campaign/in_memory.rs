@@ -1,27 +1,32 @@
-//! An instance and a log. They hold their acceptors themselves, so the only fault is that an acceptor is down for some calls.
+//! An instance and a log. They hold their acceptors themselves, so the only fault is that an
+//! acceptor is down for some calls.
 
 use std::collections::BTreeMap;
 
-use paxos_engine::*;
+use paxos_engine::{ConsensusResult, PaxosInstance, PaxosLog, Value};
 use testbed::campaign::{Fault, Injector};
 use testbed::{Random, block_on, ms};
 
+/// The number of calls during which acceptors fail. Two fault-free calls follow.
 const CALLS: u64 = 14;
+/// The numbers of acceptors, from which the seed picks one.
+const SIZES: [usize; 10] = [1, 2, 3, 3, 3, 4, 5, 5, 6, 9];
 
 struct Acceptors<'a> {
     faults: &'a Injector,
-    /// By acceptor: the call before which it recovers.
+    /// For each acceptor, the call before which it recovers.
     down_until: Vec<u64>,
 }
 
 impl<'a> Acceptors<'a> {
     fn new(faults: &'a Injector) -> Self {
-        let total = [1, 2, 3, 3, 3, 4, 5, 5, 6, 9][(faults.seed() % 10) as usize];
+        let total = SIZES[faults.seed() as usize % SIZES.len()];
         let down_until = vec![0; total];
         Self { faults, down_until }
     }
 
-    /// Tells `set_up` which acceptors answer this call, and returns whether they are a majority. From call `CALLS` on, all do.
+    /// Tells `set_up` which acceptors answer this call, and returns whether they are a majority.
+    /// From call `CALLS` on, all do.
     fn before_call(&mut self, call: u64, mut set_up: impl FnMut(u64, bool)) -> bool {
         if call == CALLS {
             self.faults.stop();
@@ -47,7 +52,7 @@ impl<'a> Acceptors<'a> {
     }
 
     fn up_at(&self, call: u64) -> Vec<bool> {
-        Vec::from_iter(self.down_until.iter().map(|until| *until <= call))
+        self.down_until.iter().map(|until| *until <= call).collect()
     }
 }
 
@@ -56,7 +61,8 @@ fn value_of(call: u64) -> Value {
 }
 
 pub(crate) fn instance(faults: &Injector) -> Result<(), String> {
-    let (mut acceptors, mut random) = (Acceptors::new(faults), Random::from_seed(faults.seed()));
+    let mut acceptors = Acceptors::new(faults);
+    let mut random = Random::from_seed(faults.seed());
     let mut instance = PaxosInstance::new(0, acceptors.down_until.len(), 1);
     let mut chosen = None;
     // In the end one proposer is alone, and has two attempts.
@@ -68,10 +74,12 @@ pub(crate) fn instance(faults: &Injector) -> Result<(), String> {
         let proposer = if call < CALLS { random.below(3) } else { 0 };
         let result = block_on(instance.propose_as(proposer as u64, value_of(call)));
         faults.note(format_args!("call {call}, proposer {proposer}: {result:?}"));
+
         let is_right = match &result {
             ConsensusResult::Chosen(value) => {
                 let is_proposed = (0..=call).any(|earlier| *value == value_of(earlier));
-                has_majority && is_proposed && value == chosen.get_or_insert(value.clone())
+                let first = chosen.get_or_insert(value.clone());
+                has_majority && is_proposed && value == first
             }
             ConsensusResult::Conflict(_) => has_majority && call <= CALLS,
             ConsensusResult::NoQuorum => !has_majority,
@@ -79,8 +87,9 @@ pub(crate) fn instance(faults: &Injector) -> Result<(), String> {
         let learned = instance.learned(0);
         if !is_right || learned != chosen {
             return Err(format!(
-                "call {call} (a majority answers: {has_majority}): got {result:?}, and the learner knows {learned:?}; \
-                 expected the result of the table in 1.7, and no value but {chosen:?}"
+                "call {call} (a majority answers: {has_majority}): got {result:?}, and the learner \
+                 knows {learned:?}; expected the result that 1.7 describes, and no value but \
+                 {chosen:?}"
             ));
         }
     }
@@ -88,70 +97,116 @@ pub(crate) fn instance(faults: &Injector) -> Result<(), String> {
 }
 
 pub(crate) fn log(faults: &Injector) -> Result<(), String> {
-    let (mut acceptors, mut random) = (Acceptors::new(faults), Random::from_seed(faults.seed()));
+    let mut acceptors = Acceptors::new(faults);
+    let mut random = Random::from_seed(faults.seed());
     let mut log = PaxosLog::new(acceptors.down_until.len());
-    let mut chosen = BTreeMap::new();
-    // Whether the last `lead` has succeeded.
-    let mut has_leader = false;
-    // The values of all appends, and those that the current leader has sent to a minority, with the acceptors that were up.
-    let (mut appended, mut begun) = (Vec::new(), Vec::new());
+    let mut model = LogModel::default();
     for call in 0..CALLS + 2 {
         let has_majority = acceptors.before_call(call, |id, is_up| match is_up {
             true => log.recover_acceptor(id),
             false => log.fail_acceptor(id),
         });
-        let leads = call == CALLS || call < CALLS && random.below(3) == 0;
         let context = format!("call {call} (a majority answers: {has_majority})");
-        if leads {
-            has_leader = log.lead(random.below(3) as u64);
-            faults.note(format_args!("{context}: lead returns {has_leader}"));
-            assert_eq!(has_leader, has_majority, "{context}: lead (1.8)");
+
+        // The two fault-free calls are a `lead` and an `append`.
+        let is_lead = call == CALLS || (call < CALLS && random.below(3) == 0);
+        if is_lead {
+            let leads = log.lead(random.below(3) as u64);
+            faults.note(format_args!("{context}: lead returns {leads}"));
+            assert_eq!(leads, has_majority, "{context}: lead (1.8)");
+            model.has_leader = leads;
         } else {
             let round_trips = log.round_trips();
             let slot = log.append(value_of(call));
-            appended.push(value_of(call));
-            if has_leader {
+            faults.note(format_args!("{context}: append returns {slot:?}"));
+            if model.has_leader {
                 let cost = log.round_trips() - round_trips;
                 assert_eq!(cost, 1, "{context}: the round trips of an append (1.8)");
-                begun.extend(
-                    slot.is_none()
-                        .then(|| (value_of(call), acceptors.up_at(call))),
-                );
             }
-            faults.note(format_args!("{context}: append returns {slot:?}"));
             let is_right = match slot {
-                Some(slot) => has_majority && chosen.insert(slot, value_of(call)).is_none(),
-                None => !(has_majority && has_leader),
+                Some(slot) => has_majority && !model.chosen.contains_key(&slot),
+                None => !(has_majority && model.has_leader),
             };
             assert!(
                 is_right,
-                "{context}: append returns {slot:?}, expected a free slot with a leader and a majority, else None (1.8)"
+                "{context}: append returns {slot:?}, expected a free slot with a leader and a \
+                 majority, else None (1.8)"
             );
+            model.record_append(value_of(call), slot, acceptors.up_at(call));
         }
-        let now = BTreeMap::from_iter((0..=call).filter_map(|at| Some((at, log.chosen(at)?))));
-        let is_kept = chosen.iter().all(|(at, value)| now.get(at) == Some(value));
-        let has_gap = now.keys().copied().ne(0..now.len() as u64);
-        if !is_kept || leads && has_leader && has_gap {
-            return Err(format!(
-                "{context}: the log is {now:?}, expected all of {chosen:?} (1.6), and no gap after a new leader (1.8)"
-            ));
+
+        let now: Slots = (0..=call)
+            .filter_map(|slot| Some((slot, log.chosen(slot)?)))
+            .collect();
+        let explain = |expected| format!("{context}: the log is {now:?}, expected {expected}");
+        model.check_values(&now).map_err(explain)?;
+        if is_lead && model.has_leader {
+            model
+                .check_takeover(&now, &acceptors, call)
+                .map_err(explain)?;
+            model.unfinished.clear();
         }
-        let count = |value: &Value| now.values().filter(|it| *it == value).count();
-        for value in now.values().filter(|value| !value.0.is_empty()) {
-            assert!(
-                appended.contains(value) && count(value) == 1,
-                "{context}: the log is {now:?}, expected only values that were appended, each once (1.8)"
-            );
-        }
-        if leads && has_leader {
-            for (value, were_up) in std::mem::take(&mut begun) {
-                assert!(
-                    count(&value) == 1 || acceptors.can_miss(&were_up, call),
-                    "{context}: the log is {now:?}, expected {value:?} in it, which every majority reports (1.8)"
-                );
-            }
-        }
-        chosen = now;
+        model.chosen = now;
     }
     Ok(())
+}
+
+/// The chosen value of each slot that has one.
+type Slots = BTreeMap<u64, Value>;
+
+/// What the caller of a log knows. An error of its checks says what was expected.
+#[derive(Default)]
+struct LogModel {
+    chosen: Slots,
+    /// Whether the last `lead` has succeeded.
+    has_leader: bool,
+    appended: Vec<Value>,
+    /// The values that the leader has sent to a minority, each with the acceptors that were up.
+    unfinished: BTreeMap<Value, Vec<bool>>,
+}
+
+impl LogModel {
+    fn record_append(&mut self, value: Value, slot: Option<u64>, up: Vec<bool>) {
+        self.appended.push(value.clone());
+        if let Some(slot) = slot {
+            self.chosen.insert(slot, value);
+        } else if self.has_leader {
+            self.unfinished.insert(value, up);
+        }
+    }
+
+    fn check_values(&self, now: &Slots) -> Result<(), String> {
+        for (slot, value) in &self.chosen {
+            if now.get(slot) != Some(value) {
+                return Err(format!("all of {:?} (1.6)", self.chosen));
+            }
+        }
+        for value in now.values().filter(|value| !value.0.is_empty()) {
+            let copies = now.values().filter(|other| *other == value).count();
+            if copies > 1 || !self.appended.contains(value) {
+                return Err("only values that were appended, each once (1.8)".to_owned());
+            }
+        }
+        Ok(())
+    }
+
+    fn check_takeover(
+        &self,
+        now: &Slots,
+        acceptors: &Acceptors<'_>,
+        call: u64,
+    ) -> Result<(), String> {
+        if now.keys().copied().ne(0..now.len() as u64) {
+            return Err("no gap after a new leader (1.8)".to_owned());
+        }
+        for (value, were_up) in &self.unfinished {
+            let is_chosen = now.values().any(|other| other == value);
+            if !is_chosen && !acceptors.can_miss(were_up, call) {
+                return Err(format!(
+                    "{value:?} in it, which every majority reports (1.8)"
+                ));
+            }
+        }
+        Ok(())
+    }
 }

@@ -1,12 +1,18 @@
-//! Machines that are each a proposer, an acceptor and a learner, and propose until they have learned a value.
+//! Machines that are each a proposer, an acceptor and a learner, and propose until they have
+//! learned a value.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use paxos_engine::*;
+use paxos_engine::{
+    Acceptor, Learner, Phase1Message, Phase2Message, ProposalNumber, Proposer, Value,
+};
 use testbed::campaign::{FaultLimits, Injector};
 use testbed::{Boot, Cluster, Effects, Network, Process, World, ms};
+
+/// The numbers of machines, from which the seed picks one.
+const SIZES: [u64; 10] = [1, 2, 3, 3, 3, 3, 4, 5, 6, 7];
 
 /// The acceptors that have ever accepted each proposal.
 type Acceptances = Rc<RefCell<BTreeMap<(ProposalNumber, Value), BTreeSet<u64>>>>;
@@ -68,6 +74,7 @@ impl Process for Machine {
             last == 0 || proposal.round > last,
             "prepare after round {last}: got {proposal:?}, expected a greater number (1.4)"
         );
+
         self.is_preparing = true;
         send_to_all(&Message::Phase1(prepare), fx);
         retry_later(fx);
@@ -84,8 +91,9 @@ impl Process for Machine {
                 let own = Value(format!("{} at {:?}", fx.id(), fx.now()).into());
                 if let Some(Phase2Message::Accept { proposal, value }) =
                     self.proposer.accept(own, fx.nodes() as usize)
-                    && std::mem::take(&mut self.is_preparing)
+                    && self.is_preparing
                 {
+                    self.is_preparing = false;
                     send_to_all(&Message::Accept(proposal, value), fx);
                 }
             }
@@ -111,14 +119,16 @@ impl Process for Machine {
 }
 
 fn check_agreement(world: &World<Machine>, acceptances: &Acceptances) -> Result<(), String> {
-    let (total, acceptances) = (world.ids().count(), acceptances.borrow());
+    let total = world.ids().count();
+    let acceptances = acceptances.borrow();
     let majorities = acceptances.iter().filter(|(_, by)| 2 * by.len() > total);
-    let chosen = BTreeSet::from_iter(majorities.map(|((_, value), _)| value));
+    let chosen: BTreeSet<_> = majorities.map(|((_, value), _)| value).collect();
     if chosen.len() > 1 {
         return Err(format!(
             "chosen values: got {chosen:?}, expected at most one (1.6)"
         ));
     }
+
     for (id, machine) in world.nodes() {
         let learned = machine.learner.learned_value(total);
         if let Some(value) = learned.filter(|value| !chosen.contains(value)) {
@@ -131,7 +141,7 @@ fn check_agreement(world: &World<Machine>, acceptances: &Acceptances) -> Result<
 }
 
 pub(crate) fn run(faults: &Injector) -> Result<(), String> {
-    let total = [1, 2, 3, 3, 3, 3, 4, 5, 6, 7][(faults.seed() % 10) as usize];
+    let total = SIZES[faults.seed() as usize % SIZES.len()];
     let acceptances = Acceptances::default();
     let shared = acceptances.clone();
     let cluster = Cluster::new(total, move |boot: Boot<Disk>| Machine {
@@ -142,6 +152,7 @@ pub(crate) fn run(faults: &Injector) -> Result<(), String> {
         is_preparing: false,
         acceptances: shared.clone(),
     });
+
     cluster.run_with_faults(faults, |world| {
         let acceptances = acceptances.clone();
         world.invariant("agreement", move |it| check_agreement(it, &acceptances));
@@ -149,15 +160,21 @@ pub(crate) fn run(faults: &Injector) -> Result<(), String> {
         world.inject(faults, FaultLimits::lasting_up_to(ms(200)));
         world.run_for(ms(300))?;
         world.calm()?;
+
         let all_know = |world: &World<Machine>| {
             let knows = |it: &Machine| it.learner.learned_value(total as usize).is_some();
             world.nodes().all(|(_, it)| knows(it)).then_some(())
         };
         let minority = 1..=(total - 1) / 2;
-        minority.clone().for_each(|id| world.crash(id));
+        for id in minority.clone() {
+            world.crash(id);
+        }
         let rule = "a bare majority learns a value within 10 s of the last fault";
         world.run_until(rule, ms(10_000), all_know)?;
-        minority.into_iter().try_for_each(|id| world.restart(id))?;
+
+        for id in minority {
+            world.restart(id)?;
+        }
         let rule = "the other machines learn the value within 10 s of their restart";
         world.run_until(rule, ms(10_000), all_know)?;
         // The last of the late messages arrive.

@@ -10,22 +10,26 @@ use super::explore::text;
 use super::node::{FIRST_ACCEPTOR, Message, Node, Request};
 use crate::{ProposalNumber, Value};
 
-pub(super) struct Storm<'a> {
+/// How many times in a run a proposer tries to get a value chosen.
+const ATTEMPTS: usize = 8;
+
+pub(super) struct RandomRun<'a> {
     world: &'a mut World<Node>,
     random: Random,
     /// Every message sent so far. Any of them may still arrive, even repeatedly.
     sent: Vec<Envelope<Message>>,
+    /// The acceptors that have ever accepted each proposal.
     accepted: BTreeMap<(ProposalNumber, Value), BTreeSet<u64>>,
     /// The steps in which each proposal was answered or accepted, for highlighting in the diagram.
     steps: BTreeMap<ProposalNumber, Vec<u64>>,
     chosen: Option<(ProposalNumber, Value)>,
 }
 
-impl<'a> Storm<'a> {
+impl<'a> RandomRun<'a> {
     /// Runs one simulation, and returns whether a value was chosen.
     pub(super) fn run(world: &'a mut World<Node>) -> Check<bool> {
         let random = Random::from_seed(world.seed());
-        let mut storm = Self {
+        let mut run = Self {
             world,
             random,
             sent: Vec::new(),
@@ -33,20 +37,23 @@ impl<'a> Storm<'a> {
             steps: BTreeMap::new(),
             chosen: None,
         };
-        for _ in 0..8 {
-            storm.step()?;
+        for _ in 0..ATTEMPTS {
+            run.attempt()?;
         }
-        Ok(storm.chosen.is_some())
+        Ok(run.chosen.is_some())
     }
 
     fn acceptors(&self) -> Vec<u64> {
         (FIRST_ACCEPTOR..=*self.world.ids().end()).collect()
     }
 
-    fn step(&mut self) -> Check {
+    /// Takes a random proposer through both phases.
+    fn attempt(&mut self) -> Check {
         let proposer = 1 + self.random.below(FIRST_ACCEPTOR as usize - 1) as u64;
         let acceptors = self.acceptors();
         let majority = acceptors.len() / 2 + 1;
+
+        // Phase 1. A proposer that restarts skips it, and must not use its earlier promises.
         if self.random.below(5) == 0 {
             for id in [proposer, acceptors[self.random.below(acceptors.len())]] {
                 self.world.crash(id);
@@ -56,12 +63,17 @@ impl<'a> Storm<'a> {
             self.request(proposer, Request::Prepare, majority)?;
         }
         if self.random.below(3) == 0 {
-            self.deliver_late(&|it| it.link().1 == proposer)?;
+            self.deliver_late(&|it| receiver(it) == proposer)?;
         }
+
+        // Phase 2. Most values reach only a minority, and are left for later proposers to find.
         let reached = [0, 1, 1, majority, majority][self.random.below(5)];
         // Each proposal has a value of its own.
         self.request(proposer, Request::Propose(self.sent.len()), reached)?;
-        if self.random.below(if self.chosen.is_some() { 2 } else { 6 }) == 0 {
+
+        // A late `Accept` does most harm once a value is chosen.
+        let one_in = if self.chosen.is_some() { 2 } else { 6 };
+        if self.random.below(one_in) == 0 {
             self.deliver_late(&|it| matches!(it.message, Message::Accept(..)))?;
         }
         Ok(())
@@ -80,6 +92,7 @@ impl<'a> Storm<'a> {
         Ok(())
     }
 
+    /// Delivers a random half of the earlier messages that `is_wanted` selects.
     fn deliver_late(&mut self, is_wanted: &dyn Fn(&Envelope<Message>) -> bool) -> Check {
         for at in 0..self.sent.len() {
             if is_wanted(&self.sent[at]) && self.random.below(2) == 0 {
@@ -91,7 +104,7 @@ impl<'a> Storm<'a> {
 
     fn deliver(&mut self, envelope: &Envelope<Message>) -> Check {
         self.world.deliver(envelope)?;
-        let to = envelope.link().1;
+        let to = receiver(envelope);
         match &envelope.message {
             Message::Prepare(proposal) => {
                 for answer in self.world.take_messages() {
@@ -112,7 +125,7 @@ impl<'a> Storm<'a> {
                         .push(self.world.steps());
                 }
                 if 2 * by.len() > self.acceptors().len() {
-                    self.choose((*proposal, value.clone()))?;
+                    self.record_chosen(*proposal, value)?;
                 }
             }
             _ => {}
@@ -120,21 +133,30 @@ impl<'a> Storm<'a> {
         Ok(())
     }
 
-    fn choose(&mut self, now: (ProposalNumber, Value)) -> Check {
-        let first = self.chosen.get_or_insert(now.clone()).clone();
-        if first.1 == now.1 {
+    /// Records that a majority has accepted `value`, and fails if another value was chosen before.
+    fn record_chosen(&mut self, number: ProposalNumber, value: &Value) -> Check {
+        let (first_number, first_value) =
+            self.chosen.get_or_insert((number, value.clone())).clone();
+        if first_value == *value {
             return Ok(());
         }
-        for (proposal, _) in [&first, &now] {
-            self.steps[proposal]
-                .iter()
-                .for_each(|step| self.world.mark(*step));
+
+        for proposal in [first_number, number] {
+            for &step in &self.steps[&proposal] {
+                self.world.mark(step);
+            }
         }
-        let (acceptors, first, now) = (self.acceptors(), text(&first.1), text(&now.1));
+        let acceptors = self.acceptors();
+        let [first, now] = [&first_value, value].map(text);
         let message = format!(
             "values chosen by the acceptors {acceptors:?}: got {first} and {now}, expected at most \
              one (1.6). The other nodes propose. {KEY}"
         );
         Err(message.into())
     }
+}
+
+fn receiver(envelope: &Envelope<Message>) -> u64 {
+    let (_, to) = envelope.link();
+    to
 }
