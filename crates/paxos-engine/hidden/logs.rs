@@ -105,6 +105,7 @@ fn log_with_leader(acceptors: usize) -> PaxosLog {
 fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
     let log = the_second_leader_fills_a_gap();
     the_third_leader_changes_nothing(log);
+    the_next_leader_runs_phase_1_once_for_all_slots();
 }
 
 /// Returns a log whose slots 0 to 2 are chosen. Acceptor 0 is down, with an old value in slot 1.
@@ -165,6 +166,31 @@ fn the_third_leader_changes_nothing(mut log: PaxosLog) {
         &slot,
         "`Some(3)`, which is the next free slot (1.8)",
     );
+}
+
+fn the_next_leader_runs_phase_1_once_for_all_slots() {
+    const SLOTS: u64 = 100;
+    // Phase 2 may take a round trip for each slot, and phase 1 may need several attempts.
+    const MAX_ROUND_TRIPS: u64 = SLOTS * 3 / 2;
+
+    let mut log = log_with_leader(3);
+    log.fail_acceptor(2);
+    for _ in 0..SLOTS {
+        log.append(value("x"));
+    }
+    // Only one acceptor of the next majority has the values, so they may need both phases.
+    log.recover_acceptor(2);
+    log.fail_acceptor(0);
+
+    let before = log.round_trips();
+    elect(&mut log, 2, "lead(2) without acceptor 0");
+    let trips = log.round_trips().saturating_sub(before);
+    let action = format!("the number of round trips that lead(2) took in a log of {SLOTS} slots");
+    let expected = format!(
+        "at most {MAX_ROUND_TRIPS}. Phase 1 runs once for all slots, so each slot needs at most \
+         the one round trip of phase 2. (1.8)"
+    );
+    check(trips <= MAX_ROUND_TRIPS, &action, &trips, &expected);
 }
 
 #[test]
