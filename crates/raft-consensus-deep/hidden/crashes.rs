@@ -1,37 +1,39 @@
-//! One crash at every place of a fixed history: between any two effects of any member.
+//! Repeats a script with one crash at each possible point, between any two effects of any member.
 
-use super::rules::{Broken, Rule, story};
+use super::rules::{Broken, Rule, expect_ok};
 use super::steering::Cluster;
 
-/// Plays `script` again and again, each time with a crash before another effect. In the end all messages arrive, and the
-/// cluster must apply a new command. Fails if that breaks `rule`.
+/// Plays `script` once for each of its effects, with a crash before that effect. In the end all
+/// messages arrive, and the cluster must apply a new command. Fails if that breaks `rule`.
 #[track_caller]
 pub(super) fn at_every_effect(
     rule: Rule,
     start: impl Fn() -> Cluster,
     script: impl Fn(&mut Cluster) -> Result<(), Broken>,
 ) {
-    let mut whole = start();
-    story(script(&mut whole));
-    let effects = whole.shared.borrow().effects;
+    let mut fault_free = start();
+    expect_ok(script(&mut fault_free));
+    let effects = fault_free.shared.borrow().effects;
     testbed::check(
         effects > 0,
         "the number of effects in the history without a crash",
         &effects,
         "more than 0, because the members must elect a leader and handle its requests",
     );
+
     for effect in 0..effects {
         let mut cluster = start();
         cluster.shared.borrow_mut().crash_after = Some(effect);
-        let played = match script(&mut cluster) {
+        let result = match script(&mut cluster) {
             // After a crash, the server that the script wants may be unable to lead.
             Err((Rule::Progress, _)) => Ok(()),
-            played => played,
+            result => result,
         };
-        let outcome = played.and_then(|()| {
+        let outcome = result.and_then(|()| {
             let ids = cluster.ids();
             cluster.recover(&ids)
         });
+
         if let Err((broken, message)) = outcome
             && broken == rule
         {

@@ -1,8 +1,8 @@
-//! What a driver keeps on disk, and what a state machine makes of its data.
+//! A server's disk, and the encoding of the tests' commands and snapshots.
 
 use crate::{Disk, Message, Write};
 
-/// Why the message must not be sent yet.
+/// Explains what the disk lacks, if the message reports something that is not stored yet.
 pub(super) fn not_on_disk(disk: &Disk, to: u64, message: &Message) -> Option<String> {
     let (term, vote) = match message {
         Message::RequestVote(request) => (request.term, Some(request.candidate_id)),
@@ -10,15 +10,15 @@ pub(super) fn not_on_disk(disk: &Disk, to: u64, message: &Message) -> Option<Str
             (response.term, response.vote_granted.then_some(to))
         }
         Message::AppendEntriesResponse(response) => {
-            let held = log_end(disk).1;
-            let confirmed = response.match_index.filter(|_| response.success);
-            if confirmed > Some(held) {
+            let (_, held) = log_end(disk);
+            if response.success && response.match_index > Some(held) {
                 return Some(format!("the log on its disk ends at index {held}"));
             }
             (response.term, None)
         }
         _ => return None,
     };
+
     if disk.current_term < term {
         return Some(format!("the term on its disk is {}", disk.current_term));
     }
@@ -31,7 +31,10 @@ pub(super) fn save(disk: &mut Disk, write: Write) {
         Write::Vote {
             current_term,
             voted_for,
-        } => (disk.current_term, disk.voted_for) = (current_term, voted_for),
+        } => {
+            disk.current_term = current_term;
+            disk.voted_for = voted_for;
+        }
         Write::Entries(entries) => {
             if let Some(first) = entries.first() {
                 disk.entries.retain(|entry| entry.index < first.index);
@@ -42,15 +45,20 @@ pub(super) fn save(disk: &mut Disk, write: Write) {
             snapshot,
             members,
             entries,
-        } => (disk.snapshot, disk.members, disk.entries) = (Some(snapshot), members, entries),
+        } => {
+            disk.snapshot = Some(snapshot);
+            disk.members = members;
+            disk.entries = entries;
+        }
     }
 }
 
+/// Decodes a command. A malformed one becomes `u32::MAX`, which no test proposes.
 pub(super) fn number(command: &[u8]) -> u32 {
     command.try_into().map_or(u32::MAX, u32::from_le_bytes)
 }
 
-/// The state machine whose state is `data`.
+/// Decodes a snapshot's data, which lists all applied commands.
 pub(super) fn machine(data: &[u8]) -> Vec<u32> {
     data.chunks(4).map(number).collect()
 }
@@ -66,14 +74,10 @@ pub(super) fn log_end(disk: &Disk) -> (u64, u64) {
 
 /// Whether the entry is in the log, or covered by the snapshot.
 pub(super) fn has_entry(disk: &Disk, (term, index): (u64, u64)) -> bool {
-    index
-        <= disk
-            .snapshot
-            .as_ref()
-            .map_or(0, |it| it.last_included_index)
-        || disk
-            .entries
-            .iter()
-            .rev()
-            .any(|entry| entry.index == index && entry.term == term)
+    let snapshot_end = disk
+        .snapshot
+        .as_ref()
+        .map_or(0, |it| it.last_included_index);
+    let mut entries = disk.entries.iter().rev();
+    index <= snapshot_end || entries.any(|entry| entry.index == index && entry.term == term)
 }

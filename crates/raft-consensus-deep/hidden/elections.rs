@@ -1,129 +1,26 @@
-//! Criterion "elections".
+//! Criterion "elections": who gets a vote, when an election starts, and how terms change roles.
 
 use testbed::{check, check_eq};
 
 use super::changes::led_by_1;
+use super::election_calls::election_calls;
 use super::labels::label;
-use super::parts::votes;
 use super::reference;
-use super::rules::story;
+use super::rules::expect_ok;
 use crate::{
     AppendEntries, AppendEntriesResponse, Disk, Effect, InstallSnapshot, LogEntry,
     MembershipManager, Message, RaftElection, RaftMember, RaftState, RequestVote,
     RequestVoteResponse, Snapshot, Write,
 };
 
-#[test]
-fn elections_agree_with_the_reference() {
-    testbed::compare(
-        "elections",
-        700,
-        || votes(false),
-        |calls| {
-            let mut expected = reference::RaftElection::new(1, 3);
-            testbed::lockstep(calls, &mut expected, &mut RaftElection::new(1, 3))
+pub(super) fn follower_of_term_5(id: u64) -> RaftMember {
+    RaftMember::start(
+        id,
+        Disk {
+            current_term: 5,
+            ..Disk::new([id, 2, 3].into())
         },
-    );
-}
-
-#[test]
-fn a_vote_counts_only_in_its_term() {
-    let mut candidate = RaftElection::new(1, 3);
-    candidate.start_election();
-    candidate.start_election();
-    let vote = |term| RequestVoteResponse {
-        term,
-        vote_granted: true,
-    };
-    let rule = "A candidate counts only the votes of its current term. A member that voted for it in an earlier \
-                term may now vote for another candidate. (1.4)";
-    candidate.handle_vote_response(2, &vote(1));
-    let action = "the role of a candidate of term 2, in a cluster of 3, after a vote of term 1";
-    check_eq(action, candidate.state, RaftState::Candidate, rule);
-    candidate.handle_vote_response(2, &vote(2));
-    check_eq(
-        &testbed::no_progress(
-            "the role of a candidate of term 2, in a cluster of 3, after a vote of term 2",
-        ),
-        candidate.state,
-        RaftState::Leader,
-        rule,
-    );
-}
-
-#[test]
-fn a_log_that_is_behind_gets_no_vote() {
-    // Index and term of the candidate's last entry; the voter has 3 entries, the last one of term 4.
-    for (last, granted) in [
-        ((9, 3), false),
-        ((2, 4), false),
-        ((3, 4), true),
-        ((1, 5), true),
-    ] {
-        let mut voter = RaftElection::new(1, 3);
-        voter.set_last_log(3, 4);
-        let response = voter.handle_request_vote(&RequestVote {
-            term: 6,
-            candidate_id: 2,
-            last_log_index: last.0,
-            last_log_term: last.1,
-        });
-        let action = format!(
-            "vote_granted of a voter with 3 entries, the last one of term 4, for a candidate whose last index and term are {last:?}"
-        );
-        let rule = "A member votes only for a candidate whose log is not behind the member's log. A log is \
-                    behind if its last entry has an older term. If the last terms are equal, the shorter log is \
-                    behind. (1.4)";
-        // To refuse a vote breaks no guarantee.
-        let action = testbed::no_progress_if(granted, action);
-        check_eq(&action, response.vote_granted, granted, rule);
-    }
-}
-
-/// Whether the member grants its vote, if it answers.
-pub(super) fn granted(effects: &[Effect]) -> Option<bool> {
-    effects.iter().find_map(|effect| match effect {
-        Effect::Send {
-            message: Message::RequestVoteResponse(response),
-            ..
-        } => Some(response.vote_granted),
-        _ => None,
-    })
-}
-
-#[test]
-fn a_refused_vote_does_not_put_off_an_election() {
-    let mut disk = Disk::new([1, 2, 3].into());
-    disk.current_term = 1;
-    disk.entries.push(LogEntry {
-        term: 1,
-        index: 1,
-        command: Vec::new(),
-    });
-    let mut member = RaftMember::start(1, disk);
-    for _ in 0..8 {
-        (0..5).for_each(|_| drop(member.tick()));
-        let request = RequestVote {
-            term: 1,
-            candidate_id: 2,
-            last_log_index: 0,
-            last_log_term: 0,
-        };
-        let effects = member.receive(2, Message::RequestVote(request));
-        let action = "a member with an entry is asked for its vote by a server without entries: vote_granted";
-        let rule = "A member must compare the candidate's log with its own current log, and refuse the vote if \
-                    the candidate's is behind. (1.4)";
-        check_eq(action, granted(&effects).unwrap_or(false), false, rule);
-    }
-    let action = "the role of a member after 400 ms, in which a server without entries has asked it for its vote every 50 ms";
-    let rule = "A member that hears from no leader and grants no vote starts an election after 150 to 300 ms. A refused \
-         vote does not restart that timeout. (1.3)";
-    check_eq(action, member.state(), RaftState::Candidate, rule);
-
-    member.receive(3, heartbeat(member.current_term(), 3));
-    let action = "the role of a candidate after a message from the leader of its term";
-    let rule = "A candidate that hears from the leader of its own term becomes a follower. (1.4)";
-    check_eq(action, member.state(), RaftState::Follower, rule);
+    )
 }
 
 fn heartbeat(term: u64, leader_id: u64) -> Message {
@@ -137,30 +34,8 @@ fn heartbeat(term: u64, leader_id: u64) -> Message {
     })
 }
 
-#[test]
-fn the_leader_of_an_earlier_term_keeps_no_vote_back() {
-    let mut member = RaftMember::start(1, Disk::new([1, 2, 3].into()));
-    member.receive(2, heartbeat(1, 2));
-    // The late answer to an earlier election: term 2 has begun.
-    let answer = RequestVoteResponse {
-        term: 2,
-        vote_granted: false,
-    };
-    member.receive(3, Message::RequestVoteResponse(answer));
-    let request = RequestVote {
-        term: 2,
-        candidate_id: 3,
-        last_log_index: 0,
-        last_log_term: 0,
-    };
-    let effects = member.receive(3, Message::RequestVote(request));
-    let action = "a member hears from the leader of term 1, gets a refused vote of term 2, and is asked for its vote in term 2: vote_granted, if it answers";
-    let rule = "A member that adopts a newer term forgets the leader of the old term, so it must answer requests \
-                for votes again. (1.11, 1.12)";
-    check_eq(action, granted(&effects), Some(true), rule);
-}
-
-/// What server 2 may send as a leader: a heartbeat, one that does not fit, and a snapshot without data.
+/// Returns three messages from server 2 as the leader: a heartbeat, a heartbeat that does not fit
+/// the log, and a snapshot with empty data.
 pub(super) fn from_leader(term: u64) -> [Message; 3] {
     let unfit = AppendEntries {
         term,
@@ -188,7 +63,7 @@ pub(super) fn from_leader(term: u64) -> [Message; 3] {
     ]
 }
 
-/// Of a candidate with a long log.
+/// Builds the request of a candidate whose log is ahead of every voter's.
 pub(super) fn vote_request(term: u64, candidate_id: u64) -> Message {
     Message::RequestVote(RequestVote {
         term,
@@ -198,26 +73,167 @@ pub(super) fn vote_request(term: u64, candidate_id: u64) -> Message {
     })
 }
 
-pub(super) fn follower_of_term_5(id: u64) -> RaftMember {
-    RaftMember::start(
-        id,
-        Disk {
-            current_term: 5,
-            ..Disk::new([id, 2, 3].into())
+/// Whether the member grants its vote, if it answers.
+pub(super) fn granted(effects: &[Effect]) -> Option<bool> {
+    effects.iter().find_map(|effect| match effect {
+        Effect::Send {
+            message: Message::RequestVoteResponse(response),
+            ..
+        } => Some(response.vote_granted),
+        _ => None,
+    })
+}
+
+#[test]
+fn elections_agree_with_the_reference() {
+    testbed::compare(
+        "elections",
+        700,
+        || election_calls(false),
+        |calls| {
+            let mut expected = reference::RaftElection::new(1, 3);
+            testbed::lockstep(calls, &mut expected, &mut RaftElection::new(1, 3))
         },
-    )
+    );
+}
+
+#[test]
+fn a_vote_counts_only_in_its_term() {
+    let mut candidate = RaftElection::new(1, 3);
+    candidate.start_election();
+    candidate.start_election();
+    let vote = |term| RequestVoteResponse {
+        term,
+        vote_granted: true,
+    };
+    let rule = "A candidate counts only the votes of its current term. A member that voted for it \
+        in an earlier term may now vote for another candidate. (1.4)";
+
+    candidate.handle_vote_response(2, &vote(1));
+    let action = "the role of a candidate of term 2, in a cluster of 3, after a vote of term 1";
+    check_eq(action, candidate.state, RaftState::Candidate, rule);
+
+    candidate.handle_vote_response(2, &vote(2));
+    check_eq(
+        &testbed::no_progress(
+            "the role of a candidate of term 2, in a cluster of 3, after a vote of term 2",
+        ),
+        candidate.state,
+        RaftState::Leader,
+        rule,
+    );
+}
+
+#[test]
+fn a_log_that_is_behind_gets_no_vote() {
+    // `last` is the index and the term of the candidate's last entry.
+    for (last, granted) in [
+        ((9, 3), false),
+        ((2, 4), false),
+        ((3, 4), true),
+        ((1, 5), true),
+    ] {
+        let (last_log_index, last_log_term) = last;
+        let mut voter = RaftElection::new(1, 3);
+        voter.set_last_log(3, 4);
+        let response = voter.handle_request_vote(&RequestVote {
+            term: 6,
+            candidate_id: 2,
+            last_log_index,
+            last_log_term,
+        });
+        let action = format!(
+            "vote_granted of a voter with 3 entries, the last one of term 4, for a candidate whose \
+             last index and term are {last:?}"
+        );
+        let rule = "A member votes only for a candidate whose log is not behind the member's log. \
+            A log is behind if its last entry has an older term. If the last terms are equal, the \
+            shorter log is behind. (1.4)";
+        // To refuse a vote breaks no guarantee.
+        let action = testbed::no_progress_if(granted, action);
+        check_eq(&action, response.vote_granted, granted, rule);
+    }
+}
+
+#[test]
+fn a_refused_vote_does_not_put_off_an_election() {
+    let mut disk = Disk::new([1, 2, 3].into());
+    disk.current_term = 1;
+    disk.entries.push(LogEntry {
+        term: 1,
+        index: 1,
+        command: Vec::new(),
+    });
+    let mut member = RaftMember::start(1, disk);
+    for _ in 0..8 {
+        for _ in 0..5 {
+            member.tick();
+        }
+        let request = RequestVote {
+            term: 1,
+            candidate_id: 2,
+            last_log_index: 0,
+            last_log_term: 0,
+        };
+        let effects = member.receive(2, Message::RequestVote(request));
+        let action = "a member with an entry is asked for its vote by a server without entries: \
+            vote_granted";
+        let rule = "A member must compare the candidate's log with its own current log, and refuse \
+            the vote if the candidate's is behind. (1.4)";
+        check_eq(action, granted(&effects).unwrap_or(false), false, rule);
+    }
+    let action = "the role of a member after 400 ms, in which a server without entries has asked \
+        it for its vote every 50 ms";
+    let rule = "A member that hears from no leader and grants no vote starts an election after 150 \
+        to 300 ms. A refused vote does not restart that timeout. (1.3)";
+    check_eq(action, member.state(), RaftState::Candidate, rule);
+
+    member.receive(3, heartbeat(member.current_term(), 3));
+    let action = "the role of a candidate after a message from the leader of its term";
+    let rule = "A candidate that hears from the leader of its own term becomes a follower. (1.4)";
+    check_eq(action, member.state(), RaftState::Follower, rule);
+}
+
+#[test]
+fn the_leader_of_an_earlier_term_keeps_no_vote_back() {
+    let mut member = RaftMember::start(1, Disk::new([1, 2, 3].into()));
+    member.receive(2, heartbeat(1, 2));
+    // The late answer to an earlier election: term 2 has begun.
+    let answer = RequestVoteResponse {
+        term: 2,
+        vote_granted: false,
+    };
+    member.receive(3, Message::RequestVoteResponse(answer));
+    let request = RequestVote {
+        term: 2,
+        candidate_id: 3,
+        last_log_index: 0,
+        last_log_term: 0,
+    };
+    let effects = member.receive(3, Message::RequestVote(request));
+
+    let action = "a member hears from the leader of term 1, gets a refused vote of term 2, and is \
+        asked for its vote in term 2: vote_granted, if it answers";
+    let rule = "A member that adopts a newer term forgets the leader of the old term, so it must \
+        answer requests for votes again. (1.11, 1.12)";
+    check_eq(action, granted(&effects), Some(true), rule);
 }
 
 /// Ticks until the next election, and checks their number. `stale` arrives before each tick.
 fn election_timeout(member: &mut RaftMember, since: &str, stale: Option<&Message>) -> Option<u32> {
     let term = member.current_term();
-    let ticks = (1..100).find(|_| {
+    let mut ticks = None;
+    for tick in 1..100 {
         if let Some(message) = stale {
             member.receive(2, message.clone());
         }
         member.tick();
-        member.current_term() > term
-    });
+        if member.current_term() > term {
+            ticks = Some(tick);
+            break;
+        }
+    }
+
     let action = format!("the number of ticks until a member starts an election, {since}");
     check(
         matches!(ticks, Some(15..=31)),
@@ -230,22 +246,40 @@ fn election_timeout(member: &mut RaftMember, since: &str, stale: Option<&Message
 
 #[test]
 fn an_election_starts_150_to_300_ms_after_the_last_leader_or_vote() {
-    let timeouts = [1, 0, u64::MAX].map(|id| {
+    timeouts_differ_between_members_and_terms();
+    only_a_current_leader_or_a_vote_restarts_the_timeout();
+}
+
+fn timeouts_differ_between_members_and_terms() {
+    let mut timeouts = Vec::new();
+    for id in [1, 0, u64::MAX] {
         let mut member = follower_of_term_5(id);
-        [(); 40]
-            .map(|()| election_timeout(&mut member, "after its start or its last election", None))
-    });
-    let differ = timeouts[0] != timeouts[1] && timeouts[0][1..] != [timeouts[0][1]; 39];
+        let since = "after its start or its last election";
+        let of_member: Vec<_> = (0..40)
+            .map(|_| election_timeout(&mut member, since, None))
+            .collect();
+        timeouts.push(of_member);
+    }
+
+    // The first timeout is left out, since it may differ only because it follows the start.
+    let later = &timeouts[0][1..];
+    let differ_between_terms = later.iter().any(|ticks| *ticks != later[0]);
     check(
-        differ,
+        timeouts[0] != timeouts[1] && differ_between_terms,
         "the election timeouts of two members",
         &timeouts[..2],
         "timeouts that differ between members and from term to term (1.3)",
     );
+}
+
+fn only_a_current_leader_or_a_vote_restarts_the_timeout() {
     for term in 5..12 {
         for message in from_leader(term).into_iter().chain([vote_request(term, 2)]) {
             let mut member = follower_of_term_5(1);
-            (0..14).for_each(|_| drop(member.tick()));
+            // The message arrives one tick before the shortest timeout.
+            for _ in 0..14 {
+                member.tick();
+            }
             member.receive(2, message.clone());
             election_timeout(&mut member, &format!("after {}", label(&message)), None);
             election_timeout(
@@ -259,9 +293,10 @@ fn an_election_starts_150_to_300_ms_after_the_last_leader_or_vote() {
 
 #[test]
 fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
-    let leader = story(led_by_1()).node(1).member.clone();
+    let leader = expect_ok(led_by_1()).node(1).member.clone();
     let mut candidate = follower_of_term_5(1);
     election_timeout(&mut candidate, "after its start", None);
+    // This term would look like 0 if it were truncated.
     let term = 1 << 32;
     let answers = [
         Message::RequestVoteResponse(RequestVoteResponse {
@@ -275,34 +310,41 @@ fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
         }),
     ];
     let newer = [&answers[..], &from_leader(term)].concat();
-    for (member, messages, term) in [
-        (&leader, &newer[..], term),
-        (&candidate, &newer, term),
-        (&candidate, &from_leader(6), 6),
-    ] {
-        for message in messages {
-            let mut member = member.clone();
-            let action = format!(
-                "a {:?} of term {} gets {}: its role, its term, and the number of effects that propose then returns",
-                member.state(),
-                member.current_term(),
-                label(message)
-            );
-            member.receive(2, message.clone());
-            let found = (
-                member.state(),
-                member.current_term(),
-                member.propose(vec![1]).len(),
-            );
-            check_eq(
-                &action,
-                found,
-                (RaftState::Follower, term, 0),
-                "A member becomes a follower when it sees a newer term or hears from the leader of its current \
-                 term. On a follower, `propose` returns no effects. (1.3, 1.4)",
-            );
-        }
+
+    each_makes_a_follower(&leader, &newer, term);
+    each_makes_a_follower(&candidate, &newer, term);
+    // The candidate is in term 6 itself.
+    each_makes_a_follower(&candidate, &from_leader(6), 6);
+    an_old_leader_is_refused();
+}
+
+fn each_makes_a_follower(member: &RaftMember, messages: &[Message], term: u64) {
+    for message in messages {
+        let mut member = member.clone();
+        let action = format!(
+            "a {:?} of term {} gets {}: its role, its term, and the number of effects that propose \
+             then returns",
+            member.state(),
+            member.current_term(),
+            label(message)
+        );
+        member.receive(2, message.clone());
+        let found = (
+            member.state(),
+            member.current_term(),
+            member.propose(vec![1]).len(),
+        );
+        check_eq(
+            &action,
+            found,
+            (RaftState::Follower, term, 0),
+            "A member becomes a follower when it sees a newer term or hears from the leader of its \
+             current term. On a follower, `propose` returns no effects. (1.3, 1.4)",
+        );
     }
+}
+
+fn an_old_leader_is_refused() {
     for message in from_leader(4) {
         let action = format!("the effects of {} at a member of term 5", label(&message));
         let effects = follower_of_term_5(1).receive(2, message);
@@ -317,7 +359,8 @@ fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
             !effects.is_empty() && effects.iter().all(is_harmless),
             &action,
             &effects,
-            "only a refusal that carries term 5, because the request is from an older term (1.5, 1.12)",
+            "only a refusal that carries term 5, because the request is from an older term (1.5, \
+             1.12)",
         );
     }
 }

@@ -1,10 +1,11 @@
-//! Messages and effects in the words of failures and pictures.
+//! Describes messages and effects for failure reports and their diagrams.
 
 use std::fmt;
 
 use super::disk::number;
 use crate::{Effect, Message, Write};
 
+/// A message whose `Debug` text is its short label.
 #[derive(Clone)]
 pub(super) struct Wire(pub(super) Message);
 
@@ -14,7 +15,7 @@ impl fmt::Debug for Wire {
     }
 }
 
-/// What a picture shows of an effect.
+/// Returns a short note on an effect, if it is worth showing in a diagram.
 pub(super) fn news(effect: &Effect) -> Option<String> {
     Some(match effect {
         Effect::Send {
@@ -33,7 +34,7 @@ pub(super) fn news(effect: &Effect) -> Option<String> {
     })
 }
 
-/// What a member does with this effect, after "it".
+/// Describes an effect so that it completes the sentence "the server crashes before it …".
 pub(super) fn describe(effect: &Effect) -> String {
     match effect {
         Effect::Write(Write::Vote { current_term, .. }) => {

@@ -1,5 +1,6 @@
-//! Random runs of a cluster. The simulator injects the network's faults, and shrinks a run that fails. This module adds
-//! the clients' requests, early timeouts, and crashes in the middle of a step.
+//! Random runs of a cluster. The simulator injects the network's faults, and shrinks a run that
+//! fails. This module adds the clients' requests, early timeouts, and crashes in the middle of a
+//! step.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -31,12 +32,17 @@ pub(super) const COMMANDS: Workload = Workload {
     ..SNAPSHOTS
 };
 
+/// The chances of a crash and of an early timeout in one round.
+const CRASH_PERCENT: u64 = 10;
+const TIMEOUT_PERCENT: u64 = 20;
+
 const ROUND_MS: u64 = 20;
 /// The simulator draws new faults for each window of this many rounds.
 const WINDOW_ROUNDS: u64 = 20;
 
 impl Cluster<&mut World<Server>> {
-    /// Decides whether something with this chance happens now. The shrinker removes it unless the failure needs it.
+    /// Decides whether something with this chance happens now. The shrinker removes it unless the
+    /// failure needs it.
     fn happens(&mut self, percent: u64, what: std::fmt::Arguments<'_>) -> bool {
         let now = self.world.now().as_millis();
         self.world.random_below(100) < percent
@@ -48,9 +54,11 @@ impl Cluster<&mut World<Server>> {
         1 + self.world.random_below(count)
     }
 
-    /// Draws the requests of one round. Commands and changes go to every server that claims to lead.
+    /// Draws the requests of one round. Commands and changes go to every server that claims to
+    /// lead.
     pub(super) fn make_requests(&mut self, workload: Workload) -> Result<(), Broken> {
-        let (id, mut members) = (self.any_server(), self.ids());
+        let id = self.any_server();
+        let mut members = self.ids();
         members.retain(|_| self.world.random_below(2) == 0);
         let proposes = self.happens(
             workload.commands,
@@ -60,6 +68,7 @@ impl Cluster<&mut World<Server>> {
             workload.changes,
             format_args!("each leader is asked to change to {members:?}"),
         );
+
         let leads = |server: &Server| server.member.state() == RaftState::Leader;
         for leader in self.ids() {
             if self.world.get(leader).is_some_and(leads) {
@@ -72,6 +81,7 @@ impl Cluster<&mut World<Server>> {
                 }
             }
         }
+
         if self.happens(
             workload.snapshots,
             format_args!("server {id} takes a snapshot"),
@@ -81,14 +91,35 @@ impl Cluster<&mut World<Server>> {
         Ok(())
     }
 
+    /// May schedule a crash before one of the next few effects.
+    fn maybe_crash(&mut self, percent: u64) {
+        let effects = self.world.random_below(6) as usize;
+        if self.happens(
+            percent,
+            format_args!(
+                "a countdown begins: after {effects} more effects, the server with the next effect \
+                 crashes"
+            ),
+        ) {
+            self.shared.borrow_mut().crash_after = Some(effects);
+        }
+    }
+
+    fn maybe_time_out(&mut self, id: u64, percent: u64) -> Result<(), Broken> {
+        if self.happens(
+            percent,
+            format_args!("the timer of server {id} runs out early"),
+        ) {
+            self.input(id, Input::Timeout)?;
+        }
+        Ok(())
+    }
+
     /// Makes one run. Returns how many commands were applied before the faults ended.
     fn run(&mut self, mut workload: Workload) -> Result<usize, Broken> {
         // Some mistakes need a long time without a restart, or a long log.
-        let crashes = if self.world.random_below(4) == 0 {
-            0
-        } else {
-            10
-        };
+        let has_crashes = self.world.random_below(4) != 0;
+        let crash_percent = if has_crashes { CRASH_PERCENT } else { 0 };
         if self.world.random_below(5) == 0 {
             workload.snapshots = 0;
         }
@@ -101,46 +132,42 @@ impl Cluster<&mut World<Server>> {
             Partition,
             Pause,
         ]);
+
         for round in 0..2 * WINDOW_ROUNDS {
             if round % WINDOW_ROUNDS == 0 {
                 self.world.random_faults(&faults);
             }
-            let effects = self.world.random_below(6) as usize;
-            if self.happens(
-                crashes,
-                format_args!("a countdown begins: after {effects} more effects, the server with the next effect crashes"),
-            ) {
-                self.shared.borrow_mut().crash_after = Some(effects);
-            }
-            // The first timeout saves the wait for a leader.
-            let (id, timeouts) = if round == 0 {
-                (1, 100)
+            self.maybe_crash(crash_percent);
+            if round == 0 {
+                // This saves the wait for the first leader.
+                self.maybe_time_out(1, 100)?;
             } else {
-                (self.any_server(), 20)
-            };
-            if self.happens(
-                timeouts,
-                format_args!("the timer of server {id} runs out early"),
-            ) {
-                self.input(id, Input::Timeout)?;
+                let id = self.any_server();
+                self.maybe_time_out(id, TIMEOUT_PERCENT)?;
             }
             self.make_requests(workload)?;
             self.run_for(ms(ROUND_MS))?;
         }
+
         let applied = self.shared.borrow().history.applied.len();
         self.end_faults()?;
-        self.recover(&self.ids()).map(|_| applied)
+        self.recover(&self.ids())?;
+        Ok(applied)
     }
 }
 
-/// Fails if one of `runs` random runs breaks `rule`. Servers 1 to 3 found the cluster, and 4 and 5 may join it.
+/// Fails if one of `runs` random runs breaks `rule`. Servers 1 to 3 found the cluster, and 4 and 5
+/// may join it.
 #[track_caller]
 pub(super) fn all_keep(test: &str, rule: Rule, workload: Workload, runs: u32) {
-    let (shared, applied) = (Rc::<RefCell<Shared>>::default(), Cell::new(0));
+    let shared = Rc::<RefCell<Shared>>::default();
+    let applied = Cell::new(0);
     let others: &[u64] = if workload.changes > 0 { &[4, 5] } else { &[] };
     let explored = servers(&[1, 2, 3], others, &shared).explore(test, runs, |world| {
-        shared.take();
-        shared.borrow_mut().focus = Some(rule);
+        shared.replace(Shared {
+            focus: Some(rule),
+            ..Shared::default()
+        });
         match Cluster::in_world(&mut *world, shared.clone()).run(workload) {
             Ok(commands) => applied.set(applied.get() + commands),
             Err((broken, message)) if broken == rule => {
@@ -157,6 +184,7 @@ pub(super) fn all_keep(test: &str, rule: Rule, workload: Workload, runs: u32) {
         }
         Ok(())
     });
+
     // When another search of the test is replayed, this one makes no runs.
     testbed::check(
         applied.get() > 0 || explored.runs == 0,

@@ -1,11 +1,13 @@
-//! Criterion "replication".
+//! Criterion "replication": what a follower accepts, and when a leader sends and commits.
+
+use std::collections::HashMap;
 
 use testbed::{MANY, check, check_eq, check_items};
 
 use super::changes::led_by_1;
-use super::parts::{logs_differ, stores};
-use super::rules::{Broken, Rule, story};
-use super::steering::Cluster;
+use super::log_calls::{log_calls, logs_differ};
+use super::rules::{Broken, Rule, expect_ok};
+use super::steering::{Cluster, receiver};
 use crate::{
     AppendEntries, AppendEntriesResponse, Disk, Effect, LogEntry, Message, RaftMember, RaftState,
     Write,
@@ -13,10 +15,11 @@ use crate::{
 
 #[test]
 fn logs_agree_with_the_reference() {
-    testbed::compare("replication", 400, || stores(false), logs_differ);
+    testbed::compare("replication", 400, || log_calls(false), logs_differ);
 }
 
-/// Server 2 leads. It has an entry of the leader before it, as server 3 has, and none knows whether it is committed.
+/// Builds a cluster that server 2 leads. It shares an entry of the previous leader with server 3,
+/// and neither knows whether that is committed.
 fn with_old_entry() -> Result<Cluster, Broken> {
     let mut cluster = Cluster::new(&[1, 2, 3], &[]);
     cluster.elect(1, &[1, 2, 3])?;
@@ -30,7 +33,7 @@ fn with_old_entry() -> Result<Cluster, Broken> {
 
 #[test]
 fn an_entry_of_an_older_term_is_not_committed_by_count() {
-    let applied = story(with_old_entry().and_then(|mut cluster| {
+    let applied = expect_ok(with_old_entry().and_then(|mut cluster| {
         let old = cluster.node(2).disk.entries.iter();
         let term = cluster.node(2).member.current_term();
         // Server 3 confirms the old entry, and not yet any new one.
@@ -45,22 +48,25 @@ fn an_entry_of_an_older_term_is_not_committed_by_count() {
         cluster.inject(3, 2, answer)?;
         Ok(cluster.node(2).machine.len())
     }));
-    let action = "the number of commands that a new leader applies when a majority has only an entry of the previous term";
-    let rule = "A leader must not commit an entry of an older term just because a majority has it, since another \
-                leader can still overwrite it. (1.5)";
+
+    let action = "the number of commands that a new leader applies when a majority has only an \
+        entry of the previous term";
+    let rule = "A leader must not commit an entry of an older term just because a majority has it, \
+        since another leader can still overwrite it. (1.5)";
     check_eq(action, applied, 0, rule);
 }
 
 #[test]
 fn a_new_leader_commits_older_entries_with_one_of_its_own() {
-    let applied = story(with_old_entry().and_then(|mut cluster| {
+    let applied = expect_ok(with_old_entry().and_then(|mut cluster| {
         cluster.settle(&[2, 3])?;
         Ok(cluster.node(2).machine.len())
     }));
+
     let action =
         "the number of the previous leader's commands that a new leader has applied after 300 ms";
-    let rule = "A new leader appends an empty entry of its own term. Committing that entry also commits the \
-                older entries before it. (1.5)";
+    let rule = "A new leader appends an empty entry of its own term. Committing that entry also \
+        commits the older entries before it. (1.5)";
     check_eq(action, applied, 1, rule);
 }
 
@@ -72,13 +78,15 @@ fn only_answers_of_its_own_term_count_for_a_leader() {
         cluster.elect(1, &all)?;
         let term = cluster.node(1).member.current_term();
         cluster.settle(&all)?;
+
         // Server 2 confirms three commands, which the next leader replaces.
         for _ in 0..3 {
             cluster.propose(1)?;
         }
-        (0..12).try_for_each(|_| cluster.tick(&[1, 2]))?;
+        cluster.ticks(12, &[1, 2])?;
         cluster.elect(3, &[3, 4, 5])?;
         cluster.settle(&all)?;
+
         cluster.elect_running(1, &[1, 4, 5])?;
         cluster.propose(1)?;
         // One of its answers was on its way all the time.
@@ -88,28 +96,31 @@ fn only_answers_of_its_own_term_count_for_a_leader() {
             match_index: Some(4),
         });
         cluster.inject(2, 1, late)?;
-        (0..12).try_for_each(|_| cluster.tick(&[1, 4]))?;
+        cluster.ticks(12, &[1, 4])?;
         Ok(cluster.node(1).machine.len())
     };
-    let action = "server 1 of 5 leads again, and proposes a command with index 4. Server 4 has confirmed it, and \
-                  server 2 confirmed index 4 only in the earlier term. The number of commands that server 1 \
-                  applies";
-    let rule = "A leader counts only confirmations from its current term, because an entry that was confirmed in \
-                an earlier term may have been replaced since. (1.5)";
-    check_eq(action, story(play()), 0, rule);
+
+    let action = "server 1 of 5 leads again, and proposes a command with index 4. Server 4 has \
+        confirmed it, and server 2 confirmed index 4 only in the earlier term. The number of \
+        commands that server 1 applies";
+    let rule = "A leader counts only confirmations from its current term, because an entry that \
+        was confirmed in an earlier term may have been replaced since. (1.5)";
+    check_eq(action, expect_ok(play()), 0, rule);
 }
 
 #[test]
 fn entries_of_an_old_leader_are_neither_applied_nor_confirmed() {
-    let effects = story(with_entries_of_an_old_leader());
+    let effects = expect_ok(with_entries_of_an_old_leader());
     let applied = effects.iter();
     let applied = applied.filter(|effect| matches!(effect, Effect::Apply { .. }));
-    let history = "server 1 has the entries 2 and 3 of an old leader. The new one has committed other entries up to \
-                   index 3, and sends a message without entries, with prev_log_index 1";
-    let rule = "A follower confirms and commits only up to the last index of the request, because its later \
-                entries may be left over from an old leader. (1.5)";
+    let history = "server 1 has the entries 2 and 3 of an old leader. The new one has committed \
+        other entries up to index 3, and sends a message without entries, with prev_log_index 1";
+    let rule = "A follower confirms and commits only up to the last index of the request, because \
+        its later entries may be left over from an old leader. (1.5)";
+
     let action = format!("{history}. The number of commands that server 1 applies");
     check_eq(&action, applied.count(), 0, rule);
+
     let confirmed = effects.iter().find_map(|effect| match effect {
         Effect::Send {
             message: Message::AppendEntriesResponse(response),
@@ -117,12 +128,14 @@ fn entries_of_an_old_leader_are_neither_applied_nor_confirmed() {
         } if response.success => response.match_index,
         _ => None,
     });
+
     let action = format!("{history}. The match_index of the answer");
     let expected = format!("Some(1). {rule}");
     check(confirmed <= Some(1), &action, &confirmed, &expected);
 }
 
-/// What server 1 returns for a message that ends before the entries which it has as an old leader.
+/// Deposes server 1 with two uncommitted entries, and returns its effects for a heartbeat that ends
+/// before them.
 fn with_entries_of_an_old_leader() -> Result<Vec<Effect>, Broken> {
     let mut cluster = Cluster::new(&[1, 2, 3], &[]);
     cluster.elect(1, &[1, 2, 3])?;
@@ -132,6 +145,7 @@ fn with_entries_of_an_old_leader() -> Result<Vec<Effect>, Broken> {
     cluster.elect(2, &[2, 3])?;
     cluster.propose(2)?;
     cluster.settle(&[2, 3])?;
+
     let leader = cluster.node(2);
     let heartbeat = Message::AppendEntries(AppendEntries {
         term: leader.member.current_term(),
@@ -156,29 +170,19 @@ fn commands_are_applied_as_they_were_proposed() {
         &[3; 33],
         &[0xff; 70_000],
     ] {
-        let mut member = RaftMember::start(1, Disk::new([1].into()));
-        for _ in 0..100 {
-            if member.state() != RaftState::Leader {
-                member.tick();
-            }
-        }
-        let mut effects = member.propose(command.to_vec());
-        effects.extend((0..5).flat_map(|_| member.tick()));
-        let applied = effects.into_iter().filter_map(|effect| match effect {
-            Effect::Apply { command, .. } => Some(command),
-            _ => None,
-        });
-        let applied = Vec::from_iter(applied);
+        let applied = applied_by_sole_member(command);
         let action = format!(
             "a command of {} bytes is proposed to the leader of a cluster of one",
             command.len()
         );
-        let rule = "A member must apply each committed command exactly once, with the same bytes that were proposed. (1.3)";
+        let rule = "A member must apply each committed command exactly once, with the same bytes \
+            that were proposed. (1.3)";
         check(
             !applied.is_empty(),
             &testbed::no_progress(&action),
             &applied,
-            "an `Apply` effect, because a leader without other members commits a command on its own (1.3)",
+            "an `Apply` effect, because a leader without other members commits a command on its \
+             own (1.3)",
         );
         check_eq(
             &format!("{action}: the number of commands that it applies"),
@@ -195,33 +199,52 @@ fn commands_are_applied_as_they_were_proposed() {
     }
 }
 
-/// Server 3 gets more commands than a batch has: first from the leader, then in one long message. Then it restarts.
+/// Proposes a command to the leader of a cluster of one, and returns what it applies within 50 ms.
+fn applied_by_sole_member(command: &[u8]) -> Vec<Vec<u8>> {
+    let mut member = RaftMember::start(1, Disk::new([1].into()));
+    for _ in 0..100 {
+        if member.state() != RaftState::Leader {
+            member.tick();
+        }
+    }
+
+    let mut effects = member.propose(command.to_vec());
+    effects.extend((0..5).flat_map(|_| member.tick()));
+    let applied = effects.into_iter().filter_map(|effect| match effect {
+        Effect::Apply { command, .. } => Some(command),
+        _ => None,
+    });
+    applied.collect()
+}
+
+/// Gives server 3 more commands than a typical batch holds: first some from the leader, and then
+/// [`MANY`] in one message. It must apply all of them, and do so again after a restart.
 pub(super) fn replicate_long_log() -> Result<(), Broken> {
+    const FROM_LEADER: usize = 300;
     let mut cluster = Cluster::new(&[1, 2, 3], &[]);
-    cluster.shared.borrow_mut().focus = Some(Rule::Commands);
+    cluster.focus_on(Rule::Commands);
     cluster.elect(1, &[1, 2])?;
     cluster.settle(&[1, 2])?;
-    let short = cluster.node(1).member.clone();
-    for _ in 0..300 {
+    let new_leader = cluster.node(1).member.clone();
+    for _ in 0..FROM_LEADER {
         cluster.propose(1)?;
         cluster.messages.clear();
     }
-    while let has @ ..300 = cluster.node(3).machine.len() {
-        cluster.run_until(&[1, 3], "all 300 commands at server 3 (1.5)", |it| {
-            it.node(3).machine.len() > has
-        })?;
+
+    // A leader may send one entry at a time, so the time limit starts again with each command.
+    let applied = |cluster: &Cluster| cluster.node(3).machine.len();
+    let goal = format!("all {FROM_LEADER} commands at server 3 (1.5)");
+    while applied(&cluster) < FROM_LEADER {
+        let before = applied(&cluster);
+        cluster.run_until(&[1, 3], &goal, |cluster| applied(cluster) > before)?;
     }
+
     let mut entries = cluster.node(1).disk.entries.clone();
-    for command in 301..=MANY as u32 {
-        // A leader with a short log encodes them, so that a slow solution has time.
-        for effect in short.clone().propose(command.to_le_bytes().to_vec()) {
-            if let Effect::Write(Write::Entries(mut written)) = effect {
-                let index = entries.len() as u64 + 1;
-                entries.extend(written.pop().map(|entry| LogEntry { index, ..entry }));
-            }
-        }
+    for command in FROM_LEADER + 1..=MANY {
+        push_command(&mut entries, &new_leader, command as u32);
     }
-    let (term, last) = (short.current_term(), entries.len() as u64);
+    let term = new_leader.current_term();
+    let last = entries.len() as u64;
     let message = |prev_log_index, prev_log_term, entries| {
         Message::AppendEntries(AppendEntries {
             term,
@@ -233,16 +256,19 @@ pub(super) fn replicate_long_log() -> Result<(), Broken> {
         })
     };
     cluster.inject(1, 3, message(0, 0, entries))?;
+
     for when in ["before", "after"] {
+        // A follower may apply only one batch for each heartbeat or tick.
         for _ in 0..300 {
             cluster.inject(1, 3, message(last, term, Vec::new()))?;
             cluster.tick_at(3)?;
         }
-        let applied = cluster.node(3).machine.len() as u64;
+        // All entries but the leader's no-op hold a command.
+        let applied = applied(&cluster) as u64;
         if applied + 1 < last {
             let message = format!(
-                "a follower has {last} committed entries. The number of commands that it applies {when} a \
-                 restart: got {applied}, expected all of them (1.7)"
+                "a follower has {last} committed entries. The number of commands that it applies \
+                 {when} a restart: got {applied}, expected all of them (1.7)"
             );
             return Err((Rule::Commands, testbed::no_progress(message)));
         }
@@ -251,9 +277,26 @@ pub(super) fn replicate_long_log() -> Result<(), Broken> {
     Ok(())
 }
 
+/// Appends a command in the submission's own encoding, which a copy of `leader` supplies. That
+/// leader's log stays short, so even a slow solution is fast enough.
+fn push_command(entries: &mut Vec<LogEntry>, leader: &RaftMember, command: u32) {
+    for effect in leader.clone().propose(command.to_le_bytes().to_vec()) {
+        if let Effect::Write(Write::Entries(written)) = effect
+            && let Some(entry) = written.last()
+        {
+            let index = entries.len() as u64 + 1;
+            entries.push(LogEntry {
+                index,
+                ..entry.clone()
+            });
+        }
+    }
+}
+
 #[test]
 fn a_long_log_is_replicated_and_applied_completely() {
-    story(led_by_1());
+    // The result below ignores stalls, so first make sure that a leader can be elected at all.
+    expect_ok(led_by_1());
     // A follower that only stays behind fails another test.
     if let Err((Rule::Commands, message)) = replicate_long_log() {
         panic!("{message}");
@@ -263,50 +306,64 @@ fn a_long_log_is_replicated_and_applied_completely() {
 #[test]
 fn a_leader_sends_to_every_member_every_50_ms() {
     for is_busy in [false, true] {
-        let mut cluster = story(led_by_1());
-        story(cluster.change_members(1, &[1, 2, 3, 4, 5]));
-        let mut last = [0; 6];
-        for tick in 0..300 {
-            // Servers 3 and 5 never answer.
-            for _ in 0..1_000 {
-                let Some(message) = cluster.messages.pop_front() else {
-                    break;
-                };
-                let to = message.link().1;
-                last[to as usize] = tick;
-                if to != 3 && to != 5 {
-                    story(cluster.deliver(message));
-                }
+        expect_ok(heartbeats_keep_coming(is_busy));
+    }
+}
+
+/// Runs a leader of five for 3 s. A busy one begins with a command in every tick.
+fn heartbeats_keep_coming(is_busy: bool) -> Result<(), Broken> {
+    let mut cluster = led_by_1()?;
+    cluster.change_members(1, &[1, 2, 3, 4, 5])?;
+    let mut last_sent = HashMap::new();
+    for tick in 0..300 {
+        for to in deliver_except_to(&mut cluster, &[3, 5])? {
+            last_sent.insert(to, tick);
+        }
+        for id in 2..=5 {
+            let silence = tick - last_sent.get(&id).copied().unwrap_or(0);
+            let action = format!(
+                "the number of ticks in a row in which a leader of five sends nothing to server \
+                 {id}"
+            );
+            let expected = "at most 4. A leader must send something to every member at least every \
+                50 ms, even if it is busy or gets no answer. (1.3)";
+            check(silence < 5, &action, &silence, expected);
+        }
+
+        if is_busy && tick < 40 {
+            cluster.propose(1)?;
+            if tick == 20 {
+                cluster.take_snapshot(1)?;
             }
-            for (id, last) in last.iter().enumerate().skip(2) {
-                let action = format!(
-                    "the number of ticks in a row in which a leader of five sends nothing to server {id}"
-                );
-                check(
-                    tick - last < 5,
-                    &action,
-                    &(tick - last),
-                    "at most 4. A leader must send something to every member at least every 50 ms, even if it is \
-                     busy or gets no answer. (1.3)",
-                );
-            }
-            if is_busy && tick < 40 {
-                story(cluster.propose(1));
-                if tick == 20 {
-                    story(cluster.take_snapshot(1));
-                }
-            }
-            // For a while, server 3 reports again and again that it lacks entries.
-            if (100..140).contains(&tick) {
-                let term = cluster.node(1).member.current_term();
-                let answer = AppendEntriesResponse {
-                    term,
-                    success: tick >= 120,
-                    match_index: Some(1),
-                };
-                story(cluster.inject(3, 1, Message::AppendEntriesResponse(answer)));
-            }
-            story(cluster.tick_at(1));
+        }
+        // For a while, server 3 keeps reporting that it lacks entries: first in refusals, and then
+        // in successes.
+        if (100..140).contains(&tick) {
+            let answer = AppendEntriesResponse {
+                term: cluster.node(1).member.current_term(),
+                success: tick >= 120,
+                match_index: Some(1),
+            };
+            cluster.inject(3, 1, Message::AppendEntriesResponse(answer))?;
+        }
+        cluster.tick_at(1)?;
+    }
+    Ok(())
+}
+
+/// Delivers up to a thousand messages, but drops those to the `unreachable` servers. Returns the
+/// receivers of both kinds.
+fn deliver_except_to(cluster: &mut Cluster, unreachable: &[u64]) -> Result<Vec<u64>, Broken> {
+    let mut receivers = Vec::new();
+    for _ in 0..1_000 {
+        let Some(message) = cluster.messages.pop_front() else {
+            break;
+        };
+        let to = receiver(&message);
+        receivers.push(to);
+        if !unreachable.contains(&to) {
+            cluster.deliver(message)?;
         }
     }
+    Ok(receivers)
 }

@@ -1,9 +1,9 @@
-//! Criterion "restart".
+//! Criterion "restart": a member writes before it answers, and continues from its disk.
 
 use super::changes::deposed_leader_catches_up;
 use super::crashes::at_every_effect;
 use super::random_runs::{ALL, COMMANDS, all_keep};
-use super::rules::{Broken, Rule, story};
+use super::rules::{Broken, Rule, expect_ok};
 use super::steering::Cluster;
 use crate::{Message, RequestVote};
 
@@ -11,7 +11,7 @@ fn start() -> Cluster {
     Cluster::new(&[1, 2, 3], &[])
 }
 
-/// An election, and two commands.
+/// Elects a leader, and commits two commands.
 fn script(cluster: &mut Cluster) -> Result<(), Broken> {
     let all = cluster.ids();
     cluster.run_until(&all, "a leader", |cluster| cluster.leader(&all).is_some())?;
@@ -19,7 +19,7 @@ fn script(cluster: &mut Cluster) -> Result<(), Broken> {
         if let Some(leader) = cluster.leader(&all) {
             cluster.propose(leader)?;
         }
-        (0..6).try_for_each(|_| cluster.tick(&all))?;
+        cluster.ticks(6, &all)?;
     }
     Ok(())
 }
@@ -33,7 +33,8 @@ fn what_a_member_says_is_on_its_disk() {
 #[test]
 fn no_crash_loses_a_command() {
     at_every_effect(Rule::Commands, start, script);
-    // A member alone has the only copy. One that cannot lead fails another test.
+    // In a cluster of one, no other disk can make up for a late write. A sole member that cannot
+    // lead fails another test.
     let alone = || Cluster::new(&[1], &[]);
     if script(&mut alone()).is_ok() {
         at_every_effect(Rule::Commands, alone, script);
@@ -49,7 +50,8 @@ fn the_cluster_goes_on_after_a_crash_at_any_point() {
 #[test]
 fn a_restarted_member_has_its_vote_and_its_term() {
     let mut cluster = start();
-    let mut ask = |candidate_id: u64| {
+    // Server 3 answers a candidate, and then restarts.
+    let mut ask_and_restart = |candidate_id: u64| {
         let request = RequestVote {
             term: 7,
             candidate_id,
@@ -57,7 +59,7 @@ fn a_restarted_member_has_its_vote_and_its_term() {
             last_log_term: 0,
         };
         let request = Message::RequestVote(request);
-        story(cluster.inject(candidate_id, 3, request));
+        expect_ok(cluster.inject(candidate_id, 3, request));
         cluster.restart(3);
         let answer = cluster.messages.pop_back().map(|sent| sent.message.0);
         match answer {
@@ -68,19 +70,22 @@ fn a_restarted_member_has_its_vote_and_its_term() {
             }
         }
     };
-    let rule = "A member must write its term and its vote to disk, so that it refuses every other candidate of \
-                that term even after a restart. (1.6)";
+
+    let rule = "A member must write its term and its vote to disk, so that it refuses every other \
+        candidate of that term even after a restart. (1.6)";
     testbed::check_eq(
         &testbed::in_setup(
             "term and vote_granted when server 1 asks server 3 for a vote in term 7",
         ),
-        ask(1),
+        ask_and_restart(1),
         (7, true),
-        "A member that has not yet voted in a term grants its vote to a candidate whose log is not behind the member's log. (1.4)",
+        "A member that has not yet voted in a term grants its vote to a candidate whose log is not \
+         behind the member's log. (1.4)",
     );
     testbed::check_eq(
-        "term and vote_granted when server 3 has voted for server 1 in term 7, restarts, and is asked by server 2",
-        ask(2),
+        "term and vote_granted when server 3 has voted for server 1 in term 7, restarts, and is \
+         asked by server 2",
+        ask_and_restart(2),
         (7, false),
         rule,
     );

@@ -8,21 +8,29 @@ use testbed::{Boot, Effects, Process, ms};
 
 use super::disk::{log_end, machine, not_on_disk, number, save};
 use super::labels::{Wire, describe, label, news};
-use super::rules::{Broken, History, Rule};
+use super::rules::{Broken, History, Position, Rule};
 use crate::{Disk, Effect, MembershipManager, Message, RaftMember, RaftState, Write};
+
+/// One timer of the simulator stands for this many ticks of 10 ms, which keeps idle steps out of
+/// the diagrams.
+const TICKS_PER_TIMER: usize = 5;
+const TIMER_MS: u64 = 10 * TICKS_PER_TIMER as u64;
+const MAX_ELECTION_TICKS: usize = 30;
 
 /// What the servers share with the test.
 #[derive(Default)]
 pub(super) struct Shared {
     pub(super) history: History,
-    /// This rule is checked at its causes, long before a client would see the damage.
+    /// The rule under test. It gets extra checks, which find the cause of a violation long before a
+    /// client would see the damage.
     pub(super) focus: Option<Rule>,
+    /// The violation in the last step, if there was one.
     pub(super) broken: Option<Broken>,
     /// After this many more effects the server that has the next one crashes, and restarts at once.
     pub(super) crash_after: Option<usize>,
-    /// The last crash that `crash_after` has caused.
+    /// Describes the last crash that `crash_after` has caused.
     pub(super) crash: String,
-    /// All effects so far.
+    /// The number of effects so far.
     pub(super) effects: usize,
     /// Whether the member returned any effect in the last step.
     pub(super) had_effects: bool,
@@ -42,15 +50,18 @@ pub(super) struct Server {
     pub(super) disk: Disk,
     /// The state machine: all commands in their order.
     pub(super) machine: Vec<u32>,
-    /// The effects of a tick that the test has made. Such a tick fires the timer only if it has effects.
+    /// The effects of a tick that the test has made. Such a tick fires the timer only if it has
+    /// effects.
     pub(super) due: Vec<Effect>,
-    /// A leader's term, commit index and configuration before its last step, if the test checks what leaders commit.
+    /// A leader's term, commit index and configuration before its last step, if the test checks
+    /// what leaders commit.
     pub(super) before_step: Option<(u64, u64, MembershipManager)>,
     pub(super) has_crashed: bool,
-    /// A refusal may remove a conflicting entry, for which there is no `Write`.
+    /// Whether the member has refused entries since it last wrote its log. A refusal may remove a
+    /// conflicting entry, for which there is no `Write`.
     may_differ_from_disk: bool,
-    /// Term and index of the last entry of the request that the member is handling.
-    offered: Option<(u64, u64)>,
+    /// The last entry of the request that the member is handling.
+    offered: Option<Position>,
     shared: Rc<RefCell<Shared>>,
 }
 
@@ -94,30 +105,23 @@ impl Server {
                 member.members().clone(),
             ));
         }
+
         let mut effects = call(member);
-        // A broadcast may follow the order of a `HashSet`. Sorting it makes a run repeatable, so that it can be shrunk.
-        let receiver = |effect: &Effect| match effect {
-            Effect::Send { to, .. } => Some(*to),
-            _ => None,
-        };
-        for sends in effects.chunk_by_mut(|a, b| receiver(a).and(receiver(b)).is_some()) {
-            sends.sort_by_key(receiver);
-        }
-        fx.note(|| {
-            let role = format!(
-                "{:?} term {}",
-                self.member.state(),
-                self.member.current_term()
-            );
-            let performed = effects
-                .iter()
-                .take(shared.crash_after.unwrap_or(usize::MAX));
-            let news = performed.rev().filter_map(news);
-            Vec::from_iter(news.chain([role.to_lowercase()])).join(", ")
-        });
+        sort_broadcasts(&mut effects);
+        fx.note(|| self.summary(&effects, shared.crash_after));
+
         shared.had_effects = !effects.is_empty();
         shared.broken = self.perform_all(effects, shared, fx).err();
         self.offered = None;
+    }
+
+    /// Summarises a step for the diagram: the effects before any crash, latest first, and the role.
+    fn summary(&self, effects: &[Effect], crash_after: Option<usize>) -> String {
+        let performed = effects.iter().take(crash_after.unwrap_or(usize::MAX));
+        let mut notes: Vec<_> = performed.rev().filter_map(news).collect();
+        let role = format!("{:?}", self.member.state()).to_lowercase();
+        notes.push(format!("{role} term {}", self.member.current_term()));
+        notes.join(", ")
     }
 
     fn perform_all(
@@ -127,11 +131,13 @@ impl Server {
         fx: &mut Effects<Self>,
     ) -> Result<(), Broken> {
         let id = fx.id();
-        // A sole member wins in one step. If it crashes before it writes that term, it has never led.
+        // A sole member wins in one step. If it crashes before it writes that term, it has never
+        // led.
         let crashes = shared.crash_after.is_some_and(|left| left < effects.len());
         if !crashes || self.disk.current_term == self.member.current_term() {
             shared.history.check_leader(id, &self.member)?;
         }
+
         for effect in effects {
             if shared.crash_after == Some(0) {
                 shared.crash_after = None;
@@ -146,6 +152,7 @@ impl Server {
                 shared.history.check_promises(id, &self.disk)?;
             }
         }
+
         if shared.focus == Some(Rule::Leaders) && !self.may_differ_from_disk {
             shared
                 .history
@@ -160,54 +167,74 @@ impl Server {
         shared: &mut Shared,
         fx: &mut Effects<Self>,
     ) -> Result<(), Broken> {
-        let (id, history) = (fx.id(), &mut shared.history);
+        let id = fx.id();
         match effect {
             Effect::Write(write) => {
-                self.may_differ_from_disk &= matches!(write, Write::Vote { .. });
+                if !matches!(write, Write::Vote { .. }) {
+                    self.may_differ_from_disk = false;
+                }
                 save(&mut self.disk, write);
             }
             Effect::Send { to, message } => {
-                if let Some(missing) = not_on_disk(&self.disk, to, &message) {
-                    let message = format!(
-                        "server {id} sends {} to server {to}, but {missing}. The `Write` must come before the \
-                         message that depends on it. (1.6)",
-                        label(&message)
-                    );
-                    return Err((Rule::Disks, message));
-                }
-                self.may_differ_from_disk |=
-                    matches!(&message, Message::AppendEntriesResponse(it) if !it.success);
-                match shared.focus {
-                    Some(Rule::Disks) => history.note_promise((id, to), &message, self.offered),
-                    Some(Rule::Commands) if !self.may_differ_from_disk => {
-                        self.check_vote(id, &message)?
-                    }
-                    _ => {}
-                }
+                self.check_send(id, to, &message, shared)?;
                 fx.send(to, Wire(message));
             }
             Effect::Apply { command, index } => {
                 self.machine.push(number(&command));
-                history.check_index(id, number(&command), index, self.member.commit_index())?;
-                history.check_machine(id, &self.machine)?;
+                shared.history.check_index(
+                    id,
+                    number(&command),
+                    index,
+                    self.member.commit_index(),
+                )?;
+                shared.history.check_machine(id, &self.machine)?;
             }
             Effect::Load(data) => {
-                let before = std::mem::replace(&mut self.machine, machine(&data)).len();
+                let before = self.machine.len();
+                self.machine = machine(&data);
                 if self.machine.len() < before {
                     let message = format!(
-                        "server {id} has applied {before} commands, and then loads a snapshot with only {}. A \
-                         snapshot must never undo commands that were already applied. (1.7)",
+                        "server {id} has applied {before} commands, and then loads a snapshot with \
+                         only {}. A snapshot must never undo commands that were already applied. \
+                         (1.7)",
                         self.machine.len()
                     );
                     return Err((Rule::Commands, message));
                 }
-                history.check_machine(id, &self.machine)?;
+                shared.history.check_machine(id, &self.machine)?;
             }
         }
         Ok(())
     }
 
-    /// A voter does not understate its log, and a candidate does not overstate it.
+    fn check_send(
+        &mut self,
+        id: u64,
+        to: u64,
+        message: &Message,
+        shared: &mut Shared,
+    ) -> Result<(), Broken> {
+        if let Some(missing) = not_on_disk(&self.disk, to, message) {
+            let message = format!(
+                "server {id} sends {} to server {to}, but {missing}. The `Write` must come before \
+                 the message that depends on it. (1.6)",
+                label(message)
+            );
+            return Err((Rule::Disks, message));
+        }
+
+        if matches!(message, Message::AppendEntriesResponse(it) if !it.success) {
+            self.may_differ_from_disk = true;
+        }
+        match shared.focus {
+            Some(Rule::Disks) => shared.history.note_promise((id, to), message, self.offered),
+            Some(Rule::Commands) if !self.may_differ_from_disk => self.check_vote(id, message)?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Checks that a voter does not understate its log, and a candidate does not overstate it.
     fn check_vote(&self, id: u64, message: &Message) -> Result<(), Broken> {
         let own = log_end(&self.disk);
         let (verb, end) = match (message, self.offered) {
@@ -220,20 +247,35 @@ impl Server {
             _ => return Ok(()),
         };
         let message = format!(
-            "server {id}, whose last term and index are {own:?}, {verb} for a log that ends with {end:?}. A \
-             voter must refuse a log that is behind its own, and a candidate must report where its log really \
-             ends. (1.4)"
+            "server {id}, whose last term and index are {own:?}, {verb} for a log that ends with \
+             {end:?}. A voter must refuse a log that is behind its own, and a candidate must \
+             report where its log really ends. (1.4)"
         );
         Err((Rule::Commands, message))
     }
 }
 
+/// Sorts consecutive `Send`s by their receivers. A broadcast may follow the order of a `HashSet`,
+/// and a run must be repeatable to be shrunk.
+fn sort_broadcasts(effects: &mut [Effect]) {
+    let receiver = |effect: &Effect| match effect {
+        Effect::Send { to, .. } => Some(*to),
+        _ => None,
+    };
+    for sends in effects.split_mut(|effect| receiver(effect).is_none()) {
+        sends.sort_by_key(receiver);
+    }
+}
+
 /// Ticks up to `max` times, and stops at the first tick that has effects.
 fn tick(member: &mut RaftMember, max: usize) -> Vec<Effect> {
-    let mut ticks = (0..max).map(|_| member.tick());
-    ticks
-        .find(|effects| !effects.is_empty())
-        .unwrap_or_default()
+    for _ in 0..max {
+        let effects = member.tick();
+        if !effects.is_empty() {
+            return effects;
+        }
+    }
+    Vec::new()
 }
 
 impl Process for Server {
@@ -243,17 +285,19 @@ impl Process for Server {
     type Durable = Option<Disk>;
 
     fn on_start(&mut self, fx: &mut Effects<Self>) {
-        fx.set_timer((), ms(50));
+        fx.set_timer((), ms(TIMER_MS));
     }
 
-    /// On the world's own clock, one timer stands for five ticks. That keeps idle steps out of the pictures.
     fn on_timer(&mut self, (): (), fx: &mut Effects<Self>) {
-        fx.set_timer((), ms(50));
+        fx.set_timer((), ms(TIMER_MS));
         let due = std::mem::take(&mut self.due);
-        self.drive(
-            fx,
-            |member| if due.is_empty() { tick(member, 5) } else { due },
-        );
+        self.drive(fx, |member| {
+            if due.is_empty() {
+                tick(member, TICKS_PER_TIMER)
+            } else {
+                due
+            }
+        });
     }
 
     fn on_message(&mut self, from: u64, Wire(message): Wire, fx: &mut Effects<Self>) {
@@ -264,13 +308,10 @@ impl Process for Server {
             {
                 Some((it.last_log_term, it.last_log_index))
             }
-            Message::AppendEntries(it) => Some(
-                it.entries
-                    .last()
-                    .map_or((it.prev_log_term, it.prev_log_index), |last| {
-                        (last.term, last.index)
-                    }),
-            ),
+            Message::AppendEntries(it) => match it.entries.last() {
+                Some(last) => Some((last.term, last.index)),
+                None => Some((it.prev_log_term, it.prev_log_index)),
+            },
             Message::InstallSnapshot(it) => Some((
                 it.snapshot.last_included_term,
                 it.snapshot.last_included_index,
@@ -281,12 +322,16 @@ impl Process for Server {
     }
 
     fn on_input(&mut self, input: Input, fx: &mut Effects<Self>) {
-        let data = Vec::from_iter(self.machine.iter().flat_map(|it| it.to_le_bytes()));
+        let data = self
+            .machine
+            .iter()
+            .flat_map(|it| it.to_le_bytes())
+            .collect();
         self.drive(fx, |member| match input {
             Input::Propose(command) => member.propose(command.to_le_bytes().to_vec()),
             Input::Change(members) => member.change_members(members.into_iter().collect()),
             Input::Snapshot => member.take_snapshot(data),
-            Input::Timeout => tick(member, 30),
+            Input::Timeout => tick(member, MAX_ELECTION_TICKS),
         });
     }
 

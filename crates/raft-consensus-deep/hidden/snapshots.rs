@@ -1,33 +1,34 @@
-//! Criterion "snapshots".
+//! Criterion "snapshots": a snapshot and the remaining entries together stand for the whole log.
 
 use testbed::check_eq;
 
 use super::changes::led_by_1;
 use super::elections::granted;
-use super::parts::{logs_differ, stores};
-use super::rules::{Broken, story};
+use super::log_calls::{log_calls, logs_differ};
+use super::rules::{Broken, expect_ok};
 use super::steering::Cluster;
 use crate::{Disk, Effect, Message, RaftLog, RaftMember, RequestVote, Snapshot, SnapshotManager};
 
 #[test]
 fn logs_with_snapshots_agree_with_the_reference() {
-    testbed::compare("snapshots", 700, || stores(true), logs_differ);
+    testbed::compare("snapshots", 700, || log_calls(true), logs_differ);
 }
 
 const COMMANDS: usize = 100;
 
-/// A member alone applies 100 commands. After `point` of them it takes a snapshot; in the end it restarts.
+/// Gives a sole member `COMMANDS` commands, with a snapshot after `point` of them. Returns the
+/// commands that it has after a restart.
 fn replay(point: usize) -> Result<Vec<u32>, Broken> {
     let mut cluster = Cluster::new(&[1], &[]);
     cluster.run_until(&[1], "a leader", |cluster| cluster.leader(&[1]).is_some())?;
-    for command in 0..=COMMANDS {
-        if command == point {
-            cluster.take_snapshot(1)?;
-        }
-        if command < COMMANDS {
-            cluster.propose(1)?;
-        }
+    for _ in 0..point {
+        cluster.propose(1)?;
     }
+    cluster.take_snapshot(1)?;
+    for _ in point..COMMANDS {
+        cluster.propose(1)?;
+    }
+
     cluster.restart(1);
     let is_complete = |cluster: &Cluster| cluster.node(1).machine.len() >= COMMANDS;
     cluster.run_until(&[1], "all 100 commands again", is_complete)?;
@@ -39,15 +40,16 @@ fn a_snapshot_at_any_point_and_the_rest_of_the_log_are_the_whole_log() {
     let expected: Vec<u32> = (1..=COMMANDS as u32).collect();
     for point in [0, 1, 2, 50, COMMANDS - 1, COMMANDS] {
         let action = format!(
-            "the commands of a member that took a snapshot after {point} of {COMMANDS}, and then restarted"
+            "the commands of a member that took a snapshot after {point} of {COMMANDS}, and then \
+             restarted"
         );
-        let rule = "After a restart, the snapshot and the entries after it must together give every command \
-                    exactly once, in order. (1.7)";
+        let rule = "After a restart, the snapshot and the entries after it must together give \
+            every command exactly once, in order. (1.7)";
         match replay(point) {
             Ok(machine) => check_eq(&action, machine, expected.clone(), rule),
             Err((_, message)) => panic!(
-                "the only member of a cluster takes a snapshot after {point} of {COMMANDS} commands, and \
-                 restarts after the last one: {message}"
+                "the only member of a cluster takes a snapshot after {point} of {COMMANDS} \
+                 commands, and restarts after the last one: {message}"
             ),
         }
     }
@@ -68,15 +70,21 @@ fn entries_stay_behind_an_installed_snapshot_only_if_they_continue_it() {
         };
         SnapshotManager::new(1).install(snapshot, &mut log);
         let action = format!(
-            "the number of entries in a log with 4 entries of term 1, after a snapshot up to index 2, whose last entry is of term {term}"
+            "the number of entries in a log with 4 entries of term 1, after a snapshot up to index \
+             2, whose last entry is of term {term}"
         );
-        let rule = "The entries after an installed snapshot stay if the log has the snapshot's last entry, with \
-                    the same term. Otherwise all entries are removed. (1.7)";
+        let rule = "The entries after an installed snapshot stay if the log has the snapshot's \
+            last entry, with the same term. Otherwise all entries are removed. (1.7)";
         check_eq(&action, log.entries.len(), stay, rule);
     }
 }
 
-/// Server 1 of 3 has restarted. Its snapshot ends at index 6, with an entry of term 2, and there are no entries after it.
+const END_OF_SNAPSHOT: &str = "If a log has no entries after its snapshot, its last index and last \
+    term are those of the snapshot. Both voters and candidates must use that index and term in an \
+    election. (1.7)";
+
+/// Server 1 of 3 has restarted. Its snapshot ends at index 6, with an entry of term 2, and there
+/// are no entries after it.
 fn without_entries() -> RaftMember {
     let snapshot = Snapshot {
         last_included_index: 6,
@@ -84,7 +92,8 @@ fn without_entries() -> RaftMember {
         data: Vec::new(),
     };
     let mut disk = Disk::new([1, 2, 3].into());
-    (disk.current_term, disk.snapshot) = (2, Some(snapshot));
+    disk.current_term = 2;
+    disk.snapshot = Some(snapshot);
     RaftMember::start(1, disk)
 }
 
@@ -99,13 +108,11 @@ fn a_voter_without_entries_compares_the_end_of_its_snapshot() {
         });
         let effects = without_entries().receive(2, request);
         let action = format!(
-            "vote_granted of a voter whose log is a snapshot up to index 6, for a candidate with {last_log_index} entries \
-             of the same last term"
+            "vote_granted of a voter whose log is a snapshot up to index 6, for a candidate with \
+             {last_log_index} entries of the same last term"
         );
-        let rule = "If a log has no entries after its snapshot, its last index and last term are those of the \
-                    snapshot. Both voters and candidates must use that index and term in an election. (1.7)";
         let action = testbed::no_progress_if(expected, action);
-        check_eq(&action, granted(&effects), Some(expected), rule);
+        check_eq(&action, granted(&effects), Some(expected), END_OF_SNAPSHOT);
     }
 }
 
@@ -120,26 +127,28 @@ fn a_candidate_without_entries_shows_the_end_of_its_snapshot() {
         } => Some((request.last_log_index, request.last_log_term)),
         _ => None,
     });
-    let action = "last_log_index and last_log_term of a candidate whose log is a snapshot up to index 6, of term 2";
-    let rule = "If a log has no entries after its snapshot, its last index and last term are those of the \
-                snapshot. Both voters and candidates must use that index and term in an election. (1.7)";
-    check_eq(action, ends.next(), Some((6, 2)), rule);
+
+    let action = "last_log_index and last_log_term of a candidate whose log is a snapshot up to \
+        index 6, of term 2";
+    check_eq(action, ends.next(), Some((6, 2)), END_OF_SNAPSHOT);
 }
 
 #[test]
 fn a_snapshot_is_taken_whenever_last_applied_has_grown() {
-    let mut cluster = story(led_by_1());
+    let mut cluster = expect_ok(led_by_1());
     for id in [1, 2] {
-        let taken = [(); 2].map(|()| story(cluster.take_snapshot(id)));
+        let first = expect_ok(cluster.take_snapshot(id));
+        let second = expect_ok(cluster.take_snapshot(id));
         let action = format!(
-            "server {id} has applied only the empty entry: whether two calls of take_snapshot have effects"
+            "server {id} has applied only the empty entry: whether two calls of take_snapshot have \
+             effects"
         );
         check_eq(
             &action,
-            taken,
+            [first, second],
             [true, false],
-            "`take_snapshot` makes a snapshot only if `last_applied` has grown since the previous one. An entry \
-             without a command also advances `last_applied`. (1.8)",
+            "`take_snapshot` makes a snapshot only if `last_applied` has grown since the previous \
+             one. An entry without a command also advances `last_applied`. (1.8)",
         );
     }
 }

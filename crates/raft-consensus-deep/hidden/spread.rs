@@ -1,9 +1,11 @@
-//! Every way in which a change can have spread when its leader crashes, and every way to split the votes after that.
+//! Explores every way in which a change can have spread when its leader crashes, and every way to
+//! split the votes in the next election.
 //!
-//! The leader is server 1 of {1, 2, 3}, which are to be replaced by {4, 5, 6}. Members are those of the submission; only
-//! what the leader sends is put into messages here, because it may send it in any portions.
+//! The leader is server 1 of {1, 2, 3}, which are to be replaced by {4, 5, 6}. All members are the
+//! submission's. Only the leader's messages are built here, because a submission may send its
+//! entries in any portions. A server is identified by its position `at`, which is its id minus 1.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use testbed::Steps;
 
@@ -16,6 +18,47 @@ use crate::{
 };
 
 pub(super) const SERVERS: usize = 6;
+const FOUNDERS: usize = 3;
+const LEADER: usize = 0;
+
+fn id(at: usize) -> u64 {
+    at as u64 + 1
+}
+
+/// A set of servers, with one bit for each.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+struct Voters(u8);
+
+impl Voters {
+    fn only(at: usize) -> Self {
+        Self(1 << at)
+    }
+
+    fn with(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+
+    fn without(self, other: Self) -> Self {
+        Self(self.0 & !other.0)
+    }
+
+    fn shared_with(self, other: Self) -> Self {
+        Self(self.0 & other.0)
+    }
+
+    fn subsets(self) -> impl Iterator<Item = Self> {
+        (0..=self.0)
+            .map(Self)
+            .filter(move |set| set.shared_with(self) == *set)
+    }
+
+    fn ids(self) -> Vec<u64> {
+        (0..SERVERS)
+            .filter(|at| self.0 & (1 << at) != 0)
+            .map(id)
+            .collect()
+    }
+}
 
 /// How much of the change a server has. At the leader, it is what it has appended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -38,6 +81,16 @@ struct Server {
 }
 
 impl Server {
+    fn restarted(at: usize, disk: Disk) -> Self {
+        let member = RaftMember::start(id(at), disk.clone());
+        Self { member, disk }
+    }
+
+    fn log_length(&self) -> u64 {
+        self.disk.entries.len() as u64
+    }
+
+    /// Makes a call, saves its writes, and returns its messages.
     fn call(&mut self, call: impl FnOnce(&mut RaftMember) -> Vec<Effect>) -> Vec<Message> {
         let mut sent = Vec::new();
         for effect in call(&mut self.member) {
@@ -51,33 +104,65 @@ impl Server {
     }
 }
 
-/// A server that has started an election, and who votes for it.
+/// A server at one stage of the change, which decides how it behaves in an election.
+type Situation = (usize, Has);
+
+/// A server that has started an election.
 struct Candidate {
     server: Server,
     term: u64,
     request: Option<Message>,
-    wins: HashMap<u8, bool>,
+    /// Caches whether it wins with each set of votes.
+    wins: HashMap<Voters, bool>,
+}
+
+impl Candidate {
+    /// Ticks a server for up to a second. Returns `None` if it starts no election.
+    fn from_timeout(mut server: Server) -> Option<Self> {
+        for _ in 0..100 {
+            let sent = server.call(RaftMember::tick);
+            if server.member.state() != RaftState::Follower {
+                return Some(Self {
+                    term: server.member.current_term(),
+                    server,
+                    request: sent
+                        .into_iter()
+                        .find(|sent| matches!(sent, Message::RequestVote(_))),
+                    wins: HashMap::new(),
+                });
+            }
+        }
+        None
+    }
+}
+
+/// A candidate that wins if it gets the votes of all `voters`, which are willing to vote for it.
+struct Winner {
+    at: usize,
+    term: u64,
+    voters: Voters,
 }
 
 pub(super) struct Spread {
     /// The cluster before the change.
     before: Vec<Server>,
-    /// The leader once it has appended the joint configuration, the final one, and once that is committed.
-    leaders: Vec<Server>,
-    /// The length of the log before the change, with the joint configuration, and with the final one.
-    lengths: Vec<u64>,
-    candidates: HashMap<(usize, Has), Option<Candidate>>,
-    votes: HashMap<(usize, Has, usize, Has), bool>,
+    /// The leader as it was when it first reached each stage.
+    leaders: BTreeMap<Has, Server>,
+    /// Caches the result of each server's election timeout.
+    candidates: HashMap<Situation, Option<Candidate>>,
+    /// Caches whether the first server of a pair votes for the second.
+    votes: HashMap<(Situation, Situation), bool>,
 }
 
 impl Spread {
     pub(super) fn new() -> Result<Self, Broken> {
         let mut cluster = Cluster::new(&[1, 2, 3], &[4, 5, 6]);
         cluster.elect(1, &[1, 2, 3])?;
-        (0..12).try_for_each(|_| cluster.tick(&[1, 2, 3]))?;
+        cluster.ticks(12, &[1, 2, 3])?;
         // The last command before the change arrives, and the leader does not know it yet.
         cluster.propose(1)?;
         cluster.speak(1)?;
+
         let server = |id: u64| {
             let node = cluster.node(id);
             Server {
@@ -86,35 +171,31 @@ impl Spread {
             }
         };
         let before: Vec<Server> = (1..=SERVERS as u64).map(server).collect();
-        let mut leader = before[0].clone();
-        let lengths = vec![leader.disk.entries.len() as u64];
+        let mut leader = before[LEADER].clone();
         leader.call(|leader| leader.change_members([4, 5, 6].into()));
-        let mut spread = Self {
+        Ok(Self {
             before,
-            leaders: Vec::new(),
-            lengths,
+            leaders: BTreeMap::from([(Has::Joint, leader)]),
             candidates: HashMap::new(),
             votes: HashMap::new(),
-        };
-        spread.reach(leader);
-        Ok(spread)
-    }
-
-    fn reach(&mut self, leader: Server) {
-        self.lengths.push(leader.disk.entries.len() as u64);
-        self.leaders.push(leader);
+        })
     }
 
     pub(super) fn start(&self) -> State {
         let mut start = [Has::Nothing; SERVERS];
-        start[0] = Has::Joint;
+        start[LEADER] = Has::Joint;
         start
     }
 
-    /// Adds all ways in which the change goes on.
+    /// Adds a step for each server that can advance to its next stage.
     pub(super) fn next(&mut self, state: &State, steps: &mut Steps<State>) {
-        for at in 1..SERVERS {
-            let (more, what) = match state[at] {
+        let advanced = |at: usize, has| {
+            let mut next = *state;
+            next[at] = has;
+            next
+        };
+        for (at, has) in state.iter().enumerate().skip(1) {
+            let (more, what) = match has {
                 Has::Nothing => (Has::Joint, "gets the joint configuration"),
                 Has::Joint => (Has::Final, "gets the final configuration"),
                 Has::Final => (
@@ -123,196 +204,178 @@ impl Spread {
                 ),
                 Has::Committed => continue,
             };
-            if more <= state[0] {
-                let mut next = *state;
-                next[at] = more;
-                steps.add(next, || format!("server {} {what}", at + 1));
+            if more <= state[LEADER] {
+                steps.add(advanced(at, more), || format!("server {} {what}", id(at)));
             }
         }
-        let stage = state[0] as usize;
-        if stage < 3 && self.goes_on(stage, state) {
-            let mut next = *state;
-            next[0] = [Has::Final, Has::Committed][stage - 1];
-            let what = [
-                "the final configuration follows",
-                "the final configuration is committed",
-            ];
-            steps.add(next, || {
-                format!("the leader gets all answers: {}", what[stage - 1])
-            });
+
+        if state[LEADER] == Has::Committed {
+            return;
+        }
+        let leader = self.leader_after_all_answers(state);
+        let (more, what) = match state[LEADER] {
+            Has::Joint if leader.log_length() > self.log_length(Has::Joint) => {
+                (Has::Final, "the final configuration follows")
+            }
+            Has::Final if leader.member.commit_index() >= self.log_length(Has::Final) => {
+                (Has::Committed, "the final configuration is committed")
+            }
+            _ => return,
+        };
+        self.leaders.entry(more).or_insert(leader);
+        steps.add(advanced(LEADER, more), || {
+            format!("the leader gets all answers: {what}")
+        });
+    }
+
+    /// Returns the leader as it was when its log had just the entries of this stage.
+    fn leader_with(&self, has: Has) -> &Server {
+        match has {
+            Has::Nothing => &self.before[LEADER],
+            Has::Joint => &self.leaders[&Has::Joint],
+            Has::Final | Has::Committed => &self.leaders[&Has::Final],
         }
     }
 
-    /// Whether the leader goes on to the next stage when it gets the answers of all servers.
-    fn goes_on(&mut self, stage: usize, state: &State) -> bool {
-        let mut leader = self.leaders[stage - 1].clone();
+    fn log_length(&self, has: Has) -> u64 {
+        self.leader_with(has).log_length()
+    }
+
+    fn leader_after_all_answers(&self, state: &State) -> Server {
+        let mut leader = self.leaders[&state[LEADER]].clone();
         let term = leader.member.current_term();
-        for (at, has) in state.iter().enumerate().skip(1) {
-            let index = self.lengths[(*has as usize).min(2)];
-            let founders_only = *has == Has::Nothing && at >= 3;
+        for (at, &has) in state.iter().enumerate().skip(1) {
+            // A new server has no entries to confirm until it gets the joint configuration.
+            if has == Has::Nothing && at >= FOUNDERS {
+                continue;
+            }
             let answer = Message::AppendEntriesResponse(AppendEntriesResponse {
                 term,
                 success: true,
-                match_index: Some(index),
+                match_index: Some(self.log_length(has)),
             });
-            if !founders_only {
-                leader.call(|leader| leader.receive(at as u64 + 1, answer));
-            }
+            leader.call(|leader| leader.receive(id(at), answer));
         }
-        let goes_on = match stage {
-            1 => leader.disk.entries.len() as u64 > self.lengths[1],
-            _ => leader.member.commit_index() >= self.lengths[2],
-        };
-        if goes_on && self.leaders.len() == stage {
-            self.reach(leader);
-        }
-        goes_on
+        leader
     }
 
-    /// The server when it has so much of the change.
+    /// Builds a server that has reached this stage. The leader has crashed and restarted.
     fn server(&self, at: usize, has: Has) -> Server {
-        if at == 0 {
-            // The leader has crashed.
-            let disk = self.leaders[has as usize - 1].disk.clone();
-            let member = RaftMember::start(1, disk.clone());
-            return Server { member, disk };
+        if at == LEADER {
+            return Server::restarted(at, self.leaders[&has].disk.clone());
         }
         let mut server = self.before[at].clone();
-        if has != Has::Nothing {
-            let stage = (has as usize).min(2);
-            let leader = &self.leaders[stage - 1];
-            let committed = match has {
-                Has::Nothing | Has::Joint => self.lengths[0] - 1,
-                Has::Final => self.lengths[1],
-                Has::Committed => self.lengths[2],
-            };
-            let request = AppendEntries {
-                term: leader.member.current_term(),
-                leader_id: 1,
-                prev_log_index: 0,
-                prev_log_term: 0,
-                entries: leader.disk.entries[..self.lengths[stage] as usize].to_vec(),
-                leader_commit: committed,
-            };
-            server.call(|member| member.receive(1, Message::AppendEntries(request)));
-        }
+        let leader_commit = match has {
+            Has::Nothing => return server,
+            // The last command before the change is not known to be committed yet.
+            Has::Joint => self.log_length(Has::Nothing) - 1,
+            Has::Final => self.log_length(Has::Joint),
+            Has::Committed => self.log_length(Has::Final),
+        };
+
+        let leader = self.leader_with(has);
+        let request = AppendEntries {
+            term: leader.member.current_term(),
+            leader_id: id(LEADER),
+            prev_log_index: 0,
+            prev_log_term: 0,
+            entries: leader.disk.entries.clone(),
+            leader_commit,
+        };
+        server.call(|member| member.receive(id(LEADER), Message::AppendEntries(request)));
         server
     }
 
-    fn candidate(&mut self, at: usize, has: Has) -> Option<&mut Candidate> {
-        if !self.candidates.contains_key(&(at, has)) {
-            let mut server = self.server(at, has);
-            let mut sent = Vec::new();
-            let mut ticks = 0;
-            while server.member.state() == RaftState::Follower && ticks < 100 {
-                sent = server.call(RaftMember::tick);
-                ticks += 1;
-            }
-            let candidate = (server.member.state() != RaftState::Follower).then(|| Candidate {
-                term: server.member.current_term(),
-                server,
-                request: sent
-                    .into_iter()
-                    .find(|sent| matches!(sent, Message::RequestVote(_))),
-                wins: HashMap::new(),
-            });
-            self.candidates.insert((at, has), candidate);
+    fn candidate(&mut self, state: &State, at: usize) -> Option<&mut Candidate> {
+        let key = (at, state[at]);
+        if !self.candidates.contains_key(&key) {
+            let candidate = Candidate::from_timeout(self.server(at, state[at]));
+            self.candidates.insert(key, candidate);
         }
-        self.candidates.get_mut(&(at, has))?.as_mut()
+        self.candidates.get_mut(&key)?.as_mut()
     }
 
     /// Whether the voter, which has just restarted, votes for the candidate.
     fn votes_for(&mut self, state: &State, voter: usize, at: usize) -> bool {
-        let key = (voter, state[voter], at, state[at]);
+        let key = ((voter, state[voter]), (at, state[at]));
         if let Some(known) = self.votes.get(&key) {
             return *known;
         }
-        let request = self
-            .candidate(at, state[at])
-            .and_then(|candidate| candidate.request.clone());
-        let granted = request.is_some_and(|request| {
-            let disk = self.server(voter, state[voter]).disk;
-            let member = RaftMember::start(voter as u64 + 1, disk.clone());
-            let sent = Server { member, disk }.call(|voter| voter.receive(at as u64 + 1, request));
-            sent.iter().any(|sent| {
-                matches!(sent, Message::RequestVoteResponse(response) if response.vote_granted)
-            })
-        });
+        let Some(request) = self.candidate(state, at).and_then(|it| it.request.clone()) else {
+            return false;
+        };
+
+        let mut server = Server::restarted(voter, self.server(voter, state[voter]).disk);
+        let sent = server.call(|member| member.receive(id(at), request));
+        let granted = sent
+            .iter()
+            .any(|sent| matches!(sent, Message::RequestVoteResponse(it) if it.vote_granted));
         self.votes.insert(key, granted);
         granted
     }
 
-    /// Whether the candidate leads with the votes of these servers, one bit for each.
-    fn wins(&mut self, state: &State, at: usize, voters: u8) -> bool {
-        let Some(candidate) = self.candidate(at, state[at]) else {
+    /// Whether the candidate becomes the leader with these votes.
+    fn wins(&mut self, state: &State, at: usize, voters: Voters) -> bool {
+        let Some(candidate) = self.candidate(state, at) else {
             return false;
         };
-        if let Some(known) = candidate.wins.get(&voters) {
-            return *known;
-        }
-        let mut server = candidate.server.clone();
-        for voter in (0..SERVERS).filter(|voter| voters >> voter & 1 == 1) {
-            let response = Message::RequestVoteResponse(RequestVoteResponse {
-                term: candidate.term,
-                vote_granted: true,
-            });
-            server.call(|member| member.receive(voter as u64 + 1, response));
-        }
-        let wins = server.member.state() == RaftState::Leader;
-        candidate.wins.insert(voters, wins);
-        wins
+        *candidate.wins.entry(voters).or_insert_with(|| {
+            let mut server = candidate.server.clone();
+            for voter in voters.ids() {
+                let response = Message::RequestVoteResponse(RequestVoteResponse {
+                    term: candidate.term,
+                    vote_granted: true,
+                });
+                server.call(|member| member.receive(voter, response));
+            }
+            server.member.state() == RaftState::Leader
+        })
     }
 
-    /// The servers that can win the next election. Fails if two of them can win it together.
+    /// Returns the servers that can win the next election. Fails if two can win the same term.
     pub(super) fn winners(&mut self, state: &State) -> Result<Vec<u64>, String> {
-        let mut winners: Vec<(usize, u64, u8)> = Vec::new();
+        let mut winners: Vec<Winner> = Vec::new();
         for at in 0..SERVERS {
-            let others: Vec<usize> = (0..SERVERS).filter(|other| *other != at).collect();
-            let voters = others
-                .into_iter()
-                .filter(|&voter| self.votes_for(state, voter, at));
-            let voters = voters.fold(0, |voters, voter| voters | 1 << voter);
+            let Some(term) = self.candidate(state, at).map(|it| it.term) else {
+                continue;
+            };
+            let mut voters = Voters::default();
+            for voter in 0..SERVERS {
+                if voter != at && self.votes_for(state, voter, at) {
+                    voters = voters.with(Voters::only(voter));
+                }
+            }
             if !self.wins(state, at, voters) {
                 continue;
             }
-            let term = self
-                .candidate(at, state[at])
-                .map_or(0, |candidate| candidate.term);
-            for &(other, other_term, other_voters) in &winners {
-                if other_term == term {
-                    self.split_votes(state, (at, voters), (other, other_voters), term)?;
-                }
+
+            let winner = Winner { at, term, voters };
+            for rival in winners.iter().filter(|rival| rival.term == term) {
+                self.split_votes(state, &winner, rival)?;
             }
-            winners.push((at, term, voters));
+            winners.push(winner);
         }
-        Ok(winners.into_iter().map(|(at, ..)| at as u64 + 1).collect())
+        Ok(winners.iter().map(|winner| id(winner.at)).collect())
     }
 
-    /// Fails if both candidates win when each server votes for one of them.
-    fn split_votes(
-        &mut self,
-        state: &State,
-        (one, its): (usize, u8),
-        (other, others): (usize, u8),
-        term: u64,
-    ) -> Result<(), String> {
+    /// Fails if both candidates can win although each server votes for only one of them.
+    fn split_votes(&mut self, state: &State, one: &Winner, other: &Winner) -> Result<(), String> {
         // Each has voted for itself.
-        let (its, others) = (its & !(1 << other), others & !(1 << one));
-        let both = its & others;
-        for part in (0..=both).filter(|part| part & !both == 0) {
-            let (its, others) = (its & !both | part, others & !part);
-            if self.wins(state, one, its) && self.wins(state, other, others) {
-                let names = |voters: u8| -> Vec<usize> {
-                    (1..=SERVERS)
-                        .filter(|id| voters >> (id - 1) & 1 == 1)
-                        .collect()
-                };
+        let willing_one = one.voters.without(Voters::only(other.at));
+        let willing_other = other.voters.without(Voters::only(one.at));
+        let contested = willing_one.shared_with(willing_other);
+        for share in contested.subsets() {
+            let for_one = willing_one.without(contested).with(share);
+            let for_other = willing_other.without(share);
+            if self.wins(state, one.at, for_one) && self.wins(state, other.at, for_other) {
                 return Err(format!(
-                    "leaders of term {term}: got server {} with the votes of {:?}, and server {} with the votes of {:?}; expected at most one (1.10)",
-                    one + 1,
-                    names(its),
-                    other + 1,
-                    names(others)
+                    "leaders of term {}: got server {} with the votes of {:?}, and server {} with \
+                     the votes of {:?}; expected at most one (1.10)",
+                    one.term,
+                    id(one.at),
+                    for_one.ids(),
+                    id(other.at),
+                    for_other.ids()
                 ));
             }
         }

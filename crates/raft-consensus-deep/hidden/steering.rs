@@ -1,4 +1,4 @@
-//! The moves by which tests steer the servers in the simulator.
+//! A simulated cluster in which the test decides which servers tick and which messages arrive.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -14,10 +14,18 @@ use super::rules::{Broken, Rule, is_quorum};
 use super::server::{Input, Server, Shared};
 use crate::{MembershipManager, Message, RaftState};
 
-/// How many ticks a cluster has to elect a leader, and to apply a command: 6 s. Split votes cost some of them.
+/// How many ticks a cluster has to elect a leader, and to apply a command: 6 s. Split votes cost
+/// some of them.
 const PATIENCE: usize = 600;
+/// How many commands `recover` proposes before it gives up.
+const RECOVERY_ATTEMPTS: usize = 5;
+/// More messages in one exchange mean that it never ends.
+const MAX_MESSAGES: usize = 5_000;
+/// A leader sends to every member at least once in this many ticks.
+const HEARTBEAT_TICKS: usize = 5;
 
-/// The servers in a world. A test owns the world, except in random runs, which borrow it from the simulator.
+/// The servers in a world. A test owns the world, except in random runs, which borrow it from the
+/// simulator.
 pub(super) struct Cluster<W = Box<World<Server>>> {
     pub(super) world: W,
     pub(super) shared: Rc<RefCell<Shared>>,
@@ -31,18 +39,17 @@ pub(super) fn servers(
     others: &[u64],
     shared: &Rc<RefCell<Shared>>,
 ) -> testbed::Cluster<Server> {
-    let (count, founders, shared) = (
-        members.len() + others.len(),
-        members.to_vec(),
-        shared.clone(),
-    );
+    let count = members.len() + others.len();
+    let founders = members.to_vec();
+    let shared = shared.clone();
     testbed::Cluster::new(count as u64, move |boot| {
         Server::boot(boot, &founders, shared.clone())
     })
 }
 
 impl Cluster {
-    /// `members` found a cluster; `others` are servers that may join. Together they are numbered from 1.
+    /// `members` found a cluster; `others` are servers that may join. Together they are numbered
+    /// from 1.
     pub(super) fn new(members: &[u64], others: &[u64]) -> Self {
         let shared = Rc::default();
         Self::in_world(Box::new(servers(members, others, &shared).steer(0)), shared)
@@ -63,7 +70,13 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         self.world.node(id)
     }
 
-    /// Makes one step of the world, and checks the rules. A server that crashes in the step restarts at once.
+    /// Turns on the extra checks for the rule under test.
+    pub(super) fn focus_on(&self, rule: Rule) {
+        self.shared.borrow_mut().focus = Some(rule);
+    }
+
+    /// Makes one step of the world, and checks the rules. A server that crashes in the step
+    /// restarts at once.
     fn checked<T>(
         &mut self,
         step: impl FnOnce(&mut World<Server>) -> Check<T>,
@@ -74,6 +87,7 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         if let Some(broken) = self.shared.borrow_mut().broken.take() {
             return Err(broken);
         }
+
         if let Some(id) = self.world.last_stepped().filter(|id| self.world.is_up(*id)) {
             if self.node(id).has_crashed {
                 self.restart(id);
@@ -84,7 +98,8 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         Ok(value)
     }
 
-    /// Makes one step of a server, and takes its messages out of the network. Returns whether the step had any effect.
+    /// Makes one step of a server, and takes its messages out of the network. Returns whether the
+    /// step had any effect.
     fn step(&mut self, step: impl FnOnce(&mut World<Server>) -> Check) -> Result<bool, Broken> {
         self.checked(step)?;
         let had_effects = self.shared.borrow().had_effects;
@@ -106,7 +121,8 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         Ok(())
     }
 
-    /// Ends the world's faults, and takes the messages that are still in flight, so that the test can steer from here on.
+    /// Ends the world's faults, and takes the messages that are still in flight, so that the test
+    /// can steer from here on.
     pub(super) fn end_faults(&mut self) -> Result<(), Broken> {
         self.shared.borrow_mut().crash_after = None;
         self.checked(World::calm)?;
@@ -114,7 +130,8 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         Ok(())
     }
 
-    /// What a leader has committed in its last step is on the disks of a quorum, before or after a change in that step.
+    /// Checks that what a leader has committed in its last step is on the disks of a quorum. That
+    /// step may have changed the configuration, so either one counts.
     fn check_commit(
         &self,
         id: u64,
@@ -133,15 +150,20 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         {
             return Ok(());
         }
+
         let message = format!(
-            "server {id} leads term {term}, and commits index {index}. The servers that have an entry of that \
-             term at that index on disk: got {:?}, expected a quorum of {members:?} (1.5)",
-            Vec::from_iter(self.world.ids().filter(|id| has_it(*id)))
+            "server {id} leads term {term}, and commits index {index}. The servers that have an \
+             entry of that term at that index on disk: got {:?}, expected a quorum of {members:?} \
+             (1.5)",
+            self.world
+                .ids()
+                .filter(|id| has_it(*id))
+                .collect::<Vec<_>>()
         );
         Err((Rule::Commands, message))
     }
 
-    /// The server loses all but its disk.
+    /// Crashes a server, and starts it again from its disk.
     pub(super) fn restart(&mut self, id: u64) {
         self.world.crash(id);
         // The world keeps an error, and returns it at the next step.
@@ -178,6 +200,7 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
             .map(drop)
     }
 
+    /// Ticks one server, and queues its messages.
     pub(super) fn tick_at(&mut self, id: u64) -> Result<(), Broken> {
         let server = self.world.node_mut(id);
         server.due = server.member.tick();
@@ -187,7 +210,8 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         Ok(())
     }
 
-    /// A tick for the `connected` servers; then all messages between them arrive, and the others are lost.
+    /// Ticks each of the `connected` servers, and then lets them [`exchange`](Self::exchange)
+    /// messages.
     pub(super) fn tick(&mut self, connected: &[u64]) -> Result<(), Broken> {
         for &id in connected {
             self.tick_at(id)?;
@@ -195,16 +219,23 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         self.exchange(connected)
     }
 
-    /// 300 ms pass among the `connected` servers, which have a leader: enough for one that sends only with its heartbeats.
-    pub(super) fn settle(&mut self, connected: &[u64]) -> Result<(), Broken> {
-        (0..30).try_for_each(|_| self.tick(connected))
+    pub(super) fn ticks_at(&mut self, count: usize, id: u64) -> Result<(), Broken> {
+        (0..count).try_for_each(|_| self.tick_at(id))
     }
 
-    /// What the server sends within 50 ms arrives, and the answers are lost.
+    pub(super) fn ticks(&mut self, count: usize, connected: &[u64]) -> Result<(), Broken> {
+        (0..count).try_for_each(|_| self.tick(connected))
+    }
+
+    /// Runs the `connected` servers for 300 ms, which is enough to commit and apply everything even
+    /// if their leader sends entries only with its heartbeats.
+    pub(super) fn settle(&mut self, connected: &[u64]) -> Result<(), Broken> {
+        self.ticks(30, connected)
+    }
+
+    /// Delivers what a server sends within one heartbeat interval, and drops the answers.
     pub(super) fn speak(&mut self, id: u64) -> Result<(), Broken> {
-        for _ in 0..5 {
-            self.tick_at(id)?;
-        }
+        self.ticks_at(HEARTBEAT_TICKS, id)?;
         for message in std::mem::take(&mut self.messages) {
             self.deliver(message)?;
         }
@@ -212,13 +243,15 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         Ok(())
     }
 
-    /// All messages between `connected` servers arrive, also those that follow, and the others are lost.
+    /// Delivers the messages between the `connected` servers until none is left, and drops all
+    /// others.
     pub(super) fn exchange(&mut self, connected: &[u64]) -> Result<(), Broken> {
         for _ in 0..MAX_MESSAGES {
             let Some(message) = self.messages.pop_front() else {
                 return Ok(());
             };
-            if connected.contains(&message.link().0) && connected.contains(&message.link().1) {
+            let (from, to) = message.link();
+            if connected.contains(&from) && connected.contains(&to) {
                 self.deliver(message)?;
             }
         }
@@ -230,8 +263,8 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         self.world.ids().collect()
     }
 
-    /// Makes this server the leader, by votes of servers in `among`. They restart for each election, so none of them knows
-    /// of a leader. What the new one sends is lost.
+    /// Makes this server the leader, by votes of servers in `among`. They restart for each
+    /// election, so none of them knows of a leader. What the new one sends is lost.
     pub(super) fn elect(&mut self, id: u64, among: &[u64]) -> Result<(), Broken> {
         self.restart(id);
         self.elect_running(id, among)
@@ -243,21 +276,24 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         for _ in 0..PATIENCE {
             self.tick_at(id)?;
             if !self.messages.is_empty() {
-                let voters = among.iter().filter(|&&voter| voter != id);
-                voters.for_each(|&voter| self.restart(voter));
+                for &voter in among.iter().filter(|&&voter| voter != id) {
+                    self.restart(voter);
+                }
             }
             while let Some(message) = self.messages.pop_front() {
                 if self.node(id).member.state() == RaftState::Leader {
                     self.messages.clear();
                     return Ok(());
                 }
-                if among.contains(&message.link().1) {
+                if among.contains(&receiver(&message)) {
                     self.deliver(message)?;
                 }
             }
         }
+
         let message = format!(
-            "server {id} asks the servers {among:?}, which have just restarted, for their votes: got {:?}, expected a leader",
+            "server {id} asks the servers {among:?}, which have just restarted, for their votes: \
+             got {:?}, expected a leader",
             self.node(id).member.state()
         );
         Err((Rule::Progress, message))
@@ -288,30 +324,40 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         if goal(self) {
             return Ok(());
         }
+        Err(self.stalled(connected, what))
+    }
+
+    /// Reports that `what` has not happened in time, with the state of each server.
+    fn stalled(&self, connected: &[u64], what: &str) -> Broken {
         let roles: Vec<String> = self
             .world
             .nodes()
             .map(|(id, node)| {
-                let (state, term) = (node.member.state(), node.member.current_term());
+                let state = node.member.state();
+                let term = node.member.current_term();
                 format!(
-                    "server {id} is a {state:?} of term {term} with commit_index {} and {} applied commands",
+                    "server {id} is a {state:?} of term {term} with commit_index {} and {} applied \
+                     commands",
                     node.member.commit_index(),
                     node.machine.len()
                 )
             })
             .collect();
         let message = format!(
-            "after 6 s in which messages between the servers {connected:?} arrive, {}; expected {what}",
+            "after 6 s in which messages between the servers {connected:?} arrive, {}; expected \
+             {what}",
             roles.join("; ")
         );
-        Err((Rule::Progress, testbed::no_progress(message)))
+        (Rule::Progress, testbed::no_progress(message))
     }
 
-    /// The network is reliable from now on: a new command reaches all members of the last configuration.
+    /// Runs without faults until all members of a final configuration have applied a new command,
+    /// and returns their leader.
     pub(super) fn recover(&mut self, connected: &[u64]) -> Result<u64, Broken> {
         self.shared.borrow_mut().crash_after = None;
-        // A leader may have to finish a change, and to leave after it: then another one takes the command.
-        for _ in 0..5 {
+        // A leader may have to finish a change, and to leave after it: then another one takes the
+        // command.
+        for _ in 0..RECOVERY_ATTEMPTS {
             self.run_until(connected, "a leader", |cluster| {
                 cluster.leader(connected).is_some()
             })?;
@@ -319,7 +365,7 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
             let Some(command) = self.propose(leader)? else {
                 continue;
             };
-            for _ in 0..PATIENCE / 5 {
+            for _ in 0..PATIENCE / RECOVERY_ATTEMPTS {
                 self.tick(connected)?;
                 if self.leader(connected) != Some(leader) {
                     break;
@@ -331,14 +377,14 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
                 }
             }
         }
-        self.run_until(
-            connected,
-            "a leader whose new commands all members apply",
-            |_| false,
-        )?;
-        unreachable!("this goal is never reached")
+
+        // A stuck cluster may go on to break a safety rule, which is the more useful report.
+        self.ticks(PATIENCE, connected)?;
+        Err(self.stalled(connected, "a leader whose new commands all members apply"))
     }
 }
 
-/// More messages in one exchange mean that it never ends.
-const MAX_MESSAGES: usize = 5_000;
+pub(super) fn receiver(message: &Envelope<Wire>) -> u64 {
+    let (_, to) = message.link();
+    to
+}

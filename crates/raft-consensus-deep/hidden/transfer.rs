@@ -1,4 +1,4 @@
-//! Criterion "snapshot transfer".
+//! Criterion "snapshot transfer": a member that is far behind gets the snapshot and its members.
 
 use std::collections::HashSet;
 
@@ -8,8 +8,8 @@ use super::disk::log_end;
 use super::elections::{follower_of_term_5, from_leader};
 use super::random_runs::{SNAPSHOTS, all_keep};
 use super::replication::replicate_long_log;
-use super::rules::{Broken, Rule, story};
-use super::steering::Cluster;
+use super::rules::{Broken, Rule, expect_ok};
+use super::steering::{Cluster, receiver};
 use crate::{
     AppendEntries, Effect, InstallSnapshot, LogEntry, MembershipManager, Message, RequestVote,
     Snapshot,
@@ -23,10 +23,10 @@ fn no_snapshot_loses_a_command() {
 #[test]
 fn members_that_are_far_behind_catch_up() {
     all_keep("far_behind", Rule::Progress, SNAPSHOTS, 60);
-    story(replicate_long_log());
+    expect_ok(replicate_long_log());
 }
 
-/// Server 1 leads, and has applied 5 commands. Server 3 has heard of nothing.
+/// Builds a cluster in which server 1 leads and has applied 5 commands, while server 3 has nothing.
 fn far_behind() -> Result<Cluster, Broken> {
     let mut cluster = Cluster::new(&[1, 2, 3], &[4]);
     cluster.elect(1, &[1, 2])?;
@@ -37,7 +37,7 @@ fn far_behind() -> Result<Cluster, Broken> {
     Ok(cluster)
 }
 
-/// The snapshot that server 1 sends to server 3, which does not arrive yet.
+/// Lets servers 1 and 3 talk until server 1 sends its snapshot, and intercepts that message.
 fn sent_snapshot(cluster: &mut Cluster) -> Result<InstallSnapshot, Broken> {
     for _ in 0..20 {
         cluster.tick_at(1)?;
@@ -53,12 +53,13 @@ fn sent_snapshot(cluster: &mut Cluster) -> Result<InstallSnapshot, Broken> {
             }
         }
     }
-    let message = "a leader has replaced 5 commands by a snapshot, and server 3 has none of them: got no \
-                   InstallSnapshot in 200 ms, expected one (1.8)";
+    let message = "a leader has replaced 5 commands by a snapshot, and server 3 has none of them: \
+        got no InstallSnapshot in 200 ms, expected one (1.8)";
     Err((Rule::Progress, message.to_owned()))
 }
 
-/// What server 1 sent before it had a snapshot, and before any of it was committed.
+/// Builds a message of server 1 with these entries from the start of its log. It commits nothing,
+/// as if it had been delayed for a long time.
 fn whole_log(cluster: &Cluster, entries: Vec<LogEntry>) -> Message {
     Message::AppendEntries(AppendEntries {
         term: cluster.node(1).member.current_term(),
@@ -72,6 +73,11 @@ fn whole_log(cluster: &Cluster, entries: Vec<LogEntry>) -> Message {
 
 #[test]
 fn a_snapshot_of_entries_that_a_member_has_brings_their_commands() {
+    an_empty_snapshot_is_loaded();
+    a_snapshot_of_unapplied_entries_is_loaded();
+}
+
+fn an_empty_snapshot_is_loaded() {
     let [.., empty] = from_leader(5);
     let effects = follower_of_term_5(1).receive(2, empty);
     let is_loaded = effects
@@ -83,7 +89,10 @@ fn a_snapshot_of_entries_that_a_member_has_brings_their_commands() {
         &effects,
         "a `Load` effect, because empty data is a valid state too (1.7)",
     );
-    let mut cluster = story(far_behind());
+}
+
+fn a_snapshot_of_unapplied_entries_is_loaded() {
+    let mut cluster = expect_ok(far_behind());
     let late = whole_log(&cluster, cluster.node(1).disk.entries.clone());
     let play = || {
         cluster.take_snapshot(1)?;
@@ -91,19 +100,19 @@ fn a_snapshot_of_entries_that_a_member_has_brings_their_commands() {
         cluster.inject(1, 3, late)?;
         cluster.inject(1, 3, Message::InstallSnapshot(snapshot))?;
         cluster.propose(1)?;
-        (0..12).try_for_each(|_| cluster.tick(&[1, 2, 3]))
+        cluster.ticks(12, &[1, 2, 3])
     };
     if let Err((Rule::Commands, message)) = play() {
         panic!(
-            "server 3 gets 5 commands that it does not know to be committed, then a snapshot of them, then command 6: \
-             {message} (1.7)"
+            "server 3 gets 5 commands that it does not know to be committed, then a snapshot of \
+             them, then command 6: {message} (1.7)"
         );
     }
 }
 
 #[test]
 fn a_member_confirms_a_snapshot_that_it_has_already() {
-    let played = far_behind().and_then(|mut cluster| {
+    let result = far_behind().and_then(|mut cluster| {
         cluster.take_snapshot(1)?;
         let snapshot = sent_snapshot(&mut cluster)?;
         let end = snapshot.snapshot.last_included_index;
@@ -119,60 +128,71 @@ fn a_member_confirms_a_snapshot_that_it_has_already() {
         });
         Ok((answer, end))
     });
-    let (answer, end) = story(played);
+    let (answer, end) = expect_ok(result);
+
     let action = format!(
-        "success and match_index of a member that has applied {end} entries, and gets a snapshot of them"
+        "success and match_index of a member that has applied {end} entries, and gets a snapshot \
+         of them"
     );
-    let rule = "A member must answer `InstallSnapshot` with a success that names the snapshot's last index, even \
-                if it already has those entries. Otherwise the leader keeps sending the snapshot. (1.8)";
+    let rule = "A member must answer `InstallSnapshot` with a success that names the snapshot's \
+        last index, even if it already has those entries. Otherwise the leader keeps sending the \
+        snapshot. (1.8)";
     check_eq(&action, answer, Some((true, Some(end))), rule);
 }
 
 #[test]
 fn a_leader_sends_the_snapshot_only_in_place_of_entries_that_it_lacks() {
-    let played = far_behind().and_then(|mut cluster| {
-        cluster.take_snapshot(1)?;
-        let mut sent = [0, 0];
-        for sent in &mut sent {
-            for _ in 0..30 {
-                for id in [1, 2, 3] {
-                    cluster.tick_at(id)?;
-                }
-                while let Some(envelope) = cluster.messages.pop_front() {
-                    *sent += usize::from(matches!(envelope.message.0, Message::InstallSnapshot(_)));
-                    cluster.deliver(envelope)?;
-                }
-            }
-            cluster.propose(1)?;
-        }
-        Ok((sent, cluster.node(3).machine.clone()))
-    });
-    let (sent, machine) = story(played);
+    let mut cluster = expect_ok(far_behind());
+    expect_ok(cluster.take_snapshot(1));
+    let sent = expect_ok(count_snapshots(&mut cluster));
     check(
-        sent[0] > 0,
-        "the number of snapshots sent to a member with an empty log, after the leader has replaced 5 commands with a snapshot",
-        &sent[0],
+        sent > 0,
+        "the number of snapshots sent to a member with an empty log, after the leader has replaced \
+         5 commands with a snapshot",
+        &sent,
         "at least 1, because the leader no longer has the entries that this member needs (1.8)",
     );
-    let rule = "A leader sends its snapshot only while a member needs entries that the snapshot has replaced. \
-                After that, it sends the later commands as ordinary entries. (1.8)";
+
+    expect_ok(cluster.propose(1));
+    let sent = expect_ok(count_snapshots(&mut cluster));
+    let rule = "A leader sends its snapshot only while a member needs entries that the snapshot \
+        has replaced. After that, it sends the later commands as ordinary entries. (1.8)";
     check_eq(
-        "the number of further snapshots sent to a member that has installed the snapshot, when the next command is proposed",
-        sent[1],
+        "the number of further snapshots sent to a member that has installed the snapshot, when \
+         the next command is proposed",
+        sent,
         0,
         rule,
     );
     check_eq(
-        "the commands that a member has applied after a snapshot of 5 commands and one more command",
-        machine,
+        "the commands that a member has applied after a snapshot of 5 commands and one more \
+         command",
+        cluster.node(3).machine.clone(),
         (1..=6).collect(),
         rule,
     );
 }
 
+/// Runs the servers 1 to 3 for 300 ms, and counts the snapshots that they send.
+fn count_snapshots(cluster: &mut Cluster) -> Result<usize, Broken> {
+    let mut count = 0;
+    for _ in 0..30 {
+        for id in [1, 2, 3] {
+            cluster.tick_at(id)?;
+        }
+        while let Some(sent) = cluster.messages.pop_front() {
+            if let Message::InstallSnapshot(_) = sent.message.0 {
+                count += 1;
+            }
+            cluster.deliver(sent)?;
+        }
+    }
+    Ok(count)
+}
+
 #[test]
 fn a_snapshot_holds_the_configuration_at_its_end() {
-    let played = far_behind().and_then(|mut cluster| {
+    let result = far_behind().and_then(|mut cluster| {
         // Not committed, so it must not be in a snapshot.
         cluster.change_members(1, &[1, 2])?;
         cluster.messages.clear();
@@ -182,18 +202,22 @@ fn a_snapshot_holds_the_configuration_at_its_end() {
         cluster.restart(1);
         Ok((snapshot, sent, cluster.node(1).member.members().clone()))
     });
-    let (snapshot, sent, restarted) = story(played);
-    let rule = "A snapshot carries the configuration that was in effect at the snapshot's last entry. It must \
-                not carry a later configuration, which may still be overwritten. (1.8)";
+    let (snapshot, sent, restarted) = expect_ok(result);
+
+    let rule = "A snapshot carries the configuration that was in effect at the snapshot's last \
+        entry. It must not carry a later configuration, which may still be overwritten. (1.8)";
     let expected = (HashSet::from([1, 2, 3]), false);
     for (members, place) in [(snapshot, "on disk"), (sent, "in its message")] {
         let action = format!(
-            "current_config and joint_consensus of a snapshot that was taken during a change, {place}"
+            "current_config and joint_consensus of a snapshot that was taken during a change, \
+             {place}"
         );
         let found = (members.current_config, members.joint_consensus);
         check_eq(&action, found, expected.clone(), rule);
     }
-    let rule = "A member uses the last configuration in its log, committed or not, even after a restart. (1.10)";
+
+    let rule = "A member uses the last configuration in its log, committed or not, even after a \
+        restart. (1.10)";
     let expected = Some(HashSet::from([1, 2]));
     check_eq(
         "the new members after the leader's restart",
@@ -205,41 +229,42 @@ fn a_snapshot_holds_the_configuration_at_its_end() {
 
 #[test]
 fn an_installed_snapshot_brings_its_configuration() {
-    let played = far_behind().and_then(|mut cluster| {
+    let result = far_behind().and_then(|mut cluster| {
         cluster.change_members(1, &[1, 2, 3, 4])?;
-        (0..40).try_for_each(|_| cluster.tick(&[1, 2, 4]))?;
+        cluster.ticks(40, &[1, 2, 4])?;
         cluster.take_snapshot(1)?;
-        (0..40).try_for_each(|_| cluster.tick(&[1, 2, 3, 4]))?;
-        let known = |cluster: &Cluster| cluster.node(3).member.members().current_config.clone();
-        let before = known(&cluster);
-        cluster.restart(3);
-        Ok([before, known(&cluster)])
+        cluster.ticks(40, &[1, 2, 3, 4])?;
+        Ok(members_around_a_restart(&mut cluster, 3))
     });
-    let members = story(played);
-    let action = "the members that server 3 knows after a snapshot, which has replaced the entry that added server 4, \
-                  before and after a restart";
-    let rule = "A member that installs a snapshot must adopt the configuration that comes with it, and write \
-                that configuration to disk. (1.8)";
+    let members = expect_ok(result);
+
+    let action = "the members that server 3 knows after a snapshot, which has replaced the entry \
+        that added server 4, before and after a restart";
+    let rule = "A member that installs a snapshot must adopt the configuration that comes with it, \
+        and write that configuration to disk. (1.8)";
     let expected = HashSet::from([1, 2, 3, 4]);
     check_eq(action, members, [expected.clone(), expected], rule);
 
-    let members = story(founder_after_a_snapshot_of_a_newcomer());
-    let action = "server 4 joins {1, 2, 3}, takes a snapshot that ends before the joint configuration, is elected, and \
-                  sends the snapshot to server 3: current_config of server 3, before and after a restart";
+    let members = expect_ok(founder_after_a_snapshot_of_a_newcomer());
+    let action = "server 4 joins {1, 2, 3}, takes a snapshot that ends before the joint \
+        configuration, is elected, and sends the snapshot to server 3: current_config of server 3, \
+        before and after a restart";
     let holds_founders = |known: &HashSet<u64>| known.is_superset(&[1, 2, 3].into());
     check(
         members.iter().all(holds_founders),
         action,
         &members,
-        "a set that includes the servers 1, 2 and 3. If a snapshot names no members, the receiver keeps the \
-         configuration that it first started with. (1.8)",
+        "a set that includes the servers 1, 2 and 3. If a snapshot names no members, the receiver \
+         keeps the configuration that it first started with. (1.8)",
     );
 }
 
 fn founder_after_a_snapshot_of_a_newcomer() -> Result<[HashSet<u64>; 2], Broken> {
     let mut cluster = far_behind()?;
     cluster.change_members(1, &[1, 2, 3, 4])?;
-    (0..5).try_for_each(|_| cluster.tick(&[1]))?;
+    cluster.ticks(5, &[1])?;
+
+    // Server 4 gets the whole log, in which only the joint configuration is not committed.
     let leader = cluster.node(1);
     let mut message = whole_log(&cluster, leader.disk.entries.clone());
     if let Message::AppendEntries(request) = &mut message {
@@ -247,30 +272,37 @@ fn founder_after_a_snapshot_of_a_newcomer() -> Result<[HashSet<u64>; 2], Broken>
     }
     cluster.inject(1, 4, message)?;
     cluster.take_snapshot(4)?;
+
+    // It leads without server 1, until server 3 has its snapshot but none of the later entries.
     cluster.elect(4, &[2, 3, 4])?;
     for _ in 0..60 {
         cluster.tick_at(4)?;
         while let Some(sent) = cluster.messages.pop_front() {
-            if sent.link().1 != 1 && cluster.node(3).disk.snapshot.is_none() {
+            if receiver(&sent) != 1 && cluster.node(3).disk.snapshot.is_none() {
                 cluster.deliver(sent)?;
             }
         }
     }
-    Ok([(); 2].map(|()| {
-        let known = cluster.node(3).member.members().current_config.clone();
-        cluster.restart(3);
-        known
-    }))
+    Ok(members_around_a_restart(&mut cluster, 3))
+}
+
+/// Restarts a server, and returns its `current_config` from before and after that.
+fn members_around_a_restart(cluster: &mut Cluster, id: u64) -> [HashSet<u64>; 2] {
+    let before = cluster.node(id).member.members().current_config.clone();
+    cluster.restart(id);
+    let after = cluster.node(id).member.members().current_config.clone();
+    [before, after]
 }
 
 #[test]
 fn a_configuration_after_an_installed_snapshot_counts() {
-    let played = far_behind().and_then(|mut cluster| {
+    let result = far_behind().and_then(|mut cluster| {
         cluster.change_members(1, &[1, 2])?;
         // The leader may write the entry after it has sent it; its messages are lost.
-        (0..5).try_for_each(|_| cluster.tick(&[1]))?;
+        cluster.ticks(5, &[1])?;
         let leader = cluster.node(1);
-        let (entries, term) = (leader.disk.entries.clone(), leader.member.current_term());
+        let entries = leader.disk.entries.clone();
+        let term = leader.member.current_term();
         let snapshot = Message::InstallSnapshot(InstallSnapshot {
             term,
             leader_id: 1,
@@ -281,6 +313,7 @@ fn a_configuration_after_an_installed_snapshot_counts() {
             },
             members: MembershipManager::new(HashSet::from([1, 2, 3])),
         });
+
         let mut pending = Vec::new();
         for message in [whole_log(&cluster, entries), snapshot] {
             cluster.inject(1, 3, message)?;
@@ -288,14 +321,15 @@ fn a_configuration_after_an_installed_snapshot_counts() {
         }
         Ok(pending)
     });
-    let action = "server 3 gets entries, the last one with the new members {1, 2}, and then a snapshot of those before it: \
-                  pending_config after each message";
-    let rule = "A member uses the last configuration in its log. If the log has the last entry of an installed \
-                snapshot, the later entries stay. A configuration in those later entries still counts. (1.7, \
-                1.10)";
+
+    let action = "server 3 gets entries, the last one with the new members {1, 2}, and then a \
+        snapshot of those before it: pending_config after each message";
+    let rule = "A member uses the last configuration in its log. If the log has the last entry of \
+        an installed snapshot, the later entries stay. A configuration in those later entries \
+        still counts. (1.7, 1.10)";
     check_eq(
         action,
-        story(played),
+        expect_ok(result),
         vec![Some(HashSet::from([1, 2])); 2],
         rule,
     );
@@ -303,49 +337,70 @@ fn a_configuration_after_an_installed_snapshot_counts() {
 
 #[test]
 fn a_late_message_takes_no_entry_away() {
-    for case in 0..32 {
-        let (end, has_snapshot, is_asked) = (1 + case / 4, case & 1 > 0, case & 2 > 0);
-        let mut cluster = story(far_behind());
-        cluster.shared.borrow_mut().focus = Some(Rule::Commands);
-        let mut play = || {
-            if has_snapshot {
-                cluster.take_snapshot(2)?;
+    for end in 1..=8 {
+        for reveal_loss in [commit_the_entries, ask_for_a_vote_with_a_shorter_log] {
+            for has_snapshot in [false, true] {
+                let mut cluster = expect_ok(far_behind());
+                cluster.focus_on(Rule::Commands);
+                let result = deliver_late_prefix(&mut cluster, end, has_snapshot)
+                    .and_then(|()| reveal_loss(&mut cluster));
+                if let Err((Rule::Commands, message)) = result {
+                    let snapshot = if has_snapshot {
+                        ", the first 6 in a snapshot"
+                    } else {
+                        ""
+                    };
+                    panic!(
+                        "server 2 has confirmed 8 entries{snapshot}, and gets a late message with \
+                         the first {end}: {message}"
+                    );
+                }
             }
-            (0..2).try_for_each(|_| cluster.propose(1).map(drop))?;
-            cluster.messages.clear();
-            let entries = cluster.node(1).disk.entries.clone();
-            for end in [entries.len(), end.min(entries.len())] {
-                cluster.inject(1, 2, whole_log(&cluster, entries[..end].to_vec()))?;
-            }
-            if !is_asked {
-                return cluster.settle(&[1, 2]);
-            }
-            (0..15).try_for_each(|_| cluster.tick_at(2))?;
-            let (last_log_term, last) = log_end(&cluster.node(1).disk);
-            let request = RequestVote {
-                term: last_log_term + 5,
-                candidate_id: 3,
-                last_log_index: last.saturating_sub(1),
-                last_log_term,
-            };
-            cluster.inject(3, 2, Message::RequestVote(request))
-        };
-        if let Err((Rule::Commands, message)) = play() {
-            let snapshot = if has_snapshot {
-                ", the first 6 in a snapshot"
-            } else {
-                ""
-            };
-            panic!(
-                "server 2 has confirmed 8 entries{snapshot}, and gets a late message with the first {end}: {message}"
-            );
         }
     }
 }
 
+/// Gives server 2 two more entries, and then a late message with only the first `end` of the log.
+fn deliver_late_prefix(
+    cluster: &mut Cluster,
+    end: usize,
+    has_snapshot: bool,
+) -> Result<(), Broken> {
+    if has_snapshot {
+        cluster.take_snapshot(2)?;
+    }
+    cluster.propose(1)?;
+    cluster.propose(1)?;
+    cluster.messages.clear();
+
+    let mut entries = cluster.node(1).disk.entries.clone();
+    cluster.inject(1, 2, whole_log(cluster, entries.clone()))?;
+    entries.truncate(end);
+    cluster.inject(1, 2, whole_log(cluster, entries))
+}
+
+/// If server 2 has lost entries from its disk, the leader commits them without a quorum.
+fn commit_the_entries(cluster: &mut Cluster) -> Result<(), Broken> {
+    cluster.settle(&[1, 2])
+}
+
+/// If server 2 has lost entries from its memory, it grants this vote.
+fn ask_for_a_vote_with_a_shorter_log(cluster: &mut Cluster) -> Result<(), Broken> {
+    // It ignores candidates for 15 ticks after it has heard from its leader.
+    cluster.ticks_at(15, 2)?;
+    let (last_log_term, last) = log_end(&cluster.node(1).disk);
+    let request = RequestVote {
+        term: last_log_term + 5,
+        candidate_id: 3,
+        last_log_index: last.saturating_sub(1),
+        last_log_term,
+    };
+    cluster.inject(3, 2, Message::RequestVote(request))
+}
+
 #[test]
 fn a_late_snapshot_takes_no_command_back() {
-    let mut cluster = story(far_behind());
+    let mut cluster = expect_ok(far_behind());
     let mut play = || {
         cluster.take_snapshot(1)?;
         let late = sent_snapshot(&mut cluster)?;

@@ -12,11 +12,13 @@ fn member_2() -> RaftMember {
 
 /// Ticks until the member starts an election, and returns the effects of that tick.
 fn start_election(member: &mut RaftMember) -> Vec<Effect> {
-    let effects = (0..31).find_map(|_| {
+    for _ in 0..31 {
         let effects = member.tick();
-        (member.state() == RaftState::Candidate).then_some(effects)
-    });
-    effects.expect("a member that hears of no leader should start an election within 300 ms")
+        if member.state() == RaftState::Candidate {
+            return effects;
+        }
+    }
+    panic!("a member that hears of no leader should start an election within 300 ms");
 }
 
 /// The last term and vote that are written before the first message is sent.
@@ -44,11 +46,13 @@ fn a_vote_is_written_before_it_is_sent() {
         Some((1, Some(1))),
         "a voter should write its term and vote before it answers; got {effects:?}"
     );
+
     let effects = start_election(&mut member_2());
     assert_eq!(
         vote_saved_first(&effects),
         Some((1, Some(2))),
-        "a candidate should write its term and its own vote before it asks for others; got {effects:?}"
+        "a candidate should write its term and its own vote before it asks for others; got \
+         {effects:?}"
     );
 }
 
@@ -63,6 +67,7 @@ fn an_inherited_entry_waits_for_the_empty_one() {
         vote_granted: true,
     };
     member.receive(3, Message::RequestVoteResponse(vote));
+
     for (confirmed, committed) in [(1, 0), (2, 2)] {
         // Time for the leader to send what member 3 then confirms.
         for _ in 0..5 {
@@ -77,8 +82,8 @@ fn an_inherited_entry_waits_for_the_empty_one() {
         assert_eq!(
             member.commit_index(),
             committed,
-            "a majority has entry {confirmed}; the leader of term 2 should commit entry 1, of term 1, only together \
-             with its own empty entry 2"
+            "a majority has entry {confirmed}; the leader of term 2 should commit entry 1, of term \
+             1, only together with its own empty entry 2"
         );
     }
 }
@@ -120,6 +125,7 @@ fn a_follower_stays_loyal_to_a_working_leader() {
     assert_eq!(
         member.current_term(),
         1,
-        "a follower that has just heard from its leader should ignore a request for votes, and its term too"
+        "a follower that has just heard from its leader should ignore a request for votes, and its \
+         term too"
     );
 }

@@ -9,6 +9,7 @@ struct Cluster {
     members: Vec<RaftMember>,
     disks: Vec<Disk>,
     applied: Vec<Vec<Vec<u8>>>,
+    /// The sender, the receiver and the content of each message in flight.
     messages: VecDeque<(u64, u64, Message)>,
 }
 
@@ -24,6 +25,10 @@ impl Cluster {
         }
     }
 
+    fn member(&mut self, id: u64) -> &mut RaftMember {
+        &mut self.members[id as usize - 1]
+    }
+
     fn perform(&mut self, id: u64, effects: Vec<Effect>) {
         let at = id as usize - 1;
         for effect in effects {
@@ -36,13 +41,14 @@ impl Cluster {
         }
     }
 
-    /// Makes so many ticks, and delivers all messages after each.
+    /// Ticks every member `ticks` times, and delivers all messages after each.
     fn run(&mut self, ticks: usize) {
         for _ in 0..ticks {
             for id in 1..=3 {
-                let effects = self.members[id as usize - 1].tick();
+                let effects = self.member(id).tick();
                 self.perform(id, effects);
             }
+
             let mut delivered = Vec::new();
             while let Some((from, to, message)) = self.messages.pop_front() {
                 delivered.push(format!("{from} to {to}: {message:?}"));
@@ -51,7 +57,7 @@ impl Cluster {
                     "the members should stop sending, but these messages keep repeating:\n  {}",
                     delivered[delivered.len() - 4..].join("\n  ")
                 );
-                let effects = self.members[to as usize - 1].receive(from, message);
+                let effects = self.member(to).receive(from, message);
                 self.perform(to, effects);
             }
         }
@@ -67,7 +73,10 @@ fn save(disk: &mut Disk, write: Write) {
         Write::Vote {
             current_term,
             voted_for,
-        } => (disk.current_term, disk.voted_for) = (current_term, voted_for),
+        } => {
+            disk.current_term = current_term;
+            disk.voted_for = voted_for;
+        }
         Write::Entries(entries) => {
             let first = entries.first().map_or(u64::MAX, |entry| entry.index);
             disk.entries.retain(|entry| entry.index < first);
@@ -77,7 +86,11 @@ fn save(disk: &mut Disk, write: Write) {
             snapshot,
             members,
             entries,
-        } => (disk.snapshot, disk.members, disk.entries) = (Some(snapshot), members, entries),
+        } => {
+            disk.snapshot = Some(snapshot);
+            disk.members = members;
+            disk.entries = entries;
+        }
     }
 }
 
@@ -87,7 +100,7 @@ fn a_command_survives_a_restart_of_all_members() {
     let mut cluster = Cluster::new();
     cluster.run(200);
     let leader = cluster.leader().expect("a leader after 2 s");
-    let effects = cluster.members[leader as usize - 1].propose(b"x = 1".to_vec());
+    let effects = cluster.member(leader).propose(b"x = 1".to_vec());
     cluster.perform(leader, effects);
     cluster.run(10);
     assert_eq!(
@@ -117,13 +130,14 @@ fn a_leader_can_remove_itself() {
     cluster.run(200);
     let leader = cluster.leader().expect("a leader after 2 s");
     let others: HashSet<u64> = (1..=3).filter(|&id| id != leader).collect();
-    let member = &mut cluster.members[leader as usize - 1];
+    let member = cluster.member(leader);
     let effects = member.change_members(others.clone());
     assert_eq!(
         member.members().pending_config.as_ref(),
         Some(&others),
         "the leader should use the joint configuration as soon as it has appended it"
     );
+
     cluster.perform(leader, effects);
     cluster.run(200);
     let successor = cluster.leader().expect("a leader 2 s after the change");
@@ -132,9 +146,7 @@ fn a_leader_can_remove_itself() {
         "the removed leader should step down once the change is complete"
     );
     assert_eq!(
-        cluster.members[successor as usize - 1]
-            .members()
-            .current_config,
+        cluster.member(successor).members().current_config,
         others,
         "the new leader should have the final configuration"
     );

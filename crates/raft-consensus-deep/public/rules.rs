@@ -29,7 +29,8 @@ fn a_later_term_beats_a_longer_log() {
                 .handle_request_vote(&vote_request(3, 1, last))
                 .vote_granted,
             is_granted,
-            "the voter's log ends at (index, term) (2, 2), and the candidate's at {last:?}: the terms are compared first"
+            "the voter's log ends at (index, term) (2, 2), and the candidate's at {last:?}: the \
+             terms are compared first"
         );
     }
 }
@@ -60,7 +61,8 @@ fn a_heartbeat_says_nothing_about_later_entries() {
     assert_eq!(
         (response.success, response.match_index),
         (true, Some(1)),
-        "a heartbeat after entry 1 should confirm index 1: the entries 2 to 4 may be an old leader's"
+        "a heartbeat after entry 1 should confirm index 1: the entries 2 to 4 may be an old \
+         leader's"
     );
     assert_eq!(
         log.commit_index, 1,
@@ -117,8 +119,8 @@ fn the_last_entry_of_a_snapshot_decides_what_stays() {
         assert_eq!(
             indexes(&log),
             kept,
-            "a log with the terms {terms:?} should keep its later entries exactly if it has the snapshot's last one, \
-             entry 3 of term 2"
+            "a log with the terms {terms:?} should keep its later entries exactly if it has the \
+             snapshot's last one, entry 3 of term 2"
         );
     }
 }
@@ -132,7 +134,8 @@ fn a_joint_quorum_needs_both_majorities() {
         assert_eq!(
             members.has_quorum(&votes.into()),
             is_quorum,
-            "the votes {votes:?} should be a quorum exactly if they include two of 1, 2, 3 and two of 1, 4, 5"
+            "the votes {votes:?} should be a quorum exactly if they include two of 1, 2, 3 and two \
+             of 1, 4, 5"
         );
     }
     assert_eq!(

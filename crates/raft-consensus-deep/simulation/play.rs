@@ -19,15 +19,17 @@ use wire::Wire;
 
 impl Playable for Server {
     const NODES: &str = "1 2 3 4";
-    const INTRODUCTION: &str = "Each node is a `RaftMember` with a disk. The cluster begins with 1, 2 and 3; other \
-        servers wait to be added. `vote` and `log` show the disk: `[2] 1 3` is a snapshot up to index 2, and then entries \
-        of the terms 1 and 3. The members `123+234` are a joint configuration. Timers stand for ticks: `election` for as \
-        many as start an election, `heartbeat` for 5, and `silence` for the 15 in which a follower stays loyal to its \
-        leader. Try `elect 1 2`, and then `sync 1 2 3`.";
-    const LEGEND: &str = "The cluster begins with 1, 2 and 3. `vote` and `log` show the disk: `[2] 1 3` is a snapshot up to index \
-        2, then entries of the terms 1 and 3. `applied` is the state machine, and `123+234` a joint \
-        configuration. The silence timer ends a follower's loyalty to its leader. After `unplug`, a node loses \
-        power right after the first send of its next step with a write.";
+    const INTRODUCTION: &str = "Each node is a `RaftMember` with a disk. The cluster begins with \
+        1, 2 and 3; other servers wait to be added. `vote` and `log` show the disk: `[2] 1 3` is a \
+        snapshot up to index 2, and then entries of the terms 1 and 3. The members `123+234` are a \
+        joint configuration. Timers stand for ticks: `election` for as many as start an election, \
+        `heartbeat` for 5, and `silence` for the 15 in which a follower stays loyal to its leader. \
+        Try `elect 1 2`, and then `sync 1 2 3`.";
+    const LEGEND: &str = "The cluster begins with 1, 2 and 3. `vote` and `log` show the disk: `[2] \
+        1 3` is a snapshot up to index 2, then entries of the terms 1 and 3. `applied` is the \
+        state machine, and `123+234` a joint configuration. The silence timer ends a follower's \
+        loyalty to its leader. After `unplug`, a node loses power right after the first send of \
+        its next step with a write.";
     const KINDS: &[&str] = &["vote", "append"];
     const TIMERS: &[&str] = &["election", "heartbeat", "silence"];
     const INPUTS: &[(&str, &str)] = &[
@@ -165,6 +167,7 @@ impl Playable for Server {
 
     fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
         let is_leader = self.member.state() == RaftState::Leader;
+        // Of ten turns, two take snapshots, and one moves the members on to the next three servers.
         match turn % 10 {
             6 | 7 if !self.applied.is_empty() => vec!["snapshot".to_owned()],
             9 if is_leader => {

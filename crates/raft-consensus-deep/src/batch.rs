@@ -5,13 +5,14 @@ use crate::{Effect, RaftMember, RaftState};
 
 // solution
 impl RaftMember {
-    /// Proposes commands in their order, with one `Write` and one message to each follower for all of them. Returns
-    /// nothing if this member does not lead, or if there is no command.
+    /// Proposes commands in their order, with one `Write` and one message to each follower for all
+    /// of them. Returns nothing if this member does not lead, or if there is no command.
     pub fn propose_batch(&mut self, commands: Vec<Vec<u8>>) -> Vec<Effect> {
         if self.state() != RaftState::Leader || commands.is_empty() {
             return Vec::new();
         }
-        let (term, first) = (self.current_term(), self.log.last_index() + 1);
+        let term = self.current_term();
+        let first = self.log.last_index() + 1;
         for command in commands {
             self.log.append(term, Payload::Command(command).encode());
         }
@@ -53,7 +54,10 @@ mod tests {
         let (mut leader, mut follower) = leader_and_follower();
         let effects = leader.propose_batch(vec![vec![7], vec![], vec![9]]);
         assert!(
-            matches!(&effects[..], [Effect::Write(Write::Entries(entries)), Effect::Send { .. }] if entries.len() == 3),
+            matches!(
+                &effects[..],
+                [Effect::Write(Write::Entries(entries)), Effect::Send { .. }] if entries.len() == 3
+            ),
             "expected one write of three entries, then one message; got {effects:?}"
         );
         let effects = leader.receive(2, sent(follower.receive(1, sent(effects))));

@@ -26,10 +26,10 @@ pub struct RaftElection {
     pub state: RaftState,
     node_id: u64,
     cluster_size: usize,
-    /// Counts the votes in place of `cluster_size`.
+    /// If set, a candidate needs a quorum of this configuration, and `cluster_size` is ignored.
     members: Option<MembershipManager>,
     votes_received: HashSet<u64>,
-    /// Term and index: the order in which logs are compared.
+    /// The term and the index of the last entry, in the order in which logs are compared.
     last_log: (u64, u64),
 }
 
@@ -112,6 +112,7 @@ impl RaftElection {
         is_newer
     }
 
+    /// Makes the candidate the leader if its votes are a quorum, and returns whether they are.
     fn count_votes(&mut self) -> bool {
         let wins = match &self.members {
             Some(members) => members.has_quorum(&self.votes_received),

@@ -38,8 +38,8 @@ impl RaftLog {
         if index == end {
             return Some(term);
         }
-        let place = index.checked_sub(end + 1)?;
-        Some(self.entries.get(place as usize)?.term)
+        let offset = index.checked_sub(end + 1)?;
+        Some(self.entries.get(offset as usize)?.term)
     }
 
     /// Appends a command of this term, and returns its index.
@@ -71,46 +71,52 @@ impl RaftLog {
         if let Some(next_try) = self.conflict(request.prev_log_index, request.prev_log_term) {
             return answer(false, Some(next_try));
         }
+
+        // Truncate only at a conflict, since a late request must not remove confirmed entries.
         let is_new = |entry: &LogEntry| {
             entry.index >= self.first_index() && self.term_at(entry.index) != Some(entry.term)
         };
         if let Some(at) = request.entries.iter().position(is_new) {
-            self.entries.truncate(self.place(request.entries[at].index));
+            self.entries
+                .truncate(self.offset(request.entries[at].index));
             self.entries.extend_from_slice(&request.entries[at..]);
         }
+
         let matched = request.prev_log_index + request.entries.len() as u64;
         self.commit_index = self.commit_index.max(request.leader_commit.min(matched));
         answer(true, Some(matched))
     }
 
-    /// Where the leader should try next if the log lacks this entry.
+    /// Returns the `prev_log_index` that the leader should try next, if the log lacks this entry.
     fn conflict(&self, index: u64, term: u64) -> Option<u64> {
-        // What is in the snapshot is committed, so the leader has the same.
+        // Entries in the snapshot are committed, so they match the leader's.
         if index < self.first_index() || self.term_at(index) == Some(term) {
             return None;
         }
         let Some(wrong) = self.term_at(index) else {
             return Some(self.last_index());
         };
-        // Past all entries of the wrong term at once.
-        let before = self.entries[..self.place(index)].iter().rev();
+        // Skip all entries of the conflicting term at once, instead of one for each round trip.
+        let before = self.entries[..self.offset(index)].iter().rev();
         let same = before.take_while(|entry| entry.term == wrong).count() as u64;
         Some((index - 1 - same).max(self.commit_index))
     }
 
     /// The entries from this index on.
-    pub(crate) fn from(&self, index: u64) -> &[LogEntry] {
-        &self.entries[self.place(index)..]
+    pub(crate) fn entries_from(&self, index: u64) -> &[LogEntry] {
+        &self.entries[self.offset(index)..]
     }
 
-    fn place(&self, index: u64) -> usize {
+    /// Converts an index of the log into a position in `entries`, clamped to its bounds.
+    fn offset(&self, index: u64) -> usize {
         (index.saturating_sub(self.first_index()) as usize).min(self.entries.len())
     }
 
-    /// Begins after this entry from now on. The entries behind it stay if the log has it, else all go.
+    /// Makes this entry the end of the snapshot. If the log has it, the later entries stay.
+    /// Otherwise they continue a different history, and are discarded.
     pub(crate) fn begin_after(&mut self, index: u64, term: u64) {
         if self.term_at(index) == Some(term) {
-            self.entries.drain(..self.place(index + 1));
+            self.entries.drain(..self.offset(index + 1));
         } else {
             self.entries.clear();
         }

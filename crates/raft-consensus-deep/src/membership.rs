@@ -61,7 +61,8 @@ impl MembershipManager {
         }
     }
 
-    /// Whether these servers can decide: a majority of the members, and during a change of the new ones too.
+    /// Whether these servers can decide: a majority of the members, and during a change of the new
+    /// ones too.
     pub fn has_quorum(&self, votes: &HashSet<u64>) -> bool {
         self.sets()
             .all(|members| members.intersection(votes).count() > members.len() / 2)
@@ -73,7 +74,8 @@ impl MembershipManager {
         self.quorum_index(|id| matched.get(&id).copied())
     }
 
-    /// As [`committed_index`](Self::committed_index), for a leader that keeps the indexes elsewhere.
+    /// As [`committed_index`](Self::committed_index), for a leader that keeps the indexes
+    /// elsewhere.
     pub(crate) fn quorum_index(&self, matched: impl Fn(u64) -> Option<u64>) -> u64 {
         let held_by_majority = |members: &HashSet<u64>| {
             let known = members.iter().map(|&id| matched(id));

@@ -19,7 +19,8 @@ impl SnapshotManager {
         }
     }
 
-    /// Replaces the applied entries of the log by a snapshot with this state, if there are enough of them.
+    /// Replaces the applied entries of the log by a snapshot with this state, if there are enough
+    /// of them.
     pub fn create_snapshot(&mut self, log: &mut RaftLog, state_data: Vec<u8>) {
         let index = log.last_applied;
         let applied = (index + 1).saturating_sub(log.first_index());
@@ -45,8 +46,8 @@ impl SnapshotManager {
         }
     }
 
-    /// Installs a snapshot of the leader in place of the log's beginning. Returns `false`, and changes nothing, if the
-    /// log has committed all of it.
+    /// Installs a snapshot of the leader in place of the log's beginning. Returns `false`, and
+    /// changes nothing, if the log has committed all of it.
     pub fn install(&mut self, snapshot: Snapshot, log: &mut RaftLog) -> bool {
         let index = snapshot.last_included_index;
         if index <= log.commit_index {

@@ -1,4 +1,5 @@
-//! What a server's step means: elections, writes to its disk, snapshots, and changes of the members.
+//! What a server's step means: elections, writes to its disk, snapshots, and changes of the
+//! members.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -9,9 +10,10 @@ use super::server::{Power, Server};
 use super::show_snapshot;
 use super::wire::Wire;
 
-pub(super) const BACKGROUND: &str = "Raft keeps the same list of commands, the log, on the disk of every member. Time is \
-    divided into numbered terms, and each term has at most one leader, which copies its log to the other members. Each \
-    member applies the committed commands to its state machine. A snapshot replaces the beginning of a log.";
+pub(super) const BACKGROUND: &str = "Raft keeps the same list of commands, the log, on the disk of \
+    every member. Time is divided into numbered terms, and each term has at most one leader, which \
+    copies its log to the other members. Each member applies the committed commands to its state \
+    machine. A snapshot replaces the beginning of a log.";
 
 pub(super) const HARMS: &[(&str, &str)] = &[
     (
@@ -25,19 +27,27 @@ pub(super) const HARMS: &[(&str, &str)] = &[
 ];
 
 pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
-    let term = server.member.current_term();
     if step.before("role") == "Leader" && has_role(server, RaftState::Follower) {
         step.announce("steps down as leader");
     }
     election(server, step);
     disk(server, step);
+    answers(server, step);
+    configuration(server, step);
+    commands(server, step);
+    if matches!(server.power, Power::Off) && step.changed("role").is_some() {
+        step.announce("loses power");
+    }
+}
+
+fn answers(server: &Server, step: &mut Step<'_, Server>) {
+    let term = server.member.current_term();
+    let to = step
+        .received
+        .map(|(id, _)| step.title(id))
+        .unwrap_or_default();
+    let stored = last_index(server);
     for (_, Wire(message)) in step.sent {
-        let (to, stored) = (
-            step.received
-                .map(|(id, _)| step.title(id))
-                .unwrap_or_default(),
-            last_index(server),
-        );
         match message {
             Message::RequestVoteResponse(it) if it.vote_granted => {
                 step.say(format!("votes for {to} in term {term}"))
@@ -58,6 +68,9 @@ pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
             _ => {}
         }
     }
+}
+
+fn configuration(server: &Server, step: &mut Step<'_, Server>) {
     if step.changed("members").is_some() {
         let members = server.member.members();
         let names = |set: &HashSet<u64>| and_list(set.iter().collect::<BTreeSet<_>>());
@@ -70,14 +83,14 @@ pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
             None => format!("switches to the members {current}"),
         });
     }
+}
+
+fn commands(server: &Server, step: &mut Step<'_, Server>) {
     let applied = and_list(step.added("applied"));
     if !applied.is_empty() && server.member.state() == RaftState::Leader {
         step.announce(format!("commits {applied}"));
     } else if !applied.is_empty() {
         step.say(format!("applies {applied} to its state machine"));
-    }
-    if matches!(server.power, Power::Off) && step.changed("role").is_some() {
-        step.announce("loses power");
     }
 }
 
@@ -89,16 +102,16 @@ fn election(server: &Server, step: &mut Step<'_, Server>) {
     let term = server.member.current_term();
     if has_role(server, RaftState::Candidate) && step.changed("term").is_some() {
         let last = term.saturating_sub(1);
-        let in_last_term = |state| {
-            let nodes = step
-                .nodes()
-                .filter(move |(_, it)| it.member.state() == state);
-            Vec::from_iter(
-                nodes.filter_map(|(id, it)| (it.member.current_term() == last).then_some(id)),
-            )
+        let in_last_term = |state| -> Vec<_> {
+            step.nodes()
+                .filter(|(_, it)| it.member.state() == state && it.member.current_term() == last)
+                .map(|(id, _)| id)
+                .collect()
         };
         let mut losers = in_last_term(RaftState::Candidate);
-        losers.extend((step.before("role") == "Candidate").then_some(step.id));
+        if step.before("role") == "Candidate" {
+            losers.push(step.id);
+        }
         losers.sort_unstable();
         if losers.len() > 1 && in_last_term(RaftState::Leader).is_empty() {
             let losers = step.titles(losers);
@@ -108,6 +121,7 @@ fn election(server: &Server, step: &mut Step<'_, Server>) {
         }
         step.announce(format!("starts an election for term {term}"));
     }
+
     if has_role(server, RaftState::Leader) && step.changed("role").is_some() {
         let granted = server.votes.iter().filter(|(_, latest)| **latest == term);
         let mut voters = vec!["itself".to_owned()];

@@ -28,7 +28,8 @@ pub(super) fn one_leader_per_term(world: &mut World<Server>) {
 }
 
 pub(super) fn same_commands(world: &mut World<Server>) {
-    // For each place in the sequence: the first member that applied a command there, and that command.
+    // For each place in the sequence: the first member that applied a command there, and that
+    // command.
     let mut history = BTreeMap::new();
     let name = "all state machines get the same commands in the same order";
     world.invariant(name, move |world| {

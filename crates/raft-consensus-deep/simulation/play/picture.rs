@@ -1,4 +1,5 @@
-//! A server with its role and its votes, the snapshot and the log on its disk, and the commands that it has applied.
+//! A server with its role and its votes, the snapshot and the log on its disk, and the commands
+//! that it has applied.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -8,7 +9,8 @@ use stories::{list, with_letters};
 
 use super::server::{Power, Server};
 
-/// The format of an entry is the solution's choice, so this finds a client's number only if the entry ends with it.
+/// Draws an entry. The format of an entry is the solution's choice, so this finds a client's number
+/// only if the entry ends with it.
 fn entry(entry: &LogEntry, is_committed: bool) -> Item {
     let bytes = entry.command.iter().rev();
     let digits = bytes.take_while(|byte| byte.is_ascii_digit()).count();
@@ -32,9 +34,13 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
     let has_power = server.power != Power::Off;
     let current = &member.members().current_config;
     let pending = member.members().pending_config.as_ref();
-    let electorate = BTreeSet::from_iter(current.iter().chain(pending.into_iter().flatten()));
+    let electorate: BTreeSet<_> = current
+        .iter()
+        .chain(pending.into_iter().flatten())
+        .collect();
     let granted = server.votes.iter().filter(|(_, latest)| **latest == term);
     let voters = [at.id].into_iter().chain(granted.map(|(voter, _)| *voter));
+
     // The members are worth a mention only if they are not simply all nodes.
     let members = match pending {
         Some(pending) => format!(" in {}+{}", set(current), set(pending)),

@@ -24,7 +24,7 @@ impl fmt::Debug for Wire {
                 write!(f, "vote {answer}(term {})", response.term)
             }
             Message::AppendEntries(request) => {
-                let terms = Vec::from_iter(request.entries.iter().map(|entry| entry.term));
+                let terms: Vec<_> = request.entries.iter().map(|entry| entry.term).collect();
                 write!(
                     f,
                     "AppendEntries(term {}, {terms:?} after entry {}, commit {})",
