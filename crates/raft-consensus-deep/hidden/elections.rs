@@ -248,6 +248,24 @@ fn election_timeout(member: &mut RaftMember, since: &str, stale: Option<&Message
 fn an_election_starts_150_to_300_ms_after_the_last_leader_or_vote() {
     timeouts_differ_between_members_and_terms();
     only_a_current_leader_or_a_vote_restarts_the_timeout();
+    timeouts_are_in_range_in_many_terms();
+}
+
+/// A timeout that is one tick short shows only in the few terms that get the shortest one.
+fn timeouts_are_in_range_in_many_terms() {
+    for term in 1..=100 {
+        let disk = Disk {
+            current_term: term,
+            ..Disk::new([1, 2, 3].into())
+        };
+        let mut member = RaftMember::start(1, disk);
+        let mut voter = member.clone();
+        election_timeout(&mut member, &format!("after a start in term {term}"), None);
+
+        voter.receive(2, vote_request(term + 1, 2));
+        let since = format!("after its vote in term {}", term + 1);
+        election_timeout(&mut voter, &since, None);
+    }
 }
 
 fn timeouts_differ_between_members_and_terms() {

@@ -7,8 +7,9 @@ use testbed::check_eq;
 use super::changes::{change, led_by_1};
 use super::elections::{follower_of_term_5, from_leader, granted, vote_request};
 use super::labels::label;
-use super::rules::expect_ok;
+use super::rules::{Broken, expect_ok};
 use super::steering::Cluster;
+use crate::{AppendEntries, Message};
 
 const WHO_CAMPAIGNS: &str = "A server starts no elections if its last configuration is committed \
     and does not contain it. Any member must start one when it hears from no leader. (1.3, 1.11)";
@@ -93,6 +94,30 @@ fn a_server_outside_the_cluster_starts_no_elections() {
     );
 
     check_starts_election(&mut cluster, 3, "a member");
+
+    let mut cluster = expect_ok(newcomer_with_committed_joint_configuration());
+    let server = "a new member whose last configuration is joint and committed";
+    check_starts_election(&mut cluster, 4, server);
+}
+
+/// Server 4 is being added. It learns that the joint configuration is committed, from a message
+/// that ends before the final one.
+fn newcomer_with_committed_joint_configuration() -> Result<Cluster, Broken> {
+    let mut cluster = led_by_1()?;
+    change(&mut cluster, &[1, 2, 3, 4])?;
+    cluster.speak(1)?;
+
+    let leader = cluster.node(1);
+    let request = AppendEntries {
+        term: leader.member.current_term(),
+        leader_id: 1,
+        prev_log_index: 0,
+        prev_log_term: 0,
+        entries: leader.disk.entries.clone(),
+        leader_commit: leader.disk.entries.len() as u64,
+    };
+    cluster.inject(1, 4, Message::AppendEntries(request))?;
+    Ok(cluster)
 }
 
 fn check_starts_election(cluster: &mut Cluster, id: u64, server: &str) {

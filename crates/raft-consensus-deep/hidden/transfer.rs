@@ -153,15 +153,16 @@ fn a_leader_sends_the_snapshot_only_in_place_of_entries_that_it_lacks() {
         "at least 1, because the leader no longer has the entries that this member needs (1.8)",
     );
 
+    let while_idle = expect_ok(count_snapshots(&mut cluster));
     expect_ok(cluster.propose(1));
-    let sent = expect_ok(count_snapshots(&mut cluster));
+    let with_command = expect_ok(count_snapshots(&mut cluster));
     let rule = "A leader sends its snapshot only while a member needs entries that the snapshot \
         has replaced. After that, it sends the later commands as ordinary entries. (1.8)";
     check_eq(
-        "the number of further snapshots sent to a member that has installed the snapshot, when \
-         the next command is proposed",
-        sent,
-        0,
+        "the numbers of further snapshots sent to a member that has installed the snapshot, in 300 \
+         ms without a command and in 300 ms with one",
+        [while_idle, with_command],
+        [0, 0],
         rule,
     );
     check_eq(
