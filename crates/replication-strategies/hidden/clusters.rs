@@ -24,6 +24,25 @@ pub(crate) struct Shape {
     pub(crate) is_sloppy: bool,
 }
 
+impl Shape {
+    pub(crate) fn strict(n: usize, r: usize, w: usize, nodes: usize) -> Self {
+        Self {
+            n,
+            r,
+            w,
+            nodes,
+            is_sloppy: false,
+        }
+    }
+
+    pub(crate) fn sloppy(self) -> Self {
+        Self {
+            is_sloppy: true,
+            ..self
+        }
+    }
+}
+
 /// A call on the cluster. `Put` and `Delete` use the `seen` from the client's last `get` of the key
 /// as their context.
 #[derive(Clone)]
@@ -110,17 +129,32 @@ pub(crate) struct Weights {
     pub(crate) purge: u32,
 }
 
-/// Up to `most` calls on a cluster of one of these shapes.
+/// A placeholder for a value that no other write has.
+const UNIQUE: &str = "v";
+
+/// Replaces the placeholders with v1, v2 and so on.
+fn number_values(calls: &mut [Call]) {
+    let mut number = 0;
+    for call in calls {
+        if let Call::Put { value, .. } | Call::Write(_, value) = call
+            && value == UNIQUE
+        {
+            number += 1;
+            *value = format!("v{number}");
+        }
+    }
+}
+
+/// Generates a cluster of one of these shapes, and fewer than `limit` calls on it.
 pub(crate) fn calls(
     shapes: Vec<Shape>,
     weights: Weights,
     keys: &[&'static str],
-    most: usize,
+    limit: usize,
 ) -> BoxedStrategy<Vec<Call>> {
     let key = || select(keys.to_vec());
     let client = || 0..2_usize;
-    // Each "v" gets a number below. The other values may repeat.
-    let value = || edge::or(Just("v"), vec!["", "", " É\n"]).prop_map(str::to_owned);
+    let value = || edge::or(Just(UNIQUE), vec!["", "", " É\n"]).prop_map(str::to_owned);
     let answering = prop_oneof![
         4 => select(NODES.to_vec()).prop_map(|node| Call::SetAvailable(node, false)),
         7 => select(NODES.to_vec()).prop_map(|node| Call::SetAvailable(node, true)),
@@ -140,14 +174,9 @@ pub(crate) fn calls(
         weights.anti_entropy => Just(Call::AntiEntropy),
         weights.purge => Just(Call::Purge),
     ];
-    (select(shapes), vec(call, 1..most)).prop_map(|(shape, mut calls)| {
-        let values = calls.iter_mut().filter_map(|call| match call {
-            Call::Put { value, .. } | Call::Write(_, value) if value == "v" => Some(value),
-            _ => None,
-        });
-        values
-            .zip(1..)
-            .for_each(|(value, number)| *value = format!("v{number}"));
+
+    (select(shapes), vec(call, 1..limit)).prop_map(|(shape, mut calls)| {
+        number_values(&mut calls);
         std::iter::once(Call::New(shape)).chain(calls).collect()
     })
 }

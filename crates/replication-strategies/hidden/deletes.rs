@@ -4,7 +4,7 @@ use testbed::{MANY, block_on, check, check_eq, never_reached};
 
 use super::clusters::{KEYS, Shape, Weights, calls, reference_side, submission_side};
 use super::history::{Rule, check_histories};
-use super::{keys, time};
+use super::{keys, time, values_of, with_nodes};
 use crate::{LeaderlessCluster, VersionVector};
 
 const WEIGHTS: Weights = Weights {
@@ -14,43 +14,17 @@ const WEIGHTS: Weights = Weights {
 };
 
 fn shapes() -> Vec<Shape> {
-    let shape = |n, r, w, nodes| Shape {
-        n,
-        r,
-        w,
-        nodes,
-        is_sloppy: false,
-    };
     vec![
-        shape(2, 1, 2, 3),
-        shape(3, 2, 2, 4),
-        shape(2, 2, 1, 2),
-        shape(3, 2, 2, 2),
+        Shape::strict(2, 1, 2, 3),
+        Shape::strict(3, 2, 2, 4),
+        Shape::strict(2, 2, 1, 2),
+        Shape::strict(3, 2, 2, 2),
     ]
 }
 
 #[test]
 fn purges_agree_with_the_reference_and_forget_any_number_of_keys() {
-    let cluster = LeaderlessCluster::new(1, 1, 1);
-    cluster.add_node("a");
-    cluster.add_node("b");
-    for key in keys(MANY) {
-        let _ = block_on(cluster.put(&key, None, &VersionVector::new(), time(0)));
-    }
-    for (answers, forgotten) in [(false, 0), (true, MANY), (true, 0)] {
-        cluster.set_available("b", answers);
-        let state = if answers {
-            "answers"
-        } else {
-            "does not answer"
-        };
-        let done = format!(
-            "home node a, stand-in b: delete {MANY} keys, then purge() three times; now b {state}"
-        );
-        let rule = "`purge` must forget nothing while a stand-in does not answer, because that stand-in may hold \
-                    hints. Once all nodes answer, `purge` must forget every deleted key. (1.9)";
-        check_eq(&done, block_on(cluster.purge()), forgotten, rule);
-    }
+    many_keys_are_purged_once_all_nodes_answer();
     a_purge_waits_for_the_hint_of_a_delete();
     testbed::compare_sides!(
         "purges",
@@ -60,18 +34,43 @@ fn purges_agree_with_the_reference_and_forget_any_number_of_keys() {
     );
 }
 
+fn many_keys_are_purged_once_all_nodes_answer() {
+    let cluster = with_nodes(LeaderlessCluster::new(1, 1, 1), &["a", "b"]);
+    for key in keys(MANY) {
+        let _ = block_on(cluster.put(&key, None, &VersionVector::new(), time(0)));
+    }
+
+    for (answers, forgotten) in [(false, 0), (true, MANY), (true, 0)] {
+        cluster.set_available("b", answers);
+        let state = if answers {
+            "answers"
+        } else {
+            "does not answer"
+        };
+        let action = format!(
+            "home node a, stand-in b: delete {MANY} keys, then purge() three times; now b {state}"
+        );
+        let rule = "`purge` must forget nothing while a stand-in does not answer, because that \
+                    stand-in may hold hints. Once all nodes answer, `purge` must forget every \
+                    deleted key. (1.9)";
+        check_eq(&action, block_on(cluster.purge()), forgotten, rule);
+    }
+}
+
 fn a_purge_waits_for_the_hint_of_a_delete() {
-    let cluster = LeaderlessCluster::new(2, 2, 1);
-    ["a", "b", "c"].iter().for_each(|id| cluster.add_node(id));
+    let cluster = with_nodes(LeaderlessCluster::new(2, 2, 1), &["a", "b", "c"]);
     cluster.set_available("b", false);
     let _ = block_on(cluster.put("tea", None, &VersionVector::new(), time(0)));
     cluster.set_available("b", true);
     let _ = block_on(cluster.get("tea"));
+
+    // If there is no hint, the mistake belongs to the criterion "handoff".
     if cluster.inspect("c", |node| node.hints.is_empty()) == Some(false) {
-        let done =
+        let action =
             "home node b misses a delete, stand-in c keeps the hint, and `get` repairs b: purge()";
-        let rule = "`purge` must keep a key while any node has a hint for it, even a hint without values. (1.9)";
-        check_eq(done, block_on(cluster.purge()), 0, rule);
+        let rule = "`purge` must keep a key while any node has a hint for it, even a hint without \
+                    values. (1.9)";
+        check_eq(action, block_on(cluster.purge()), 0, rule);
     }
 }
 
@@ -111,18 +110,18 @@ impl Event {
 /// Writes "1" while `b` is down, and then plays `events`. Returns the values that a read from `b`
 /// and `c` finds, or `None` if the delete or the read failed.
 fn values_after(nodes: &[&str], failing: &str, events: &[Event]) -> Option<Vec<String>> {
-    let cluster = LeaderlessCluster::new(3, 2, 2);
-    nodes.iter().for_each(|node| cluster.add_node(node));
+    let cluster = with_nodes(LeaderlessCluster::new(3, 2, 2), nodes);
     cluster.set_available("b", false);
     let _ = block_on(cluster.put("tea", Some("1"), &VersionVector::new(), time(0)));
     cluster.set_available("b", true);
+
     let mut is_deleted = false;
     for &event in events {
         match event {
             Event::Delete => {
                 let record = block_on(cluster.get("tea")).ok()?;
-                let deletion = cluster.put("tea", None, &record.seen, time(1));
-                is_deleted = block_on(deletion).is_ok() && !record.values.is_empty();
+                let deletion = block_on(cluster.put("tea", None, &record.seen, time(1)));
+                is_deleted = deletion.is_ok() && !record.values.is_empty();
             }
             Event::Fail => cluster.set_available(failing, false),
             Event::Recover => cluster.set_available(failing, true),
@@ -133,35 +132,46 @@ fn values_after(nodes: &[&str], failing: &str, events: &[Event]) -> Option<Vec<S
             Event::AntiEntropy => block_on(cluster.anti_entropy()),
         }
     }
+
     cluster.set_available("a", false);
     cluster.set_available("c", true);
-    let values = block_on(cluster.get("tea")).ok()?.values.into_iter();
-    let values = values.map(|value| value.value).collect();
-    is_deleted.then_some(values)
+    let record = block_on(cluster.get("tea")).ok()?;
+    is_deleted.then_some(values_of(&record))
 }
 
 #[test]
 fn what_was_deleted_does_not_come_back() {
     check_histories(Rule::NothingReturns);
     a_purge_waits_for_the_last_home_node();
+    no_order_of_events_undoes_a_delete();
+}
+
+fn event_orders() -> Vec<Vec<Event>> {
     let mut orders = vec![vec![]];
     for _ in Event::ALL {
-        let longer = orders.iter().flat_map(|order: &Vec<Event>| {
-            let others = Event::ALL
-                .into_iter()
-                .filter(move |event| !order.contains(event));
-            others.map(move |event| [&order[..], &[event]].concat())
-        });
-        orders = longer.collect();
+        let mut longer = Vec::new();
+        for order in &orders {
+            for event in Event::ALL {
+                if !order.contains(&event) {
+                    longer.push([&order[..], &[event]].concat());
+                }
+            }
+        }
+        orders = longer;
     }
+
     // Skip the pointless orders, in which the node returns before it fails or the delete comes
     // last.
     let at = |order: &[Event], event| order.iter().position(|&other| other == event);
     orders.retain(|order| {
         at(order, Event::Fail) < at(order, Event::Recover) && order.last() != Some(&Event::Delete)
     });
+    orders
+}
+
+fn no_order_of_events_undoes_a_delete() {
     let mut deleted = 0;
-    for order in &orders {
+    for order in &event_orders() {
         let with_stand_in = &["a", "b", "c", "d"][..];
         for (nodes, failing) in [
             (&with_stand_in[..3], "c"),
@@ -177,68 +187,72 @@ fn what_was_deleted_does_not_come_back() {
                 continue;
             };
             deleted += 1;
+
             let events: Vec<_> = order.iter().map(|event| event.describe(failing)).collect();
-            let done = format!(
+            let action = format!(
                 "nodes {nodes:?}, n = 3, r = w = 2: put \"1\" while b does not answer, then {}; \
                  then `get` from b and c",
                 events.join(", ")
             );
-            let rule = "A value that was deleted must not come back, whichever old copies or hints arrive later. (1.3, 1.9)";
-            check_eq(&done, values, vec![], rule);
+            let rule = "A value that was deleted must not come back, whichever old copies or hints \
+                        arrive later. (1.3, 1.9)";
+            check_eq(&action, values, vec![], rule);
         }
     }
-    let some = "more than 0, because enough nodes answer for the delete to succeed (1.6)";
+
     check(
         deleted > 0,
         &never_reached("the number of orders in which the value is deleted"),
         &deleted,
-        some,
+        "more than 0, because enough nodes answer for the delete to succeed (1.6)",
     );
 }
 
 #[test]
 fn an_old_context_does_not_delete_what_was_written_after_a_purge() {
-    let cluster = LeaderlessCluster::new(1, 1, 1);
-    cluster.add_node("a");
+    let cluster = with_nodes(LeaderlessCluster::new(1, 1, 1), &["a"]);
     let put = |value, context: &VersionVector| {
         let _ = block_on(cluster.put("tea", value, context, time(0)));
     };
     let get = || block_on(cluster.get("tea")).unwrap_or_default();
+
     put(Some("1"), &VersionVector::new());
     let old = get().seen;
     put(None, &old);
     block_on(cluster.purge());
     put(Some("2"), &VersionVector::new());
     put(Some("3"), &old);
-    let values: Vec<_> = get().values.into_iter().map(|value| value.value).collect();
-    let has_it = values.iter().any(|value| value == "2");
-    let done = "put \"1\", delete it, purge, put \"2\", then put \"3\" with the context of \"1\": the values";
-    let rule = "values that include \"2\", because the last client had not seen it, and a node must never reuse \
-        a write number (1.3)";
-    check(has_it, done, &values, rule);
+
+    let values = values_of(&get());
+    let is_kept = values.iter().any(|value| value == "2");
+    let action = "put \"1\", delete it, purge, put \"2\", then put \"3\" with the context of \
+        \"1\": the values";
+    let expected = "values that include \"2\", because the last client had not seen it, and a node \
+        must never reuse a write number (1.3)";
+    check(is_kept, action, &values, expected);
 }
 
 /// Each home node in turn misses the delete.
 fn a_purge_waits_for_the_last_home_node() {
     let nodes = ["a", "b", "c", "d", "e"];
     for late in nodes {
-        let cluster = LeaderlessCluster::new(5, 3, 3);
-        nodes.iter().for_each(|node| cluster.add_node(node));
+        let cluster = with_nodes(LeaderlessCluster::new(5, 3, 3), &nodes);
         let get = || block_on(cluster.get("tea")).unwrap_or_default();
         let _ = block_on(cluster.put("tea", Some("1"), &get().seen, time(0)));
         cluster.set_available(late, false);
         let _ = block_on(cluster.put("tea", None, &get().seen, time(1)));
         cluster.set_available(late, true);
         block_on(cluster.purge());
-        let done = format!(
+
+        let action = format!(
             "home nodes a to e: {late} misses a delete and returns, then purge(): the values"
         );
         check_eq(
-            &done,
+            &action,
             get().values,
             vec![],
-            "A deleted value must not come back, so `purge` must keep the tombstone while any home node still \
-             has the old value. (1.9)",
+            "A deleted value must not come back, so `purge` must keep the tombstone while any home \
+             node still has the old value. (1.9)",
         );
     }
 }

@@ -19,8 +19,43 @@ const KEY: &str = "tea";
 /// A bit set of writes.
 pub(super) type Writes = u8;
 
-/// A hashable form of a record: its values as (origin, version, text), and its `seen`.
-type Content = (Vec<(String, u64, String)>, VersionVector);
+fn contains(writes: Writes, write: usize) -> bool {
+    writes & (1 << write) != 0
+}
+
+/// The index of a record in `Replicas::records`.
+type RecordId = usize;
+
+/// A hashable form of a `Record`, with its values sorted.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Content {
+    values: Vec<Value>,
+    seen: VersionVector,
+}
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Value {
+    origin: String,
+    version: u64,
+    text: String,
+}
+
+/// The record that a node or a client holds, and the writes that it has really heard of.
+#[derive(Debug, Clone, Copy, Hash)]
+struct Knowledge {
+    record: RecordId,
+    heard: Writes,
+}
+
+/// Everything that the result of a `put` depends on.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct Put {
+    node: usize,
+    stored: RecordId,
+    context: RecordId,
+    write: usize,
+    is_delete: bool,
+}
 
 #[derive(Debug, Clone, Copy, Hash)]
 struct Write {
@@ -31,10 +66,9 @@ struct Write {
 #[derive(Debug, Clone, Copy, Hash)]
 pub(super) struct State {
     writes: [Option<Write>; WRITES],
-    /// For each node, the id of its record and the writes that it has heard of.
-    nodes: [(usize, Writes); NODES],
-    /// The id of the record that client 1 last read, and the writes that it heard of that way.
-    reader: (usize, Writes),
+    nodes: [Knowledge; NODES],
+    /// What client 1 last read. Client 2 never reads.
+    reader: Knowledge,
 }
 
 /// Interns records, and caches the results of merges and writes so that each runs only once.
@@ -43,27 +77,32 @@ pub(super) struct Replicas {
     records: Interner<Content>,
     /// For each record id, the writes whose values the record holds.
     values: Vec<Writes>,
-    merged: HashMap<(usize, usize), usize>,
-    written: HashMap<(usize, usize, usize, usize, bool), usize>,
+    merged: HashMap<(RecordId, RecordId), RecordId>,
+    written: HashMap<Put, RecordId>,
 }
 
 impl Replicas {
     pub(super) fn start(&mut self) -> State {
-        let empty = self.id(Record::default());
+        let nothing = self.no_knowledge();
         State {
             writes: [None; WRITES],
-            nodes: [(empty, 0); NODES],
-            reader: (empty, 0),
+            nodes: [nothing; NODES],
+            reader: nothing,
         }
     }
 
     /// Returns the actual and the expected values of a node, as sets of writes.
     pub(super) fn values(&self, state: &State, node: usize) -> (Writes, Writes) {
-        let (record, heard) = state.nodes[node];
-        let (mut written, mut replaced) = (0, 0);
-        for (at, write) in state.writes.iter().enumerate() {
-            if let Some(write) = write.filter(|_| heard >> at & 1 == 1) {
-                written |= u8::from(!write.is_delete) << at;
+        let Knowledge { record, heard } = state.nodes[node];
+        let mut written = 0;
+        let mut replaced = 0;
+        for (index, write) in state.writes.iter().enumerate() {
+            if let Some(write) = write
+                && contains(heard, index)
+            {
+                if !write.is_delete {
+                    written |= 1 << index;
+                }
                 replaced |= write.replaces;
             }
         }
@@ -72,118 +111,144 @@ impl Replicas {
 
     /// Adds all possible next steps.
     pub(super) fn next(&mut self, state: &State, steps: &mut Steps<State>) {
-        let next = state.writes.iter().position(Option::is_none);
-        for (node, name) in NAMES.iter().enumerate() {
-            let (record, heard) = state.nodes[node];
-            if heard != 0 {
-                let mut read = *state;
-                read.reader = (record, heard);
-                steps.add(read, || format!("client 1 reads at node {name}"));
-                for to in (0..NODES).filter(|&to| to != node) {
-                    let mut sent = *state;
-                    sent.nodes[to] = (
-                        self.merge(state.nodes[to].0, record),
-                        state.nodes[to].1 | heard,
-                    );
-                    steps.add(sent, || {
-                        format!("node {name} sends its record to node {}", NAMES[to])
-                    });
-                }
+        let next_write = state.writes.iter().position(Option::is_none);
+        for node in 0..NODES {
+            if state.nodes[node].heard != 0 {
+                self.add_copies(state, node, steps);
             }
-            let Some(write) = next else {
-                continue;
-            };
-            let nothing = (self.id(Record::default()), 0);
-            for (client, (context, replaces)) in [(1, state.reader), (2, nothing)] {
-                for is_delete in [false, true] {
-                    let mut written = *state;
-                    written.writes[write] = Some(Write {
-                        replaces,
-                        is_delete,
-                    });
-                    let after = self.write(node, record, context, write, is_delete);
-                    written.nodes[node] = (after, heard | replaces | 1 << write);
-                    steps.add(written, || {
-                        let done = if is_delete { "deletes" } else { "writes" };
-                        let has = if replaces == 0 {
-                            "nothing"
-                        } else {
-                            "the context of its last read"
-                        };
-                        format!(
-                            "client {client}, with {has}, {done} at node {name}: write v{write}"
-                        )
-                    });
-                }
+            if let Some(write) = next_write {
+                self.add_writes(state, node, write, steps);
             }
         }
     }
 
-    fn id(&mut self, record: Record) -> usize {
+    /// Adds the steps in which a node's record reaches client 1 or another node.
+    fn add_copies(&mut self, state: &State, node: usize, steps: &mut Steps<State>) {
+        let name = NAMES[node];
+        let source = state.nodes[node];
+        let read = State {
+            reader: source,
+            ..*state
+        };
+        steps.add(read, || format!("client 1 reads at node {name}"));
+
+        for to in (0..NODES).filter(|&to| to != node) {
+            let mut sent = *state;
+            let target = &mut sent.nodes[to];
+            target.record = self.merge(target.record, source.record);
+            target.heard |= source.heard;
+            steps.add(sent, || {
+                format!("node {name} sends its record to node {}", NAMES[to])
+            });
+        }
+    }
+
+    /// Adds the steps in which either client writes or deletes at a node.
+    fn add_writes(&mut self, state: &State, node: usize, write: usize, steps: &mut Steps<State>) {
+        let name = NAMES[node];
+        for (client, context) in [(1, state.reader), (2, self.no_knowledge())] {
+            let replaces = context.heard;
+            for is_delete in [false, true] {
+                let mut written = *state;
+                written.writes[write] = Some(Write {
+                    replaces,
+                    is_delete,
+                });
+                let target = &mut written.nodes[node];
+                target.record = self.put(Put {
+                    node,
+                    stored: target.record,
+                    context: context.record,
+                    write,
+                    is_delete,
+                });
+                target.heard |= replaces | (1 << write);
+
+                steps.add(written, || {
+                    let verb = if is_delete { "deletes" } else { "writes" };
+                    let has = if replaces == 0 {
+                        "nothing"
+                    } else {
+                        "the context of its last read"
+                    };
+                    format!("client {client}, with {has}, {verb} at node {name}: write v{write}")
+                });
+            }
+        }
+    }
+
+    fn no_knowledge(&mut self) -> Knowledge {
+        Knowledge {
+            record: self.intern(Record::default()),
+            heard: 0,
+        }
+    }
+
+    fn intern(&mut self, record: Record) -> RecordId {
         let values = record.values.into_iter();
         let mut values: Vec<_> = values
-            .map(|value| (value.origin, value.version, value.value))
+            .map(|value| Value {
+                origin: value.origin,
+                version: value.version,
+                text: value.value,
+            })
             .collect();
         values.sort_unstable();
-        let written =
-            (0..WRITES).filter(|write| values.iter().any(|value| value.2 == name(*write)));
-        let written = written.fold(0, |all, write| all | 1 << write);
-        let id = self.records.id((values, record.seen));
+        let written = (0..WRITES)
+            .filter(|&write| values.iter().any(|value| value.text == name(write)))
+            .fold(0, |all, write| all | (1 << write));
+
+        let id = self.records.id(Content {
+            values,
+            seen: record.seen,
+        });
         if id == self.values.len() {
             self.values.push(written);
         }
         id
     }
 
-    fn merge(&mut self, into: usize, from: usize) -> usize {
+    fn record(&self, id: RecordId) -> Record {
+        let content = self.records.get(id);
+        let values = content.values.iter().map(|value| ConflictableValue {
+            value: value.text.clone(),
+            version: value.version,
+            timestamp: time(0),
+            origin: value.origin.clone(),
+        });
+        Record {
+            values: values.collect(),
+            seen: content.seen.clone(),
+        }
+    }
+
+    fn merge(&mut self, into: RecordId, from: RecordId) -> RecordId {
         if let Some(&known) = self.merged.get(&(into, from)) {
             return known;
         }
-        let mut record = record(self.records.get(into));
-        record.merge(&self::record(self.records.get(from)));
-        let merged = self.id(record);
+        let mut record = self.record(into);
+        record.merge(&self.record(from));
+        let merged = self.intern(record);
         self.merged.insert((into, from), merged);
         merged
     }
 
-    fn write(
-        &mut self,
-        node: usize,
-        before: usize,
-        context: usize,
-        write: usize,
-        is_delete: bool,
-    ) -> usize {
-        let call = (node, before, context, write, is_delete);
-        if let Some(&known) = self.written.get(&call) {
+    fn put(&mut self, put: Put) -> RecordId {
+        if let Some(&known) = self.written.get(&put) {
             return known;
         }
+
         // A new node will do, because merging the record tells it which numbers it has already
         // used.
-        let mut node = QuorumNode::new(NAMES[node]);
-        node.merge(KEY, &record(self.records.get(before)));
-        let value = name(write);
-        let value = Some(&*value).filter(|_| !is_delete);
-        let (_, seen) = self.records.get(context);
-        let after = node.put(KEY, value, seen, time(0));
-        let after = self.id(after);
-        self.written.insert(call, after);
-        after
-    }
-}
+        let mut node = QuorumNode::new(NAMES[put.node]);
+        node.merge(KEY, &self.record(put.stored));
+        let value = (!put.is_delete).then(|| name(put.write));
+        let context = &self.records.get(put.context).seen;
+        let record = node.put(KEY, value.as_deref(), context, time(0));
 
-fn record((values, seen): &Content) -> Record {
-    let values = values
-        .iter()
-        .map(|(origin, version, value)| ConflictableValue {
-            value: value.clone(),
-            version: *version,
-            timestamp: time(0),
-            origin: origin.clone(),
-        });
-    Record {
-        values: values.collect(),
-        seen: seen.clone(),
+        let id = self.intern(record);
+        self.written.insert(put, id);
+        id
     }
 }
 
@@ -194,7 +259,7 @@ fn name(write: usize) -> String {
 
 /// Formats the values of these writes for a failure message.
 pub(super) fn names(writes: Writes) -> String {
-    let writes = (0..WRITES).filter(|write| writes >> write & 1 == 1);
+    let writes = (0..WRITES).filter(|&write| contains(writes, write));
     let names: Vec<_> = writes.map(name).collect();
     format!("[{}]", names.join(", "))
 }

@@ -1,4 +1,13 @@
-//! The hidden tests.
+//! The hidden tests compare each kind of cluster with the reference on random calls, and script the
+//! rare or large cases. The essential rules are checked on the submission alone, against what its
+//! clients have seen, because correct solutions may number their writes differently.
+//!
+//! Four modules are helpers. `clusters` generates and makes calls on a leaderless cluster, and
+//! `history` checks the essential rules on them. `leader_calls` generates calls for a single
+//! leader. `explore` searches the states that three nodes can reach. Each of the other modules
+//! tests one criterion. A file that ends in `_side.rs` is compiled once for each implementation.
+//!
+//! A scenario that ignores a call's result with `let _` leaves that result to another test.
 
 // generated: modules
 mod clusters;
@@ -6,6 +15,7 @@ mod deletes;
 mod explore;
 mod handoff;
 mod history;
+mod leader_calls;
 mod multi_leader;
 mod quorums;
 mod single_leader;
@@ -16,6 +26,33 @@ mod versions;
 use ::replication_strategies as reference;
 use chrono::{DateTime, TimeDelta, Utc};
 use testbed::strategy::{BoxedStrategy, Strategy, edge};
+
+use crate::{LeaderlessCluster, Record};
+
+/// Adds nodes to a new cluster, home nodes first.
+fn with_nodes(cluster: LeaderlessCluster, nodes: &[&str]) -> LeaderlessCluster {
+    for node in nodes {
+        cluster.add_node(node);
+    }
+    cluster
+}
+
+fn values_of(record: &Record) -> Vec<String> {
+    let values = record.values.iter();
+    values.map(|value| value.value.clone()).collect()
+}
+
+/// Returns every subset of the nodes, starting with the empty one.
+fn subsets<'a>(nodes: &[&'a str]) -> Vec<Vec<&'a str>> {
+    let mut subsets = vec![Vec::new()];
+    for &node in nodes {
+        for mut subset in subsets.clone() {
+            subset.push(node);
+            subsets.push(subset);
+        }
+    }
+    subsets
+}
 
 /// Returns the time `seconds` after the Unix epoch.
 pub(crate) fn time(seconds: u32) -> DateTime<Utc> {

@@ -8,17 +8,22 @@ use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, select, vec};
 use testbed::{Difference, block_on, check_eq, in_setup};
 
 use super::{DIFFERING_KEYS, keys, time, times};
-use crate::{ConflictResolver, ConflictableValue, MultiLeaderCluster};
+use crate::{ConflictResolver, ConflictableValue, LeaderNode, MultiLeaderCluster};
 
 testbed::sides!(pub(super) "multi_leader_side.rs");
 
 const LEADERS: [&str; 3] = ["paris", "tokyo", "lima"];
 
+/// Selects a `ConflictResolver`. `Merge` uses `union`, which keeps all siblings visible.
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Resolver {
+    LastWriteWins,
+    Merge,
+}
+
 #[derive(Clone)]
 enum Call {
-    New {
-        is_merged: bool,
-    },
+    New(Resolver),
     /// Writes at a leader whose clock shows `at`.
     Write {
         leader: &'static str,
@@ -32,15 +37,15 @@ enum Call {
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
-            Call::New { is_merged } => {
-                let resolver = if is_merged {
-                    "Merge(all words of both, sorted)"
-                } else {
-                    "LastWriteWins"
+            Call::New(resolver) => {
+                let resolver = match resolver {
+                    Resolver::Merge => "Merge(all words of both, sorted)",
+                    Resolver::LastWriteWins => "LastWriteWins",
                 };
                 write!(
                     f,
-                    "new({resolver}) with the leaders {}; the writes have the values v1, v2 and so on",
+                    "new({resolver}) with the leaders {}; the writes have the values v1, v2 and so \
+                     on",
                     LEADERS.join(", ")
                 )
             }
@@ -51,7 +56,8 @@ impl fmt::Debug for Call {
     }
 }
 
-fn calls(are_merged: &[bool]) -> BoxedStrategy<Vec<Call>> {
+fn calls(resolvers: &[Resolver]) -> BoxedStrategy<Vec<Call>> {
+    // One name in seven is that of an unknown leader.
     let leader = || {
         select(vec![
             "paris", "tokyo", "lima", "paris", "tokyo", "lima", "oslo",
@@ -63,7 +69,7 @@ fn calls(are_merged: &[bool]) -> BoxedStrategy<Vec<Call>> {
         6 => (leader(), key, times()).prop_map(|(leader, key, at)| Call::Write { leader, key, at }),
         6 => (leader(), leader()).prop_map(|(one, other)| Call::Exchange(one, other)),
     ];
-    let new = select(are_merged.to_vec()).prop_map(|is_merged| Call::New { is_merged });
+    let new = select(resolvers.to_vec()).prop_map(Call::New);
     (new, vec(call, 1..20)).prop_map(|(new, calls)| std::iter::once(new).chain(calls).collect())
 }
 
@@ -72,20 +78,26 @@ fn leaders_agree_with_the_reference_and_exchange_any_number_of_keys() {
     testbed::compare_sides!(
         "multi_leader",
         150,
-        || calls(&[true, false]),
+        || calls(&[Resolver::Merge, Resolver::LastWriteWins]),
         Cluster::default()
     );
-    let (cluster, keys) = (merging_cluster(), keys(DIFFERING_KEYS));
+    one_exchange_copies_many_keys();
+}
+
+fn one_exchange_copies_many_keys() {
+    let cluster = merging_cluster();
+    let keys = keys(DIFFERING_KEYS);
     for key in &keys {
         let _ = block_on(cluster.write("lima", key, key, time(0)));
     }
     let _ = block_on(cluster.exchange("paris", "lima"));
+
     let paris = cluster.leaders().swap_remove(0).data;
     for key in &keys {
-        let done =
+        let action =
             format!("{DIFFERING_KEYS} writes at lima, exchange(paris, lima): {key:?} at paris");
         check_eq(
-            &done,
+            &action,
             paris.get(key).map(|found| &found.value),
             Some(key),
             "After `exchange`, each of the two leaders must have all the writes of both. (1.5)",
@@ -101,76 +113,122 @@ fn merging_cluster() -> MultiLeaderCluster {
     cluster
 }
 
-/// Makes random calls with a resolver that keeps all siblings visible, lets all leaders exchange,
-/// and then checks each value that was written. The calls are seeded from `name`.
-///
-/// `is_wrong` takes two arguments: whether the value survived, and whether it was overwritten at a
-/// leader that had it.
+/// The values that a leader of a merging cluster shows under a key.
+fn siblings(leader: &LeaderNode, key: &str) -> Vec<String> {
+    match leader.data.get(key) {
+        Some(merged) => merged.value.split(' ').map(str::to_owned).collect(),
+        None => Vec::new(),
+    }
+}
+
+/// An acknowledged write.
+struct Write {
+    key: &'static str,
+    value: String,
+    /// Whether a leader that had the value got another write of its key.
+    is_replaced: bool,
+}
+
+/// Makes the calls, except those that name an unknown leader, and then lets all leaders exchange.
+fn run_to_convergence(cluster: &MultiLeaderCluster, calls: &[Call]) -> Vec<Write> {
+    let mut writes: Vec<Write> = Vec::new();
+    let mut number = 0;
+    for call in calls {
+        match *call {
+            Call::Write { leader, key, at } => {
+                number += 1;
+                let leaders = cluster.leaders();
+                if let Some(node) = leaders.iter().find(|node| node.id == leader) {
+                    let replaced = siblings(node, key);
+                    for write in &mut writes {
+                        write.is_replaced |= replaced.contains(&write.value);
+                    }
+                }
+                if !LEADERS.contains(&leader) {
+                    continue;
+                }
+
+                let value = format!("v{number}");
+                if block_on(cluster.write(leader, key, &value, at)).is_ok() {
+                    writes.push(Write {
+                        key,
+                        value,
+                        is_replaced: false,
+                    });
+                }
+            }
+            Call::Exchange(one, other)
+                if one != other && LEADERS.contains(&one) && LEADERS.contains(&other) =>
+            {
+                let _ = block_on(cluster.exchange(one, other));
+            }
+            Call::AddAgain(leader) => cluster.add_leader(leader, "elsewhere"),
+            _ => {}
+        }
+    }
+
+    // Use both directions, since an exchange that copies only one way breaks no essential rule.
+    for (one, other) in [(0, 1), (1, 2), (2, 0), (1, 0), (2, 1), (0, 2)] {
+        let _ = block_on(cluster.exchange(LEADERS[one], LEADERS[other]));
+    }
+    writes
+}
+
+/// What must not happen to a value.
+#[derive(Clone, Copy)]
+enum Forbidden {
+    Loss,
+    Return,
+}
+
+/// Checks what has become of each value after random calls. Editing `seed_label` would change the
+/// calls that every stored seed generates.
 #[track_caller]
-fn check_final_values(name: &str, rule: &'static str, is_wrong: fn(bool, bool) -> bool) {
-    let mut three_siblings = vec![Call::New { is_merged: true }];
+fn check_final_values(seed_label: &str, rule: &'static str, forbidden: Forbidden) {
+    let mut three_siblings = vec![Call::New(Resolver::Merge)];
     three_siblings.extend(LEADERS.map(|leader| Call::Write {
         leader,
         key: "tea",
         at: time(0),
     }));
-    testbed::compare(
-        name,
-        80,
-        || edge::or(calls(&[true]), vec![three_siblings]),
-        move |calls| {
-            let cluster = merging_cluster();
-            let words = |id: Option<&str>, key: &str| {
-                let mut words = Vec::new();
-                for leader in cluster.leaders() {
-                    if id.is_none_or(|id| id == leader.id)
-                        && let Some(found) = leader.data.get(key)
-                    {
-                        words.extend(found.value.split(' ').map(str::to_owned));
-                    }
-                }
-                words
+    let calls = || edge::or(calls(&[Resolver::Merge]), vec![three_siblings]);
+
+    testbed::compare(seed_label, 80, calls, move |calls| {
+        let cluster = merging_cluster();
+        let writes = run_to_convergence(&cluster, calls);
+        let leaders = cluster.leaders();
+        for Write {
+            key,
+            value,
+            is_replaced,
+        } in writes
+        {
+            let found: Vec<_> = leaders
+                .iter()
+                .flat_map(|leader| siblings(leader, key))
+                .collect();
+            let is_left = found.contains(&value);
+            let expected = match forbidden {
+                Forbidden::Loss if !is_left && !is_replaced => "with",
+                Forbidden::Return if is_left && is_replaced => "without",
+                _ => continue,
             };
-            let (mut written, mut replaced) = (Vec::new(), Vec::new());
-            for call in calls {
-                match *call {
-                    Call::Write { leader, key, at } => {
-                        let value = format!("v{}", written.len() + 1);
-                        replaced.extend(words(Some(leader), key));
-                        let is_ok = LEADERS.contains(&leader)
-                            && block_on(cluster.write(leader, key, &value, at)).is_ok();
-                        written.push(is_ok.then_some((key, value)));
-                    }
-                    Call::Exchange(one, other)
-                        if one != other && LEADERS.contains(&one) && LEADERS.contains(&other) =>
-                    {
-                        let _ = block_on(cluster.exchange(one, other));
-                    }
-                    Call::AddAgain(leader) => cluster.add_leader(leader, "elsewhere"),
-                    _ => {}
-                }
-            }
-            for (one, other) in [(0, 1), (1, 2), (2, 0), (1, 0), (2, 1), (0, 2)] {
-                let _ = block_on(cluster.exchange(LEADERS[one], LEADERS[other]));
-            }
-            for (key, value) in written.into_iter().flatten() {
-                let found = words(None, key);
-                let is_left = found.contains(&value);
-                if is_wrong(is_left, replaced.contains(&value)) {
-                    let expected = if is_left { "without" } else { "with" };
-                    let message = format!(
-                        "after all leaders have exchanged their writes, they have {found:?} under {key}, \
-                         expected values {expected} {value}. {rule}"
-                    );
-                    return Err(Difference {
-                        after: calls.len(),
-                        message,
-                    });
-                }
-            }
-            Ok(())
-        },
-    );
+            let message = format!(
+                "after all leaders have exchanged their writes, they have {found:?} under {key}, \
+                 expected values {expected} {value}. {rule}"
+            );
+            return Err(Difference {
+                after: calls.len(),
+                message,
+            });
+        }
+        Ok(())
+    });
+    a_leader_stores_a_write();
+}
+
+/// A cluster that accepts no writes would keep both essential rules trivially.
+fn a_leader_stores_a_write() {
     let cluster = merging_cluster();
     let _ = block_on(cluster.write("paris", "tea", "1", time(0)));
     let stored = cluster
@@ -187,17 +245,18 @@ fn check_final_values(name: &str, rule: &'static str, is_wrong: fn(bool, bool) -
 
 #[test]
 fn leaders_lose_no_concurrent_write() {
-    let rule = "A value may disappear only when a leader that has it accepts a new write to the same key. (1.3, 1.5)";
-    let name = "a value is lost only if a leader that has it accepts a write (1.3, 1.5)";
-    check_final_values(name, rule, |is_left, is_replaced| !is_left && !is_replaced);
+    let rule = "A value may disappear only when a leader that has it accepts a new write to the \
+                same key. (1.3, 1.5)";
+    let seed_label = "a value is lost only if a leader that has it accepts a write (1.3, 1.5)";
+    check_final_values(seed_label, rule, Forbidden::Loss);
 }
 
 #[test]
 fn leaders_bring_back_no_replaced_value() {
-    let rule = "A write replaces everything that its leader has under the key, and the replaced values must \
-        never come back. (1.3, 1.5)";
-    let name = "a write replaces all that its leader has under the key, for good (1.3, 1.5)";
-    check_final_values(name, rule, |is_left, is_replaced| is_left && is_replaced);
+    let rule = "A write replaces everything that its leader has under the key, and the replaced \
+                values must never come back. (1.3, 1.5)";
+    let seed_label = "a write replaces all that its leader has under the key, for good (1.3, 1.5)";
+    check_final_values(seed_label, rule, Forbidden::Return);
 }
 
 /// Returns the sorted union of the words in two strings.
@@ -223,47 +282,49 @@ fn a_conflict_has_one_result_in_whatever_order_it_is_resolved() {
             }
         })
     });
+
     testbed::property("conflicts", 200, values, |values| {
-        let [one, two, three] = &values;
-        let last_write_wins = ("LastWriteWins", ConflictResolver::LastWriteWins);
-        let merge = ("Merge", ConflictResolver::Merge(Box::new(union)));
-        for (name, resolver) in [last_write_wins, merge] {
-            let merges = matches!(resolver, ConflictResolver::Merge(_));
-            let cluster = MultiLeaderCluster::new(resolver);
-            let resolve = |one, other| cluster.resolve_conflict(one, other);
-            let rank =
-                |value: &ConflictableValue| (value.timestamp, value.origin.clone(), value.version);
-            let mut expected = if rank(one) > rank(two) { one } else { two }.clone();
-            if merges {
-                expected.value = union(&one.value, &two.value);
-                expected.version = one.version.max(two.version);
-                expected.origin = "merged".to_owned();
-            }
-            let found = resolve(one, two);
-            if found != expected {
-                return Err(format!(
-                    "{name}, with the input [x, y, z] below: resolve_conflict(x, y) is {found:?}, expected {expected:?} (1.5)"
-                ));
-            }
-            let rule = "The result must not depend on the order of the values. (1.5)";
-            if resolve(one, two) != resolve(two, one) {
-                let (found, other) = (resolve(one, two), resolve(two, one));
-                return Err(format!(
-                    "{name}, with the input [x, y, z] below: resolve_conflict(x, y) is {found:?}, but \
-                     resolve_conflict(y, x) is {other:?}. {rule}"
-                ));
-            }
-            let (left, right) = (
-                resolve(&resolve(one, two), three),
-                resolve(one, &resolve(two, three)),
-            );
-            if left != right {
-                return Err(format!(
-                    "{name}, with the input [x, y, z] below: resolving x and y first, then z, gives {left:?}; \
-                     resolving y and z first, then x, gives {right:?}. {rule}"
-                ));
-            }
+        for resolver in [Resolver::LastWriteWins, Resolver::Merge] {
+            check_resolver(resolver, &values).map_err(|error| {
+                format!("{resolver:?}, with the input [x, y, z] below: {error}")
+            })?;
         }
         Ok(())
     });
+}
+
+/// Checks that `resolve_conflict` gives the handout's result, and is commutative and associative.
+fn check_resolver(resolver: Resolver, [x, y, z]: &[ConflictableValue; 3]) -> Result<(), String> {
+    let cluster = submission_side::empty_cluster(resolver);
+    let rank = |value: &ConflictableValue| (value.timestamp, value.origin.clone(), value.version);
+    let mut expected = std::cmp::max_by_key(x.clone(), y.clone(), rank);
+    if resolver == Resolver::Merge {
+        expected.value = union(&x.value, &y.value);
+        expected.version = x.version.max(y.version);
+        expected.origin = "merged".to_owned();
+    }
+    let xy = cluster.resolve_conflict(x, y);
+    if xy != expected {
+        return Err(format!(
+            "resolve_conflict(x, y) is {xy:?}, expected {expected:?} (1.5)"
+        ));
+    }
+
+    let rule = "The result must not depend on the order of the values. (1.5)";
+    let yx = cluster.resolve_conflict(y, x);
+    if xy != yx {
+        return Err(format!(
+            "resolve_conflict(x, y) is {xy:?}, but resolve_conflict(y, x) is {yx:?}. {rule}"
+        ));
+    }
+
+    let left = cluster.resolve_conflict(&xy, z);
+    let right = cluster.resolve_conflict(x, &cluster.resolve_conflict(y, z));
+    if left != right {
+        return Err(format!(
+            "resolving x and y first, then z, gives {left:?}; resolving y and z first, then x, \
+             gives {right:?}. {rule}"
+        ));
+    }
+    Ok(())
 }

@@ -5,8 +5,15 @@ use testbed::{check, check_eq, never_reached};
 
 use super::explore::{Replicas, Writes, names};
 use super::history::{Rule, check_histories};
-use super::time;
+use super::{time, values_of};
 use crate::{ConflictableValue, QuorumNode, Record, VersionVector};
+
+const NOTHING_IS_LOST: &str = "A value must stay until a write replaces it. A write replaces only \
+    the values that its client had seen. (1.3)";
+const NOTHING_RETURNS: &str = "A value that a write has replaced must never come back. (1.3)";
+
+/// As many states as a grading run has time for. `tests/states.rs` visits all of them.
+const MAX_STATES: usize = 6_000;
 
 /// Checks every node in every explored state. `wrong` takes a node's actual and expected values,
 /// and returns those that break `rule`.
@@ -15,15 +22,16 @@ fn explore(rule: &str, wrong: impl Fn(Writes, Writes) -> Writes) {
     let mut replicas = Replicas::default();
     let mut with_values = 0;
     let start = replicas.start();
-    let covered = testbed::every_state(start, 6_000, |state, steps| {
+    let covered = testbed::every_state(start, MAX_STATES, |state, steps| {
         for (node, name) in ["a", "b", "c"].into_iter().enumerate() {
             let (found, expected) = replicas.values(state, node);
             with_values += usize::from(found != 0);
             if wrong(found, expected) != 0 {
-                let (found, expected) = (names(found), names(expected));
+                let found = names(found);
+                let expected = names(expected);
                 return Err(format!(
-                    "the values at node {name}: got {found}, expected {expected}. {rule} (The test makes each \
-                     write on a new node that has merged this node's record.)"
+                    "the values at node {name}: got {found}, expected {expected}. {rule} (The test \
+                     makes each write on a new node that has merged this node's record.)"
                 ));
             }
         }
@@ -31,12 +39,12 @@ fn explore(rule: &str, wrong: impl Fn(Writes, Writes) -> Writes) {
         Ok(())
     });
     println!("{covered}");
-    let some = "more than 0, because a node must keep the writes that it has accepted (1.3)";
+
     check(
         with_values > 0,
         &never_reached("the number of states in which a node has values"),
         &with_values,
-        some,
+        "more than 0, because a node must keep the writes that it has accepted (1.3)",
     );
 }
 
@@ -46,10 +54,8 @@ const SIBLINGS: usize = 1_100;
 fn siblings(origins: usize) -> Record {
     let mut record = Record::default();
     for index in 0..SIBLINGS {
-        let (origin, version) = (
-            format!("node {}", index % origins),
-            (1 << 32) - 500 + index as u64,
-        );
+        let origin = format!("node {}", index % origins);
+        let version = (1 << 32) - 500 + index as u64;
         record.seen.insert(origin.clone(), version);
         record.values.push(ConflictableValue {
             value: "1".to_owned(),
@@ -63,40 +69,47 @@ fn siblings(origins: usize) -> Record {
 
 #[test]
 fn no_value_is_lost_that_no_writer_had_seen() {
-    let rule = "A value must stay until a write replaces it. A write replaces only the values that its client had seen. (1.3)";
-    explore(rule, |found, expected| expected & !found);
+    explore(NOTHING_IS_LOST, |found, expected| expected & !found);
     check_histories(Rule::NothingIsLost);
+    many_siblings_survive_a_write();
+}
+
+fn many_siblings_survive_a_write() {
     for origins in [1, SIBLINGS] {
         let mut node = QuorumNode::new("a");
         node.merge("tea", &siblings(origins));
         let record = node.put("tea", Some("1"), &VersionVector::new(), time(0));
-        let done = format!(
-            "merge {SIBLINGS} siblings from {origins} nodes, put without a context: the number of values"
+        let action = format!(
+            "merge {SIBLINGS} siblings from {origins} nodes, put without a context: the number of \
+             values"
         );
         check(
             record.values.len() > SIBLINGS,
-            &done,
+            &action,
             &record.values.len(),
-            &format!("one more than were merged. {rule}"),
+            &format!("one more than were merged. {NOTHING_IS_LOST}"),
         );
     }
 }
 
 #[test]
 fn no_replaced_value_returns() {
-    let rule = "A value that a write has replaced must never come back. (1.3)";
-    explore(rule, |found, expected| found & !expected);
-    let (mut node, mut other, old) = (
-        QuorumNode::new("a"),
-        QuorumNode::new("b"),
-        siblings(SIBLINGS),
+    explore(NOTHING_RETURNS, |found, expected| found & !expected);
+    many_deleted_siblings_stay_deleted();
+}
+
+fn many_deleted_siblings_stay_deleted() {
+    let old = siblings(SIBLINGS);
+    let tombstone = QuorumNode::new("a").put("tea", None, &old.seen, time(0));
+    let mut node = QuorumNode::new("b");
+    node.merge("tea", &tombstone);
+    node.merge("tea", &old);
+
+    let action = format!(
+        "a node merges the delete of values from {SIBLINGS} nodes, then an old copy: the number of \
+         values"
     );
-    other.merge("tea", &node.put("tea", None, &old.seen, time(0)));
-    other.merge("tea", &old);
-    let done = format!(
-        "a node merges the delete of values from {SIBLINGS} nodes, then an old copy: the number of values"
-    );
-    check_eq(&done, other.record("tea").values.len(), 0, rule);
+    check_eq(&action, node.record("tea").values.len(), 0, NOTHING_RETURNS);
 }
 
 #[test]
@@ -106,59 +119,77 @@ fn a_node_that_lost_its_disk_uses_no_number_again() {
     let old = a.put("tea", Some("1"), &nothing, time(0)).seen;
     for milk in [Some("1"), None] {
         let record = a.put("milk", milk, &a.record("milk").seen, time(0));
-        let mut a = QuorumNode::new("a");
-        a.merge("milk", &record);
-        a.put("tea", Some("2"), &nothing, time(1));
-        let values = a.put("tea", Some("3"), &old, time(2)).values.into_iter();
-        let values: Vec<_> = values.map(|value| value.value).collect();
-        let done = "a node writes tea \"1\", then writes or deletes milk. It loses its disk, and gets milk back, but not tea, which was deleted \
-                and purged. It writes tea \"2\", then tea \"3\" for a client that has seen only \"1\": the values of tea";
-        let rule = "values that include \"2\", because a node must give each new write a greater number than any \
-                    of its own earlier numbers that it finds in a record or a context, for any key (1.3)";
-        check(values.iter().any(|value| value == "2"), done, &values, rule);
+
+        let mut wiped = QuorumNode::new("a");
+        wiped.merge("milk", &record);
+        wiped.put("tea", Some("2"), &nothing, time(1));
+        let tea = wiped.put("tea", Some("3"), &old, time(2));
+
+        let values = values_of(&tea);
+        let action = "a node writes tea \"1\", then writes or deletes milk. It loses its disk, and \
+            gets milk back, but not tea, which was deleted and purged. It writes tea \"2\", then \
+            tea \"3\" for a client that has seen only \"1\": the values of tea";
+        let rule = "values that include \"2\", because a node must give each new write a greater \
+                    number than any of its own earlier numbers that it finds in a record or a \
+                    context, for any key (1.3)";
+        check(
+            values.iter().any(|value| value == "2"),
+            action,
+            &values,
+            rule,
+        );
     }
 }
 
 #[test]
 fn a_new_number_is_above_all_that_the_node_has_found() {
-    for &found in &edge::NUMBERS[1..8] {
-        for (is_record, source) in [(true, "record"), (false, "context")] {
-            let seen = |number| VersionVector::from([("a".to_owned(), number)]);
-            let (mut node, mut last) = (QuorumNode::new("a"), found);
-            for (key, seen) in [("milk", seen(found)), ("rice", seen(1))] {
-                if is_record {
-                    node.merge(
-                        key,
-                        &Record {
-                            values: Vec::new(),
-                            seen,
-                        },
-                    );
-                } else {
-                    node.put(key, None, &seen, time(0));
-                }
-            }
-            for (key, value) in [
-                ("tea", Some("1")),
-                ("salt", None),
-                ("salt", None),
-                ("tea", Some("1")),
-            ] {
-                let record = node.put(key, value, &VersionVector::new(), time(0));
-                let number = record.seen.get("a").copied().unwrap_or_default();
-                let done = format!(
-                    "a finds a:{found} in a {source} of milk, later put({key}, {value:?}): `seen` of a"
-                );
-                check(
-                    number > last,
-                    &done,
-                    &number,
-                    &format!(
-                        "more than {last}, because a node must never reuse a write number, even for another key (1.3)"
-                    ),
-                );
-                last = number;
-            }
+    // Leave out 0, which no write has, and numbers so large that counting on could overflow.
+    for found in edge::NUMBERS
+        .into_iter()
+        .filter(|number| (1..1 << 63).contains(number))
+    {
+        let mut from_record = QuorumNode::new("a");
+        let mut from_context = QuorumNode::new("a");
+        // Finding a smaller number afterwards must not set the node back.
+        for (key, number) in [("milk", found), ("rice", 1)] {
+            let seen = VersionVector::from([("a".to_owned(), number)]);
+            from_context.put(key, None, &seen, time(0));
+            from_record.merge(
+                key,
+                &Record {
+                    values: Vec::new(),
+                    seen,
+                },
+            );
         }
+        check_numbers_grow(from_record, found, "record");
+        check_numbers_grow(from_context, found, "context");
+    }
+}
+
+/// Makes some writes at a node that has `found` one of its numbers in a record or a context.
+fn check_numbers_grow(mut node: QuorumNode, found: u64, source: &str) {
+    let mut last = found;
+    for (key, value) in [
+        ("tea", Some("1")),
+        ("salt", None),
+        ("salt", None),
+        ("tea", Some("1")),
+    ] {
+        let record = node.put(key, value, &VersionVector::new(), time(0));
+        let number = record.seen.get("a").copied().unwrap_or_default();
+        let action = format!(
+            "a finds a:{found} in a {source} of milk, later put({key}, {value:?}): `seen` of a"
+        );
+        check(
+            number > last,
+            &action,
+            &number,
+            &format!(
+                "more than {last}, because a node must never reuse a write number, even for \
+                 another key (1.3)"
+            ),
+        );
+        last = number;
     }
 }

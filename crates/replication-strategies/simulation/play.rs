@@ -16,7 +16,8 @@ use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 use action::Action;
 use shop::{GUARANTEES, IDS, Shop};
 
-/// One replica. The exercise keeps all replicas in one value, so the nodes share it, and an operation is one move.
+/// One replica. The exercise keeps all replicas in one value, so the nodes share it, and an
+/// operation is one move.
 pub(crate) struct Node {
     id: &'static str,
     shop: Rc<RefCell<Shop>>,
@@ -47,9 +48,10 @@ impl Process for Node {
 
 impl Playable for Node {
     const NODES: &str = "a b c d";
-    const INTRODUCTION: &str = "One `LeaderlessCluster` with R = W = 2 stores a cart at its home nodes a, b and c; \
-        d is a stand-in. An operation is one move, so no message stays in flight: it reaches the running nodes \
-        whose links to its own node are not cut. A client's context is that of its last `get`. Try `do a put Ann milk`, and then `do b get Bob`.";
+    const INTRODUCTION: &str = "One `LeaderlessCluster` with R = W = 2 stores a cart at its home \
+        nodes a, b and c; d is a stand-in. An operation is one move, so no message stays in \
+        flight: it reaches the running nodes whose links to its own node are not cut. A client's \
+        context is that of its last `get`. Try `do a put Ann milk`, and then `do b get Bob`.";
     const INPUTS: &[(&str, &str)] = &[
         ("get CLIENT", "a client reads the cart"),
         ("put CLIENT VALUE", "it replaces what it has read"),
@@ -58,10 +60,11 @@ impl Playable for Node {
         ("anti-entropy", "the home nodes compare their trees"),
         ("purge", "the cluster forgets deleted keys"),
     ];
-    const LEGEND: &str = "A `LeaderlessCluster` with R = W = 2 and strict quorums stores a cart at its home nodes a, b and c; d is \
-        a stand-in. A step is a whole operation of the cluster, and `answered` is the latest answer at a node. A \
-        client's context is that of its last `get`. Spaces separate siblings, and `hints` names the targets of a \
-        node's hints. A crash loses no data.";
+    const LEGEND: &str = "A `LeaderlessCluster` with R = W = 2 and strict quorums stores a cart at \
+        its home nodes a, b and c; d is a stand-in. A step is a whole operation of the cluster, \
+        and `answered` is the latest answer at a node. A client's context is that of its last \
+        `get`. Spaces separate siblings, and `hints` names the targets of a node's hints. A crash \
+        loses no data.";
     const KINDS: &[&str] = &[];
     const SENTENCES: &[(&str, &str)] = &[
         ("do @1 get $2", "$2 reads the cart at @1."),

@@ -7,7 +7,8 @@ use replication_strategies::ReplicationError;
 use stories::list;
 use stories::picture::{Item, Mark};
 
-/// The first field names the client.
+/// An operation of the cluster. `Get` and `Put` name their client, and a `Put` without a value
+/// deletes.
 #[derive(Debug, Clone)]
 pub(crate) enum Action {
     Get(String),

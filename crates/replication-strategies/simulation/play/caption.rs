@@ -27,6 +27,7 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
         ("", _) => step.say(format!("deletes {removed}")),
         _ => step.say(format!("replaces {removed} with {added}")),
     }
+
     for target in step.added("hints") {
         step.announce(format!(
             "keeps a copy of the write as a hint for node {target}"
@@ -35,6 +36,7 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
     for target in step.removed("hints") {
         step.announce(format!("drops its hint for node {target}"));
     }
+
     let Some(answer) = shop.answers.get(node.id) else {
         return;
     };

@@ -31,8 +31,9 @@ pub(super) struct Shop {
     /// Values that an acknowledged write has replaced.
     gone: BTreeSet<String>,
     pub(super) answers: BTreeMap<&'static str, Result<Answer, ReplicationError>>,
-    /// For the picture.
+    /// Every operation so far, as the picture shows it.
     pub(super) operations: Vec<Item>,
+    /// Every value that was ever written. The checks need each write to have its own.
     pub(super) used: BTreeSet<String>,
     /// What went wrong, for each broken guarantee.
     pub(super) damage: BTreeMap<&'static str, String>,
@@ -79,25 +80,28 @@ impl Shop {
 
     /// Lets only those nodes answer that can take part in this action at `node`.
     fn connect(&self, node: &str, action: &Action) {
-        let reached = Vec::from_iter(self.running.iter().filter(|it| !self.is_cut(node, it)));
+        let mut reached = self.running.clone();
+        reached.retain(|other| !self.is_cut(node, other));
         for id in IDS {
             // Hints and hash trees do not pass through `node`, so they need a link of their own.
             let has_partner = match action {
                 Action::Handoff => !self.is_cut(STAND_IN, id),
                 Action::AntiEntropy => {
-                    let mut others = reached.iter().filter(|it| ![id, STAND_IN].contains(it));
-                    others.any(|it| !self.is_cut(id, it))
+                    let mut others = reached
+                        .iter()
+                        .filter(|&&other| other != id && other != STAND_IN);
+                    others.any(|other| !self.is_cut(id, other))
                 }
                 _ => true,
             };
             self.cluster
-                .set_available(id, reached.contains(&&id) && has_partner);
+                .set_available(id, reached.contains(id) && has_partner);
         }
     }
 
     pub(super) fn act(&mut self, node: &'static str, action: Action) {
         self.connect(node, &action);
-        let damage = self.damage.clone();
+        let earlier_damage = self.damage.clone();
         let answer = match action.clone() {
             Action::Get(client) => self.get(client),
             Action::Put(client, value) => self.put(client, value),
@@ -111,9 +115,10 @@ impl Shop {
             }
             Action::Purge => Ok(Answer::Purged(self.tasks.block_on(self.cluster.purge()))),
         };
+
         let operation = operation(node, &action, &answer);
         self.operations
-            .push(operation.mark_if(self.damage != damage, Mark::Wrong));
+            .push(operation.mark_if(self.damage != earlier_damage, Mark::Wrong));
         if !matches!(action, Action::Handoff | Action::AntiEntropy) {
             self.answers.insert(node, answer);
         }
@@ -157,11 +162,9 @@ impl Shop {
     fn get(&mut self, client: String) -> Result<Answer, ReplicationError> {
         let record = self.tasks.block_on(self.cluster.get(KEY))?;
         let found = values(&record);
-        if let Some(lost) = self
-            .confirmed
-            .difference(&self.may_be_gone)
-            .find(|it| !found.contains(*it))
-        {
+
+        let due = &self.confirmed - &self.may_be_gone;
+        if let Some(lost) = due.difference(&found).next() {
             self.damage
                 .insert(KEPT, format!("{client} does not find {lost} in the cart"));
         }
@@ -169,6 +172,7 @@ impl Shop {
             self.damage
                 .insert(GONE, format!("{client} finds {back} in the cart again"));
         }
+
         self.confirmed.extend(found.clone());
         self.last_read.insert(client, record);
         Ok(Answer::Cart(found))
@@ -178,6 +182,7 @@ impl Shop {
         let read = self.last_read.entry(client).or_default();
         self.used.extend(value.clone());
         self.may_be_gone.extend(values(read));
+
         let put = self
             .cluster
             .put(KEY, value.as_deref(), &read.seen, DateTime::UNIX_EPOCH);
@@ -190,6 +195,8 @@ impl Shop {
     fn hand_off(&mut self) {
         let before = self.hints(STAND_IN);
         self.tasks.block_on(self.cluster.deliver_hints());
+        let after = self.hints(STAND_IN);
+
         for hint in before {
             let target = hint.target_node;
             let seen = self.record(&target).seen;
@@ -198,12 +205,8 @@ impl Shop {
                 .seen
                 .iter()
                 .any(|(id, number)| seen.get(id).unwrap_or(&0) < number);
-            if lacks
-                && self
-                    .hints(STAND_IN)
-                    .iter()
-                    .all(|it| it.target_node != target)
-            {
+            let is_kept = after.iter().any(|hint| hint.target_node == target);
+            if lacks && !is_kept {
                 self.damage.insert(
                     HINTS,
                     format!("node d has thrown away a write that node {target} lacks"),

@@ -1,6 +1,8 @@
 //! The three kinds of cluster, and nodes on their own, under the faults of the handout.
 
 mod leaderless;
+mod multi_leader;
+mod past;
 mod records;
 mod single_leader;
 
@@ -13,6 +15,8 @@ use testbed::campaign::{Campaign, Fault, Injector};
 
 const NODES: [&str; 8] = ["e", "b", "c", "a", "f", "d", "h", "g"];
 const KEY: &str = "cart";
+/// The number of random steps before the faults end.
+const STEPS: u64 = 24;
 
 /// Each write has the number of its step as its value.
 type Values = BTreeSet<u64>;
@@ -33,10 +37,14 @@ fn read_clock(faults: &Injector, step: u64) -> DateTime<Utc> {
     DateTime::UNIX_EPOCH + TimeDelta::seconds(10_000 + step as i64 + error)
 }
 
-/// For each node, the step from which on it answers again.
+/// For each node, the step at which its latest outage ends.
 struct Outages(Vec<u64>);
 
 impl Outages {
+    fn new(nodes: usize) -> Self {
+        Self(vec![0; nodes])
+    }
+
     /// Lets nodes crash or return before this step, and returns those that answer.
     fn advance(
         &mut self,
@@ -51,8 +59,11 @@ impl Outages {
             }
             set_available(id, *end <= step);
         }
-        let answering = Vec::from_iter((0..self.0.len()).filter(|&node| self.0[node] <= step));
-        let names = Vec::from_iter(answering.iter().map(|&node| NODES[node]));
+
+        let answering: Vec<_> = (0..self.0.len())
+            .filter(|&node| self.0[node] <= step)
+            .collect();
+        let names: Vec<_> = answering.iter().map(|&node| NODES[node]).collect();
         faults.note(format_args!("step {step}: {names:?} answer"));
         answering
     }
@@ -63,7 +74,7 @@ fn the_reference_survives_the_faults_of_its_handout() {
     Campaign::new(include_str!("../../README.md"))
         .scenario("no leader", 200, leaderless::run)
         .scenario("one leader", 300, single_leader::run)
-        .scenario("several leaders", 60, records::run_leaders)
-        .scenario("nodes", 200, records::run_nodes)
+        .scenario("several leaders", 60, multi_leader::run)
+        .scenario("nodes", 200, records::run)
         .run();
 }
