@@ -167,7 +167,7 @@ fn run_to_convergence(cluster: &MultiLeaderCluster, calls: &[Call]) -> Vec<Write
         }
     }
 
-    // Use both directions, since an exchange that copies only one way breaks no essential rule.
+    // Pass each pair in both orders, in case `exchange` copies only towards one of its arguments.
     for (one, other) in [(0, 1), (1, 2), (2, 0), (1, 0), (2, 1), (0, 2)] {
         let _ = block_on(cluster.exchange(LEADERS[one], LEADERS[other]));
     }

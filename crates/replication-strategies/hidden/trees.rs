@@ -199,6 +199,7 @@ fn compare(one: &QuorumNode, other: &QuorumNode) -> Comparison {
 fn one_difference_among_16384_keys_costs_29_hashes() {
     let [mut one, mut other] = twins();
     equal_nodes_compare_only_their_roots(&one, &other);
+    both_halves_of_the_tree_hold_keys(&one);
 
     let key = "key 0";
     one.put(key, Some("2"), &one.record(key).seen, time(1));
@@ -224,6 +225,19 @@ fn equal_nodes_compare_only_their_roots(one: &QuorumNode, other: &QuorumNode) {
     check_eq(&what, keys.len(), 0, rule);
     let what = format!("{action}: the number of hashes that it asks for");
     check_eq(&what, asked, 1, rule);
+}
+
+fn both_halves_of_the_tree_hold_keys(node: &QuorumNode) {
+    let empty = QuorumNode::new("c");
+    for half in [2, 3] {
+        check_eq(
+            &format!("whether hash({half}) of a node with 16,384 keys differs from a new node's"),
+            node.hash(half) != empty.hash(half),
+            true,
+            "Keys must be spread evenly over all 16,384 leaves, so each child of the root covers \
+             some of them. (1.8)",
+        );
+    }
 }
 
 /// Checks that a `change` to one key is found cheaply, and that exchanging its records makes the
