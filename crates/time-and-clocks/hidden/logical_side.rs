@@ -24,36 +24,45 @@ impl Default for Clocks {
 
 impl Side<Call> for Clocks {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let counts = "`send` returns all counts of a vector clock. Every `tick`, `send` and `receive` adds 1 to the \
-                      clock's own count. Before that, `receive` raises each count to the message's count, if that \
-                      is greater. (1.7)";
         match call {
-            Call::LamportTick => view.equal("tick()", self.lamport.tick(), "`tick` adds 1 to a Lamport clock, and returns the new time. (1.7)"),
+            Call::LamportTick => {
+                let rule = "`tick` adds 1 to a Lamport clock, and returns the new time. (1.7)";
+                view.equal("tick()", self.lamport.tick(), rule);
+            }
             Call::LamportSend => {
-                view.equal("send()", self.lamport.send(), "`send` adds 1 to a Lamport clock, and returns the new time with the clock's own node id. (1.7)")
+                let rule = "`send` adds 1 to a Lamport clock, and returns the new time with the \
+                            clock's own node id. (1.7)";
+                view.equal("send()", self.lamport.send(), rule);
             }
             Call::LamportReceive(time) => {
+                // Half of the messages come from the clock's own node.
                 let received = LamportTimestamp {
                     time: *time,
                     node_id: u32::MAX - (*time % 2) as u32,
                 };
-                let rule = "`receive` first takes the greater of the Lamport clock's time and the message's \
-                            time, and then adds 1. (1.7)";
+                let rule = "`receive` first takes the greater of the Lamport clock's time and the \
+                            message's time, and then adds 1. (1.7)";
                 view.equal("receive()", self.lamport.receive(&received), rule);
             }
             Call::VectorTick(node) => self.vectors[*node].tick(),
             Call::VectorSend { from, to } => {
                 let sent = self.vectors[*from].send();
                 self.vectors[*to].receive(&sent);
-                let shown: BTreeMap<_, _> = sent.into_iter().filter(|count| count.1 > 0).collect();
 
-                view.equal("send()", shown, counts);
+                // A count of 0 means the same as a missing one.
+                let counts: BTreeMap<_, _> =
+                    sent.into_iter().filter(|&(_, count)| count > 0).collect();
+                let rule = "`send` returns all counts of a vector clock. Every `tick`, `send` and \
+                            `receive` adds 1 to the clock's own count. Before that, `receive` \
+                            raises each count to the message's count, if that is greater. (1.7)";
+                view.equal("send()", counts, rule);
             }
             Call::VectorReceive { to, counts } => {
                 let counts: HashMap<u32, u64> = counts.iter().copied().collect();
                 self.vectors[*to].receive(&counts);
             }
         }
+
         for (one, other) in [(0, 1), (1, 0), (1, 2), (2, 0), (2, 2)] {
             let name = format!("vector{one}.compare(vector{other})");
             let order = self.vectors[one].compare(&self.vectors[other]);

@@ -20,6 +20,9 @@ pub(super) const WRAPAROUND: f64 = 285_978_496.0;
 /// True time at the start of a test, in seconds since 1970.
 const START: u64 = 1_800_000_000;
 
+/// How many seconds the times in a forged or late reply are ahead.
+const INVALID_REPLY_ERROR: f64 = 100.0;
+
 /// What a server does with a request.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Reply {
@@ -34,18 +37,30 @@ pub(super) enum Reply {
     },
     /// The server's clock is this many seconds ahead.
     Wrong(f64),
-    /// `origin` is not the time in the request. The reply's times are 100 s ahead.
+    /// `origin` is not the time in the request, and the other times are wrong.
     Forged(Forgery),
-    /// `origin` is the time in the request before this one. The reply's times are 100 s ahead.
+    /// `origin` is the time in the previous request, and the other times are wrong.
     Late,
 }
 
+/// How a forged `origin` differs from the time in the request.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum Forgery {
     OneLess,
     OneMore,
     ASecondLater,
     Zero,
+}
+
+impl Reply {
+    /// How many seconds the reply's times are ahead of the true time.
+    fn error(self) -> f64 {
+        match self {
+            Self::Right | Self::Slow { .. } | Self::Missing => 0.0,
+            Self::Wrong(ahead) => ahead,
+            Self::Forged(_) | Self::Late => INVALID_REPLY_ERROR,
+        }
+    }
 }
 
 impl fmt::Debug for Reply {
@@ -74,6 +89,34 @@ struct Server {
     was_wrong: bool,
 }
 
+impl Server {
+    /// Records a request, and returns the `origin` of the reply.
+    fn handle(&mut self, request: u64, reply: Reply) -> u64 {
+        let origin = match reply {
+            Reply::Forged(Forgery::OneLess) => request.wrapping_sub(1),
+            Reply::Forged(Forgery::OneMore) => request.wrapping_add(1),
+            Reply::Forged(Forgery::ASecondLater) => request.wrapping_add(1 << 32),
+            Reply::Forged(Forgery::Zero) => 0,
+            Reply::Late => self.last_request,
+            Reply::Right | Reply::Slow { .. } | Reply::Missing | Reply::Wrong(_) => request,
+        };
+        self.last_request = request;
+        if origin == request && reply != Reply::Missing {
+            self.replies += 1;
+            self.was_wrong |= reply.error() != 0.0;
+        }
+        origin
+    }
+}
+
+/// The contents of an `NtpReply`, independent of either implementation's types.
+struct Packet {
+    origin: u64,
+    receive: SystemTime,
+    transmit: SystemTime,
+}
+
+/// The current state of a [`World`].
 #[derive(Debug, Default)]
 pub(super) struct Now {
     /// Seconds since the start.
@@ -87,6 +130,7 @@ pub(super) struct Now {
     /// How each server replies, by index. Servers without an entry do not reply.
     pub(super) replies: Vec<Reply>,
     servers: Vec<Server>,
+    /// The servers that the current `sync` has asked.
     requests: Vec<String>,
     /// The sum of the round-trip times of `requests`, in seconds.
     waited: f64,
@@ -96,6 +140,11 @@ pub(super) struct Now {
 }
 
 impl Now {
+    /// The seconds that the machine's clocks count in each true second.
+    fn rate(&self) -> f64 {
+        1.0 + self.drift_ppm / 1e6
+    }
+
     /// Returns the seconds since this `sync` began, as the calling thread sees them. A thread that
     /// has sent no request may have waited for the others, so it sees the latest of their times.
     fn elapsed(&self) -> f64 {
@@ -111,14 +160,16 @@ impl Now {
         }
         let begin = NtpTimestamp::of(at(self.monotonic + self.ahead));
         let by_the_clock = NtpTimestamp(request).since(begin);
-        (by_the_clock / (1.0 + self.drift_ppm / 1e6)).clamp(0.0, self.elapsed())
+        (by_the_clock / self.rate()).clamp(0.0, self.elapsed())
     }
 }
 
+/// Serves as both the `TimeSource` and the `NtpTransport` of the code under test.
 #[derive(Debug)]
 pub(super) struct World(Mutex<Now>);
 
 impl World {
+    /// Creates a world in which the machine's wall clock is this many seconds ahead.
     pub(super) fn new(ahead: f64) -> Arc<Self> {
         Arc::new(Self(Mutex::new(Now {
             ahead,
@@ -126,6 +177,7 @@ impl World {
         })))
     }
 
+    /// Locks the current state.
     pub(super) fn now(&self) -> MutexGuard<'_, Now> {
         self.0.lock().expect("no test panics here")
     }
@@ -133,7 +185,7 @@ impl World {
     pub(super) fn pass(&self, seconds: f64) {
         let mut now = self.now();
         now.true_time += seconds;
-        now.monotonic += seconds * (1.0 + now.drift_ppm / 1e6);
+        now.monotonic += seconds * now.rate();
     }
 
     /// Returns how many seconds `time` is ahead of the true time.
@@ -152,11 +204,11 @@ impl World {
 
     fn monotonic_seconds(&self) -> f64 {
         let now = self.now();
-        now.monotonic + now.elapsed() * (1.0 + now.drift_ppm / 1e6)
+        now.monotonic + now.elapsed() * now.rate()
     }
 
-    /// Simulates a round trip, and returns the reply's `origin`, `receive` and `transmit` times.
-    fn reply(&self, server: &str, request: u64) -> Option<(u64, SystemTime, SystemTime)> {
+    /// Simulates a round trip, and returns the reply if there is one.
+    fn round_trip(&self, server: &str, request: u64) -> Option<Packet> {
         let mut now = self.now();
         now.requests.push(server.to_owned());
         let number: usize = server.parse().expect("servers have numbers");
@@ -164,22 +216,8 @@ impl World {
             now.servers.resize(number + 1, Server::default());
         }
         let reply = now.replies.get(number).copied().unwrap_or(Reply::Missing);
-        let late = now.servers[number].last_request;
-        now.servers[number].last_request = request;
-        let (origin, wrong_by) = match reply {
-            Reply::Right | Reply::Slow { .. } | Reply::Missing => (request, 0.0),
-            Reply::Wrong(ahead) => (request, ahead),
-            Reply::Forged(Forgery::OneLess) => (request.wrapping_sub(1), 100.0),
-            Reply::Forged(Forgery::OneMore) => (request.wrapping_add(1), 100.0),
-            Reply::Forged(Forgery::ASecondLater) => (request.wrapping_add(1 << 32), 100.0),
-            Reply::Forged(Forgery::Zero) => (0, 100.0),
-            Reply::Late => (late, 100.0),
-        };
-        if origin == request && reply != Reply::Missing {
-            let server = &mut now.servers[number];
-            server.replies += 1;
-            server.was_wrong |= wrong_by != 0.0;
-        }
+        let origin = now.servers[number].handle(request, reply);
+
         // Give each of the last eight samples a different delay, because the handout does not say
         // how `best_sample` breaks ties.
         let delay = f64::from(1 + now.servers[number].replies % 11) * TICK;
@@ -188,12 +226,20 @@ impl World {
             _ => (delay, delay),
         };
         let sent_at = now.sent_at(request);
-        let received = now.true_time + sent_at + there + wrong_by;
+        let received = now.true_time + sent_at + there + reply.error();
         let took = there + TICK + back;
         now.waited += took;
         now.replied_at
             .insert(thread::current().id(), sent_at + took);
-        (reply != Reply::Missing).then(|| (origin, at(received), at(received + TICK)))
+
+        if reply == Reply::Missing {
+            return None;
+        }
+        Some(Packet {
+            origin,
+            receive: at(received),
+            transmit: at(received + TICK),
+        })
     }
 
     /// Runs `sync` to completion. Returns its result, and a sorted list of the servers it asked.
@@ -201,9 +247,13 @@ impl World {
         // Advance the time, so that no two requests to a server have the same timestamp.
         self.pass(TICK);
         let result = block_on(sync);
+
+        // Charge for the round trips as if they had been made in turn, so that all clients end at
+        // the same time.
         self.now().replied_at.clear();
         let waited = std::mem::take(&mut self.now().waited);
         self.pass(waited);
+
         let mut requests = std::mem::take(&mut self.now().requests);
         requests.sort_unstable();
         (result, requests)

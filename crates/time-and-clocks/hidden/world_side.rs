@@ -19,11 +19,11 @@ impl TimeSource for World {
 
 impl NtpTransport for World {
     fn query(&self, server: &str, transmit: NtpTimestamp) -> Option<NtpReply> {
-        let (origin, received, sent) = self.reply(server, transmit.0)?;
+        let packet = self.round_trip(server, transmit.0)?;
         Some(NtpReply {
-            origin: NtpTimestamp(origin),
-            receive: NtpTimestamp::of(received),
-            transmit: NtpTimestamp::of(sent),
+            origin: NtpTimestamp(packet.origin),
+            receive: NtpTimestamp::of(packet.receive),
+            transmit: NtpTimestamp::of(packet.transmit),
         })
     }
 }

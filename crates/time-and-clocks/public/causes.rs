@@ -27,12 +27,14 @@ fn a_receipt_is_later_than_its_message() {
         Ok(at(1300, 5)),
         "the wall clock shows 1,000, so the receipt should count on from the message's (1300, 4)"
     );
+
     machine.set_wall_ms(1100);
     assert_eq!(
         clock.now(),
         at(1300, 6),
         "the wall clock shows 1,100, so the next event should count on from the receipt"
     );
+
     machine.set_wall_ms(1301);
     assert_eq!(
         clock.now(),
@@ -61,8 +63,8 @@ fn a_receipt_is_later_than_the_event_before_it() {
             assert_eq!(
                 (clock.receive(message), clock.now()),
                 (Ok(expected), at(expected.wall_ms, expected.counter + 1)),
-                "the times of receiving {message:?} and of the next event, when the previous event returned \
-                 {last:?} and the wall clock shows {wall_ms}"
+                "the times of receiving {message:?} and of the next event, when the previous event \
+                 returned {last:?} and the wall clock shows {wall_ms}"
             );
         }
     }
@@ -78,7 +80,8 @@ fn setting_the_wall_clock_back_keeps_the_order() {
         let next = clock.now();
         assert!(
             next > last,
-            "with the wall clock at {wall_ms}, the event after {last:?} should have a greater time; got {next:?}"
+            "with the wall clock at {wall_ms}, the event after {last:?} should have a greater \
+             time; got {next:?}"
         );
         last = next;
     }
@@ -94,7 +97,8 @@ fn a_wrong_clock_cannot_drag_this_one_along() {
     assert_eq!(
         clock.receive(at(1800, 0)),
         Err(TooFarAhead(at(1800, 0))),
-        "the message should be refused, because 1,800 is 800 ms ahead of the wall clock and `max_ahead` is 500 ms"
+        "the message should be refused, because 1,800 is 800 ms ahead of the wall clock and \
+         `max_ahead` is 500 ms"
     );
     assert!(
         clock.receive(at(1 << 63, 0)).is_err(),

@@ -34,7 +34,7 @@ fn four_times_enclose_the_true_offset() {
 /// Section 1.3, hint 4. The request takes no time, and the reply 2 s.
 #[test]
 fn the_bounds_hold_on_both_sides_of_2036() {
-    // The timestamps start again at 0 after these seconds.
+    // Timestamps wrap around to 0 after this many seconds.
     const ERA: i64 = 1 << 32;
     for (sent, ahead) in [(100, -10), (ERA - 1, 0), (ERA - 5, 10), (ERA + 5, -10)] {
         let seconds = [sent, sent + ahead, sent + ahead, sent + 2];

@@ -60,10 +60,10 @@ async fn one_wrong_server_is_outvoted() {
         machine.disconnect("a");
         machine.disconnect("b");
         for _ in 0..20 {
-            client
-                .sync()
-                .await
-                .expect("`sync` should succeed, because one server replies and the earlier samples of the other two still agree");
+            client.sync().await.expect(
+                "`sync` should succeed, because one server replies and the earlier samples of the \
+                 other two still agree",
+            );
             assert_bounds_hold(
                 &client,
                 &machine,
@@ -103,7 +103,8 @@ async fn the_bounds_widen_while_the_clock_drifts() {
         assert_eq!(
             client.sync().await,
             Err(NTPError::NoMajority),
-            "`sync` should fail with `NoMajority`, because b is an hour ahead and contradicts the sample from a"
+            "`sync` should fail with `NoMajority`, because b is an hour ahead and contradicts the \
+             sample from a"
         );
         assert_bounds_hold(&client, &machine, "after a `sync` without a majority");
 
@@ -127,6 +128,7 @@ async fn an_old_sample_is_less_certain_than_it_was() {
             .sync()
             .await
             .expect("`sync` should succeed, because the server replies");
+
         machine.advance(HOUR);
         machine.set_one_way(Duration::from_millis(200));
         client
@@ -153,6 +155,7 @@ async fn a_write_waits_out_the_uncertainty() {
     let (_, latest) = client
         .bounds()
         .expect("`bounds` should be `Some`, because `sync` has succeeded");
+
     machine.advance(Duration::from_millis(7));
     assert!(
         !client.has_passed(latest),

@@ -11,7 +11,7 @@ use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground, Step};
 use testbed::{Boot, Cluster, World, ms};
 
-use address::Write;
+use address::{Address, Write};
 use machine::TIME_SERVERS;
 use server::Input;
 pub(crate) use server::Server;
@@ -21,15 +21,18 @@ const MAX_SKEW: i64 = 86_400_000;
 
 impl Playable for Server {
     const NODES: &str = "Lima Oslo Pune";
-    const INTRODUCTION: &str = "Each node is a server whose clock gains 10 ppm. It stamps writes of an address with your \
-        `HybridClock`, which allows 500 ms ahead, and the greatest timestamp wins. Your `NTPClient` asks the time servers A \
-        and B, which are right, and C, which is 5 s ahead; they reply at once. Times are in milliseconds, as of the node's \
-        last event. A crash loses nothing. Try `do Lima write Elm` and `settle`, or `do Lima sync`.";
-    const LEGEND: &str = "Times are in milliseconds, as of the node's last event. The true time starts at 1000, and each `wall` \
-        clock gains 10 ppm. `skew 300` sets it 300 ahead of the true time, and starts a new `NTPClient`. `write` stamps an \
-        address with a `HybridClock` whose `max_ahead` is 500; `stamp` is its last timestamp, and the greatest one wins. \
-        `sync` asks the time servers A and B, which are right, and C, which is 5000 ahead. They reply without delay, or \
-        only those that are named do. `sync` and `read` show the client's `bounds` beside the `true` time.";
+    const INTRODUCTION: &str = "Each node is a server whose clock gains 10 ppm. It stamps writes \
+        of an address with your `HybridClock`, which allows 500 ms ahead, and the greatest \
+        timestamp wins. Your `NTPClient` asks the time servers A and B, which are right, and C, \
+        which is 5 s ahead; they reply at once. Times are in milliseconds, as of the node's last \
+        event. A crash loses nothing. Try `do Lima write Elm` and `settle`, or `do Lima sync`.";
+    const LEGEND: &str = "Times are in milliseconds, as of the node's last event. The true time \
+        starts at 1000, and each `wall` clock gains 10 ppm. `skew 300` sets it 300 ahead of the \
+        true time, and starts a new `NTPClient`. `write` stamps an address with a `HybridClock` \
+        whose `max_ahead` is 500; `stamp` is its last timestamp, and the greatest one wins. `sync` \
+        asks the time servers A and B, which are right, and C, which is 5000 ahead. They reply \
+        without delay, or only those that are named do. `sync` and `read` show the client's \
+        `bounds` beside the `true` time.";
     const KINDS: &[&str] = &["write"];
     const INPUTS: &[(&str, &str)] = &[
         ("write WORD", "a customer replaces her address"),
@@ -73,17 +76,20 @@ impl Playable for Server {
     }
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {
-        world.invariant("the true time lies within the bounds", |world| {
-            let mut servers = world.nodes().map(|(_, it)| it);
-            servers.try_for_each(|it| it.reading.iter().try_for_each(|read| read.check(&it.name)))
+        world.invariant(caption::BOUNDS, |world| {
+            for (_, server) in world.nodes() {
+                if let Some(reading) = &server.reading {
+                    reading.check(&server.name)?;
+                }
+            }
+            Ok(())
         });
-        world.invariant("a write replaces the address that it knew of", |world| {
-            addresses(world).try_for_each(address::Address::check_order)
+        world.invariant(caption::ORDER, |world| {
+            addresses(world).try_for_each(Address::check_order)
         });
-        world.invariant(
-            "a message moves a clock at most 500 ms ahead of its wall clock",
-            |world| addresses(world).try_for_each(address::Address::check_lead),
-        );
+        world.invariant(caption::LEAD, |world| {
+            addresses(world).try_for_each(Address::check_lead)
+        });
     }
 
     fn kind(_: &Write) -> &'static str {
@@ -160,7 +166,8 @@ impl Playable for Server {
         facts.extend(self.reading.iter().flat_map(reading::Reading::facts));
         match &self.address {
             Some(address) => facts.extend(address.facts()),
-            // Servers that have not seen a write yet share the table's heading with those that have.
+            // Servers that have not seen a write yet share the table's heading with those that
+            // have.
             None if self.reading.is_none() => {
                 facts.extend(["stamp", "address"].map(|name| (name, "-".to_owned())));
             }
@@ -178,6 +185,8 @@ impl Playable for Server {
     }
 }
 
-fn addresses(world: &World<Server>) -> impl Iterator<Item = &address::Address> {
-    world.nodes().filter_map(|(_, it)| it.address.as_ref())
+fn addresses(world: &World<Server>) -> impl Iterator<Item = &Address> {
+    world
+        .nodes()
+        .filter_map(|(_, server)| server.address.as_ref())
 }

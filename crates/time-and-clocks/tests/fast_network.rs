@@ -1,4 +1,5 @@
-//! Which servers make a majority, on a network so fast that even right clocks differ by more than a reply takes.
+//! Which servers make a majority, on a network so fast that even right clocks differ by more than a
+//! reply takes.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -7,8 +8,8 @@ use time_and_clocks::{NTPClient, NTPError, NtpReply, NtpTimestamp, NtpTransport,
 
 const NOON: Duration = Duration::from_secs(1_800_000_000);
 
-/// A machine whose clock is right, and stands still. A server whose name is a number replies at once, and its clock is
-/// that many nanoseconds ahead. Any other server never replies.
+/// A machine whose clock is right, and stands still. A server whose name is a number replies at
+/// once, and its clock is that many nanoseconds ahead. Any other server never replies.
 struct Rack;
 
 impl TimeSource for Rack {

@@ -1,4 +1,4 @@
-//! The name of the syllabus that earns no points. Its other tests are in `public/`.
+//! Tests the given item that the syllabus names. Its graded scenarios are in `public/`.
 
 use time_and_clocks::LamportClock;
 

@@ -11,7 +11,8 @@ use super::machine::{Machine, shown_ms};
 
 const MAX_AHEAD_MS: u64 = 500;
 
-/// Ordered by timestamp. Two servers can issue the same one, and then the text decides.
+/// A new address. Writes are ordered by timestamp, and then by text, because two servers can issue
+/// the same timestamp.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Write {
     pub(super) stamp: HybridTimestamp,
@@ -28,12 +29,14 @@ pub(super) fn format_stamp(stamp: HybridTimestamp) -> String {
     format!("({}, {})", shown_ms(stamp.wall_ms), stamp.counter)
 }
 
+/// One server's copy of the address, and its hybrid clock.
 pub(super) struct Address {
     server: String,
     machine: Arc<Machine>,
     clock: HybridClock,
     pub(super) last_stamp: Option<HybridTimestamp>,
-    /// The greatest wall time at any event. After the wall clock is set back, timestamps may stay ahead of it.
+    /// The greatest wall time at any event. After the wall clock is set back, timestamps may stay
+    /// ahead of it.
     greatest_wall_ms: i128,
     pub(super) winner: Option<Write>,
     /// A write of this server, and the address that it failed to replace.
@@ -56,8 +59,10 @@ impl Address {
     pub(super) fn write(&mut self, text: String) -> Write {
         let stamp = self.clock.now();
         let write = Write { stamp, text };
-        let known = self.winner.clone().filter(|known| known.stamp >= stamp);
-        self.lost = known.map(|known| (write.clone(), known));
+        self.lost = match &self.winner {
+            Some(known) if known.stamp >= stamp => Some((write.clone(), known.clone())),
+            _ => None,
+        };
         self.record(stamp, write.clone());
         write
     }
@@ -76,16 +81,17 @@ impl Address {
     }
 
     pub(super) fn check_order(&self) -> Result<(), String> {
-        self.lost.as_ref().map_or(Ok(()), |(new, old)| {
-            Err(format!(
-                "{} stamps `{}` with {}, which is not after the {} of `{}`",
-                self.server,
-                new.text,
-                format_stamp(new.stamp),
-                format_stamp(old.stamp),
-                old.text
-            ))
-        })
+        let Some((new, old)) = &self.lost else {
+            return Ok(());
+        };
+        Err(format!(
+            "{} stamps `{}` with {}, which is not after the {} of `{}`",
+            self.server,
+            new.text,
+            format_stamp(new.stamp),
+            format_stamp(old.stamp),
+            old.text
+        ))
     }
 
     pub(super) fn check_lead(&self) -> Result<(), String> {

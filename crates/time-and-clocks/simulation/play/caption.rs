@@ -6,23 +6,18 @@ use super::address::format_stamp;
 use super::reading::Reading;
 use super::server::Server;
 
+pub(super) const BOUNDS: &str = "the true time lies within the bounds";
+pub(super) const ORDER: &str = "a write replaces the address that it knew of";
+pub(super) const LEAD: &str = "a message moves a clock at most 500 ms ahead of its wall clock";
 pub(super) const HARMS: &[(&str, &str)] = &[
-    (
-        "the true time lies within the bounds",
-        "A server is sure of a time that is wrong.",
-    ),
-    (
-        "a write replaces the address that it knew of",
-        "A customer's new address was lost.",
-    ),
-    (
-        "a message moves a clock at most 500 ms ahead of its wall clock",
-        "One wrong clock dragged another into the future.",
-    ),
+    (BOUNDS, "A server is sure of a time that is wrong."),
+    (ORDER, "A customer's new address was lost."),
+    (LEAD, "One wrong clock dragged another into the future."),
 ];
 
 pub(super) fn of(server: &Server, step: &mut Step<'_, Server>) {
-    let (stamp, address) = (step.after("stamp"), step.after("address"));
+    let stamp = step.after("stamp");
+    let address = step.after("address");
     match (step.input, step.received) {
         (["write", text], _) => {
             step.announce(format!(

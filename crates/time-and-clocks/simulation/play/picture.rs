@@ -60,6 +60,8 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
     let name = at.name();
     let true_ms = shown(server.machine.true_time());
     let skew = server.machine.wall_ms() - true_ms;
+
+    // All servers share one axis, so only the first draws the time servers.
     let mut lanes = Vec::new();
     if at.id == 1 {
         let right = point(0, Item::new("A, B"));
@@ -70,11 +72,13 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
     lanes.push(Lane::new(format!("{name}'s clock"), [wall]));
     let bounds = server.reading.as_ref().and_then(|it| bounds(it, at));
     lanes.push(Lane::new(format!("{name}'s bounds"), bounds));
+
     // A server that is alone has no use for a hybrid clock.
     if at.names.len() == 1 {
         let axis = Part::offsets(TITLE, "true time", lanes);
         return Picture::new(Shape::Clock, "").with(axis);
     }
+
     let address = server.address.as_ref();
     let stamp = address.and_then(|it| stamp(it, true_ms, at));
     lanes.push(Lane::new(format!("{name}'s stamp"), stamp));

@@ -18,7 +18,8 @@ pub(crate) enum Input {
     Read,
 }
 
-/// Each part begins with its first use, so that a game needs only the code that it is about.
+/// A server creates its client and its hybrid clock on first use, so that a student can play with
+/// one before writing the other.
 pub(crate) struct Server {
     pub(super) name: String,
     pub(super) machine: Arc<Machine>,
@@ -86,7 +87,8 @@ impl Process for Server {
             Input::Skew(ms) => {
                 self.machine.set_skew(ms);
                 // A client's bounds assume that the clock has not been set since its samples.
-                (self.client, self.reading) = (None, None);
+                self.client = None;
+                self.reading = None;
             }
             Input::Sync(replying) => {
                 self.sync(replying);
