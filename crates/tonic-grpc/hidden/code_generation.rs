@@ -22,10 +22,16 @@ message Parcel {
 
 #[test]
 fn a_text_becomes_messages_a_client_and_a_server() {
+    the_code_has_all_parts_of_a_service();
+    the_code_has_all_services_whatever_the_package();
+}
+
+fn the_code_has_all_parts_of_a_service() {
     let code = generate_code("parcels.proto", PARCELS);
     let code = code.unwrap_or_else(|error| {
         panic!("`generate_code` with a valid text: got the error {error}, expected code (1.10)")
     });
+
     // Formatting is left open.
     let flat: String = code.split_whitespace().collect();
     for (part, expected) in [
@@ -39,13 +45,19 @@ fn a_text_becomes_messages_a_client_and_a_server() {
     ] {
         assert!(
             flat.contains(&expected.replace(' ', "")),
-            "`generate_code` for a text with the service `Tracking`: the code lacks {part}, `{expected}`; \
-             expected the messages, and a client and a server for each service (1.10)"
+            "`generate_code` for a text with the service `Tracking`: the code lacks {part}, \
+             `{expected}`; expected the messages, and a client and a server for each \
+             service (1.10)"
         );
     }
-    // The file keeps its name. Its package sorts before `google`, or is missing.
+}
+
+/// The imports add the package `google`, and these packages sort before it, unlike `parcels`. The
+/// file's name stays the same, which catches code that caches by name.
+fn the_code_has_all_services_whatever_the_package() {
     for package in ["package acme.ParcelPost;", ""] {
-        let more = "import \"google/protobuf/api.proto\"; service Second { rpc Send(Parcel) returns (google.protobuf.Api); }";
+        let more = "import \"google/protobuf/api.proto\"; service Second { rpc Send(Parcel) \
+            returns (google.protobuf.Api); }";
         let text = PARCELS.replace("package parcels.v1;", package) + more;
         let found = generate_code("parcels.proto", &text).map(|code| {
             ["TrackingClient", "SecondClient", "SecondServer"].map(|name| code.contains(name))
@@ -53,7 +65,8 @@ fn a_text_becomes_messages_a_client_and_a_server() {
         check(
             matches!(found, Ok([true, true, true])),
             &format!(
-                "whether the code for two services, two imports and {package:?} has both clients and the second server"
+                "whether the code for two services, two imports and {package:?} has both clients \
+                 and the second server"
             ),
             &found,
             "all of them (1.10)",
@@ -61,25 +74,50 @@ fn a_text_becomes_messages_a_client_and_a_server() {
     }
 }
 
+/// A replacement that makes `PARCELS` invalid, and what the error must mention.
+struct Typo {
+    right: &'static str,
+    wrong: &'static str,
+    /// The line and the column.
+    place: &'static str,
+    reason: &'static str,
+}
+
 #[test]
 fn an_error_names_place_and_reason() {
     let cases = [
-        (
-            "message FindParcelRequest",
-            "mesage FindParcelRequest",
-            "10:1",
-            "mesage",
-        ),
-        ("returns (Parcel)", "returns (Parcl)", "7:46", "Parcl"),
-        ("delivered = 4", "delivered = 1", "14:41", "1"),
-        (
-            "google/protobuf/timestamp.proto",
-            "dates.proto",
-            "4:1",
-            "dates.proto",
-        ),
+        Typo {
+            right: "message FindParcelRequest",
+            wrong: "mesage FindParcelRequest",
+            place: "10:1",
+            reason: "mesage",
+        },
+        Typo {
+            right: "returns (Parcel)",
+            wrong: "returns (Parcl)",
+            place: "7:46",
+            reason: "Parcl",
+        },
+        Typo {
+            right: "delivered = 4",
+            wrong: "delivered = 1",
+            place: "14:41",
+            reason: "1",
+        },
+        Typo {
+            right: "google/protobuf/timestamp.proto",
+            wrong: "dates.proto",
+            place: "4:1",
+            reason: "dates.proto",
+        },
     ];
-    for (right, wrong, place, reason) in cases {
+    for Typo {
+        right,
+        wrong,
+        place,
+        reason,
+    } in cases
+    {
         let result = generate_code("parcels.proto", &PARCELS.replace(right, wrong));
         let error = result
             .as_ref()
@@ -93,7 +131,8 @@ fn an_error_names_place_and_reason() {
             &format!("`generate_code` for a text with `{wrong}` instead of `{right}`"),
             &result,
             &format!(
-                "an error with the place, `{place}`, and the reason, which mentions `{reason}` (1.10)"
+                "an error with the place, `{place}`, and the reason, which mentions \
+                 `{reason}` (1.10)"
             ),
         );
     }

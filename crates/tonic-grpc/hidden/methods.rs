@@ -1,12 +1,12 @@
-//! Both calls of the service in one form, so that each test covers both.
+//! A common form for both methods of the service, so that each test can cover both.
 
 use std::time::Duration;
 
 use tonic::codegen::BoxFuture;
 
 use crate::{
-    CreateUserRequest, CreateUserResponse, GetUserRequest, GetUserResponse, MetadataMap, Request,
-    Response, Status, User, UserService, UserServiceClient,
+    Code, CreateUserRequest, CreateUserResponse, GetUserRequest, GetUserResponse, MetadataMap,
+    Request, Response, Status, User, UserService, UserServiceClient,
 };
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -38,6 +38,7 @@ impl Call {
         }
     }
 
+    /// Creates a call with a deadline.
     pub(crate) fn within(method: Method, timeout: Duration) -> Self {
         Self {
             timeout: Some(timeout),
@@ -87,8 +88,8 @@ fn with_metadata_of<M>(metadata: &MetadataMap, message: M) -> Response<M> {
 
 type Answer = BoxFuture<Response<User>, Status>;
 
-/// A service that answers both methods as its function says. There is one type for all functions, since the compiler
-/// takes seconds for each service that a server has.
+/// A service that answers both methods with one function. The function is boxed, because each
+/// further type of service adds seconds of compile time.
 pub(crate) struct Answering(Box<dyn Fn(Call) -> Answer + Send + Sync>);
 
 pub(crate) fn answering<A>(answer: impl Fn(Call) -> A + Send + Sync + 'static) -> Answering
@@ -96,6 +97,11 @@ where
     A: Future<Output = Result<Response<User>, Status>> + Send + 'static,
 {
     Answering(Box::new(move |call| Box::pin(answer(call))))
+}
+
+/// Creates a service that answers every call at once with the user Ada.
+pub(crate) fn instant_service() -> Answering {
+    answering(async |_| Ok(Response::new(user("Ada"))))
 }
 
 impl UserService for Answering {
@@ -125,7 +131,12 @@ impl UserService for Answering {
     }
 }
 
-/// A user whose name is `name`.
+/// Returns the code with which a call has failed, or `None` if it succeeded.
+pub(crate) fn error_code<T>(result: &Result<T, Status>) -> Option<Code> {
+    result.as_ref().err().map(Status::code)
+}
+
+/// Creates a user with this name, and a fixed id and email.
 pub(crate) fn user(name: &str) -> User {
     User {
         id: "7".into(),

@@ -1,4 +1,4 @@
-//! Connections in memory between clients and a server, and a server or client that speaks gRPC with plain bytes.
+//! An in-memory network, with a gRPC server and client that work on raw bytes.
 
 use std::convert::Infallible;
 use std::future::pending;
@@ -22,7 +22,7 @@ use tower::service_fn;
 use crate::{Server, Status, UserService, UserServiceClient};
 
 /// How many bytes a connection holds until they are read.
-const IN_FLIGHT: usize = 64 * 1024;
+const BUFFER_SIZE: usize = 64 * 1024;
 
 type AnswerBytes = BoxFuture<tonic::Response<Vec<u8>>, tonic::Status>;
 
@@ -33,6 +33,7 @@ pub(crate) struct Network(Arc<Mutex<State>>);
 #[derive(Default)]
 struct State {
     listener: Option<UnboundedSender<io::Result<DuplexStream>>>,
+    /// For each connection, the task that relays its bytes. Aborting it breaks the connection.
     connections: Vec<AbortHandle>,
 }
 
@@ -55,7 +56,7 @@ impl Network {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The connections of clients from now on.
+    /// Returns the stream of future connections, and ends the previous listener's stream.
     pub(crate) fn listen(&self) -> UnboundedReceiverStream<io::Result<DuplexStream>> {
         let (listener, incoming) = unbounded_channel();
         self.state().listener = Some(listener);
@@ -66,6 +67,7 @@ impl Network {
     pub(crate) fn serve(&self, service: impl UserService) -> Running {
         let (stop, stopped) = oneshot::channel();
         let signal = async {
+            // Dropping `Running` must not stop the server.
             if stopped.await.is_err() {
                 pending::<()>().await;
             }
@@ -78,7 +80,7 @@ impl Network {
         }
     }
 
-    /// Starts a server that answers each call as `answer` says, given the path and the bytes.
+    /// Starts a raw server, which calls `answer` with each request's path and encoded message.
     pub(crate) fn serve_bytes<A>(
         &self,
         answer: impl Fn(String, tonic::Request<Vec<u8>>) -> A + Send + Sync + 'static,
@@ -89,16 +91,17 @@ impl Network {
         self.serve_boxed(Arc::new(answer));
     }
 
-    /// Not generic, since the compiler takes seconds for each type of a server.
+    /// The part of `serve_bytes` that is not generic. Each type of server takes seconds to compile.
     fn serve_boxed(
         &self,
         answer: Arc<dyn Fn(String, tonic::Request<Vec<u8>>) -> AnswerBytes + Send + Sync>,
     ) {
         let service = service_fn(move |request: http::Request<Body>| {
-            let (path, answer) = (request.uri().path().to_owned(), answer.clone());
+            let path = request.uri().path().to_owned();
+            let answer = answer.clone();
             async move {
                 let method = service_fn(move |message| answer(path.clone(), message));
-                let mut server = tonic::server::Grpc::new(Bytes);
+                let mut server = tonic::server::Grpc::new(RawCodec);
                 Ok::<_, Infallible>(server.unary(method, request).await)
             }
         });
@@ -106,7 +109,7 @@ impl Network {
         tokio::spawn(server.serve_with_incoming(service, self.listen()));
     }
 
-    /// The submission's client.
+    /// Creates the submission's client on this network.
     pub(crate) fn client(&self) -> UserServiceClient {
         UserServiceClient::with_channel(self.channel())
     }
@@ -125,11 +128,11 @@ impl Network {
         let refused = || io::Error::from(io::ErrorKind::ConnectionRefused);
         let mut state = self.state();
         let listener = state.listener.as_ref().ok_or_else(refused)?;
-        let (client, mut near) = duplex(IN_FLIGHT);
-        let (mut far, server) = duplex(IN_FLIGHT);
+        let (client, mut near) = duplex(BUFFER_SIZE);
+        let (mut far, server) = duplex(BUFFER_SIZE);
         listener.send(Ok(server)).map_err(|_| refused())?;
-        let cable = tokio::spawn(async move { copy_bidirectional(&mut near, &mut far).await });
-        state.connections.push(cable.abort_handle());
+        let relay = tokio::spawn(async move { copy_bidirectional(&mut near, &mut far).await });
+        state.connections.push(relay.abort_handle());
         Ok(client)
     }
 
@@ -137,7 +140,9 @@ impl Network {
     pub(crate) fn crash(&self) {
         let mut state = self.state();
         state.listener = None;
-        state.connections.drain(..).for_each(|cable| cable.abort());
+        for relay in state.connections.drain(..) {
+            relay.abort();
+        }
     }
 }
 
@@ -163,21 +168,24 @@ pub(crate) async fn call_with_bytes(
     let path = path.parse().expect("a path");
     let mut client = tonic::client::Grpc::new(channel);
     client.ready().await.expect("the test's channel is ready");
-    client.unary(request, path, Bytes).await
+    client.unary(request, path, RawCodec).await
 }
 
-/// A field of a message as protobuf encodes it: number and type, length, content.
+/// Encodes a protobuf string or message field. `number` must be below 16 and `content` shorter than
+/// 128 bytes, so that the tag and the length each take one byte.
 pub(crate) fn field(number: u8, content: impl AsRef<[u8]>) -> Vec<u8> {
+    const LENGTH_DELIMITED: u8 = 2;
+
     let content = content.as_ref();
     let length = u8::try_from(content.len()).expect("a short field");
-    [&[number << 3 | 2, length], content].concat()
+    [&[number << 3 | LENGTH_DELIMITED, length], content].concat()
 }
 
-/// Messages as the bytes that they are.
+/// A codec that leaves messages encoded.
 #[derive(Clone, Copy)]
-struct Bytes;
+struct RawCodec;
 
-impl Codec for Bytes {
+impl Codec for RawCodec {
     type Encode = Vec<u8>;
     type Decode = Vec<u8>;
     type Encoder = Self;
@@ -192,7 +200,7 @@ impl Codec for Bytes {
     }
 }
 
-impl Encoder for Bytes {
+impl Encoder for RawCodec {
     type Item = Vec<u8>;
     type Error = tonic::Status;
 
@@ -202,7 +210,7 @@ impl Encoder for Bytes {
     }
 }
 
-impl Decoder for Bytes {
+impl Decoder for RawCodec {
     type Item = Vec<u8>;
     type Error = tonic::Status;
 

@@ -3,9 +3,9 @@
 use super::methods::{Call, METHODS, Method, answering};
 use super::network::{Network, call_with_bytes};
 use super::{check, check_eq};
-use crate::{Code, Status};
+use crate::{Code, GetUserRequest, Request, Status};
 
-/// The codes of gRPC, each at its number.
+/// All gRPC codes, indexed by their numbers.
 const CODES: [Code; 17] = [
     Code::Ok,
     Code::Cancelled,
@@ -26,7 +26,7 @@ const CODES: [Code; 17] = [
     Code::Unauthenticated,
 ];
 
-/// More than ASCII, and what is special in headers.
+/// A text with characters that must be escaped in a header.
 const MESSAGE: &str = "Größe 100% überschritten: 値 \"7\"\n";
 
 #[test]
@@ -36,9 +36,11 @@ fn a_status_has_the_code_that_its_constructor_names() {
             &format!("`Code::{code:?} as usize`"),
             code as usize,
             number,
-            "Each `Code` must have the number that the gRPC protocol gives it, from 0 for `Ok` to 16 for `Unauthenticated`. (1.4)",
+            "Each `Code` must have the number that the gRPC protocol gives it, from 0 for `Ok` to \
+             16 for `Unauthenticated`. (1.4)",
         );
     }
+
     let statuses = [
         (Status::new(Code::Aborted, "why"), Code::Aborted),
         (Status::not_found("why"), Code::NotFound),
@@ -53,33 +55,44 @@ fn a_status_has_the_code_that_its_constructor_names() {
             "the code and the message of a new status",
             got,
             (code, "why"),
-            "A `Status` must keep the code and the message with which it was created. A constructor that is \
-             named after a code must set that code. (1.4)",
+            "A `Status` must keep the code and the message with which it was created. A \
+             constructor that is named after a code must set that code. (1.4)",
         );
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_refused_call_is_an_error_at_the_caller() {
-    for (action, result, _) in refusals().await {
+    for refusal in make_refused_calls().await {
         check(
-            result.is_some(),
-            &action,
+            refusal.received.is_some(),
+            &refusal.action,
             &"an answer",
             "an error, because the service has refused the call (1.4)",
         );
     }
 }
 
-/// For each code with each text: what was done, the caller's error, and the service's.
-async fn refusals() -> Vec<(String, Option<Status>, (Code, String))> {
+struct Refusal {
+    /// Describes the call in a failure message.
+    action: String,
+    /// The code and text that the service returned.
+    sent: (Code, String),
+    /// The code and text that the caller got, or `None` if the call succeeded.
+    received: Option<(Code, String)>,
+}
+
+/// Has the submission's server refuse its client's calls, with every error code and various texts.
+async fn make_refused_calls() -> Vec<Refusal> {
     let mut refusals = Vec::new();
     for code in CODES.into_iter().skip(1) {
         let network = Network::default();
+        // The request carries the text for the status, after a `-` that keeps it from being empty.
         let _server = network.serve(answering(move |call: Call| async move {
             Err(Status::new(code, &call.text[1..]))
         }));
         let client = network.client();
+
         for text in [
             "",
             " a%20b ",
@@ -92,14 +105,14 @@ async fn refusals() -> Vec<(String, Option<Status>, (Code, String))> {
                     .make(&client)
                     .await
                     .err();
-                refusals.push((
-                    format!(
+                refusals.push(Refusal {
+                    action: format!(
                         "{method:?}, refused with {code:?} and the {} bytes `{text:.40}`",
                         text.len()
                     ),
-                    error,
-                    (code, text.to_owned()),
-                ));
+                    sent: (code, text.to_owned()),
+                    received: error.map(|status| (status.code(), status.message().to_owned())),
+                });
             }
         }
     }
@@ -113,6 +126,7 @@ async fn the_server_sends_the_status_of_the_service() {
         let number: usize = call.text.parse().expect("the number of a code");
         Err(Status::new(CODES[number], MESSAGE))
     }));
+
     for (number, code) in (0_u8..).zip(CODES).skip(1) {
         for method in METHODS {
             let request = super::network::field(1, number.to_string());
@@ -152,12 +166,12 @@ async fn the_client_returns_the_status_of_the_server() {
             );
         }
     }
-    for (action, error, expected) in refusals().await {
-        let got = error.map(|status| (status.code(), status.message().to_owned()));
+
+    for refusal in make_refused_calls().await {
         check(
-            got == Some(expected),
-            &action,
-            &got,
+            refusal.received == Some(refusal.sent),
+            &refusal.action,
+            &refusal.received,
             "the code and the text that the service returned (1.4)",
         );
     }
@@ -174,9 +188,11 @@ async fn an_answer_without_a_user_is_an_internal_error() {
         matches!(&created, Err(status) if status.code() == Code::Internal),
         "`create_user` at a server that answers with an empty message",
         &created,
-        "`Internal`, because a `CreateUserResponse` must have a user, and the server sent none (1.4)",
+        "`Internal`, because a `CreateUserResponse` must have a user, and the server sent \
+         none (1.4)",
     );
-    let request = crate::Request::new(crate::GetUserRequest {
+
+    let request = Request::new(GetUserRequest {
         user_id: "1".into(),
     });
     let found = network.client().get_user(request).await;

@@ -6,21 +6,30 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 use super::check;
-use super::methods::{Call, METHODS, answering, user};
+use super::methods::{Call, METHODS, answering, error_code, user};
 use super::network::{Network, free_address};
 use crate::{Code, Response, Server, Status, UserServiceClient, UserServiceServer};
 
-/// The error with which a server refuses to start. A name may be looked up on another thread, which takes real time.
-async fn refusal(serve: impl Future<Output = Result<(), Status>>) -> Option<Status> {
-    timeout(Duration::from_secs(5), serve).await.ok()?.err()
-}
+const MAX_MESSAGE_SIZE: usize = 4 << 20;
 
-fn code<T>(result: &Result<T, Status>) -> Option<Code> {
-    result.as_ref().err().map(Status::code)
+/// Returns the error with which a server refuses to start, if any. This needs the real clock,
+/// because a name may be looked up on another thread.
+async fn serve_error(address: &str) -> Option<Status> {
+    let server = Server::builder().add_service(UserServiceServer::new());
+    timeout(Duration::from_secs(5), server.serve(address))
+        .await
+        .ok()?
+        .err()
 }
 
 #[tokio::test]
 async fn addresses_that_are_none_are_refused() {
+    connect_refuses_invalid_endpoints().await;
+    serve_refuses_invalid_addresses().await;
+    unusual_but_valid_addresses_are_accepted().await;
+}
+
+async fn connect_refuses_invalid_endpoints() {
     for endpoint in [
         "",
         "127.0.0.1:50051",
@@ -30,12 +39,15 @@ async fn addresses_that_are_none_are_refused() {
     ] {
         let client = UserServiceClient::connect(endpoint).await;
         check(
-            code(&client) == Some(Code::InvalidArgument),
+            error_code(&client) == Some(Code::InvalidArgument),
             &format!("`connect({endpoint:?})`"),
             &client.map(|_| "a client"),
             "`InvalidArgument`, because an endpoint must have a scheme and a host (1.8)",
         );
     }
+}
+
+async fn serve_refuses_invalid_addresses() {
     for address in [
         "",
         "127.0.0.1",
@@ -43,8 +55,7 @@ async fn addresses_that_are_none_are_refused() {
         "127.0.0.1:",
         "127.0.0.1:65536",
     ] {
-        let server = Server::builder().add_service(UserServiceServer::new());
-        let served = refusal(server.serve(address)).await;
+        let served = serve_error(address).await;
         check(
             served
                 .as_ref()
@@ -54,21 +65,25 @@ async fn addresses_that_are_none_are_refused() {
             "`InvalidArgument`, because an address must have a host and a valid port (1.8)",
         );
     }
+}
+
+async fn unusual_but_valid_addresses_are_accepted() {
     let server = Server::builder().add_service(UserServiceServer::new());
     // Whether the name resolves depends on the machine.
     let served = timeout(Duration::from_millis(50), server.serve("localhost:0")).await;
     check(
-        !matches!(&served, Ok(served) if code(served) == Some(Code::InvalidArgument))
+        !matches!(&served, Ok(served) if error_code(served) == Some(Code::InvalidArgument))
             || "localhost:0".to_socket_addrs().is_err(),
         "`serve(\"localhost:0\")`",
         &served,
         "anything but `InvalidArgument`, because this address has a host and a port (1.8)",
     );
+
     for endpoint in [
         free_address().replace("127.0.0.1", "http://localhost"),
         format!("http://{}/", free_address()),
     ] {
-        let code = code(&UserServiceClient::connect(&endpoint).await);
+        let code = error_code(&UserServiceClient::connect(&endpoint).await);
         check(
             code != Some(Code::InvalidArgument),
             &format!("`connect({endpoint:?})`"),
@@ -82,8 +97,7 @@ async fn addresses_that_are_none_are_refused() {
 async fn a_taken_port_is_unavailable() {
     let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
     let address = taken.local_addr().expect("an address").to_string();
-    let server = Server::builder().add_service(UserServiceServer::new());
-    let served = refusal(server.serve(&address)).await;
+    let served = serve_error(&address).await;
     check(
         served
             .as_ref()
@@ -98,12 +112,17 @@ async fn a_taken_port_is_unavailable() {
 async fn a_message_over_the_limit_is_out_of_range() {
     let network = Network::default();
     let _server = network.serve(answering(async |call: Call| {
-        let name = "x".repeat(if call.text == "large" { 4 << 20 } else { 1 });
-        Ok(Response::new(user(&name)))
+        let length = if call.text == "large" {
+            MAX_MESSAGE_SIZE
+        } else {
+            1
+        };
+        Ok(Response::new(user(&"x".repeat(length))))
     }));
     let client = network.client();
+
     for method in METHODS {
-        let too_long = "x".repeat(4 << 20);
+        let too_long = "x".repeat(MAX_MESSAGE_SIZE);
         let answer = Call::new(method, &too_long).make(&client).await;
         check(
             matches!(&answer, Err(status) if status.code() == Code::OutOfRange),
@@ -111,13 +130,15 @@ async fn a_message_over_the_limit_is_out_of_range() {
             &answer,
             "`OutOfRange`, because a message may not be larger than 4 MiB (1.8)",
         );
-        let code = code(&Call::new(method, "large").make(&client).await);
+
+        let code = error_code(&Call::new(method, "large").make(&client).await);
         check(
             code == Some(Code::OutOfRange),
             &format!("the error of {method:?} with an answer of over 4 MiB"),
             &code,
             "`OutOfRange` (1.8)",
         );
+
         let answer = Call::new(method, "next").make(&client).await;
         check(
             answer.is_ok(),

@@ -1,4 +1,4 @@
-//! What needs no connection: ids, the bytes of a message, metadata, and code for a `.proto` file.
+//! Tests that need no connection: ids, the encoding of a message, metadata, and code generation.
 
 use prost::Message;
 

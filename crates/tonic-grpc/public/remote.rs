@@ -12,33 +12,46 @@ use crate::{
 };
 
 /// How long a test waits for something that should happen at once.
-const LONG: Duration = Duration::from_secs(5);
+const MAX_WAIT: Duration = Duration::from_secs(5);
 
-/// A port that is free now.
-fn address() -> String {
+/// Returns a local address whose port is free at the moment.
+fn free_address() -> String {
     let free = TcpListener::bind("127.0.0.1:0").unwrap();
     free.local_addr().unwrap().to_string()
 }
 
-/// A client whose server runs with `service`.
+/// Starts a server with `service`, and returns a client that has reached it.
 async fn client_of(service: impl UserService) -> UserServiceClient {
-    let address = address();
+    let address = free_address();
     let client = UserServiceClient::connect(&format!("http://{address}")).await;
     let client = client.expect("`connect` should return a client even if no server runs yet");
     let server = Server::builder().add_service(service);
     tokio::spawn(async move { server.serve(&address).await });
     assert!(
-        sees_server(&client, true).await,
+        sees_server(&client, ServerState::Up).await,
         "calls should reach the server once `serve` runs"
     );
     client
 }
 
-/// Whether the client soon finds its server up, or down. While the server is down, calls are `Unavailable`.
-async fn sees_server(client: &UserServiceClient, up: bool) -> bool {
-    let is_down = |status: Status| status.code() == Code::Unavailable;
-    let seen = timeout(LONG, async {
-        while get(client, "").await.is_err_and(is_down) == up {
+#[derive(PartialEq)]
+enum ServerState {
+    Up,
+    Down,
+}
+
+/// Makes one call, with an empty id, to find out whether the server is up.
+async fn probe(client: &UserServiceClient) -> ServerState {
+    match get(client, "").await {
+        Err(status) if status.code() == Code::Unavailable => ServerState::Down,
+        _ => ServerState::Up,
+    }
+}
+
+/// Returns whether the client soon finds its server in the `expected` state.
+async fn sees_server(client: &UserServiceClient, expected: ServerState) -> bool {
+    let seen = timeout(MAX_WAIT, async {
+        while probe(client).await != expected {
             sleep(Duration::from_millis(5)).await;
         }
     });
@@ -47,7 +60,7 @@ async fn sees_server(client: &UserServiceClient, up: bool) -> bool {
 
 async fn get(client: &UserServiceClient, id: &str) -> Result<Response<GetUserResponse>, Status> {
     let message = GetUserRequest { user_id: id.into() };
-    timeout(LONG, client.get_user(Request::new(message)))
+    timeout(MAX_WAIT, client.get_user(Request::new(message)))
         .await
         .expect("`get_user` should return")
 }
@@ -65,6 +78,7 @@ async fn a_user_is_created_and_fetched_over_a_connection() {
         .await
         .expect("creating a user over the connection should succeed");
     let created = created.into_inner().user;
+
     let found = get(&client, &created.id)
         .await
         .expect("`get_user` should find the created user over the connection")
@@ -94,13 +108,11 @@ async fn the_caller_learns_why_a_call_failed() {
 /// Section 1.7.
 #[tokio::test]
 async fn without_a_server_a_call_is_unavailable() {
-    let client = UserServiceClient::connect(&format!("http://{}", address())).await;
-    let failed = get(
-        &client.expect("`connect` should return a client even if no server runs"),
-        "1",
-    )
-    .await
-    .expect_err("the call should fail: no server listens");
+    let client = UserServiceClient::connect(&format!("http://{}", free_address())).await;
+    let client = client.expect("`connect` should return a client even if no server runs");
+    let failed = get(&client, "1")
+        .await
+        .expect_err("the call should fail: no server listens");
     assert_eq!(
         failed.code(),
         Code::Unavailable,
@@ -108,7 +120,7 @@ async fn without_a_server_a_call_is_unavailable() {
     );
 }
 
-/// A service that takes a minute for each call to get a user whose id is not empty.
+/// A service whose `get_user` takes a minute, except for the empty id that `probe` sends.
 struct Slow;
 
 impl UserService for Slow {
@@ -138,7 +150,7 @@ async fn a_call_ends_at_its_deadline() {
         user_id: "1".into(),
     });
     request.set_timeout(Duration::from_millis(100));
-    let failed = timeout(LONG, client.get_user(request))
+    let failed = timeout(MAX_WAIT, client.get_user(request))
         .await
         .expect("a call with a deadline of 100 ms should end")
         .expect_err("the call should fail: the service takes longer than the deadline");
@@ -156,7 +168,7 @@ async fn the_deadline_includes_the_time_to_connect() {
     let client = UserServiceClient::with_channel(channel);
     let mut request = Request::new(GetUserRequest::default());
     request.set_timeout(Duration::from_millis(100));
-    let answer = timeout(LONG, client.get_user(request))
+    let answer = timeout(MAX_WAIT, client.get_user(request))
         .await
         .expect("the call should end after 100 ms, even while it waits for a connection");
     assert_eq!(
@@ -169,7 +181,7 @@ async fn the_deadline_includes_the_time_to_connect() {
 /// Section 1.7.
 #[tokio::test]
 async fn the_same_client_works_after_a_restart() {
-    let address = address();
+    let address = free_address();
     let client = UserServiceClient::connect(&format!("http://{address}")).await;
     let client = client.expect("`connect` should return a client even if no server runs yet");
     for start in ["first", "second"] {
@@ -177,12 +189,13 @@ async fn the_same_client_works_after_a_restart() {
         let server = Server::builder().add_service(UserServiceServer::new());
         let server = tokio::spawn(async move { server.serve(&address).await });
         assert!(
-            sees_server(&client, true).await,
+            sees_server(&client, ServerState::Up).await,
             "the client should reach the server after its {start} start"
         );
+
         server.abort();
         assert!(
-            sees_server(&client, false).await,
+            sees_server(&client, ServerState::Down).await,
             "calls should be `Unavailable` once the future of `serve` is dropped"
         );
     }
@@ -191,7 +204,7 @@ async fn the_same_client_works_after_a_restart() {
 /// Section 1.8.
 #[tokio::test]
 async fn a_mistyped_endpoint_is_refused_at_once() {
-    let client = UserServiceClient::connect(&address()).await;
+    let client = UserServiceClient::connect(&free_address()).await;
     assert_eq!(
         client.err().map(|status| status.code()),
         Some(Code::InvalidArgument),
@@ -228,7 +241,7 @@ impl UserService for Full {
 async fn a_refusal_keeps_its_code_and_its_text() {
     let client = client_of(Full).await;
     let call = client.create_user(Request::new(CreateUserRequest::default()));
-    let refused = timeout(LONG, call)
+    let refused = timeout(MAX_WAIT, call)
         .await
         .expect("the call should return")
         .expect_err("the call should fail, because the service refuses every new user");
@@ -247,13 +260,14 @@ async fn a_request_id_travels_there_and_back() {
         user_id: "1".into(),
     });
     request.metadata_mut().insert("request-id", "42");
-    let response = timeout(LONG, client.get_user(request))
+    let response = timeout(MAX_WAIT, client.get_user(request))
         .await
         .expect("the call should return")
         .expect("the call should succeed, because the service answers every `get_user`");
     assert_eq!(
         response.metadata().get("request-id").map(String::as_str),
         Some("42"),
-        "the request's metadata should reach the service, and the response's metadata should reach the caller"
+        "the request's metadata should reach the service, and the response's metadata should reach \
+         the caller"
     );
 }

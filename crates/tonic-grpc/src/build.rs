@@ -22,7 +22,8 @@ impl FileResolver for Text {
     }
 }
 
-/// The Rust code for the `text` of a `.proto` file: its messages, and a client and a server for each service.
+/// Generates the Rust code for the `text` of a `.proto` file: its messages, and a client and a
+/// server for each service.
 ///
 /// # Errors
 ///
@@ -49,7 +50,8 @@ pub fn generate_code(name: &str, text: &str) -> Result<String, Error> {
     Ok(modules.into_values().collect())
 }
 
-/// Compiles the `.proto` file at `path`, and writes the code into the folder `OUT_DIR` of a build script.
+/// Compiles the `.proto` file at `path`, and writes the code into the folder `OUT_DIR` of a build
+/// script.
 ///
 /// # Errors
 ///
@@ -61,8 +63,8 @@ pub fn compile_protos(path: &str) -> Result<(), Error> {
     tonic_prost_build::compile_fds(files)
 }
 
-/// An error with the place, which `protox` names only in the debug form of its errors. If the text ends too early, it
-/// names no place, and the file is put in front.
+/// Converts an error of `protox`, which gives the location only in its `Debug` output. If the text
+/// ends too early there is no location, so this adds the file's name.
 // given
 fn invalid(error: protox::Error) -> Error {
     let text = format!("{error:?}");

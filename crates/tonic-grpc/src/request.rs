@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::{MetadataMap, Status};
 
-/// tonic panics on a longer deadline: it sends at most eight digits, of hours at most.
-const LONGEST: Duration = Duration::from_secs(99_999_999 * 3600);
+/// The longest deadline that `grpc-timeout` can hold in its eight digits. tonic panics beyond it.
+const MAX_TIMEOUT: Duration = Duration::from_secs(99_999_999 * 3600);
 
 /// A message that a caller sends, with its metadata and an optional deadline.
 #[derive(Debug)]
@@ -16,7 +16,7 @@ pub struct Request<T> {
 }
 
 impl<T> Request<T> {
-    /// A request without metadata and without a deadline.
+    /// Creates a request without metadata or a deadline.
     pub fn new(message: T) -> Self {
         Self {
             message,
@@ -59,7 +59,7 @@ impl<T> Request<T> {
         let mut request = tonic::Request::new(self.message);
         *request.metadata_mut() = headers;
         if let Some(timeout) = self.timeout {
-            request.set_timeout(timeout.min(LONGEST));
+            request.set_timeout(timeout.min(MAX_TIMEOUT));
         }
         Ok(request)
     }
@@ -81,7 +81,7 @@ pub struct Response<T> {
 }
 
 impl<T> Response<T> {
-    /// A response without metadata.
+    /// Creates a response without metadata.
     pub fn new(message: T) -> Self {
         Self {
             message,
@@ -109,7 +109,7 @@ impl<T> Response<T> {
         &mut self.metadata
     }
 
-    /// The same metadata with another message.
+    /// Converts the message, and keeps the metadata.
     pub(crate) fn try_map<M>(
         self,
         convert: impl FnOnce(T) -> Result<M, Status>,

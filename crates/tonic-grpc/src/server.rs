@@ -17,7 +17,7 @@ use crate::{Request, Response, Status, UserService};
 pub struct Server;
 
 impl Server {
-    /// A server without services.
+    /// Starts building a server, which has no service yet.
     pub fn builder() -> ServerBuilder {
         ServerBuilder {
             routes: Routes::default(),
@@ -34,7 +34,7 @@ impl ServerBuilder {
     /// Answers the calls of the service `users.Users` with `s`.
     pub fn add_service<S: UserService>(self, s: S) -> Self {
         Self {
-            routes: self.routes.add_service(UsersServer::new(Wire(s))),
+            routes: self.routes.add_service(UsersServer::new(Adapter(s))),
         }
     }
 
@@ -49,8 +49,8 @@ impl ServerBuilder {
         self.serve_with_incoming_shutdown(incoming, pending()).await
     }
 
-    /// Serves the connections of `incoming`. Once `signal` is ready or `incoming` has ended, takes no more calls,
-    /// finishes those in flight, and returns.
+    /// Serves the connections of `incoming`. Once `signal` is ready or `incoming` has ended, takes
+    /// no more calls, finishes those in flight, and returns.
     pub async fn serve_with_incoming_shutdown<C>(
         self,
         incoming: impl Stream<Item = Result<C, io::Error>>,
@@ -66,11 +66,11 @@ impl ServerBuilder {
     }
 }
 
-/// A service in the form that the generated code calls.
-struct Wire<S>(S);
+/// Implements the generated trait `Users` for a `UserService`.
+struct Adapter<S>(S);
 
 #[tonic::async_trait]
-impl<S: UserService> Users for Wire<S> {
+impl<S: UserService> Users for Adapter<S> {
     async fn get_user(
         &self,
         request: tonic::Request<users::GetUserRequest>,

@@ -32,7 +32,7 @@ pub struct UserServiceServer {
 }
 
 impl UserServiceServer {
-    /// A service without users.
+    /// Creates a service without users.
     pub fn new() -> Self {
         Self::default()
     }
@@ -59,7 +59,7 @@ impl UserService for UserServiceServer {
         if name.is_empty() {
             return Err(Status::invalid_argument("Name required"));
         }
-        // Random, so that no id comes again after a restart.
+        // A counter would hand out the same ids again after a restart.
         let id = Uuid::new_v4().to_string();
         let user = User { id, name, email };
         let mut users = self.users.write().await;

@@ -1,4 +1,5 @@
-//! `compile_protos` as a build script calls it: in a process of its own, whose `OUT_DIR` gets the code.
+//! `compile_protos` as a build script calls it: in a process of its own, whose `OUT_DIR` gets the
+//! code.
 
 use std::process::Command;
 
@@ -12,9 +13,10 @@ fn the_code_is_in_out_dir() {
     if std::env::var_os(IS_BUILD_SCRIPT).is_some() {
         return tonic_grpc::compile_protos(PROTO).unwrap();
     }
+
     let folder = env!("CARGO_TARGET_TMPDIR");
     let file = format!("{folder}/users.rs");
-    // An earlier run has written the same.
+    // Empty the file, so that the code from an earlier run cannot pass the test.
     std::fs::write(&file, "").unwrap();
     let output = Command::new(std::env::current_exe().unwrap())
         .arg("the_code_is_in_out_dir")
@@ -22,6 +24,7 @@ fn the_code_is_in_out_dir() {
         .output()
         .unwrap();
     assert!(output.status.success(), "{output:?}");
+
     let code = std::fs::read_to_string(file).unwrap();
     assert!(
         code.contains("pub struct UsersClient<T>") && code.contains("pub struct UsersServer<T>")
