@@ -21,12 +21,8 @@ fn explore<const N: usize>(is_symmetric: bool, max_states: usize) -> testbed::Co
         paxos.next(state, steps);
         Ok(())
     });
-    let covered = covered.unwrap_or_else(|path| {
-        panic!(
-            "chosen values: got {}, expected at max_states one",
-            path.message
-        )
-    });
+    let covered = covered
+        .unwrap_or_else(|path| panic!("chosen values: got {}, expected at most one", path.message));
     println!("{N} proposals: {covered}");
     covered
 }
@@ -41,7 +37,7 @@ fn there_are_as_many_states_as_in_the_specification() {
 }
 
 #[test]
-#[ignore = "needs several seconds for an exhaustive search"]
-fn four_proposals_choose_one_value_too() {
+#[ignore = "takes several seconds"]
+fn four_proposals_choose_one_value_in_the_first_250_000_states() {
     assert_eq!(explore::<4>(true, 250_000).states, 250_000);
 }
