@@ -1,8 +1,20 @@
-//! The hidden tests, and the machines that they run on: in memory, on paused time.
+//! The hidden tests. Their nodes run in memory, on paused time. Each criterion has a file of its
+//! own name: `exactly_once`, `gaps`, `asking`, `lag`, `roles` and `metrics`. The other files
+//! support three kinds of test:
+//!
+//! - A scenario runs the submission as both leader and follower (`nodes`), perhaps on stores that
+//!   fail at a chosen operation (`stores`). `failovers` changes the leader at random.
+//! - `following` runs one follower against a scripted leader (`script`), and `follower_reports`
+//!   says what is compared with the reference.
+//! - `leading` sends the same requests to a leader of the submission and one of the reference.
+//!
+//! The comparisons reach both implementations through the trait in `sides`.
 
 // generated: modules
 mod asking;
 mod exactly_once;
+mod failovers;
+mod follower_reports;
 mod following;
 mod gaps;
 mod lag;
@@ -10,6 +22,7 @@ mod leading;
 mod metrics;
 mod nodes;
 mod roles;
+mod script;
 mod sides;
 mod stores;
 // end generated
@@ -17,8 +30,23 @@ mod stores;
 use ::change_feed as reference;
 pub(crate) use testbed::{BrokenRule, check, until_broken};
 
+/// A step of a random run.
+enum Step<'a, C> {
+    Call(&'a C),
+    /// All faults end, and the nodes get time to catch up.
+    Recover,
+}
+
+fn then_recovery<C>(calls: &[C]) -> Vec<Step<'_, C>> {
+    calls
+        .iter()
+        .map(Step::Call)
+        .chain([Step::Recover])
+        .collect()
+}
+
 trait Run {
-    /// `block_on`, which is compiled once for all futures.
+    /// Like `block_on`, but compiled only once for all futures, which speeds up grading.
     fn run<T>(&self, work: impl Future<Output = T>) -> T;
 }
 

@@ -1,4 +1,4 @@
-// Included once for each side, which is `api` there.
+// Implements `Replica` for one implementation, `api`.
 
 use std::sync::Arc;
 
@@ -54,6 +54,7 @@ impl Replica for Node {
             builder = builder.register_collection::<Customer>();
         }
         let db = Arc::new(builder.build().map_err(|error| error.to_string())?);
+
         let node = |id: &str, address: &str| ReplicaNode {
             id: id.to_owned(),
             address: address.to_owned(),

@@ -14,15 +14,29 @@ use tokio::time::{Duration, Instant, sleep};
 
 use super::check;
 use crate::{
-    Collection, PrkDb, ReplicaNode, ReplicationConfig, ReplicationManager, ReplicationState,
-    ReplicationTiming,
+    Collection, CollectionHandle, PrkDb, ReplicaNode, ReplicationConfig, ReplicationManager,
+    ReplicationState, ReplicationTiming,
 };
 
 /// A request for the first changes. The handout lets only `after` be absent.
 pub(crate) const CHANGES: &str = "/replication/changes?limit=100&follower=test";
 
-const DEFAULT_LIMIT: u64 = 100_000;
-const PATIENCE: Duration = Duration::from_secs(150);
+/// A leader's answer to a follower that is up to date.
+pub(super) const NO_CHANGES: &str = r#"{"changes": [], "more": false}"#;
+
+/// The node that leads at first.
+pub(super) const LEADER: usize = 0;
+/// Its first follower.
+pub(super) const FOLLOWER: usize = 1;
+/// The seed of a crash whose effect on an unfinished commit does not matter to the test.
+pub(super) const CRASH_SEED: u64 = 0;
+
+/// The default size of the outbox (1.4).
+pub(super) const DEFAULT_LIMIT: u64 = 100_000;
+/// The most changes that one answer may contain (1.5).
+pub(super) const MAX_CHANGES: usize = 100;
+/// How long a follower may take to catch up. It covers a lost snapshot and the longest backoff.
+pub(super) const PATIENCE: Duration = Duration::from_secs(150);
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Order {
@@ -41,6 +55,13 @@ impl Collection for Order {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Customer {
     pub(crate) name: String,
+}
+
+impl Customer {
+    pub(super) fn named(name: &str) -> Self {
+        let name = name.to_owned();
+        Self { name }
+    }
 }
 
 impl Collection for Customer {
@@ -92,10 +113,51 @@ pub(crate) fn config(node: usize, leader: Option<usize>) -> ReplicationConfig {
     }
 }
 
+#[track_caller]
+pub(super) fn fail_to_build(error: impl std::fmt::Display) -> ! {
+    panic!(
+        "build() with the store of an earlier run: got {error}, expected Ok, because a database \
+         must continue with the data in its store"
+    )
+}
+
+/// Builds the program that a machine runs when it starts.
+fn program(node: usize, machine: &Machine, plan: Plan) -> Program<Node> {
+    let leader = plan.follows[node];
+    let mut builder = PrkDb::builder()
+        .with_storage(machine.store().clone())
+        .register_collection::<Order>();
+    // Leaving the limit unset tests the builder's default.
+    if plan.outbox_limit != DEFAULT_LIMIT {
+        builder = builder.with_outbox_limit(plan.outbox_limit);
+    }
+    if plan.customers || leader.is_none() {
+        builder = builder.register_collection::<Customer>();
+    }
+    let db = Arc::new(builder.build().unwrap_or_else(|error| fail_to_build(error)));
+
+    let mut config = config(node, leader);
+    config.self_node.id = format!("{}{node}", plan.names);
+    config.timing = plan.timing;
+    let manager = ReplicationManager::new(db.clone(), config);
+    let manager = Arc::new(manager.with_peers(machine.peers()));
+
+    let running = manager.clone();
+    Program {
+        router: manager.router(),
+        node: Node { db, manager },
+        run: Box::pin(async move {
+            let started = running.start().await;
+            started.expect("`start` should succeed on a node that has its peers");
+            std::future::pending().await
+        }),
+    }
+}
+
 impl Nodes {
-    /// Node 0 leads the others. All run.
+    /// Starts `count` nodes, of which [`LEADER`] leads the others.
     pub(crate) fn new(count: usize) -> Self {
-        let follows = (0..count).map(|node| (node > 0).then_some(0));
+        let follows = (0..count).map(|node| (node != LEADER).then_some(LEADER));
         let plan = Arc::new(Mutex::new(Plan {
             follows: follows.collect(),
             outbox_limit: DEFAULT_LIMIT,
@@ -106,40 +168,47 @@ impl Nodes {
         let planned = plan.clone();
         let boot = move |node: usize, machine: &Machine| {
             let plan = lock(&planned).clone();
-            let leader = plan.follows[node];
-            let mut builder = PrkDb::builder()
-                .with_storage(machine.store().clone())
-                .register_collection::<Order>();
-            if plan.outbox_limit != DEFAULT_LIMIT {
-                builder = builder.with_outbox_limit(plan.outbox_limit);
-            }
-            if plan.customers || leader.is_none() {
-                builder = builder.register_collection::<Customer>();
-            }
-            let db = builder.build();
-            let db = Arc::new(db.unwrap_or_else(|error| {
-                panic!("build() with the store of an earlier run: got {error}, expected Ok, because a database must \
-                     continue with the data in its store")
-            }));
-            let mut config = config(node, leader);
-            config.self_node.id = format!("{}{node}", plan.names);
-            config.timing = plan.timing;
-            let manager = ReplicationManager::new(db.clone(), config);
-            let manager = Arc::new(manager.with_peers(machine.peers()));
-            let running = manager.clone();
-            Program {
-                router: manager.router(),
-                node: Node { db, manager },
-                run: Box::pin(async move {
-                    let started = running.start().await;
-                    started.expect("`start` should succeed on a node that has its peers");
-                    std::future::pending().await
-                }),
-            }
+            program(node, machine, plan)
         };
         let addresses: Vec<_> = (0..count).map(address).collect();
         let machines = Cluster::new(&Network::new(1), &addresses, boot);
         Self { machines, plan }
+    }
+
+    /// Starts a follower, and a leader whose outbox keeps `limit` changes.
+    pub(super) fn with_outbox_limit(limit: u64) -> Self {
+        let mut nodes = Self::new(2);
+        nodes.plan(|plan| plan.outbox_limit = limit);
+        nodes.restart(LEADER, CRASH_SEED);
+        nodes
+    }
+
+    /// Starts a leader that puts the orders 0 to 2, a customer, and the orders 3 to 5. Its follower
+    /// has not registered the customers.
+    pub(super) async fn with_unregistered_change() -> Self {
+        let mut nodes = Self::new(2);
+        nodes.plan(|plan| plan.customers = false);
+        nodes.restart(FOLLOWER, CRASH_SEED);
+        nodes.put_all(0..3).await;
+        nodes.put_customer().await;
+        nodes.put_all(3..6).await;
+        nodes
+    }
+
+    /// Starts a follower that has not registered the customers, and needs a snapshot with a
+    /// customer and the orders 0 to 49.
+    pub(super) async fn with_unregistered_snapshot() -> Self {
+        let mut nodes = Self::with_outbox_limit(20);
+        nodes.plan(|plan| plan.customers = false);
+        nodes.kill(FOLLOWER);
+        nodes.put_customer().await;
+        nodes.put_all(0..50).await;
+        nodes.machines.start(FOLLOWER);
+        nodes
+    }
+
+    pub(super) fn node(&self, node: usize) -> &Node {
+        self.machines.node(node).expect("the node is running")
     }
 
     /// Changes the settings for the next starts.
@@ -147,37 +216,63 @@ impl Nodes {
         change(&mut lock(&self.plan));
     }
 
+    /// Makes all other nodes follow `leader` from their next start on.
+    pub(super) fn plan_leader(&self, leader: usize) {
+        self.plan(|plan| {
+            plan.follows.fill(Some(leader));
+            plan.follows[leader] = None;
+        });
+    }
+
+    pub(super) fn kill(&mut self, node: usize) {
+        self.machines.kill(node, CRASH_SEED);
+    }
+
     pub(crate) fn restart(&mut self, node: usize, seed: u64) {
         self.machines.kill(node, seed);
         self.machines.start(node);
     }
 
-    /// Writes an order at a node. Says whether it was confirmed.
+    pub(super) fn customers(&self, node: usize) -> CollectionHandle<'_, Customer> {
+        self.node(node).db.collection()
+    }
+
+    /// Puts the customer Ada at the leader, which must succeed.
+    pub(super) async fn put_customer(&self) {
+        let put = self.customers(LEADER).put(Customer::named("Ada")).await;
+        check(
+            put.is_ok(),
+            "put of a customer at the leader",
+            &put,
+            "Ok, because the leader's disk works",
+        );
+    }
+
+    /// Puts an order at a node, and returns whether it was confirmed.
     pub(crate) async fn put(&self, node: usize, id: u64, item: &str) -> bool {
-        let node = self.machines.node(node).expect("the node runs");
+        let node = self.node(node);
         let item = item.to_owned();
         node.db.collection().put(Order { id, item }).await.is_ok()
     }
 
+    /// Puts orders at the leader, which must succeed.
     pub(crate) async fn put_all(&self, ids: std::ops::Range<u64>) {
         for id in ids {
-            let done = format!("put of order {id} at the leader");
+            let action = format!("put of order {id} at the leader");
+            let is_confirmed = self.put(LEADER, id, "tea").await;
             check(
-                self.put(0, id, "tea").await,
-                &done,
+                is_confirmed,
+                &action,
                 &"an error",
                 "success, because the leader's disk works",
             );
         }
     }
 
+    /// Deletes an order at the leader, which must succeed.
     pub(crate) async fn delete(&self, id: u64) {
-        let leader = self.machines.node(0).expect("the leader runs");
-        let deleted = leader
-            .db
-            .collection::<Order>()
-            .delete(&id.to_string())
-            .await;
+        let orders = self.node(LEADER).db.collection::<Order>();
+        let deleted = orders.delete(&id.to_string()).await;
         check(
             deleted.is_ok(),
             "delete at the leader",
@@ -192,7 +287,7 @@ impl Nodes {
         node: usize,
         ids: std::ops::Range<u64>,
     ) -> BTreeMap<u64, String> {
-        let node = self.machines.node(node).expect("the node runs");
+        let node = self.node(node);
         let orders = node.db.collection::<Order>();
         let mut found = BTreeMap::new();
         for id in ids {
@@ -204,30 +299,35 @@ impl Nodes {
     }
 
     pub(crate) async fn state(&self, node: usize) -> ReplicationState {
-        let node = self.machines.node(node).expect("the node runs");
-        node.manager.get_state().await
+        self.node(node).manager.get_state().await
     }
 
-    /// Waits until `done` holds, and says how long that took. After 150 s that is a stall, so records are awaited with
-    /// [`until_has`](Self::until_has), which also sees wrong ones.
-    pub(crate) async fn until(&self, what: &str, done: impl AsyncFn(&Self) -> bool) -> Duration {
+    async fn describe_followers(&self) -> String {
+        let mut states = Vec::new();
+        let follows = lock(&self.plan).follows.clone();
+        for node in self
+            .machines
+            .running()
+            .filter(|&node| follows[node].is_some())
+        {
+            let state = self.state(node).await;
+            states.push(format!(
+                "node {node} has last_change_id {:?}, changes_applied {}, last_error {:?}",
+                state.last_change_id, state.changes_applied, state.last_error
+            ));
+        }
+        states.join("\n  ")
+    }
+
+    /// Waits until `is_done` holds, and returns how long that took.
+    ///
+    /// A timeout is reported as a stall. To wait for records, use [`until_has`](Self::until_has),
+    /// which tells a stall from wrong data.
+    pub(crate) async fn until(&self, what: &str, is_done: impl AsyncFn(&Self) -> bool) -> Duration {
         let start = Instant::now();
-        while !done(self).await {
+        while !is_done(self).await {
             if start.elapsed() > PATIENCE {
-                let mut states = Vec::new();
-                let follows = lock(&self.plan).follows.clone();
-                for node in self
-                    .machines
-                    .running()
-                    .filter(|&node| follows[node].is_some())
-                {
-                    let state = self.state(node).await;
-                    states.push(format!(
-                        "node {node} has last_change_id {:?}, changes_applied {}, last_error {:?}",
-                        state.last_change_id, state.changes_applied, state.last_error
-                    ));
-                }
-                let states = states.join("\n  ");
+                let states = self.describe_followers().await;
                 let message = format!("expected {what}, but after {PATIENCE:?}:\n  {states}");
                 panic!("{}", testbed::no_progress(message));
             }
@@ -238,42 +338,45 @@ impl Nodes {
 
     /// Waits until a follower has the same orders as the leader.
     pub(crate) async fn until_equal(&self, node: usize, ids: std::ops::Range<u64>) {
-        let right = self.orders(0, ids.clone()).await;
+        let expected = self.orders(LEADER, ids.clone()).await;
         self.until_has(
             node,
             ids,
-            &right,
-            "A follower must receive every put and delete of the leader, either as a change or through a snapshot. (1.3, 1.4)",
+            &expected,
+            "A follower must receive every put and delete of the leader, either as a change or \
+             through a snapshot. (1.3, 1.4)",
         )
         .await;
     }
 
-    /// Waits until a follower has exactly these of the orders `ids`. Fails after 150 s, with the first that differs.
+    /// Waits until a follower has exactly the `expected` orders among `ids`. After [`PATIENCE`], it
+    /// fails with the first order that differs.
     pub(crate) async fn until_has(
         &self,
         node: usize,
         ids: std::ops::Range<u64>,
-        right: &BTreeMap<u64, String>,
+        expected: &BTreeMap<u64, String>,
         rule: &str,
     ) {
         let start = Instant::now();
         loop {
             let found = self.orders(node, ids.clone()).await;
-            let Some(id) = ids.clone().find(|id| found.get(id) != right.get(id)) else {
+            let Some(id) = ids.clone().find(|id| found.get(id) != expected.get(id)) else {
                 return;
             };
             if start.elapsed() > PATIENCE {
                 let error = self.state(node).await.last_error;
-                let done = format!(
-                    "the item of order {id} at node {node} after {PATIENCE:?} (last_error {error:?})"
+                let action = format!(
+                    "the item of order {id} at node {node} after {PATIENCE:?} (last_error \
+                     {error:?})"
                 );
                 // A follower that has stopped, or has got nothing at all, has skipped nothing.
                 let is_stall = error.is_some() || found.is_empty();
                 check(
                     false,
-                    &testbed::no_progress_if(is_stall, done),
+                    &testbed::no_progress_if(is_stall, action),
                     &found.get(&id),
-                    &format!("{:?}, as at the leader. {rule}", right.get(&id)),
+                    &format!("{:?}, as at the leader. {rule}", expected.get(&id)),
                 );
             }
             sleep(Duration::from_millis(350).max(start.elapsed() / 2)).await;
@@ -304,9 +407,29 @@ impl Nodes {
     }
 }
 
-/// Short at first, because some tests measure the time.
+/// Sleeps between two checks of a condition. The first pauses are short, because some tests measure
+/// the time.
 async fn pause(start: Instant) {
     sleep((start.elapsed() / 10).clamp(Duration::from_millis(10), Duration::from_secs(5))).await;
+}
+
+/// Whether a follower's last error is of this kind (1.5).
+pub(super) fn has_error(state: &ReplicationState, kind: &str) -> bool {
+    let error = state.last_error.as_deref();
+    error.is_some_and(|error| error.starts_with(kind))
+}
+
+/// Splits the id of a change into its feed and its number.
+pub(super) fn split_id(id: &str) -> Option<(&str, usize)> {
+    let (feed, number) = id.rsplit_once('-')?;
+    Some((feed, number.parse().ok()?))
+}
+
+/// The position in a snapshot's last line, or an empty string if there is none.
+pub(super) fn snapshot_position(snapshot: &str) -> String {
+    let last = snapshot.lines().last().unwrap_or_default();
+    let last: Value = serde_json::from_str(last).unwrap_or_default();
+    last["position"].as_str().unwrap_or_default().to_owned()
 }
 
 /// The position in a request for changes, however it is encoded.
@@ -315,7 +438,7 @@ pub(crate) fn position_in(uri: &Uri) -> Option<String> {
     query.remove("after").filter(|after| !after.is_empty())
 }
 
-/// Starts a router of the test at the address of the leader, which was killed.
+/// Serves `router` at the address of the leader, which must be down.
 pub(crate) fn pretend_to_lead(nodes: &Nodes, router: Router) -> Machine {
     let mut machine = Machine::new(nodes.machines.network(), &address(0));
     machine.start(router, std::future::pending());

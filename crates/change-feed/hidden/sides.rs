@@ -6,7 +6,11 @@ use axum::Router;
 use http::{Method, Request, header};
 use node_kit::{Machine, Network};
 use serde_json::Value;
+use tokio::runtime::Runtime;
 use tokio::time::{Duration, timeout};
+
+use super::Run as _;
+use super::nodes::fail_to_build;
 
 /// What a node is started with.
 #[derive(Debug, Clone)]
@@ -56,6 +60,20 @@ testbed::sides!("node_side.rs");
 pub(crate) use reference_side::Node as ReferenceNode;
 pub(crate) use submission_side::Node as SubmittedNode;
 
+/// Opens the database of a machine, serves its routes, and starts replication.
+pub(super) fn launch<N: Replica>(
+    runtime: &Runtime,
+    machine: &mut Machine,
+    settings: &Settings,
+) -> N {
+    let _entered = runtime.enter();
+    let node = N::open(machine, settings).unwrap_or_else(|error| fail_to_build(error));
+    machine.start(node.router(), std::future::pending());
+    // If this fails, the test will notice at the first change.
+    let _ = runtime.run(node.start());
+    node
+}
+
 /// The status and the body of the answer to a client; status 0 if there was no answer.
 pub(crate) async fn ask(
     network: &Network,
@@ -69,7 +87,7 @@ pub(crate) async fn ask(
         .uri(path)
         .header(header::CONTENT_TYPE, "application/json")
         .body(body.to_owned().into())
-        .expect("a test asks for what exists");
+        .expect("the tests send only valid requests");
     let answer = network.peers("client").call(machine.address(), request);
     match timeout(Duration::from_secs(10), answer).await {
         Ok(Ok(answer)) => {
@@ -90,7 +108,8 @@ pub(crate) async fn metrics(network: &Network, machine: &Machine) -> Samples {
 pub(crate) struct Samples(BTreeMap<String, f64>);
 
 impl Samples {
-    /// Samples that differ in other labels than `node_id` are added up.
+    /// Parses the text format of Prometheus. If the node has several samples of a metric, with
+    /// different labels, they are added up.
     pub(crate) fn parse(text: &str, node_id: &str) -> Self {
         let label = format!("node_id=\"{node_id}\"");
         let samples = text.lines().filter_map(|line| {

@@ -1,32 +1,40 @@
-//! A store that calls the test before each read and commit, and a leader and a follower on such stores.
+//! A store that calls the test before each read and commit, and a leader and a follower on such
+//! stores.
 
 use std::fmt::{self, Debug, Formatter};
 use std::sync::Arc;
 
 use node_kit::{Bounds, Machine, MemoryStore, Network, Pairs, Store, StoreError, Writes};
 
-use super::nodes::{Node, Order, address, config};
+use super::nodes::{CRASH_SEED, Node, Order, address, config};
 use crate::{PrkDb, ReplicationManager};
 
-/// Returns whether the operation fails.
+/// Runs before each operation of a store, and returns whether that operation fails.
 pub(crate) type Hook = Arc<dyn Fn() -> bool + Send + Sync>;
 
-struct Hooked(MemoryStore, Hook);
+pub(super) fn never_fails() -> Hook {
+    Arc::new(|| false)
+}
+
+struct Hooked {
+    store: MemoryStore,
+    hook: Hook,
+}
 
 impl Hooked {
     fn enter(&self) -> Result<&MemoryStore, StoreError> {
-        if (self.1)() {
+        if (self.hook)() {
             return Err(StoreError::Disk(std::io::Error::other(
                 "the disk fails once",
             )));
         }
-        Ok(&self.0)
+        Ok(&self.store)
     }
 }
 
 impl Debug for Hooked {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
+        self.store.fmt(f)
     }
 }
 
@@ -45,26 +53,34 @@ pub(crate) fn two_machines() -> [Machine; 2] {
     [0, 1].map(|node| Machine::new(&network, &address(node)))
 }
 
-/// Kills what runs on the machine, and starts a node. After an error it tries once more, as a supervisor would.
+/// Kills what runs on the machine, and starts a node. After an error it tries once more, as a
+/// supervisor would.
 pub(crate) async fn boot(
     machine: &mut Machine,
     leader: Option<usize>,
     outbox_limit: u64,
     hook: &Hook,
 ) -> Node {
+    let node = if machine.address() == address(0) {
+        0
+    } else {
+        1
+    };
     for _ in 0..2 {
-        machine.kill(0);
+        machine.kill(CRASH_SEED);
+        let store = Hooked {
+            store: machine.store().clone(),
+            hook: hook.clone(),
+        };
         let builder = PrkDb::builder()
             .register_collection::<Order>()
-            .with_outbox_limit(outbox_limit);
-        let Ok(db) = builder
-            .with_storage(Hooked(machine.store().clone(), hook.clone()))
-            .build()
-            .map(Arc::new)
-        else {
+            .with_outbox_limit(outbox_limit)
+            .with_storage(store);
+        let Ok(db) = builder.build().map(Arc::new) else {
             continue;
         };
-        let config = config(usize::from(machine.address() != address(0)), leader);
+
+        let config = config(node, leader);
         let manager =
             Arc::new(ReplicationManager::new(db.clone(), config).with_peers(machine.peers()));
         if manager.clone().start().await.is_ok() {
@@ -73,29 +89,42 @@ pub(crate) async fn boot(
         }
     }
     panic!(
-        "build() and start(): got an error twice, expected Ok, because the store has failed at most once (1.2)"
+        "build() and start(): got an error twice, expected Ok, because the store has failed at \
+         most once (1.2)"
     );
 }
 
+/// A write to the order with this id.
+#[derive(Clone, Copy)]
+pub(super) enum Write {
+    Put(u64),
+    Delete(u64),
+}
+
 impl Node {
-    /// Puts or deletes an order, and returns whether that was confirmed.
-    pub(crate) async fn write(&self, id: u64, exists: bool) -> bool {
-        let orders = self.db.collection::<Order>();
-        match exists {
-            true => orders
-                .put(Order {
-                    id,
-                    item: "tea".to_owned(),
-                })
-                .await
-                .is_ok(),
-            false => orders.delete(&id.to_string()).await.is_ok(),
+    /// Makes a write, and returns whether it was confirmed.
+    pub(super) async fn perform(&self, write: Write) -> bool {
+        match write {
+            Write::Put(id) => self.write(id, true).await,
+            Write::Delete(id) => self.write(id, false).await,
         }
     }
 
-    /// The ids below `end` that it has.
+    /// Puts an order if it `exists` afterwards, and otherwise deletes it.
+    pub(crate) async fn write(&self, id: u64, exists: bool) -> bool {
+        let orders = self.db.collection::<Order>();
+        if exists {
+            let item = "tea".to_owned();
+            orders.put(Order { id, item }).await.is_ok()
+        } else {
+            orders.delete(&id.to_string()).await.is_ok()
+        }
+    }
+
+    /// The ids below `end` of the orders that this node has.
     pub(crate) async fn ids(&self, end: u64) -> Vec<u64> {
-        let (orders, mut ids) = (self.db.collection::<Order>(), Vec::new());
+        let orders = self.db.collection::<Order>();
+        let mut ids = Vec::new();
         for id in 0..end {
             if let Ok(Some(_)) = orders.get(&id.to_string()).await {
                 ids.push(id);

@@ -46,12 +46,8 @@ async fn the_leader_reports_what_a_dead_follower_lacks() {
         .lines()
         .find(|line| line.starts_with("prkdb_replication_changes_pending{"))
         .and_then(|line| {
-            line.split_once('}')?
-                .1
-                .split_whitespace()
-                .next()?
-                .parse()
-                .ok()
+            let (_, value) = line.split_once('}')?;
+            value.split_whitespace().next()?.parse().ok()
         });
     assert_eq!(
         pending,

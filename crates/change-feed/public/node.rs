@@ -43,6 +43,7 @@ impl TestNode {
                 .build()
                 .expect("`build` should succeed with the node's own store"),
         );
+
         let id = machine.address().replace("127.0.0.1:", "node-");
         let manager = ReplicationManager::new(db.clone(), config(&id, machine.address(), leader));
         let manager = Arc::new(manager.with_peers(machine.peers()));

@@ -28,6 +28,8 @@ async fn the_changes_match_the_records_after_a_crash() {
         let (status, text) = ask(&network, A, Method::GET, path, "").await;
         assert_eq!(status, 200, "the leader should still have all its changes");
         let answer: Value = serde_json::from_str(&text).expect("the answer should be JSON");
+
+        // Each change replaces its order. A delete has no value, so it only removes it.
         let mut replayed = Vec::new();
         for change in answer["changes"]
             .as_array()
@@ -39,8 +41,8 @@ async fn the_changes_match_the_records_after_a_crash() {
         assert_eq!(
             replayed,
             leader.orders().await,
-            "after a crash at commit {commit}, replaying the changes (left) should give the leader's orders \
-             (right): a record and its change must be stored in one commit"
+            "after a crash at commit {commit}, replaying the changes (left) should give the \
+             leader's orders (right): a record and its change must be stored in one commit"
         );
     }
 }

@@ -45,7 +45,8 @@ pub(crate) struct Feed {
     is_stored: bool,
     /// The number of the last change.
     last: u64,
-    /// How many changes the outbox keeps. It is at least 1, because a restart reads `last` from the outbox.
+    /// How many changes the outbox keeps. It is at least 1, because a restart reads `last` from the
+    /// outbox.
     limit: u64,
     clock: Clock,
 }
@@ -74,8 +75,9 @@ impl Feed {
         })
     }
 
-    /// Starts a new feed on top of the records that this node has replicated. If `writes` cannot be committed, the node
-    /// keeps its position in the feed of its old leader, and tries again before its next write.
+    /// Starts a new feed on top of the records that this node has replicated. If `writes` cannot be
+    /// committed, the node keeps its position in the feed of its old leader, and tries again before
+    /// its next write.
     pub(crate) fn start_new(&mut self, writes: &mut Writes) {
         self.header = Header::new(false);
         self.last = 0;
@@ -87,8 +89,8 @@ impl Feed {
         writes.put(POSITION, FEED, to_json(&self.header));
     }
 
-    /// Adds an outbox entry for each record to `writes`, and trims the outbox. After a successful commit, the caller
-    /// must call [`advance`](Self::advance).
+    /// Adds an outbox entry for each record to `writes`, and trims the outbox. After a successful
+    /// commit, the caller must call [`advance`](Self::advance).
     pub(crate) fn append(&self, records: &[Record], writes: &mut Writes) {
         if !self.is_stored {
             self.save_header(writes);
@@ -110,8 +112,9 @@ impl Feed {
         self.last += changes;
     }
 
-    /// The id of the last change; `None` if this node never had a record. A promoted follower has a position even before
-    /// its first change, because the next leader may lack the records that it has replicated.
+    /// The id of the last change; `None` if this node never had a record. A promoted follower has a
+    /// position even before its first change, because the next leader may lack the records that it
+    /// has replicated.
     pub(crate) fn position(&self) -> Option<String> {
         (self.last > 0 || !self.header.starts_empty).then(|| self.id(self.last))
     }
@@ -130,8 +133,8 @@ impl Feed {
         number.parse().ok().filter(|_| feed == self.header.id)
     }
 
-    /// Up to `limit` changes after `id`, or from the first change on. `None` if the follower needs a snapshot: its position
-    /// is not in this feed, or the outbox no longer has the next change.
+    /// Up to `limit` changes after `id`, or from the first change on. `None` if the follower needs
+    /// a snapshot: its position is not in this feed, or the outbox no longer has the next change.
     pub(crate) fn changes_after(
         &self,
         store: &dyn Store,
@@ -145,12 +148,14 @@ impl Feed {
         let Some(confirmed) = confirmed.filter(|&confirmed| confirmed <= self.last) else {
             return Ok(None);
         };
+
         let end = self.last.min(confirmed + limit);
         let range = bounds((confirmed + 1).to_be_bytes()..=end.to_be_bytes());
         let entries = store.range(OUTBOX, range)?;
         if entries.len() as u64 != end - confirmed {
             return Ok(None);
         }
+
         let now = self.clock.now_ms();
         let change = |(key, bytes): &(Vec<u8>, Vec<u8>)| {
             let entry: OutboxEntry = from_json(bytes)?;

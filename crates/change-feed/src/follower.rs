@@ -1,4 +1,5 @@
-//! The follower's polling loop: it requests changes or a snapshot, applies them, and backs off after failures.
+//! The follower's polling loop: it requests changes or a snapshot, applies them, and backs off
+//! after failures.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
@@ -34,7 +35,8 @@ pub(crate) struct Status {
     pub(crate) error_count: u64,
     pub(crate) last_error: Option<String>,
     pub(crate) healthy: bool,
-    /// The age of the oldest change that may be missing, and when it had that age; `None` if the follower is up to date.
+    /// The age of the oldest change that may be missing, and when it had that age; `None` if the
+    /// follower is up to date.
     oldest_missing: Option<(Duration, Instant)>,
     last_answer: Instant,
 }
@@ -118,6 +120,7 @@ impl Follower {
         }
         let timing = &self.config.timing;
         let answer = self.get(&path, timing.request_timeout).await?;
+
         if answer.status() == StatusCode::GONE {
             self.fetch_snapshot(progress).await?;
             self.record_success(None);
@@ -127,6 +130,8 @@ impl Follower {
             serde_json::from_slice(success_body(&answer)?).map_err(|error| {
                 Failure::Sync(format!("the answer is not a list of changes: {error}"))
             })?;
+
+        // Apply the changes up to the first whose collection is not registered.
         let registered = changes
             .iter()
             .take_while(|it| self.db.tables.is_registered(&it.record.collection));
@@ -137,6 +142,7 @@ impl Follower {
             let reason = format!("the collection `{name}` is not registered here");
             return Err(Failure::Apply(reason));
         }
+
         self.record_success(changes.last().filter(|_| more));
         Ok(more)
     }
@@ -160,6 +166,7 @@ impl Follower {
         let timing = &self.config.timing;
         let limit = timing.request_timeout.max(timing.backoff_max);
         let answer = self.get(SNAPSHOT_PATH, limit).await?;
+
         let lines = success_body(&answer)?.split(|&byte| byte == b'\n');
         let lines = lines.filter(|line| !line.is_empty());
         let lines: Result<Vec<SnapshotLine>, _> = lines.map(serde_json::from_slice).collect();
@@ -185,12 +192,14 @@ impl Follower {
             let reason = format!("the collection `{name}` is not registered here");
             return Err(Failure::Apply(reason));
         }
+
         progress.last_change_id = Some(position);
         let installed = self.db.tables.install_snapshot(&records, &progress);
         installed.map_err(|error| Failure::Apply(error.to_string()))
     }
 
-    /// The leader has answered and the answer is applied. `last` is the last change, if there are later ones.
+    /// Records that an answer was applied. If the leader has more changes, `last` is the last one
+    /// received, whose age bounds the lag.
     fn record_success(&self, last: Option<&Change>) {
         let now = Instant::now();
         let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH);

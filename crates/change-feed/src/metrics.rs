@@ -39,6 +39,7 @@ impl Metrics {
             HistogramOpts::from(options(short, help)).buckets(buckets.to_vec())
         };
         let valid = "names and labels are valid";
+
         let metrics = Self {
             changes_applied: IntCounter::with_opts(options(
                 "changes_applied_total",

@@ -10,7 +10,8 @@ const APPLIED: &[u8] = b"applied";
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Progress {
-    /// Always committed together with the records, which therefore include exactly the changes up to this one.
+    /// Always committed together with the records, which therefore include exactly the changes up
+    /// to this one.
     pub(crate) last_change_id: Option<String>,
     pub(crate) changes_applied: u64,
 }

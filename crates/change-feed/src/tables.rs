@@ -1,4 +1,5 @@
-//! The tables in the store (records, outbox and position), and the commits that change them together.
+//! The tables in the store (records, outbox and position), and the commits that change them
+//! together.
 
 mod followers;
 mod rollback;
@@ -24,9 +25,11 @@ const RECORDS: &str = "records";
 pub(crate) struct Tables {
     store: Arc<dyn Store>,
     collections: BTreeMap<String, Box<dyn RecordType>>,
-    /// Held while the leader commits or takes a snapshot, so changes are numbered in the order of their commits.
+    /// Held while the leader commits or takes a snapshot, so changes are numbered in the order of
+    /// their commits.
     feed: tokio::sync::Mutex<Feed>,
-    /// The writes for the next commit. The task that gets `feed` commits all of them (group commit).
+    /// The writes for the next commit. The task that gets `feed` commits all of them (group
+    /// commit).
     pending: Mutex<Vec<PendingWrite>>,
     undo_log: Mutex<rollback::UndoLog>,
     /// The leader's address, if this node is a follower.
@@ -93,6 +96,7 @@ impl Tables {
             key,
             value: value.unwrap_or_default(),
         };
+
         let (answer, result) = oneshot::channel();
         self.pending().push((record, answer));
         // Concurrent writes join the same commit.
@@ -108,6 +112,7 @@ impl Tables {
                 let _ = answer.send(done.clone());
             }
         }
+
         // The answer is there: the task that commits a record sends it before it releases `feed`.
         let lost = |_| PrkDbError::Store("the write was given up".to_owned());
         result.await.map_err(lost)?
@@ -131,8 +136,9 @@ impl Tables {
         self.promote(&mut *self.feed.lock().await)
     }
 
-    /// A former follower drops its position and starts a new feed. With that position and a write of its own, it could
-    /// later follow the old leader again, and keep a record that no other node has.
+    /// A former follower drops its position and starts a new feed. With that position and a write
+    /// of its own, it could later follow the old leader again, and keep a record that no other node
+    /// has.
     fn promote(&self, feed: &mut Feed) -> Result<(), PrkDbError> {
         if Progress::load(&*self.store)?.is_some() {
             let mut writes = Writes::new();
@@ -185,7 +191,8 @@ impl Tables {
         Ok(feed.changes_after(&*self.store, after, limit)?)
     }
 
-    /// The number of the change `after` (0 if this feed has no such change), and the number of the last change.
+    /// The number of the change `after` (0 if this feed has no such change), and the number of the
+    /// last change.
     pub(crate) async fn change_numbers(&self, after: Option<&str>) -> (u64, u64) {
         let feed = self.feed.lock().await;
         let confirmed = after.and_then(|id| feed.number(id));

@@ -1,4 +1,5 @@
-//! Clients write to the leader and read from all nodes while the handout's faults strike and an operator changes the leader.
+//! Clients write to the leader and read from all nodes while the handout's faults strike and an
+//! operator changes the leader.
 
 #[allow(dead_code, reason = "three campaigns share this module")]
 #[path = "../../node-kit/tests/injection/mod.rs"]
@@ -30,6 +31,12 @@ const DEFAULT_LIMIT: u64 = 100_000;
 
 type Shop = FaultyCluster<Arc<ReplicationManager>>;
 
+#[derive(Clone, Copy, PartialEq)]
+enum Leadership {
+    Fixed,
+    Changing,
+}
+
 #[derive(Serialize, Deserialize)]
 struct Order {
     id: usize,
@@ -55,12 +62,12 @@ struct Settings {
 
 #[test]
 fn the_followers_miss_nothing_under_all_faults() {
-    let run = |faults: &Injector, has_failovers| {
-        testbed::paused_runtime!().block_on(replicate(faults, has_failovers))
+    let run = |faults: &Injector, leadership| {
+        testbed::paused_runtime!().block_on(replicate(faults, leadership))
     };
     Campaign::new(include_str!("../README.md"))
-        .scenario("one leader", 25, |faults| run(faults, false))
-        .scenario("failovers", 25, |faults| run(faults, true))
+        .scenario("one leader", 25, |faults| run(faults, Leadership::Fixed))
+        .scenario("failovers", 25, |faults| run(faults, Leadership::Changing))
         .run();
 }
 
@@ -76,10 +83,10 @@ fn draw_settings(random: &mut Random) -> Settings {
             request_timeout: millis(50, 700),
         };
     }
+    let limits = [0, 1, random.below(12) as u64, DEFAULT_LIMIT, DEFAULT_LIMIT];
     Settings {
         timing,
-        outbox_limit: [0, 1, random.below(12) as u64, DEFAULT_LIMIT, DEFAULT_LIMIT]
-            [random.below(5)],
+        outbox_limit: limits[random.below(limits.len())],
         start_delay: Duration::from_millis([0, 0, 600][random.below(3)]),
     }
 }
@@ -111,7 +118,9 @@ fn start(settings: Settings, leader: Arc<AtomicUsize>, faults: &Injector) -> Sho
         };
         let db = Arc::new(db.expect("a node restarts from its store (1.3)"));
         let manager = Arc::new(ReplicationManager::new(db, config).with_peers(machine.peers()));
-        let (starting, delay) = (manager.clone(), settings.start_delay);
+
+        let starting = manager.clone();
+        let delay = settings.start_delay;
         Program {
             router: manager.router(),
             node: manager,
@@ -123,45 +132,62 @@ fn start(settings: Settings, leader: Arc<AtomicUsize>, faults: &Injector) -> Sho
             }),
         }
     };
+
     let network = Network::new(faults.seed());
     network.delay(Duration::from_millis(1)..Duration::from_millis(10));
-    let addresses = Vec::from_iter((0..NODES).map(|node| replica(node).address));
+    let addresses: Vec<_> = (0..NODES).map(|node| replica(node).address).collect();
     let machines = Cluster::new(&network, &addresses, boot);
     FaultyCluster::new(machines, faults, Duration::from_secs(10))
 }
 
-async fn replicate(faults: &Injector, has_failovers: bool) -> Result<(), String> {
+fn restart_running_nodes(shop: &mut Shop, random: &mut Random) {
+    let running: Vec<usize> = shop.machines.running().collect();
+    for node in running {
+        shop.machines.kill(node, random.next());
+        shop.machines.start(node);
+    }
+}
+
+/// Sends a read of the order to any node, and then a put or a delete of it.
+fn send_read_and_write(shop: &mut Shop, random: &mut Random, leader: usize, order: Order) {
+    let path = format!("{ORDERS}/{}", order.id);
+    shop.send(random.below(NODES), Method::GET, &path, &[], Value::Null);
+
+    // Now and then, a client writes to the wrong node.
+    let node = (leader + usize::from(random.below(10) == 0)) % NODES;
+    if random.below(5) == 0 {
+        shop.send(node, Method::DELETE, &path, &[], Value::Null);
+    } else {
+        shop.send(node, Method::POST, ORDERS, &[], json!(order));
+    }
+}
+
+async fn replicate(faults: &Injector, leadership: Leadership) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let settings = draw_settings(&mut random);
     faults.note(format_args!("{settings:?}"));
     let role = Arc::new(AtomicUsize::new(0));
     let mut shop = start(settings.clone(), role.clone(), faults);
-    let (mut leader, mut first_call) = (0, 0);
+
+    let mut leader = 0;
+    // The index in the clients' history of the first call under the current leader.
+    let mut first_call = 0;
     let keys = [3, 100][random.below(2)];
     let mut paths = BTreeSet::new();
+    // One run in six has a burst.
     let burst_at = random.below(WRITES * 6);
     for version in 0..WRITES {
-        if has_failovers && random.below(4) == 0 {
+        if leadership == Leadership::Changing && random.below(4) == 0 {
             leader = (leader + 1 + random.below(NODES - 1)) % NODES;
             faults.note(format_args!("the operator makes node {leader} the leader"));
             role.store(leader, Ordering::Relaxed);
-            for node in Vec::from_iter(shop.machines.running()) {
-                shop.machines.kill(node, random.next());
-                shop.machines.start(node);
-            }
+            restart_running_nodes(&mut shop, &mut random);
             first_call = shop.clients.history().len();
         }
+
         let id = random.below(keys);
         let path = format!("{ORDERS}/{id}");
-        shop.send(random.below(NODES), Method::GET, &path, &[], Value::Null);
-        // Now and then, a client writes to the wrong node.
-        let node = (leader + usize::from(random.below(10) == 0)) % NODES;
-        if random.below(5) == 0 {
-            shop.send(node, Method::DELETE, &path, &[], Value::Null);
-        } else {
-            let order = json!(Order { id, version });
-            shop.send(node, Method::POST, ORDERS, &[], order);
-        }
+        send_read_and_write(&mut shop, &mut random, leader, Order { id, version });
         if version == burst_at {
             for id in keys..keys + BURST {
                 let order = json!(Order { id, version });
@@ -169,6 +195,7 @@ async fn replicate(faults: &Injector, has_failovers: bool) -> Result<(), String>
             }
             paths.extend([keys, keys + BURST - 1].map(|id| format!("{ORDERS}/{id}")));
         }
+
         shop.pass(Duration::from_millis(400)).await;
         let read = shop.call(leader, Method::GET, &path, Value::Null).await;
         if matches!(read.status, Ok(200 | 404)) {
@@ -176,15 +203,17 @@ async fn replicate(faults: &Injector, has_failovers: bool) -> Result<(), String>
         }
         paths.insert(path);
     }
+
     shop.calm();
-    agreement(&mut shop, leader, &paths, &settings.timing).await?;
+    wait_for_agreement(&mut shop, leader, &paths, &settings.timing).await?;
+
     // The late messages must change nothing, not even until the followers' next requests.
     shop.release();
     sleep(Duration::from_millis(20)).await;
     for record in compare_nodes(&mut shop, leader, &paths).await? {
         check_record(&shop, &record, first_call)?;
     }
-    if !has_failovers {
+    if leadership == Leadership::Fixed {
         check_order_of_reads(&shop.clients.history())?;
         if settings.outbox_limit == DEFAULT_LIMIT {
             check_counts(&mut shop).await?;
@@ -194,7 +223,7 @@ async fn replicate(faults: &Injector, has_failovers: bool) -> Result<(), String>
 }
 
 /// Waits until all nodes are healthy and have the same records.
-async fn agreement(
+async fn wait_for_agreement(
     shop: &mut Shop,
     leader: usize,
     paths: &BTreeSet<String>,
@@ -227,6 +256,7 @@ async fn compare_nodes(
             ));
         }
     }
+
     let mut records = Vec::new();
     for path in paths {
         let own = shop.call(leader, Method::GET, path, Value::Null).await;
@@ -253,8 +283,8 @@ fn record(read: &Call) -> &Value {
     }
 }
 
-/// The leader must have its last confirmed write of a record, or a later one that was in doubt. Only the calls from
-/// `first_call` on count, because a failover may lose the earlier ones.
+/// The leader must have its last confirmed write of a record, or a later one that was in doubt.
+/// Only the calls from `first_call` on count, because a failover may lose the earlier ones.
 fn check_record(shop: &Shop, read: &Call, first_call: usize) -> Result<(), String> {
     let has_crashed = shop.has_injected(Fault::Crash) || shop.has_injected(Fault::PowerFailure);
     let history = shop.clients.history();
@@ -265,35 +295,39 @@ fn check_record(shop: &Shop, read: &Call, first_call: usize) -> Result<(), Strin
             Method::DELETE => call.path == read.path,
             _ => false,
         });
+
+    let found = record(read);
     for write in writes.rev() {
+        // A failed write may take effect only after a crash, and an unanswered one always may.
         let may_count = match write.status {
             Ok(500..) => has_crashed,
             Err(PeerError::Unknown { .. }) => true,
             _ => write.is_success(),
         };
-        let found = record(read);
-        match (write.body == *found, may_count) {
-            (true, true) => return Ok(()),
-            (true, false) if !found.is_null() => {
-                return Err(format!(
-                    "{read} with {found}; expected no effect of {write} (1.3)"
-                ));
-            }
-            (false, _) if write.is_success() => {
-                return Err(format!(
-                    "{read} with {found}; expected the effect of {write} (1.3)"
-                ));
-            }
-            _ => {}
+        let is_visible = write.body == *found;
+        if is_visible && may_count {
+            return Ok(());
+        }
+        // A missing record does not prove that a failed delete took effect.
+        if is_visible && !found.is_null() {
+            return Err(format!(
+                "{read} with {found}; expected no effect of {write} (1.3)"
+            ));
+        }
+        if !is_visible && write.is_success() {
+            return Err(format!(
+                "{read} with {found}; expected the effect of {write} (1.3)"
+            ));
         }
     }
     Ok(())
 }
 
+/// Checks that no node shows an older version of a record than it has shown before.
 fn check_order_of_reads(history: &[Call]) -> Result<(), String> {
     let version = |read: &Call| record(read)["version"].as_u64();
     let is_read = |call: &&Call| call.method == Method::GET && version(call).is_some();
-    let reads = Vec::from_iter(history.iter().filter(is_read));
+    let reads: Vec<_> = history.iter().filter(is_read).collect();
     for (index, read) in reads.iter().enumerate() {
         let is_same = |earlier: &&&Call| (earlier.node, &earlier.path) == (read.node, &read.path);
         let mut earlier = reads[..index].iter().filter(is_same);
@@ -309,7 +343,8 @@ fn check_order_of_reads(history: &[Call]) -> Result<(), String> {
 
 /// Without snapshots, each follower must have applied each of the leader's changes once.
 async fn check_counts(shop: &mut Shop) -> Result<(), String> {
-    let (mut changes, mut after) = (0, String::new());
+    let mut changes = 0;
+    let mut after = String::new();
     loop {
         let path = format!("/replication/changes{after}");
         let page = shop.call(0, Method::GET, &path, Value::Null).await;
@@ -320,12 +355,14 @@ async fn check_counts(shop: &mut Shop) -> Result<(), String> {
         changes += page.len() as u64;
         after = format!("?after={}", last["id"].as_str().unwrap_or_default());
     }
+
     for node in 1..NODES {
         let follower = shop.machines.node(node).expect("all nodes run");
         let applied = follower.get_state().await.changes_applied;
         if applied != changes {
             return Err(format!(
-                "`changes_applied` of node {node} is {applied}; expected {changes}, the leader's number of changes (1.3)"
+                "`changes_applied` of node {node} is {applied}; expected {changes}, the leader's \
+                 number of changes (1.3)"
             ));
         }
     }

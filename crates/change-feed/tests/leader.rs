@@ -117,17 +117,20 @@ async fn writes_that_failed_are_undone_with_their_changes() {
         let store = FileStore::on(Arc::new(disk.clone())).expect("the disk works");
         let leader = start(&mut machine, store, 100).await;
         assert!(leader.put(1).await, "the disk works");
+
         disk.fail_at(operation);
         let case = format!("after the disk has failed at operation {operation} of a commit");
         let (put, deleted) = tokio::join!(leader.put(2), leader.delete(1));
         assert_eq!(put, deleted, "results of two writes in one commit, {case}");
-        let (mut orders, mut sent) = (vec![1], vec![Some(1)]);
+        let mut orders = vec![1];
+        let mut sent = vec![Some(1)];
         if put {
             orders = vec![2];
             sent.extend([Some(2), None]);
         } else {
             failed += 1;
         }
+
         disk.mend();
         let found = leader.orders().await;
         assert_eq!(found, orders, "orders before the undo, {case}");
@@ -135,6 +138,7 @@ async fn writes_that_failed_are_undone_with_their_changes() {
             let copied = snapshot(&network).await;
             assert_eq!(copied, orders, "orders in the snapshot, {case}");
         }
+
         assert!(leader.put(3).await, "the disk works again");
         orders.push(3);
         sent.push(Some(3));
@@ -152,7 +156,7 @@ async fn writes_that_failed_are_undone_with_their_changes() {
     }
     assert!(
         failed > 6,
-        "the disk fails during some commits, not {failed}"
+        "expected the disk to fail during more than 6 commits, but it did in {failed}"
     );
 }
 

@@ -1,5 +1,5 @@
-//! Beyond the handout: stores what each follower has confirmed, so that a restarted leader still reports the drift of a
-//! follower that is down. A solution may keep this in memory.
+//! Beyond the handout: stores what each follower has confirmed, so that a restarted leader still
+//! reports the drift of a follower that is down. A solution may keep this in memory.
 
 use node_kit::{Writes, bounds};
 
@@ -10,7 +10,8 @@ use crate::PrkDbError;
 const FOLLOWERS: &str = "followers";
 
 impl Tables {
-    /// The followers that have ever sent a request, each with the number of the last change that it has confirmed.
+    /// The followers that have ever sent a request, each with the number of the last change that it
+    /// has confirmed.
     pub(crate) async fn followers(&self) -> Result<Vec<(String, u64)>, PrkDbError> {
         let feed = self.feed.lock().await;
         let followers = self.store.range(FOLLOWERS, bounds::<&[u8]>(..))?;

@@ -1,5 +1,5 @@
-//! Beyond the handout: rolls back a commit that has failed, for stores that show its data all the same, at once or after
-//! the next commit. A solution may return the error and do nothing else.
+//! Beyond the handout: rolls back a commit that has failed, for stores that show its data all the
+//! same, at once or after the next commit. A solution may return the error and do nothing else.
 
 use std::sync::{MutexGuard, PoisonError};
 
@@ -25,7 +25,7 @@ impl Tables {
             let store_key = store_key(&record.collection, &record.key);
             (RECORDS, store_key.into_bytes())
         });
-        // A short outbox drops the last change in this commit, and a restart counts on from that change.
+        // This commit may trim the last change from a short outbox, but a restart needs its number.
         let last_change = (OUTBOX, feed.last().to_be_bytes().to_vec());
         let before = keys.chain([last_change]).map(|(table, key)| {
             let value = self.store.get(table, &key)?;
@@ -33,16 +33,19 @@ impl Tables {
         });
         let before = before.collect::<Result<_, PrkDbError>>()?;
         *self.undo_log() = before;
+
         let done = self.commit(feed, records);
         match done {
             Ok(()) => self.undo_log().clear(),
-            // If the store still fails, this is done before the next commit or answer to a follower.
+            // If the store still fails, this is done before the next commit or answer to a
+            // follower.
             Err(_) => drop(self.undo_failed(feed)),
         }
         done
     }
 
-    /// A record as the last successful commit has left it, even if the store shows the data of a later one.
+    /// A record as the last successful commit has left it, even if the store shows the data of a
+    /// later one.
     pub(super) fn committed_record(&self, key: &[u8]) -> Result<Option<Vec<u8>>, PrkDbError> {
         let undo_log = self.undo_log();
         let mut entries = undo_log.iter();
@@ -52,7 +55,8 @@ impl Tables {
         }
     }
 
-    /// Removes what a failed commit has left: a record without its change would never reach a follower.
+    /// Removes what a failed commit has left: a record without its change would never reach a
+    /// follower.
     pub(super) fn undo_failed(&self, feed: &Feed) -> Result<(), PrkDbError> {
         let mut undo_log = self.undo_log();
         if undo_log.is_empty() {
