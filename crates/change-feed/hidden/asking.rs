@@ -327,6 +327,37 @@ async fn the_configured_times_hold_through_a_long_outage() {
 
 #[tokio::test(start_paused = true)]
 async fn a_follower_backs_off_while_snapshots_or_its_disk_fail() {
+    a_full_disk_and_a_refused_snapshot_cause_a_backoff().await;
+    an_unregistered_collection_is_reported_as_apply_failed().await;
+}
+
+async fn an_unregistered_collection_is_reported_as_apply_failed() {
+    let nodes = Nodes::with_unregistered_change().await;
+    check_apply_failed(&nodes, "the fourth change").await;
+    let found: Vec<_> = nodes.orders(FOLLOWER, 0..6).await.into_keys().collect();
+    check(
+        found == [0, 1, 2],
+        "orders of a follower that has not registered the collection of the fourth change",
+        &found,
+        "[0, 1, 2], because the follower must stop right before that change (1.4)",
+    );
+
+    let nodes = Nodes::with_unregistered_snapshot().await;
+    check_apply_failed(&nodes, "a record in a snapshot").await;
+}
+
+async fn check_apply_failed(nodes: &Nodes, unregistered: &str) {
+    sleep(Duration::from_secs(10)).await;
+    let state = nodes.state(FOLLOWER).await;
+    check(
+        has_error(&state, "apply_failed"),
+        &format!("state of a follower that has not registered the collection of {unregistered}"),
+        &state,
+        "a last_error of the kind apply_failed (1.4, 1.5)",
+    );
+}
+
+async fn a_full_disk_and_a_refused_snapshot_cause_a_backoff() {
     let mut nodes = Nodes::new(2);
     sleep(Duration::from_millis(100)).await;
     nodes.put_all(0..150).await;

@@ -11,11 +11,12 @@ use testbed::lock;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, select, vec};
 use tokio::time::{Duration, sleep};
 
+use super::Run as _;
 use super::following::{Answer, Call, Following, Records};
 use super::leading::{self, After, compare_leaders};
 use super::nodes::{
-    CHANGES, CRASH_SEED, Customer, FOLLOWER, LEADER, NO_CHANGES, Nodes, PATIENCE, has_error,
-    position_in, pretend_to_lead,
+    CHANGES, CRASH_SEED, Customer, FOLLOWER, LEADER, NO_CHANGES, Nodes, PATIENCE, position_in,
+    pretend_to_lead,
 };
 use super::sides::SubmittedNode;
 use super::{BrokenRule, Step, check, then_recovery, until_broken};
@@ -153,20 +154,15 @@ async fn a_leader_that_keeps_no_changes_counts_on_after_a_restart() {
 async fn an_unknown_collection_stops_a_follower() {
     let mut nodes = Nodes::with_unregistered_change().await;
     sleep(testbed::LONG).await;
-    let found: Vec<_> = nodes.orders(FOLLOWER, 0..6).await.into_keys().collect();
-    let state = nodes.state(FOLLOWER).await;
-    let action = "orders of a follower that has not registered the collection of the fourth change";
+
+    // Stopping too early, or with the wrong error, skips nothing. `asking` checks for those
+    // mistakes.
+    let later: Vec<_> = nodes.orders(FOLLOWER, 3..6).await.into_keys().collect();
     check(
-        found == [0, 1, 2],
-        action,
-        &found,
-        "[0, 1, 2], because the follower must stop right before that change (1.4)",
-    );
-    check(
-        has_error(&state, "apply_failed"),
-        "state of that follower",
-        &state,
-        "a last_error of the kind apply_failed",
+        later.is_empty(),
+        "the orders that a follower has from after a change whose collection it has not registered",
+        &later,
+        "none, because the follower must stop before that change (1.4)",
     );
 
     register_customers(&mut nodes);
@@ -323,13 +319,15 @@ async fn half_a_copy_is_thrown_away() {
 async fn a_copy_with_an_unknown_collection_stops_a_follower_too() {
     let mut nodes = Nodes::with_unregistered_snapshot().await;
     sleep(Duration::from_secs(10)).await;
+
+    // Any sign that the follower has stopped will do. `asking` checks the kind of error.
     let state = nodes.state(FOLLOWER).await;
-    let action = "state of a follower that has not registered all collections of a snapshot";
+    let orders = nodes.orders(FOLLOWER, 0..50).await;
     check(
-        has_error(&state, "apply_failed"),
-        action,
+        state.last_error.is_some() || orders.is_empty(),
+        "state of a follower that has not registered all collections of a snapshot",
         &state,
-        "a last_error of the kind apply_failed",
+        "a follower that has stopped with an error, instead of installing the snapshot (1.4)",
     );
 
     register_customers(&mut nodes);
@@ -484,6 +482,25 @@ fn a_leader_answers_followers_as_that_of_the_reference_does() {
         let limit = [4, 10, 1, 1 << 40][calls.len() % 4];
         compare_leaders(calls, limit, &[])
     });
+    testbed::paused_runtime!().run(the_outbox_does_not_grow_forever());
+}
+
+/// The margins allow for a leader that trims its outbox in batches, or on a timer.
+async fn the_outbox_does_not_grow_forever() {
+    let mut nodes = Nodes::with_outbox_limit(10);
+    nodes.kill(FOLLOWER);
+    nodes.put_all(0..1_100).await;
+    sleep(PATIENCE).await;
+
+    let (status, _) = nodes.get(LEADER, CHANGES).await;
+    testbed::check_eq(
+        "the status of a request for the first of 1,100 changes, at a leader with \
+         `with_outbox_limit(10)`",
+        status,
+        410,
+        "The leader keeps only as many changes as `with_outbox_limit` sets, and answers 410 to a \
+         follower that needs older ones. (1.4)",
+    );
 }
 
 #[tokio::test(start_paused = true)]
